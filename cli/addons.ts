@@ -46,7 +46,12 @@ export async function listAddOns(spec: ClusterSpec, output: "text" | "json"): Pr
   print(table(["ADD-ON", "STATE", "FOR"], rows.map(({ name, state, summary }) => [name, state, summary])));
 }
 
-export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number): Promise<void> {
+export async function enableAddOn(
+  spec: ClusterSpec,
+  name: AddOn,
+  waitMs: number,
+  { isQuiet = false } = {},
+): Promise<void> {
   requireRunnable(name, spec, "The add-on");
   const client = await adminApiClient(spec);
   const objects = await addOnManifests(name, spec, client);
@@ -62,7 +67,7 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   if (spec.scheduler === "none" && addOnDefinitions[name].program !== undefined) {
     return ok(`${name} is enabled, and starts when a scheduler of your own has placed its pods`);
   }
-  printProgress(`waiting for ${name}`);
+  if (!isQuiet) printProgress(`waiting for ${name}`);
   const { clock, timers } = cliPlatform();
   const deadline = clock.monotonic() + waitMs;
   for (const object of objects) {
@@ -75,7 +80,7 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
       });
     }
   }
-  ok(`${name} is enabled`);
+  if (!isQuiet) ok(`${name} is enabled`);
 }
 
 export async function disableAddOn(spec: ClusterSpec, name: AddOn): Promise<void> {

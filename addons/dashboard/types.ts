@@ -1,5 +1,7 @@
 /** The messages of the dashboard's own API, between the page and its server. */
 
+import type { AccountLine } from "./core/account.ts";
+
 /** The response to `GET /session`. */
 export interface Identity {
   readonly user: string;
@@ -15,6 +17,8 @@ export interface ControlPlaneComponent {
   readonly kind: string;
   readonly state: "ready" | "starting" | "down" | "paused" | "isolated";
   readonly leads: boolean;
+  /** The zone of its control plane, if the cluster has zones. */
+  readonly zone?: string | undefined;
   readonly restarts: number;
   /** The Raft state of a store member; null for other components. */
   readonly raft: { readonly term: number; readonly commit: number } | null;
@@ -30,6 +34,42 @@ export interface ControlPlaneView {
   readonly scenarios: readonly string[];
   /** The running chaos scenario, or else the most recent one. */
   readonly trial: ChaosTrial | null;
+  /** The nodes that faults have taken away, whatever Kubernetes knows of that. */
+  readonly lostNodes?: Readonly<Record<string, "off" | "paused" | "cut off">>;
+  /** It is absent while the server has not yet listed the cluster, and for a large cluster. */
+  readonly story?: StoryView | undefined;
+}
+
+export interface StoryView {
+  readonly account: readonly AccountLine[];
+  readonly traffic: readonly TrafficView[];
+  /** The successful requests a second, by the name of the pod. */
+  readonly podRates: Readonly<Record<string, number>>;
+  readonly isSimulated?: boolean;
+  readonly tour?: TourView;
+}
+
+export interface TrafficView {
+  readonly name: string;
+  /** The totals since the first success. */
+  readonly ok: number;
+  readonly failed: number;
+  /** The last minute, the oldest second first. */
+  readonly seconds: readonly (readonly [ok: number, failed: number])[];
+}
+
+export interface TourStepView {
+  readonly title: Readonly<Record<"en" | "zh", string>>;
+  readonly text: Readonly<Record<"en" | "zh", string>>;
+}
+
+export interface TourView {
+  readonly steps: readonly TourStepView[];
+  /** The present step, or -1 before the first. */
+  readonly index: number;
+  readonly state: "running" | "done" | "failed";
+  /** The command that does what the step did last. */
+  readonly command: string;
 }
 
 /** A chaos run that injects one fault under load. Times are milliseconds since its start. */
@@ -60,12 +100,15 @@ export interface ChaosResult {
   readonly report: string;
 }
 
-/** The body of `POST /faults`. The target is a scenario for `trial`, unused for `heal`, and otherwise a component. */
+/**
+ * The body of `POST /faults`. The target is a scenario for `trial`, and a step's index for `tour`. Otherwise it is a
+ * component, `node/NAME` or `zone=NAME`. `heal` ends all faults unless it names a node or a zone.
+ */
 export interface Fault {
   readonly action: typeof faultActions[number];
   readonly target: string;
 }
-export const faultActions = ["kill", "pause", "isolate", "heal", "trial"] as const;
+export const faultActions = ["kill", "pause", "isolate", "heal", "trial", "tour"] as const;
 
 export interface Plane {
   view(): Promise<ControlPlaneView>;

@@ -6,16 +6,36 @@ import { isStoreScenario, type Scenario, scenarios } from "../../experiments/con
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls, readElectionLease } from "../../cluster/host/access/mod.ts";
 import { type ComponentStatus, isPaused } from "../../cluster/host/supervisor/mod.ts";
-import { describeFaults, type FaultTable } from "../../cluster/host/faults/mod.ts";
-import { type ClusterSpec, definitionOf, electedKinds, isRootless } from "../../cluster/model/mod.ts";
-import { requestFaultChange } from "../../cluster/operations/control/mod.ts";
+import { describeFaults, type FaultTable, namesIn } from "../../cluster/host/faults/mod.ts";
+import {
+  type ClusterSpec,
+  definitionOf,
+  electedKinds,
+  instancesOf,
+  isRootless,
+  zoneAt,
+} from "../../cluster/model/mod.ts";
+import {
+  healFaults,
+  injectFaults,
+  liveFaultableCluster,
+  requestFaultChange,
+} from "../../cluster/operations/control/mod.ts";
 import { dataDirectory, requireSpec } from "../../cluster/directory/mod.ts";
+import { CliError } from "../../cluster/system/mod.ts";
 import { chaosHeal } from "../chaos.ts";
 import { printNote } from "../output.ts";
+import type { Demo } from "../../experiments/demo/demo.ts";
+import { Story } from "../../experiments/demo/story.ts";
+import { lostNodesOf } from "../../experiments/driver/node_faults.ts";
+import { liveSubject } from "../../experiments/subjects/live.ts";
 import type { RunningTrial } from "./trial.ts";
 
 /** How often the API is polled for leaders and watch counts while the page is open. */
 const pollIntervalMs = 2_000;
+
+/** The account needs a copy of every pod, so a cluster with more nodes than this has none. */
+const maxNodesOfStory = 100;
 
 /** Reads a local cluster's state from its supervisor, which responds even while the API is down. */
 export class LocalControlPlane implements Plane, AsyncDisposable {
@@ -31,7 +51,14 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
   #nextPollAt = 0;
   #failoverTest: RunningTrial | null = null;
 
-  constructor(spec: ClusterSpec, platform: Platform) {
+  readonly #demo: Demo | undefined;
+  readonly #owner: string;
+  readonly #cleanUp = new AsyncDisposableStack();
+  #story: Story | undefined;
+  #hasFaultsOfNodes = false;
+
+  constructor(spec: ClusterSpec, platform: Platform, demo?: Demo) {
+    [this.#demo, this.#owner] = [demo, `dashboard-${platform.random.uuid().slice(0, 8)}`];
     this.#spec = spec;
     this.#platform = platform;
     this.#client = adminClient(spec, platform);
@@ -42,6 +69,7 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     const all = await new FaultInjector(this.#spec, this.#platform).components();
     const { table } = await requestFaultChange(this.#spec.name, null, this.#platform);
     void this.#pollApi(all);
+    const instances = instancesOf(this.#spec);
     // Members report once a second, so the highest commit index of any member is shown as the leader's.
     const committed = Math.max(0, ...all.map((each) => raftOf(each)?.commit ?? 0));
     const components = all.map((each): ControlPlaneComponent => {
@@ -56,19 +84,53 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
         state,
         restarts,
         leads: isLeader,
+        zone: kind === "store"
+          ? zoneAt(this.#spec, instances.find((each) => each.name === name)?.number ?? 0)
+          : undefined,
         raft: raft !== null && isLeader ? { ...raft, commit: committed } : raft,
         watches: this.#watches.get(name) ?? null,
       };
     });
     const failoverTest = this.#failoverTest?.view() ?? null;
-    return { components, faults: describeFaults(table), scenarios: scenariosOf(all), trial: failoverTest };
+    return {
+      ...{ components, faults: describeFaults(table), scenarios: scenariosOf(all), trial: failoverTest },
+      lostNodes: Object.fromEntries(lostNodesOf(table, instances)),
+      story: this.#demo?.view() ?? this.#ownStory()?.snapshot(),
+    };
+  }
+
+  /** Starts the account when a page first asks for it. */
+  #ownStory(): Story | undefined {
+    if (this.#story !== undefined || this.#spec.workers + this.#spec.hollowNodes > maxNodesOfStory) return this.#story;
+    this.#story = this.#cleanUp.use(new Story(this.#cleanUp.use(liveSubject(this.#spec, this.#platform))));
+    this.#story.start().catch(() => {});
+    return this.#story;
+  }
+
+  /** Kills, cuts off or heals a node or a zone. */
+  async #changePlace(spec: ClusterSpec, action: Fault["action"], target: string): Promise<void> {
+    try {
+      if (action === "heal") return void await healFaults(spec, { target }, this.#platform);
+      if (action !== "kill" && action !== "isolate") throw badRequest("A node or a zone is killed, isolated or healed");
+      this.#hasFaultsOfNodes = true;
+      const request = { verb: action === "kill" ? "kill" : "partition", targets: [target], options: {} } as const;
+      await injectFaults(request, this.#owner, liveFaultableCluster(spec, this.#platform), this.#platform);
+    } catch (error) {
+      throw error instanceof CliError ? badRequest(error.message) : error;
+    }
   }
 
   async inject({ action, target }: Fault, user: string): Promise<void> {
     const spec = await requireSpec(this.#spec.name);
     const faultInjector = new FaultInjector(spec, this.#platform);
     const all = await faultInjector.components();
-    if (action === "heal") {
+    const isPlace = /^(node\/|zone=)[\w.-]+$/.test(target);
+    if (isPlace) await this.#changePlace(spec, action, target);
+    else if (action === "tour") {
+      if (!/^\d+$/.test(target) || !this.#demo?.tour.play(Number(target))) {
+        throw badRequest(`There is no step "${target}"`);
+      }
+    } else if (action === "heal") {
       await chaosHeal(spec);
       this.#faultInjectors.length = 0;
     } else if (action === "trial") {
@@ -85,12 +147,17 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
       else throw badRequest("Only members of the store can be isolated");
       if (action !== "kill") this.#faultInjectors.push(faultInjector);
     }
-    printNote(`${JSON.stringify(user)}: ${action} ${action === "heal" ? "all" : target}`);
+    printNote(`${JSON.stringify(user)}: ${action} ${action === "heal" && !isPlace ? "all" : target}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const injector of this.#faultInjectors) await injector.healAll();
+    const heal = { kind: "heal", owner: this.#owner } as const;
+    if (this.#hasFaultsOfNodes && this.#demo === undefined) {
+      await requestFaultChange(this.#spec.name, heal, this.#platform);
+    }
     await this.#failoverTest?.stop();
+    await this.#cleanUp.disposeAsync();
     this.#http.close();
   }
 
@@ -123,14 +190,14 @@ function raftOf({ detail }: ComponentStatus): ControlPlaneComponent["raft"] {
 function stateOf(
   { name, kind, pid, ready }: ComponentStatus,
   all: readonly ComponentStatus[],
-  { links }: FaultTable,
+  table: FaultTable,
   directory: string,
 ): ControlPlaneComponent["state"] {
-  if (pid === null) return "down";
+  if (pid === null || namesIn(table, "component", "off").has(name)) return "down";
   if (isPaused({ directory, name, pid })) return "paused";
   const peers = all.filter((each) => each.kind === kind && each.name !== name);
   const isPartitioned = (peer: ComponentStatus) =>
-    links.some(({ from, to, cut }) => cut && from === name && to === peer.name);
+    table.links.some(({ from, to, cut }) => cut && from === name && to === peer.name);
   if (peers.length > 0 && peers.every(isPartitioned)) return "isolated";
   return ready ? "ready" : "starting";
 }

@@ -40,7 +40,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
   );
   await using plane = spec === null ? null : new LocalControlPlane(spec, platform);
   const options = { cluster, owner, plane, files: await buildPage() };
-  const dashboard = await listen(options, port === undefined ? [preferredPort, 0] : [port], platform);
+  const dashboard = await listen(options, port, platform);
   const ended = new Promise<void>((resolve) => onSignals(resolve, ["SIGINT", "SIGTERM", "SIGHUP"]));
   print(await dashboard.link("always"));
   printNote(`${cluster.name} as ${user}, until Ctrl-C`);
@@ -62,9 +62,13 @@ async function runningCluster(name: string, platform: Platform): Promise<Cluster
   return spec;
 }
 
-async function listen(options: Omit<DashboardOptions, "address">, ports: readonly number[], platform: Platform) {
+export async function listen(
+  options: Omit<DashboardOptions, "address">,
+  wanted: number | undefined,
+  platform: Platform,
+) {
   let reason = "";
-  for (const port of ports) {
+  for (const port of wanted === undefined ? [preferredPort, 0] : [wanted]) {
     const dashboard = startDashboard({ ...options, address: `tcp:127.0.0.1:${port}` }, platform);
     try {
       await dashboard.ready;

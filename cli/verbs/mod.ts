@@ -7,6 +7,7 @@ import { completion } from "./completion.ts";
 import { configVerbs } from "./config.ts";
 import { containerVerbs } from "./container.ts";
 import { dashboard } from "./dashboard.ts";
+import { demo } from "./demo.ts";
 import { dns } from "./dns.ts";
 import { doctor } from "./doctor.ts";
 import { down } from "./down.ts";
@@ -46,6 +47,7 @@ import { replay } from "./replay.ts";
 import { why } from "./why.ts";
 
 export const verbs: readonly (Verb | VerbGroup)[] = [
+  demo,
   up,
   down,
   stop,

@@ -108,6 +108,7 @@ export function startApplicationTraffic(
   );
   return {
     name: traffic.name,
+    takeRows: () => log.rows.splice(0),
     get count() {
       return log.rows.length;
     },

@@ -51,6 +51,8 @@ export function startLeaseTraffic(
 
   return {
     name,
+    // The samples are derived from the timeline, at the end.
+    takeRows: () => [],
     get count() {
       return (clock.monotonic() - startedAtMs) * rate / 1_000;
     },

@@ -38,6 +38,7 @@ export async function startRegisterTraffic(
   );
   return {
     name: traffic.name,
+    takeRows: () => log.rows.splice(0),
     get count() {
       return log.rows.length;
     },

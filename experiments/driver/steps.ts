@@ -1,14 +1,13 @@
 /** Carries out the steps of a run, and undoes what they have left. */
+import { rolloutHistory } from "../../addons/dashboard/core/rollout.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import {
   addition,
   type Fault,
-  impairedComponents,
   isHealedBy,
   namesIn,
-  noFaults,
   planFaults,
   resolveTargets,
 } from "../../cluster/host/faults/mod.ts";
@@ -25,6 +24,7 @@ import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import { NodeChanges } from "./node_changes.ts";
+import { lostNodesOf } from "./node_faults.ts";
 import type { Timeline } from "./timeline.ts";
 
 const pollMs = 250;
@@ -59,7 +59,8 @@ export class StepRunner {
   }
 
   /** @throws CliError or ApiError if the step cannot be carried out */
-  async run(step: Step): Promise<void> {
+  async run(given: Step): Promise<void> {
+    const step = given.kind === "delete" ? this.resolved(given) : given;
     const { subject: { client, platform }, timeline, signal } = this.#context;
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     switch (step.kind) {
@@ -71,7 +72,7 @@ export class StepRunner {
       case "sleep":
         return await platform.timers.sleep(step.ms, signal);
       case "wait":
-        return await this.awaitReady([step.object], step.timeoutMs, steadyMs);
+        return await this.awaitReady([step.object], step.timeoutMs, steadyMs, step.replicas);
       case "drain": {
         const names = await this.#nodesOf(step.target);
         announce(names.join(", "));
@@ -96,12 +97,37 @@ export class StepRunner {
       case "scale":
         announce(`to ${step.replicas}`);
         return await this.#patch(step.object, { spec: { replicas: step.replicas } });
+      case "delete":
+        announce(nameText(step.object));
+        return void await client.delete(resources.pods, step.object.name, step.object.namespace);
+      case "rollback": {
+        announce();
+        const { name, namespace } = step.object;
+        const { items } = await client.list(resources.replicaSets, { namespace });
+        const [, previous] = rolloutHistory(this.#context.view.get(step.object)?.metadata?.uid ?? "", items);
+        if (previous === undefined) throw notReadyError(`${nameText(step.object)} has no earlier revision`);
+        return void await client.patch(resources.deployments, { name, namespace }, "json", previous.patch);
+      }
       case "restart": {
         announce();
         const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
         return await this.#patch(step.object, { spec: { template: { metadata: { annotations } } } });
       }
     }
+  }
+
+  /** Returns the step with a name in the place of `node-of/`, `zone-of/` or `pod-of/`. @throws CliError if that selects nothing */
+  resolved(step: Step): Step {
+    if (step.kind === "fault") {
+      return { ...step, request: { ...step.request, targets: step.request.targets.map((each) => this.#placed(each)) } };
+    }
+    if (step.kind === "drain" || step.kind === "uncordon" || step.kind === "taint") {
+      return { ...step, target: this.#placed(step.target) };
+    }
+    if (step.kind !== "delete" || step.object.resource === "pods") return step;
+    const [name] = this.#context.view.podsOf(step.object).map(({ metadata }) => metadata?.name ?? "").sort();
+    if (name === undefined) throw notReadyError(`${nameText(step.object)} has no pod`);
+    return { ...step, object: { ...step.object, resource: "pods", name } };
   }
 
   async apply(objects: readonly ManifestObject[]): Promise<void> {
@@ -120,12 +146,14 @@ export class StepRunner {
   }
 
   /** @param forMs how long they must stay ready @throws CliError at the timeout */
-  async awaitReady(objects: readonly ObjectName[], timeoutMs: number, forMs = 0): Promise<void> {
-    const { subject: { platform }, signal } = this.#context;
+  async awaitReady(objects: readonly ObjectName[], timeoutMs: number, forMs = 0, replicas = 0): Promise<void> {
+    const { subject: { platform }, signal, view } = this.#context;
     let unready = objects[0];
     let sinceMs = platform.clock.monotonic();
     const isDone = await poll(platform, { timeoutMs, intervalMs: pollMs, signal }, () => {
-      const found = objects.find((object) => !this.#isReady(object));
+      const found = objects.find((object) =>
+        !this.#isReady(object) || replicas > 0 && view.podsOf(object).length < replicas
+      );
       if (found !== undefined) [unready, sinceMs] = [found, platform.clock.monotonic()];
       return found === undefined && platform.clock.monotonic() - sinceMs >= forMs;
     });
@@ -138,20 +166,7 @@ export class StepRunner {
     const { subject, view } = this.#context;
     const object = view.get(name);
     if (object === undefined || !parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
-    const { instances } = subject.cluster;
-    // A slow or lossy node is still there.
-    const cuts = { ...noFaults, links: view.faults.links.filter(({ cut, lossRate }) => cut || lossRate >= 1) };
-    const impaired = impairedComponents(
-      cuts,
-      instances.filter(({ kind }) => kind === "apiserver").map(({ name }) => name),
-    )
-      .union(namesIn(view.faults, "component", "down", "off", "paused"));
-    const lost = new Set([
-      ...namesIn(view.faults, "node", "off", "paused", "cut off"),
-      ...instances.flatMap(({ name, kind, worker }) =>
-        kind === "kubelet" && impaired.has(name) ? worker?.node ?? [] : []
-      ),
-    ]);
+    const lost = lostNodesOf(view.faults, subject.cluster.instances);
     const isRunning = (pod: Readonly<Pod>) =>
       !lost.has(pod.spec?.nodeName ?? "") && view.runningSince(pod, pod.spec?.containers[0]?.name ?? "") !== undefined;
     return name.resource === "nodes" ? !lost.has(name.name) : view.podsOf(name).filter(isReady).every(isRunning);

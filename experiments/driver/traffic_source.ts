@@ -1,10 +1,12 @@
-import type { TrafficRecording } from "../recording/rows.ts";
+import type { RequestRow, TrafficRecording } from "../recording/rows.ts";
 
 /** One item of `traffic` while it runs. Times are those of the monotonic clock. */
 export interface TrafficSource {
   readonly name: string;
   /** The number of requests so far. */
   readonly count: number;
+  /** Returns the requests that have ended since the last call, and forgets them. A run leaves them for `finish`. */
+  takeRows(): RequestRow[];
   /** Returns why requests have failed since that time, or null if they all succeeded and at least one was sent. */
   troubleSince(atMs: number): string | null;
   /** Ends the requests, and waits for those in flight. */

@@ -1,4 +1,5 @@
 import { resources } from "../../api/resources.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { trimSpaceAndQuotes, ValueError } from "../../base/values/mod.ts";
 import { type ConfigBuilder, type DocumentNode, ignoreField, taintOfText } from "../../cluster/compat/config/mod.ts";
 import { faultKinds, type FaultVerb, faultVerbs, parseFaultDuration } from "../../cluster/host/faults/mod.ts";
@@ -24,7 +25,12 @@ export const stepFields = {
   heal: { heal: { value: "<target>", help: "end the run's faults of a target, or all", parse: trimSpaceAndQuotes } },
   resume: { resume: { value: "<target>", help: "end the pause of a target, or all", parse: trimSpaceAndQuotes } },
   sleep: { sleep: { value: "<duration>", help: "let time pass", parse: parseFaultDuration, required: true } },
-  wait: { wait: text("wait until a workload, pod or node is ready"), namespace: namespaceField, timeout },
+  wait: {
+    wait: text("wait until a workload, pod or node is ready"),
+    replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
+    namespace: namespaceField,
+    timeout,
+  },
   drain: { drain: text("cordon nodes and evict their pods"), timeout },
   uncordon: { uncordon: text("make nodes schedulable again") },
   taint: {
@@ -38,6 +44,8 @@ export const stepFields = {
     namespace: namespaceField,
   },
   restart: { restart: text("begin a rolling restart of a workload"), namespace: namespaceField },
+  rollback: { rollback: text("return a Deployment to its previous revision"), namespace: namespaceField },
+  delete: { delete: text("delete pod/NAME, or with pod-of/WORKLOAD one of its pods"), namespace: namespaceField },
 } as const satisfies Record<string, Flags>;
 
 const verbs = [...faultVerbs, ...Object.keys(stepFields) as (keyof typeof stepFields)[]];
@@ -125,7 +133,8 @@ function readAction(
     case "wait": {
       const given = readFields(reader, item, stepFields.wait);
       const object = objectOf(given, ...workloadResources, "replicasets", "pods", "nodes");
-      return given && object && { kind, object, timeoutMs: given.timeout };
+      return given && object &&
+        { kind, object, timeoutMs: given.timeout, ...omitUndefined({ replicas: given.replicas }) };
     }
     case "drain": {
       const given = readFields(reader, item, stepFields.drain);
@@ -147,6 +156,22 @@ function readAction(
       const given = readFields(reader, item, stepFields.scale);
       const object = objectOf(given, "deployments", "statefulsets", "replicasets");
       return given && object && { kind, object, replicas: given.replicas };
+    }
+    case "rollback": {
+      const object = objectOf(readFields(reader, item, stepFields.rollback), "deployments");
+      return object && { kind, object };
+    }
+    case "delete": {
+      const given = readFields(reader, item, stepFields.delete);
+      const object = given && reader.value(value, (text) => {
+        const [, owner] = text.trim().split(/^pod-of\//);
+        return parseObjectReference(
+          owner ?? text.trim(),
+          given.namespace,
+          owner === undefined ? ["pods"] : workloadResources,
+        );
+      });
+      return object && { kind, object };
     }
     case "restart": {
       const object = objectOf(readFields(reader, item, stepFields.restart), ...workloadResources);

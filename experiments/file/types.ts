@@ -83,13 +83,20 @@ export type Action =
   | { readonly kind: "fault"; readonly request: FaultRequest }
   | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
   | { readonly kind: "sleep"; readonly ms: number }
-  | { readonly kind: "wait"; readonly object: ObjectName; readonly timeoutMs: number }
+  | {
+    readonly kind: "wait";
+    readonly object: ObjectName;
+    readonly timeoutMs: number;
+    readonly replicas?: number | undefined;
+  }
   | { readonly kind: "drain"; readonly target: string; readonly timeoutMs: number }
   | { readonly kind: "uncordon"; readonly target: string }
   | { readonly kind: "taint"; readonly target: string; readonly taint: Taint }
   | { readonly kind: "apply"; readonly path: string; readonly objects: readonly ManifestObject[] }
   | { readonly kind: "scale"; readonly object: ObjectName; readonly replicas: number }
-  | { readonly kind: "restart"; readonly object: ObjectName };
+  | { readonly kind: "restart" | "rollback"; readonly object: ObjectName }
+  /** Deletes a pod, or one pod of a workload. */
+  | { readonly kind: "delete"; readonly object: ObjectName };
 
 export type Step = Action & {
   readonly line: number;

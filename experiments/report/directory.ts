@@ -7,17 +7,18 @@ import type { TrafficRecording } from "../recording/rows.ts";
 import { experimentHtml } from "./html.ts";
 import { runTitle, verdictText } from "./tables.ts";
 
+export const csvHeads = {
+  "requests.csv": csvLine(["run", "traffic", "due_ms", "latency_ms", "ok", "pod", "error"]),
+  "timeline.csv": csvLine(["run", "at_ms", "event", "object"]),
+};
+
 /** Begins the CSV files, and empties the reports, so that a killed experiment does not leave an earlier one's verdict. */
 export function beginDirectory(directory: string): Promise<void> {
-  return writeFiles(directory, {
-    "requests.csv": csvLine(["run", "traffic", "due_ms", "latency_ms", "ok", "pod", "error"]),
-    "timeline.csv": csvLine(["run", "at_ms", "event", "object"]),
-    ...{ "report.json": "", "report.html": "", "junit.xml": "" },
-  });
+  return writeFiles(directory, { ...csvHeads, "report.json": "", "report.html": "", "junit.xml": "" });
 }
 
 /** Returns a run's rows of `requests.csv`. */
-export function requestLines(run: number, traffic: readonly TrafficRecording[]): string {
+export function requestLines(run: number, traffic: readonly Pick<TrafficRecording, "name" | "requests">[]): string {
   const rounded = (ms: number) => Math.round(ms * 10) / 10;
   return traffic.flatMap(({ name, requests }) =>
     requests.map(({ dueMs, latencyMs, pod, error }) =>

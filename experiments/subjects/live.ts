@@ -5,7 +5,12 @@ import { adminClient, adminTls, adminTransport } from "../../cluster/host/access
 import { dialPod } from "../../cluster/host/rootless/mod.ts";
 import { type ClusterSpec, hasPodNetwork, isRootless, runtimeOf, simulatedRange } from "../../cluster/model/mod.ts";
 import { liveFaultableCluster, requestFaultChange } from "../../cluster/operations/control/mod.ts";
-import { createCluster, removeCluster, type UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
+import {
+  createCluster,
+  type CreateOptions,
+  removeCluster,
+  type UpRequest,
+} from "../../cluster/operations/lifecycle/mod.ts";
 import { type Command, notReadyError } from "../../cluster/system/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../proxy/mod.ts";
@@ -23,7 +28,7 @@ export async function existingSubject(spec: ClusterSpec, platform: Platform): Pr
   return liveSubject(spec, platform);
 }
 
-function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
+export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
   const isHollow = runtimeOf(spec).images === "none" || spec.workers === 0;
   const { simulatedCidr } = simulatedRange(spec);
   const directory = openSync(dataDirectory(spec.name), "r");
@@ -67,7 +72,7 @@ export async function temporarySubject(
   platform: Platform,
 ): Promise<Subject> {
   await using stack = new AsyncDisposableStack();
-  const { spec } = stack.use(await temporaryCluster({ ...request, name }, waitMs, platform));
+  const { spec } = stack.use(await temporaryCluster({ ...request, name }, { waitMs }, platform));
   const subject = stack.use(liveSubject(spec, platform));
   const cleanUp = stack.move();
   return { ...subject, isShared: false, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
@@ -76,7 +81,7 @@ export async function temporarySubject(
 /** Creates a cluster, which is removed at disposal, or by a second process if this one is killed. */
 export async function temporaryCluster(
   request: UpRequest,
-  waitMs: number,
+  options: Pick<CreateOptions, "waitMs" | "defersStandbys">,
   platform: Platform,
 ): Promise<AsyncDisposable & { readonly spec: ClusterSpec }> {
   const { name } = request;
@@ -84,7 +89,7 @@ export async function temporaryCluster(
   const down = denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name);
   await using whileCreating = new AsyncDisposableStack();
   const spec = await createCluster(request, {
-    waitMs,
+    ...options,
     retain: false,
     mergeKubeconfig: false,
     bootstrap: { nodes: request.nodes ?? [], objects: [] },

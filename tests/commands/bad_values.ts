@@ -13,6 +13,8 @@ const escape = "no\x1b[2Jsuch";
 const candidates = ["", "0", "2", "-1", "1.5", "4000000000", "99999999999999999999", "../x", escape];
 /** Verbs that make a cluster: with the name of an existing one, every value must be refused. */
 const creating = ["up", "join", "snapshot restore"];
+/** A value that is not bad enough would start a second cluster, which only Ctrl-C ends. */
+const runsUntilInterrupted = ["demo"];
 const freeText = ["description", "buildArg"];
 
 /** Good values for arguments and required flags, so that the one bad value is all that is wrong. */
@@ -86,31 +88,33 @@ function badValues(test: TestHome, verb: string, name: string, taker: Flag | Arg
 
 /** Whole command lines. */
 export function badCommands(test: TestHome): string[][] {
-  return leafVerbs().filter(({ verb }) => !verb.passesThrough).flatMap(({ words, verb }) => {
-    const title = words.join(" ");
-    const good = goodValues(test, title);
-    const takes = Object.entries(verb.takes);
-    const line = (flags: readonly string[], bad: Readonly<Record<string, string>> = {}) => {
-      const required = Object.entries(verb.flags).filter(([, flag]) => flag.required === true);
-      const args = takes.flatMap(([name, { choices, optional, many }]) => {
-        const value = optional === true && name !== "input"
-          ? []
-          : [good[name] ?? choices?.[0] ?? assert.fail(`no good ${name} of ${title}`)];
-        // Among several values the bad one comes last, since the good one before it must not be acted on.
-        return bad[name] === undefined ? value : [...many === true ? value : [], bad[name]];
+  return leafVerbs().filter(({ verb }) => !verb.passesThrough && !runsUntilInterrupted.includes(verb.name)).flatMap(
+    ({ words, verb }) => {
+      const title = words.join(" ");
+      const good = goodValues(test, title);
+      const takes = Object.entries(verb.takes);
+      const line = (flags: readonly string[], bad: Readonly<Record<string, string>> = {}) => {
+        const required = Object.entries(verb.flags).filter(([, flag]) => flag.required === true);
+        const args = takes.flatMap(([name, { choices, optional, many }]) => {
+          const value = optional === true && name !== "input"
+            ? []
+            : [good[name] ?? choices?.[0] ?? assert.fail(`no good ${name} of ${title}`)];
+          // Among several values the bad one comes last, since the good one before it must not be acted on.
+          return bad[name] === undefined ? value : [...many === true ? value : [], bad[name]];
+        });
+        return [...words, ...required.map(([name]) => `--${kebabCase(name)}=${good[name]}`), ...flags, "--", ...args];
+      };
+      const flagged = Object.entries(verb.flags).flatMap(([name, flag]) => {
+        const values = flag.value === undefined ? ["maybe"] : badValues(test, title, name, flag);
+        return values.map((value) => line([`--${kebabCase(name)}=${value}`]));
       });
-      return [...words, ...required.map(([name]) => `--${kebabCase(name)}=${good[name]}`), ...flags, "--", ...args];
-    };
-    const flagged = Object.entries(verb.flags).flatMap(([name, flag]) => {
-      const values = flag.value === undefined ? ["maybe"] : badValues(test, title, name, flag);
-      return values.map((value) => line([`--${kebabCase(name)}=${value}`]));
-    });
-    const given = takes.flatMap(([name, argument]) =>
-      badValues(test, title, name, argument).map((value) => line([], { [name]: value }))
-    );
-    const surplus = takes.some(([, each]) => each.many ?? each.optional) ? [] : [[...line([]), "surplus"]];
-    return [line(["--no-such-flag"]), ...flagged, ...given, ...surplus];
-  });
+      const given = takes.flatMap(([name, argument]) =>
+        badValues(test, title, name, argument).map((value) => line([], { [name]: value }))
+      );
+      const surplus = takes.some(([, each]) => each.many ?? each.optional) ? [] : [[...line([]), "surplus"]];
+      return [line(["--no-such-flag"]), ...flagged, ...given, ...surplus];
+    },
+  );
 }
 
 /** Runs the commands, two at a time. @returns a paragraph for each that crashed, hung, or changed something */

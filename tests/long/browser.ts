@@ -9,10 +9,15 @@ export const noChromium = "there is no chromium on the PATH or in CHROMIUM (Debi
 const flags = ["run", "--allow-all", "--quiet", "--no-check"];
 const ownCli = [Deno.execPath(), ...cliFlags];
 
-/** `cluster dashboard`, until it is disposed of. */
-export async function serveDashboard(args: readonly string[], env: Variables, [program = "", ...before] = ownCli) {
+/** Runs `cluster dashboard` until it is disposed of. */
+export function serveDashboard(args: readonly string[], env: Variables, cli = ownCli): ReturnType<typeof servePage> {
+  return servePage(["dashboard", "--url", ...args], env, cli);
+}
+
+/** Runs a verb that prints a page's link, until it is disposed of. */
+export async function servePage(args: readonly string[], env: Variables, [program = "", ...before] = ownCli) {
   const child = new Deno.Command(program, {
-    args: [...before, "dashboard", "--url", ...args],
+    args: [...before, ...args],
     env: withOwnHome(env),
     stdin: "null",
     stdout: "piped",
@@ -22,7 +27,7 @@ export async function serveDashboard(args: readonly string[], env: Variables, [p
   const reader = child.stdout.getReader();
   const link = new TextDecoder().decode((await reader.read()).value).trim();
   await reader.cancel();
-  if (link === "") throw new Error(`cluster dashboard: exit ${(await child.status).code}\n${await said}`);
+  if (link === "") throw new Error(`cluster ${args[0]}: exit ${(await child.status).code}\n${await said}`);
   return {
     link,
     pid: child.pid,

@@ -2,6 +2,7 @@
  * Builds `dist/`, the whole content of the npm package: the program as JavaScript with unchanged line numbers, and type
  * declarations. npm runs this (`prepare`) before packing a checkout or installing from a repository.
  */
+import { globSync } from "node:fs";
 import { addOnDefinitions } from "../../cluster/host/addons/addon_list.ts";
 import { manualPage } from "../../cli/man.ts";
 import { manualText } from "../../cli/man_words.ts";
@@ -58,6 +59,7 @@ async function build(root: string): Promise<string> {
     await write(path.replace(/ts$/, "d.ts"), rewriteImportsToJs(text));
   }
   for (const [name, gzipped] of await buildPage()) await write(`${builtPageDirectory}/${name}.gz`, gzipped);
+  for (const path of globSync("examples/demo/**/*.yaml", { cwd: root })) await write(path, read(path));
   await writeApiModelTypings(write);
   const imports = runtimeImports(settings, from(files));
   const vendored = {

@@ -10,6 +10,9 @@ export interface HeatMapCell {
   readonly name: string;
   /** `absent` means that the Node does not exist or that the user may not read it. */
   state: "ready" | "notReady" | "cordoned" | "absent";
+  zone: string;
+  /** A node that is not ready may be cordoned too. */
+  isCordoned: boolean;
   allocatable: ResourceAmounts;
   readonly requested: ResourceAmounts;
   unready: number;
@@ -32,6 +35,10 @@ export class NodeUsageTracker {
     const cell = this.#cell(metadata?.name ?? "");
     const isReady = status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
     cell.state = isGone ? "absent" : !isReady ? "notReady" : spec?.unschedulable ? "cordoned" : "ready";
+    [cell.zone, cell.isCordoned] = [
+      metadata?.labels?.["topology.kubernetes.io/zone"] ?? "",
+      spec?.unschedulable === true,
+    ];
     const { pods = "0", cpu = "0", memory = "0" } = isGone ? {} : status?.allocatable ?? {};
     cell.allocatable = { pods: parseInteger(pods), cpu: parseMilli(cpu), memory: parseInteger(memory) };
     this.#changedCells.add(cell);
@@ -73,7 +80,15 @@ export class NodeUsageTracker {
 
   #cell(name: string): HeatMapCell {
     const cell: HeatMapCell = this.#cells.get(name) ??
-      { name, state: "absent", allocatable: zeroAmounts(), requested: zeroAmounts(), unready: 0 };
+      {
+        name,
+        state: "absent",
+        zone: "",
+        isCordoned: false,
+        allocatable: zeroAmounts(),
+        requested: zeroAmounts(),
+        unready: 0,
+      };
     this.#cells.set(name, cell);
     return cell;
   }

@@ -10,7 +10,7 @@ export const pageDirectory = "addons/dashboard/page";
 export const builtPageDirectory = "addons/dashboard/built";
 
 const entries = ["main.tsx", "census_worker.ts"];
-const styles = ["theme", "layout", "controls", "map"];
+const styles = ["theme", "layout", "controls", "map", "stage"];
 
 /** Bundles the dashboard's page. This is fast enough that the output is not cached. */
 export async function buildPage(): Promise<PageFiles> {

@@ -45,8 +45,13 @@ export function deleteObject(object: KubeObject, transport: Transport): Promise<
   return send("DELETE", object, transport);
 }
 
+/** Whether the API says that there is no such object. Any other failure gives false. */
+export async function isAbsent(object: KubeObject, transport: Transport): Promise<boolean> {
+  return (await send("GET", object, transport))?.isEarly ?? false;
+}
+
 async function send(
-  method: "PATCH" | "DELETE",
+  method: "GET" | "PATCH" | "DELETE",
   object: KubeObject,
   transport: Transport,
 ): Promise<ApplyFailure | null> {
@@ -61,8 +66,8 @@ async function send(
   const { name = "", namespace = "default" } = metadata;
   const namespacePath = servedResource.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
   const path = `${base}${namespacePath}/${servedResource.name}/${encodeURIComponent(name)}`;
-  const response = method === "DELETE"
-    ? await transport(`${path}?propagationPolicy=Background`, { method, headers })
+  const response = method !== "PATCH"
+    ? await transport(method === "GET" ? path : `${path}?propagationPolicy=Background`, { method, headers })
     : await transport(`${path}?fieldManager=cluster-up&force=true`, {
       method,
       headers: { ...headers, "content-type": "application/apply-patch+yaml" },

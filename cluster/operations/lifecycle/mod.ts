@@ -1,5 +1,5 @@
 /** Creating, resuming and removing clusters. */
-export { applyObjects } from "./apply_objects.ts";
+export { applyObjects, deleteObject, isAbsent } from "./apply_objects.ts";
 export { applyNodeSettings, readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";

@@ -60,7 +60,7 @@ export async function runLive(
           ? { schedulerProfiles: profilesFor(contender, workload) }
           : { scheduler: "none" },
       },
-      upWaitMs,
+      { waitMs: upWaitMs },
       platform,
     ),
   );

@@ -24,7 +24,7 @@ export function fullestWithRoom(gpuMilli: number, { shares }: FreeGpus): number 
 export class GpuDevices {
   readonly #deviceOfPod = new Map<string, object>();
   readonly #states = new Map<NodeInfo, NodeGpus>();
-  /** By the node's index: the largest request that it can serve, and its free thousandths in all. */
+  /** These hold, by a node's index, the largest request that it can serve and its free thousandths in all. */
   #columns = { largest: new Int32Array(), total: new Int32Array(), staticVersion: -1 };
 
   /** Derives a node's free GPUs from its pods, so that they also hold while preemption tries removing some. */

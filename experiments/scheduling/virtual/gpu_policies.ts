@@ -12,7 +12,7 @@ export interface GpuPolicy {
 
 /** The scores of this many kinds of pod are kept for each node. */
 const maxCachedKinds = 512;
-/** Its multiples spread evenly, so their fractions order the nodes without regard to their names. */
+/** Multiples of this ratio spread evenly, so their fractions order the nodes without regard to their names. */
 const goldenRatio = 1.618_033_988_75;
 
 /**

@@ -5,27 +5,43 @@ import { count, percent, t } from "../ui/words.ts";
 import type { NodeUsageFeed } from "./census_feed.ts";
 import { HeatMap } from "./heat_map.tsx";
 import { ControlPlane, Leaders } from "./plane.tsx";
+import { usePlane } from "./plane_feed.ts";
+import { Account, Requests, TourBar } from "./story.tsx";
+import { Zones } from "./zones.tsx";
 
 export function Overview({ feed }: { feed: NodeUsageFeed }) {
   const { identity, namespace, at } = useScope();
+  const [, setNews] = useState(feed.news);
+  const plane = usePlane();
   useEffect(() => feed.show(namespace, at), [namespace, at]);
-  return (
-    <div class="overview">
-      <h1 class="unseen">{t("Live map")}</h1>
-      <Workers feed={feed} />
-      {identity.hasPlane && at === null ? <ControlPlane /> : <Leaders />}
-      <Events namespace={namespace} title={t("Warnings")} fieldSelector="type=Warning" shownMax={4} />
-    </div>
-  );
-}
-
-function Workers({ feed }: { feed: NodeUsageFeed }) {
-  const [{ errors, changesPerSecond }, setNews] = useState(feed.news);
   useEffect(() => {
     feed.onNews = () => setNews(feed.news);
     feed.onNews();
     return () => void (feed.onNews = () => {});
   }, []);
+  const story = plane.view?.story;
+  return (
+    <>
+      <h1 class="unseen">{t("Live map")}</h1>
+      <div class="stage">
+        {story?.tour && <TourBar tour={story.tour} plane={plane} />}
+        <Zones feed={feed} plane={plane} />
+        {story && <Account lines={story.account} />}
+        {story?.tour && (
+          <div class="traffic">{story.traffic.map((each) => <Requests key={each.name} traffic={each} />)}</div>
+        )}
+      </div>
+      <div class="overview">
+        <Workers feed={feed} />
+        {identity.hasPlane && at === null ? <ControlPlane plane={plane} /> : <Leaders />}
+        <Events namespace={namespace} title={t("Warnings")} fieldSelector="type=Warning" shownMax={4} />
+      </div>
+    </>
+  );
+}
+
+function Workers({ feed }: { feed: NodeUsageFeed }) {
+  const { errors, changesPerSecond } = feed.news;
   const { nodes, pods } = feed.totals;
   const share = (what: "cpu" | "memory", unit: number, phrase: "{0} of {1} cores" | "{0} of {1} GiB") => {
     const { part, whole } = feed.totals[what];
@@ -68,20 +84,22 @@ interface TileProps {
 }
 
 function Tile({ title, part, whole, note, error, asPercent }: TileProps) {
+  // The last figures stay while the API fails, and are marked.
+  const isUnknown = Boolean(error) && whole === 0;
   return (
     <div class="card tile" role="group" aria-label={title}>
       <span>{title}</span>
       <b>
-        {error ? "–" : asPercent ? percent(part, whole) : (
+        {isUnknown ? "–" : asPercent ? percent(part, whole) : (
           <>
             {count(part)} <span>/ {count(whole)}</span>
           </>
         )}
       </b>
       <div class="bar">
-        <i style={{ width: whole > 0 && !error ? `${Math.round(100 * part / whole)}%` : 0 }} />
+        <i style={{ width: whole > 0 ? `${Math.round(100 * part / whole)}%` : 0 }} />
       </div>
-      <small>{error === null ? t("Loading…") : error ? t("Not available") : note}</small>
+      <small>{error === null ? t("Loading…") : isUnknown ? t("Not available") : error ? t("Stale") : note}</small>
     </div>
   );
 }

@@ -1,13 +1,11 @@
 import { useState } from "preact/hooks";
 import type { Lease } from "../../../../api/gen/types.ts";
-import { type ControlPlaneComponent, controlPlanePermissions, type ControlPlaneView, type Fault } from "../../types.ts";
-import { codeOf, fetchJson, messageOf, pause } from "../data/api.ts";
-import { useAction, useIsAllowed, useLiveList, useScope, useTask } from "../data/hooks.ts";
-import { Badge, Button, Card, Dialog, Problem, Table, Waiting } from "../ui/parts.tsx";
+import type { ControlPlaneComponent, Fault } from "../../types.ts";
+import { useLiveList, useScope } from "../data/hooks.ts";
+import { Badge, Button, Card, Dialog, Stale, Table, Waiting } from "../ui/parts.tsx";
 import { count, t } from "../ui/words.ts";
 import { Failover } from "./failover.tsx";
-
-const pollMs = { calm: 700, trial: 150, refused: 5_000 };
+import type { PlaneFeed } from "./plane_feed.ts";
 
 const stateLabels = {
   ready: "",
@@ -22,29 +20,15 @@ const componentRows = [
   ["controller-manager", t("Controller managers")],
 ] as const;
 
-export function ControlPlane() {
-  const [{ view, error }, set] = useState<{ view?: ControlPlaneView; error?: string }>({});
+export function ControlPlane({ plane }: { plane: PlaneFeed }) {
+  const { view, error, mayInject: mayInjectFaults } = plane;
   const [chosen, choose] = useState("");
-  const mayInjectFaults = useIsAllowed(controlPlanePermissions.inject);
-  const action = useAction();
-  useTask(async (signal) => {
-    while (!signal.aborted) {
-      try {
-        const view = await fetchJson<ControlPlaneView>("plane", { signal });
-        set({ view });
-        do await pause(view.trial?.outcome === null ? pollMs.trial : pollMs.calm); while (document.hidden);
-      } catch (error) {
-        if (!signal.aborted) set({ error: messageOf(error) });
-        await pause(codeOf(error) === 403 ? pollMs.refused : pollMs.calm);
-      }
-    }
-  }, [action.isBusy]);
   const title = t("Control plane");
   if (view === undefined) return <Card title={title}>{error ? <p class="notice plain">{error}</p> : <Waiting />}</Card>;
 
   function inject(fault: Fault["action"], target: string): void {
     choose("");
-    void action.run(() => fetchJson("faults", { body: { action: fault, target } satisfies Fault }));
+    plane.inject(fault, target);
   }
   const { components, faults } = view;
   const ofKind = (kind: string) => components.filter((each) => each.kind === kind);
@@ -64,7 +48,7 @@ export function ControlPlane() {
   return (
     <>
       <Card title={title} tools={tools}>
-        <Problem text={action.error} />
+        <Stale reason={error} />
         <div class="plane">
           {ofKind("store").length > 0 && <Ring members={ofKind("store")} onChoose={choose} />}
           <div class="ranks">

@@ -19,6 +19,13 @@ export function Problem({ text }: { text: string | undefined }) {
   return text ? <p class="notice bad" role="alert">{text}</p> : null;
 }
 
+/** Marks data that is kept while its source fails. The page keeps retrying. */
+export function Stale({ reason }: { reason: string }) {
+  return reason
+    ? <span class="badge warn" role="status" title={reason}>{t("No answer: this is the last known state")}</span>
+    : null;
+}
+
 export function Waiting({ error }: { error?: string }) {
   return error ? <Problem text={error} /> : <p class="empty">{t("Loading…")}</p>;
 }

@@ -1,0 +1,54 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isMirrorPod, isPodReady, isPodTerminal } from "../../../api/pods.ts";
+
+/** A pod as the map draws it. */
+export interface MapPod {
+  readonly name: string;
+  readonly namespace: string;
+  readonly node: string;
+  /** The name of its workload. */
+  readonly owner: string;
+  /** Such as `v2`, or "" if it has none. */
+  readonly revision: string;
+  /** An index into the map's colours. Each workload has two, which its revisions take in turn. */
+  readonly colour: number;
+  readonly state: "ready" | "starting" | "notReady" | "ending";
+}
+
+export const mapColours = 8;
+
+function stateOf(pod: Readonly<Pod>): MapPod["state"] {
+  if (pod.metadata?.deletionTimestamp !== undefined) return "ending";
+  if (isPodReady(pod)) return "ready";
+  return pod.status?.phase === "Running" ? "notReady" : "starting";
+}
+
+/** @param colourOf gives each workload a number that stays the same while others come and go */
+export function mapPodsOf(
+  pods: readonly Readonly<Pod>[],
+  replicaSets: readonly KubeObject[],
+  { showsSystem, colourOf }: { showsSystem: boolean; colourOf(owner: string): number },
+): MapPod[] {
+  const revisions = new Map(
+    replicaSets.map(({ metadata }) => [metadata?.uid, metadata?.annotations?.["deployment.kubernetes.io/revision"]]),
+  );
+  const isShown = (pod: Readonly<Pod>) =>
+    !isPodTerminal(pod) && (showsSystem || !isMirrorPod(pod) && !pod.metadata?.namespace?.startsWith("kube-"));
+  return pods.filter(isShown).map((pod): MapPod => {
+    const { name = "", namespace = "", labels = {}, ownerReferences: [reference] = [] } = pod.metadata ?? {};
+    const hash = labels["pod-template-hash"] ?? labels["controller-revision-hash"] ?? "";
+    const owner = reference === undefined || reference.kind === "Node"
+      ? name
+      : reference.name.replace(`-${hash || "\0"}`, "");
+    const number = revisions.get(reference?.uid);
+    const turn = Number(number ?? hash.charCodeAt(hash.length - 1)) - 1 || 0;
+    return {
+      ...{ name, namespace, owner, node: pod.spec?.nodeName ?? "", state: stateOf(pod) },
+      revision: number === undefined ? hash.slice(-3) : `v${number}`,
+      colour: (2 * colourOf(`${namespace}/${owner}`) + turn % 2) % mapColours,
+    };
+  }).sort((a, b) =>
+    b.owner.localeCompare(a.owner) || a.revision.localeCompare(b.revision) || a.name.localeCompare(b.name)
+  );
+}

@@ -1,0 +1,79 @@
+import type { Pod } from "../../../../api/gen/types.ts";
+import { isMirrorPod, isPodTerminal } from "../../../../api/pods.ts";
+import type { HeatMapCell } from "../../core/census.ts";
+import { api, codeOf, pause, withQuery } from "../data/api.ts";
+import { corePath } from "../data/kinds.ts";
+import { t } from "../ui/words.ts";
+import { type PlaneFeed, postFault } from "./plane_feed.ts";
+
+/** How long a drain retries the evictions that a disruption budget refuses. */
+const drainTimeoutMs = 120_000;
+
+function setCordon(name: string, unschedulable: true | null): Promise<unknown> {
+  return api(`/api/v1/nodes/${name}`, {
+    method: "PATCH",
+    type: "application/merge-patch+json",
+    body: { spec: { unschedulable } },
+  });
+}
+
+/** Drains with the user's own rights. Like kubectl, it leaves the pods of DaemonSets, and refuses to lose a pod for good. */
+async function drain(names: readonly string[]): Promise<void> {
+  for (const name of names) await setCordon(name, true);
+  const deadline = Date.now() + drainTimeoutMs;
+  for (const name of names) {
+    const { items } = await api<{ items: Pod[] }>(
+      withQuery(corePath("pods"), { fieldSelector: `spec.nodeName=${name}` }),
+    );
+    const pods = items.filter((pod) =>
+      !isMirrorPod(pod) && !isPodTerminal(pod) && pod.metadata?.ownerReferences?.[0]?.kind !== "DaemonSet"
+    );
+    const bare = pods.find(({ metadata }) => !metadata?.ownerReferences?.length);
+    if (bare !== undefined) {
+      throw new Error(t("{0} has no controller that would replace it", bare.metadata?.name ?? ""));
+    }
+    await Promise.all(pods.map(async ({ metadata: { name, namespace } = {} }) => {
+      const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
+      for (;; await pause(1_000)) {
+        const error = await api(`${corePath("pods", { name, namespace })}/eviction`, { body }).then(
+          () => null,
+          (error) => error,
+        );
+        if (error === null || codeOf(error) === 404) return;
+        if (codeOf(error) !== 429 || Date.now() > deadline) throw error;
+      }
+    }));
+  }
+}
+
+interface PlaceActionsProps {
+  /** The name in the buttons' labels, and the target of `chaos`. */
+  readonly name: string;
+  readonly target: string;
+  readonly nodes: readonly HeatMapCell[];
+  readonly plane: PlaneFeed;
+  readonly mayDrain: boolean;
+}
+
+/** Renders the buttons of a node or a zone. Only Drain and Heal exist for a cluster of another machine. */
+export function PlaceActions({ name, target, nodes, plane, mayDrain }: PlaceActionsProps) {
+  const mayBreak = plane.view !== undefined && plane.mayInject;
+  const cordoned = nodes.filter(({ isCordoned }) => isCordoned);
+  async function heal(): Promise<void> {
+    if (mayBreak) await postFault("heal", target);
+    for (const { name } of cordoned) await setCordon(name, null);
+  }
+  const button = (words: string, isEnabled: boolean, onClick: () => void, look = "") => (
+    <button type="button" class={look} aria-label={`${words} ${name}`} disabled={!isEnabled} onClick={onClick}>
+      {words}
+    </button>
+  );
+  return (
+    <div class="actions">
+      {plane.view && button(t("Kill"), mayBreak, () => plane.inject("kill", target), "danger")}
+      {plane.view && button(t("Cut off"), mayBreak, () => plane.inject("isolate", target))}
+      {button(t("Drain"), mayDrain, () => plane.run(() => drain(nodes.map(({ name }) => name))))}
+      {button(t("Heal"), mayBreak || mayDrain && cordoned.length > 0, () => plane.run(heal))}
+    </div>
+  );
+}

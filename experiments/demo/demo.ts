@@ -1,0 +1,133 @@
+/** Sets up `sauropod demo`: a temporary cluster in three zones, an application, steady traffic and a tour. */
+import type { StoryView } from "../../addons/dashboard/mod.ts";
+import { directoryState } from "../../cluster/directory/mod.ts";
+import { chooseRuntime } from "../../cluster/host/runtime/mod.ts";
+import type { AddOn, ClusterSpec, ManifestObject } from "../../cluster/model/mod.ts";
+import { readManifests } from "../../cluster/operations/lifecycle/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { programFile } from "../../platform/program/mod.ts";
+import { StepRunner } from "../driver/steps.ts";
+import { experimentFormat } from "../file/fields.ts";
+import { readExperiment } from "../file/read.ts";
+import { liveSubject, temporaryCluster } from "../subjects/live.ts";
+import { applicationOf } from "../survey/losses.ts";
+import { Story, type StoryRecorder } from "./story.ts";
+import { Tour } from "./tour.ts";
+import { readTour, type TourStep } from "./tour_files.ts";
+
+export interface DemoOptions {
+  /** The manifests of the user's own application. */
+  readonly file: string | undefined;
+  /** A directory of experiment files, or a single one. */
+  readonly tour: string | undefined;
+  readonly workers: number;
+  readonly simulated: boolean;
+  readonly waitMs: number;
+}
+
+export interface DemoDeps {
+  readonly platform: Platform;
+  readonly recorder: StoryRecorder | undefined;
+  readonly enableAddOn: (spec: ClusterSpec, name: AddOn) => Promise<void>;
+  readonly onNote: (line: string) => void;
+}
+
+export interface Demo extends AsyncDisposable {
+  readonly spec: ClusterSpec;
+  readonly story: Story;
+  readonly tour: Tour;
+  view(): StoryView;
+}
+
+/** More Services than this would not fit on the page. */
+const maxServices = 2;
+
+/** @throws CliError for a bad file, before anything is created */
+export async function startDemo(
+  options: DemoOptions,
+  { platform, recorder, enableAddOn, onNote }: DemoDeps,
+): Promise<Demo> {
+  const objects = await readManifests([{ path: options.file ?? programFile("examples/demo/app.yaml") }]);
+  const { services, workloads } = applicationOf(objects);
+  if (workloads.length === 0) {
+    throw usageError(`Cannot use ${options.file}: it has no Deployment, StatefulSet or DaemonSet`);
+  }
+  const shown = options.file === undefined
+    ? services.filter(({ name }) => name === "service/web")
+    : services.slice(0, maxServices);
+  if (shown.length === 0) onNote("no Service of the file selects its pods, so there is no traffic");
+  const fields = {
+    ...experimentFormat,
+    // A laptop that also runs a browser and a video call delays some requests by a second.
+    traffic: shown.map(({ traffic }) => ({
+      ...traffic,
+      timeout: "2s",
+      ...options.file === undefined && { path: "/" },
+    })),
+    steps: [{ sleep: "1s" }],
+  };
+  const { traffic, containers } = (await readExperiment(JSON.stringify(fields), "the demo")).variants[0] ?? {};
+  const steps = await tourOf(options, (shown[0]?.workloads[0] ?? workloads[0])?.name ?? "");
+
+  const { runtime, obstacles } = options.simulated ? { runtime: "hollow", obstacles: [] } : await chooseRuntime("auto");
+  const isSimulated = runtime !== "container";
+  if (isSimulated) onNote(["The pods are simulated, and so are their requests", ...obstacles.slice(0, 1)].join(". "));
+  await using stack = new AsyncDisposableStack();
+  const request = {
+    ...{ name: await freeName(platform), controlPlanes: 3, workers: options.workers, zones: 3, hollowNodes: 0 },
+    ...{ runtime: isSimulated ? "hollow" : "container", timers: "fast", port: undefined } as const,
+  };
+  const { spec } = stack.use(
+    await temporaryCluster(request, { waitMs: options.waitMs, defersStandbys: true }, platform),
+  );
+  const subject = stack.use(liveSubject(spec, platform));
+  const story = stack.use(new Story(subject, recorder));
+  const { signal } = new AbortController();
+  const times = containers ?? { startMs: 0, stopMs: 0 };
+  const runner = new StepRunner({ subject, view: story.view, timeline: story.timeline, containers: times, signal });
+  await Promise.all([story.start(), runner.apply(servicesFirst(objects))]);
+  for (const each of traffic ?? []) stack.use(await story.send(each));
+  const stop = stack.adopt(new AbortController(), (each) => each.abort());
+  const ready = poll(
+    platform,
+    { timeoutMs: options.waitMs, intervalMs: 250, signal: stop.signal },
+    async () =>
+      (await subject.cluster.states({ withLeases: false })).every(({ state }) => state === "ready") &&
+      story.snapshot().traffic.length >= Math.min(1, shown.length),
+  ).catch(() => {});
+  const tour = stack.use(new Tour(steps, { subject, story, ready, enableAddOn: (name) => enableAddOn(spec, name) }));
+  stack.defer(() => story.close());
+  const cleanUp = stack.move();
+  return {
+    ...{ spec, story, tour },
+    view: () => ({ ...story.snapshot(), isSimulated, tour: tour.view() }),
+    [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
+  };
+}
+
+/** A container finds only those Services in its environment that existed when it started. */
+function servicesFirst(objects: readonly ManifestObject[]): ManifestObject[] {
+  return objects.toSorted((a, b) => Number(b.object.kind === "Service") - Number(a.object.kind === "Service"));
+}
+
+/** For the user's application, the built-in tour loses the steps that bring manifests, and the others aim at `workload`. */
+function tourOf({ file, tour }: DemoOptions, workload: string): Promise<TourStep[]> {
+  if (tour !== undefined) return readTour(tour);
+  return readTour(programFile("examples/demo/tour"), (source) => {
+    if (file === undefined) return source;
+    if (/thumbs|broken/.test(source)) return null;
+    return source.replaceAll("deployment/web", workload).replace(/^cluster:.*\n/m, "").replace(
+      /^ +- \{ service: web.*\n/m,
+      "",
+    );
+  });
+}
+
+async function freeName({ disk }: Platform): Promise<string> {
+  for (let number = 1;; number++) {
+    const name = number === 1 ? "demo" : `demo-${number}`;
+    if (await directoryState(name, disk) === "absent") return name;
+  }
+}

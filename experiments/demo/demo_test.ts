@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { englishOf } from "../../addons/dashboard/mod.ts";
+import type { Fault } from "../../cluster/host/faults/mod.ts";
+import { programFile } from "../../platform/program/mod.ts";
+import { requireSound } from "../pipeline.ts";
+import { commandOf } from "./commands.ts";
+import { Narrator } from "./narrator.ts";
+import { readTour } from "./tour_files.ts";
+
+Deno.test("the account of a lost node counts its silence in one line, merges its pods' events, and ends with the totals", () => {
+  const narrator = new Narrator(0);
+  const kill: Fault = {
+    owner: "user",
+    verb: "kill",
+    targets: ["worker-2"],
+    lines: [],
+    outages: [{ scope: "node", name: "worker-2", state: "off" }],
+  };
+  narrator.faults(0, [kill]);
+  for (const ms of [1_000, 3_200]) narrator.silences(ms, new Map([["worker-2", ms]]), 4_000);
+  for (const [ms, failed] of [[1_000, 14], [4_000, 20], [5_000, 0]] as const) {
+    narrator.requests(ms, "web", { ok: 5, failed });
+  }
+  narrator.event({ atMs: 4_100, event: "NotReady", object: "node/worker-2", cause: "" }, "");
+  for (const pod of ["a", "b"]) {
+    narrator.event({ atMs: 6_000, event: "evicted", object: `pod/${pod}`, cause: "" }, "web");
+  }
+  narrator.requests(7_500, "web", { ok: 5, failed: 0 });
+  assert.deepEqual([narrator.conclude(8_000), narrator.conclude(10_000)], [false, true]);
+  narrator.faults(11_000, []);
+  assert.deepEqual(narrator.lines.map(englishOf), [
+    "worker-2 loses power",
+    "worker-2 has been silent for 3 s; at 4 s it is NotReady",
+    "Requests to web begin to fail",
+    "worker-2 is NotReady",
+    "web: 2 pods are evicted",
+    "Requests to web succeed again",
+    "Pods moved: 2. Requests failed: 34.",
+    "worker-2 is healed",
+  ]);
+});
+
+Deno.test("the account tells when the store has a majority, when it has none, and who is elected", () => {
+  const narrator = new Narrator(0);
+  for (const [running, leader] of [[3, "store-0"], [2, ""], [2, "store-1"], [1, ""], [3, "store-1"]] as const) {
+    narrator.store(0, { leader, running, members: 3 });
+  }
+  assert.deepEqual(narrator.lines.map(({ sentence }) => sentence), ["majority", "storeLeader", "minority", "majority"]);
+});
+
+Deno.test("each step of the built-in tour is a sound experiment, with words in both languages and its commands", async () => {
+  const steps = await readTour(programFile("examples/demo/tour"));
+  await requireSound({ file: "tour" }, steps.map(({ variant }) => ({ name: "", variant, system: "live" })));
+  assert.ok(steps.length === 8 && steps.every(({ title, text }) => title.en !== title.zh && text.en !== text.zh));
+  const commands = (index: number) => steps[index]?.variant.steps.flatMap((step) => commandOf(step) ?? []);
+  assert.deepEqual(commands(2), ["kubectl apply -f web-broken.yaml", "kubectl rollout undo deployment/web"]);
+  assert.deepEqual(commands(6), ["sauropod chaos kill leader --for 10s"]);
+});

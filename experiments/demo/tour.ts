@@ -1,0 +1,125 @@
+/** Plays the steps of a tour, one at a time, on the cluster of a story. */
+import type { TourView } from "../../addons/dashboard/mod.ts";
+import { basename } from "node:path";
+import { errorMessage } from "../../base/errors.ts";
+import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
+import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import { StepRunner } from "../driver/steps.ts";
+import type { Variant } from "../file/types.ts";
+import type { Subject } from "../subjects/subject.ts";
+import { commandOf } from "./commands.ts";
+import type { Story } from "./story.ts";
+import type { TourStep } from "./tour_files.ts";
+
+export interface TourDeps {
+  readonly subject: Subject;
+  readonly story: Story;
+  /** Resolves when the whole control plane runs. The first step waits for that. */
+  readonly ready: Promise<unknown>;
+  readonly enableAddOn: (name: AddOn) => Promise<void>;
+}
+
+/** How long the end of a step waits for the cluster to become quiet, so that its summary is complete. */
+const settleMs = 15_000;
+
+export class Tour implements AsyncDisposable {
+  readonly #steps: readonly TourStep[];
+  readonly #deps: TourDeps;
+  #at: Pick<TourView, "index" | "state" | "command"> = { index: -1, state: "done", command: "" };
+  #playing = { abort: new AbortController(), ended: Promise.resolve() };
+  #isClosed = false;
+
+  constructor(steps: readonly TourStep[], deps: TourDeps) {
+    [this.#steps, this.#deps] = [steps, deps];
+  }
+
+  view(): TourView {
+    return { ...this.#at, steps: this.#steps.map(({ title, text }) => ({ title, text })) };
+  }
+
+  /** Ends and heals the present step, and then plays this one. @returns whether there is such a step */
+  play(index: number): boolean {
+    const step = this.#steps[index];
+    if (step === undefined || this.#isClosed) return false;
+    const [before, abort] = [this.#playing, new AbortController()];
+    before.abort.abort();
+    const at = this.#at = { index, state: "running" as TourView["state"], command: "" };
+    const ended = before.ended.then(async () => {
+      const { story, subject: { platform } } = this.#deps;
+      story.isHeld = true;
+      try {
+        await this.#perform(step.variant, abort.signal, (command) => at.command = command);
+        await poll(
+          platform,
+          { timeoutMs: settleMs, intervalMs: 250, signal: abort.signal },
+          () => story.narrator.conclude(platform.clock.monotonic()),
+        );
+        at.state = "done";
+      } catch (error) {
+        at.state = "failed";
+        const said = { sentence: "stepFailed", values: [errorMessage(error)], tone: "bad" } as const;
+        if (!abort.signal.aborted) story.narrator.say(platform.clock.monotonic(), said);
+      }
+      story.narrator.conclude(platform.clock.monotonic(), true);
+      story.isHeld = false;
+    });
+    this.#playing = { abort, ended };
+    return true;
+  }
+
+  async #perform(
+    { cluster, containers, traffic, steps }: Variant,
+    signal: AbortSignal,
+    onCommand: (text: string) => void,
+  ): Promise<void> {
+    const { subject, story, ready, enableAddOn } = this.#deps;
+    const { view, timeline, narrator } = story;
+    const { clock } = subject.platform;
+    const announce = (command: string) => {
+      onCommand(command);
+      narrator.say(clock.monotonic(), { sentence: "command", values: [command], tone: "plain" });
+      narrator.disturb(clock.monotonic());
+    };
+    await ready;
+    signal.throwIfAborted();
+    await using undo = new AsyncDisposableStack();
+    for (const name of cluster?.request.addons ?? []) {
+      if (name === "none") continue;
+      announce(`sauropod addons enable ${name}`);
+      await enableAddOn(name);
+    }
+    const runner = new StepRunner({ subject, view, timeline, containers, signal });
+    const added = await this.#missingOf(cluster?.objects ?? []);
+    if (added[0] !== undefined) announce(`kubectl apply -f ${basename(added[0].file)}`);
+    undo.defer(async () => {
+      for (const { object } of this.#isClosed ? [] : added.toReversed()) await deleteObject(object, subject.transport);
+    });
+    await runner.apply(added);
+    for (const each of traffic) if (!story.sends(each.name)) undo.use(await story.send(each));
+    undo.defer(async () => {
+      if (this.#isClosed) return;
+      await runner.healAll();
+      await runner.undo();
+    });
+    for (const given of steps) {
+      const step = runner.resolved(given);
+      const command = commandOf(step);
+      if (command !== null) announce(command);
+      await runner.run(step);
+    }
+  }
+
+  /** Returns the objects that the cluster lacks. A step adds those, and removes them again when it ends. */
+  async #missingOf(objects: readonly ManifestObject[]): Promise<ManifestObject[]> {
+    const missing: ManifestObject[] = [];
+    for (const each of objects) if (await isAbsent(each.object, this.#deps.subject.transport)) missing.push(each);
+    return missing;
+  }
+
+  /** Abandons the present step. Its faults end with the cluster. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
+    this.#playing.abort.abort();
+  }
+}

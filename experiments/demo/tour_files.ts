@@ -1,0 +1,48 @@
+/** Reads the steps of a tour, each of which is an experiment file. */
+import { basename } from "node:path";
+import type { TourStepView } from "../../addons/dashboard/mod.ts";
+import { parseYaml } from "../../api/codec/mod.ts";
+import { getPath, text } from "../../api/json_value.ts";
+import { readUserFile, usageError } from "../../cluster/system/mod.ts";
+import { readExperiment } from "../file/read.ts";
+import type { Variant } from "../file/types.ts";
+
+export interface TourStep extends TourStepView {
+  readonly variant: Variant;
+}
+
+const maxSteps = 100;
+
+/** Reads a file, or those of a directory in the order of their names. @param edit changes each text, or drops it @throws CliError */
+export async function readTour(
+  path: string,
+  edit: (source: string) => string | null = (source) => source,
+): Promise<TourStep[]> {
+  const isDirectory = await Deno.stat(path).then(({ isDirectory }) => isDirectory, () => false);
+  const names = isDirectory ? (await Array.fromAsync(Deno.readDir(path))).map(({ name }) => name) : [];
+  const files = isDirectory
+    ? names.filter((name) => /^[^.].*\.ya?ml$/.test(name)).sort(new Intl.Collator("en", { numeric: true }).compare).map(
+      (name) => `${path}/${name}`,
+    )
+    : [path];
+  if (files.length === 0 || files.length > maxSteps) {
+    throw usageError(`A tour has 1 to ${maxSteps} YAML files, and ${path} has ${files.length}`);
+  }
+  const steps: TourStep[] = [];
+  for (const file of files) {
+    const source = edit(await readUserFile(file));
+    if (source === null) continue;
+    const { variants: [variant, second] } = await readExperiment(source, file);
+    if (variant === undefined || second !== undefined) {
+      throw usageError(`Cannot use ${file}: a step of a tour has no vary`);
+    }
+    const note = (key: string) => text(getPath(parseYaml(source).value, "metadata", "annotations", key));
+    const title = note("title") || basename(file).replace(/\.ya?ml$/, "");
+    steps.push({
+      variant,
+      title: { en: title, zh: note("title.zh") || title },
+      text: { en: note("text"), zh: note("text.zh") || note("text") },
+    });
+  }
+  return steps;
+}

@@ -1,0 +1,102 @@
+/**
+ * Plays the whole tour of the demo at LINK by key, and checks the page against KUBECTL. It prints the requests
+ * that the page counted. With PICTURES, it saves a screenshot of each step there.
+ */
+import assert from "node:assert/strict";
+import { given, launch } from "./browser.ts";
+import { kubectl, Visitor } from "./visitor.ts";
+
+/** Each step has a sentence that shows its point, and a pattern for its summary. */
+const steps: readonly (readonly [title: string, moment: RegExp, summary: RegExp])[] = [
+  ["1/8 Self-healing", /web: a new pod is placed/, /moved: 0/],
+  ["2/8 A rolling update", /web: .* ending/, /moved: 0/],
+  ["3/8 A bad update is rolled back", /^(starting|not ready)$/, /moved: 0/],
+  ["4/8 Scaling on load", /^thumbs v1$/, /moved: 0/],
+  ["5/8 A node is lost", /has been silent for [23] s; at 4 s/, /moved: [1-9].*failed: [1-9]/],
+  ["6/8 A zone is lost", /^store-\d down$/, /moved: [1-9].*failed: [1-9]/],
+  ["7/8 The store loses its leader", /^store-\d down$/, /moved: 0/],
+  ["8/8 Two stores of three, then one", /1 of 3 stores runs/, /failed: [1-9]/],
+];
+
+await using browser = await launch();
+await using admin = await Visitor.at(given("LINK"), browser);
+const { page } = admin;
+await page.setViewportSize({ width: 1280, height: 720 });
+const [pictures, tour, zones] = [Deno.env.get("PICTURES"), admin.find("region", "Tour"), admin.find("region", "Zones")];
+const picture = (name: string) => pictures && page.screenshot({ path: `${pictures}/${name}.png` });
+
+async function matchesApi(): Promise<void> {
+  const lines = (...words: string[]) => words.filter((each) => each !== "").sort().join();
+  for (let tries = 1;; tries++) {
+    const shown = await zones.locator(".pod").evaluateAll((pods) =>
+      pods.map((pod) => `${pod.getAttribute("title")}@${pod.closest(".node")?.getAttribute("aria-label")}`)
+    );
+    const listed = kubectl("get pods -o", 'jsonpath={range .items[*]}{.metadata.name}{"@"}{.spec.nodeName}{" "}{end}');
+    if (lines(...shown) === lines(...listed.split(" "))) return;
+    assert.ok(tries < 20, `the map has ${shown}, and the API ${listed}`);
+    await page.waitForTimeout(500);
+  }
+}
+
+try {
+  await admin.sees(/\d+ req\/s/, zones);
+  await picture("0");
+  for (const [i, [title, moment, summary]] of steps.entries()) {
+    await page.keyboard.press("ArrowRight");
+    await admin.sees(title, tour);
+    await admin.sees(
+      moment,
+      i === 2 || i === 3 || i === 5 || i === 6 ? zones : page.locator(".account li:nth-child(-n+3)"),
+    );
+    if (i === 3) await zones.getByText("thumbs v1").nth(2).waitFor();
+    if (pictures && i !== 4) await page.waitForTimeout(i < 2 ? 500 : 3_500);
+    await picture(`${i + 1}`);
+    await admin.sees(/^(Done|Failed)$/, tour);
+    assert.match(await tour.innerText(), /Done/);
+    assert.match(await page.locator(".account .summary").first().innerText(), summary);
+    await matchesApi();
+    const bottom = await page.locator(".stage").evaluate((stage) => stage.getBoundingClientRect().bottom + scrollY);
+    assert.ok(bottom <= 720, `the map ends at ${bottom}`);
+    console.log(`${Math.round(performance.now() / 1000)} s: ${title}`);
+  }
+
+  await admin.click("Cut off worker-1");
+  await admin.sees("worker-1 is NotReady", page.locator(".account li:nth-child(-n+4)"));
+  await admin.audit();
+  await admin.click("Heal worker-1");
+  await admin.sees("worker-1 is Ready again", page.locator(".account li:nth-child(-n+4)"));
+  await admin.click("Drain zone-c");
+  await admin.find("group", "worker-3").locator(".pod").first().waitFor({ state: "detached" });
+  assert.equal(kubectl("get node worker-3 -o jsonpath={.spec.unschedulable}"), "true");
+  await admin.click("Heal zone-c");
+  await admin.sees("0 cordoned");
+
+  kubectl("create serviceaccount guest");
+  await using guest = await admin.stranger();
+  await guest.signIn(kubectl("create token guest"));
+  await guest.sees('cannot list resource "components"');
+  for (const body of [{ action: "tour", target: "0" }, { action: "kill", target: "zone=zone-a" }]) {
+    assert.equal(await guest.tries("POST", "faults", body), 403);
+  }
+
+  await page.route("**/plane", (route) => route.abort());
+  await admin.sees("this is the last known state", zones);
+  await admin.sees("8/8", tour);
+  await page.unroute("**/plane");
+  console.log((await admin.find("region", "Requests to web").innerText()).replaceAll(",", ""));
+  for (const [theme, language] of [["dark", "en"], ["dark", "zh"], ["light", "zh"]] as const) {
+    await page.evaluate((items) => Object.entries(items).forEach((each) => localStorage.setItem(...each)), {
+      theme,
+      language,
+    });
+    await page.reload();
+    await page.locator(".requests").first().waitFor();
+    await page.locator(".pod").first().waitFor();
+    await admin.audit();
+    await picture(`${theme}-${language}`);
+  }
+} catch (error) {
+  await picture("failure");
+  console.error(error, `\nThe page:\n${await page.locator(".stage").innerText()}`);
+  Deno.exitCode = 1;
+}
