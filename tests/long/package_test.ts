@@ -91,6 +91,11 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 
+  await t.step("the package benchmarks a trace", async () => {
+    const trace = [`${root}examples/jobs.csv`, "--nodes=12", "--node-shape=cpu=64,memory=256Gi,gpu=8"];
+    assert.match(await sauropod(project, "bench", ...trace, "--virtual"), /GPUs allocated/);
+  });
+
   await t.step("a second build does nothing while no file has changed", async () => {
     assert.match(await inside(repository, "npm", "run", "prepare"), /up to date/);
   });

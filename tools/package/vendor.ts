@@ -20,7 +20,10 @@ export async function vendorDependencies(
     const name = specifier.replace(/^@|\.js$/g, "").replaceAll("/", "-");
     // The exports are listed by name, because `export *` would lose those of a CommonJS package.
     const names = Object.keys(await import(specifier)).filter((each) => /^(?!default$|__esModule$)[\w$]+$/.test(each));
-    const text = `import "${specifier}";\nexport { ${names.join(", ")} } from "${specifier}";\n`;
+    // The bundler may choose an ES build that has no default export, where Deno has chosen the CommonJS one.
+    const text = `import * as all from "${specifier}";
+      export default Reflect.get(all, "default") ?? all;
+      export { ${names.join(", ")} } from "${specifier}";`;
     await Deno.writeTextFile(`${scratch}/${name}.js`, text);
     entries.push(`${scratch}/${name}.js`);
     mapped[specifier] = `./vendor/${name}.js`;
