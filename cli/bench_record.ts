@@ -2,7 +2,7 @@
 import { ApiError, createRestClient, createTransport, TransportError } from "../client/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { exitCode, failedError } from "../cluster/system/mod.ts";
-import { writeFiles } from "../experiments/common/output_files.ts";
+import { refuseToReplace, writeFiles } from "../experiments/common/output_files.ts";
 import { accessFor, recordTrace } from "../experiments/scheduling/record.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, printNote } from "./output.ts";
@@ -23,14 +23,20 @@ export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions):
     const transport = createTransport(access, platform);
     using _closing = { [Symbol.dispose]: transport.close };
     const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
+    for (const name of ["pods.csv", "nodes.csv"]) await refuseToReplace(`${out}/${name}`, null);
     await writeFiles(out, {});
     if (forMs > 0) printNote(`recording ${access.endpoints[0]}; Ctrl-C ends it early`);
-    const { pods, nodes, files } = await recordTrace(client, { forMs, signal }, platform).catch((cause) => {
-      if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
-      throw failedError(`Cannot read the pods and nodes of ${access.endpoints[0]}: ${cause.message}`, { cause });
-    });
+    const { pods, nodes, restrictedNodes, files } = await recordTrace(client, { forMs, signal }, platform).catch(
+      (cause) => {
+        if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
+        throw failedError(`Cannot read the pods and nodes of ${access.endpoints[0]}: ${cause.message}`, { cause });
+      },
+    );
     await writeFiles(out, files);
     ok(`recorded ${pods} pods and ${nodes} nodes`);
+    if (restrictedNodes > 0) {
+      printNote(`cordoned or tainted nodes, which a replay fills like others: ${restrictedNodes}`);
+    }
     printNote(`deno task cluster bench ${out}/pods.csv --nodes-file ${out}/nodes.csv --virtual replays them`);
     return exitCode.ok;
   }, "writing the trace");

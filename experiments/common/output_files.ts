@@ -15,3 +15,15 @@ export async function writeFiles(
     throw usageError(`Cannot write to ${directory}: ${systemFailure(cause).reason}`, { cause });
   }
 }
+
+/**
+ * Protects a user's file that has the name of an output.
+ * @param ownStart the start of such a file that may be replaced, or null if none may
+ * @throws CliError
+ */
+export async function refuseToReplace(path: string, ownStart: string | null): Promise<void> {
+  using file = await Deno.open(path).catch(() => null);
+  const start = new Uint8Array(ownStart?.length ?? 1);
+  if (!await file?.read(start).catch(() => null) || new TextDecoder().decode(start) === ownStart) return;
+  throw usageError(`${path} exists, and would be replaced`, { hint: "give another --out, or move the file" });
+}

@@ -215,3 +215,18 @@ Deno.test("pairedDifference() uses Student's quantiles, and claims a difference 
   );
   assert.ok(claims.filter(Boolean).length <= 32, `${claims.filter(Boolean).length}`);
 });
+
+Deno.test("--out replaces earlier results, but not a trace called pods.csv", async () => {
+  const out = await Deno.makeTempDir();
+  const hooks = { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} };
+  const run = () => runBench({ virtual: true, pods: 1, nodes: 1, out }, hooks);
+  try {
+    await run();
+    await run();
+    await Deno.writeTextFile(`${out}/pods.csv`, "name,cpu\na,1\n");
+    await assert.rejects(run, /pods.csv exists/);
+    assert.equal(await Deno.readTextFile(`${out}/pods.csv`), "name,cpu\na,1\n");
+  } finally {
+    await Deno.remove(out, { recursive: true });
+  }
+});

@@ -16,6 +16,8 @@ import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zon
 export interface RecordedTrace {
   readonly pods: number;
   readonly nodes: number;
+  /** The number of nodes whose cordon or taints the trace does not keep. */
+  readonly restrictedNodes: number;
   readonly files: { readonly "pods.csv": string; readonly "nodes.csv": string };
 }
 
@@ -63,7 +65,10 @@ function nodeRow(node: Readonly<Node>): Row {
 
 /** Times are Unix milliseconds. The API's have whole seconds, so those of the watch are used where there are any. */
 interface PodLife {
+  /** The part of the life before the origin is cut off. */
   readonly row: (originMs: number) => Row;
+  readonly nodeName: string;
+  readonly isPinned: boolean;
   readonly createdMs: number;
   readonly boundMs: number | undefined;
   readonly endedMs: number | undefined;
@@ -81,12 +86,16 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
   const endedMs = before?.endedMs ??
     (isGone || isPodTerminal(pod) ? seenMs ?? Math.max(createdMs, ...finishes) : undefined);
   const { cpu, memory, gpuMilli, models } = demandOf(pod);
-  const isPinned = metadata?.ownerReferences?.some(({ kind }) => kind === "DaemonSet" || kind === "Node");
+  const isPinned = metadata?.ownerReferences?.some(({ kind }) => kind === "DaemonSet" || kind === "Node") ?? false;
   const group = spec?.schedulingGroup?.podGroupName;
-  const durationMs = endedMs === undefined ? "" : Math.max(0, Math.round(endedMs - (boundMs ?? createdMs)));
+  const since = (fromMs: number, toMs: number) => Math.max(0, Math.round(toMs - fromMs));
+  const timesFrom = (originMs: number) => [
+    since(originMs, createdMs),
+    endedMs === undefined ? "" : since(Math.max(originMs, boundMs ?? createdMs), endedMs),
+  ];
   // System pods have priorities that no other PriorityClass may have.
   const rest = [
-    ...[durationMs, cpu, memory, gpuMilli / 1_000, models?.join("|") ?? "", Math.min(spec?.priority ?? 0, 1e9)],
+    ...[cpu, memory, gpuMilli / 1_000, models?.join("|") ?? "", Math.min(spec?.priority ?? 0, 1e9)],
     ...[group === undefined ? "" : `${metadata?.namespace}.${group}`, isPinned ? spec?.nodeName ?? "" : ""],
   ];
   const [name, others] = [keyOf(pod), othersOf(requestOf(pod).extended)];
@@ -94,7 +103,9 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
     createdMs,
     boundMs,
     endedMs,
-    row: (originMs) => ({ cells: [name, Math.round(createdMs - originMs), ...rest], others }),
+    nodeName: spec?.nodeName ?? "",
+    isPinned,
+    row: (originMs) => ({ cells: [name, ...timesFrom(originMs), ...rest], others }),
   };
 }
 
@@ -126,7 +137,15 @@ export async function recordTrace(
   platform: Platform,
 ): Promise<RecordedTrace> {
   const [nodes, lives] = [new Map<string, Row>(), new Map<string, PodLife>()];
-  const onNode = (node: Readonly<Node>) => void nodes.set(node.metadata?.name ?? "", nodeRow(node));
+  const [reserved, restricted] = [new Set<string>(), new Set<string>()];
+  const startMs = platform.clock.now();
+  const onNode = (node: Readonly<Node>) => {
+    const name = node.metadata?.name ?? "";
+    // A trace has no taints, so a control plane's node would take any pod in the replay.
+    if (node.spec?.taints?.some(({ key }) => key === "node-role.kubernetes.io/control-plane")) reserved.add(name);
+    else nodes.set(name, nodeRow(node));
+    if (nodes.has(name) && (node.spec?.unschedulable || node.spec?.taints?.length)) restricted.add(name);
+  };
   const onPod = (pod: Readonly<Pod>, seenMs?: number, isGone = false) => {
     const uid = pod.metadata?.uid ?? "";
     lives.set(uid, lifeOf(pod, lives.get(uid), seenMs, isGone));
@@ -153,8 +172,10 @@ export async function recordTrace(
     await timers.sleep(forMs, signal).catch(() => {});
     for (const informer of informers) informer.stop();
   }
-  const sorted = [...lives.values()].sort((a, b) => a.createdMs - b.createdMs);
-  const podRows = sorted.map(({ row }) => row(sorted[0]?.createdMs ?? 0));
+  const sorted = [...lives.values()].filter(({ nodeName, isPinned, endedMs = Infinity }) =>
+    !reserved.has(nodeName) && (!isPinned || nodes.has(nodeName)) && (forMs === 0 || endedMs >= startMs)
+  ).sort((a, b) => a.createdMs - b.createdMs);
+  const podRows = sorted.map(({ row }) => row(forMs > 0 ? startMs : sorted[0]?.createdMs ?? 0));
   const files = { "pods.csv": tableOf(podHead, podRows), "nodes.csv": tableOf(nodeHead, [...nodes.values()]) };
-  return { pods: podRows.length, nodes: nodes.size, files };
+  return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, files };
 }

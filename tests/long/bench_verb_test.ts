@@ -71,8 +71,8 @@ Deno.test("bench record writes a cluster's pods and nodes as a trace that bench 
   succeeded(await test.cluster(["bench", "record", "--for=200ms", `--out=${test.home}/trace`]));
   const recorded = (await podsIn(`${test.home}/trace`)).filter(({ name }) => name?.startsWith("default/hello-"));
   assert.deepEqual(
-    recorded.map((row) => [row.cpu_milli, row.memory_bytes, row.duration_ms]),
-    Array(3).fill(["50", "33554432", ""]),
+    recorded.map((row) => [row.cpu_milli, row.memory_bytes, row.arrival_ms, row.duration_ms]),
+    Array(3).fill(["50", "33554432", "0", ""]),
   );
   const replay = [
     `${test.home}/trace/pods.csv`,

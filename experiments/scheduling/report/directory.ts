@@ -1,6 +1,6 @@
 /** Writes the files of `bench --out`. */
 import { csvLine, junitSuite } from "../../common/formats.ts";
-import { writeFiles } from "../../common/output_files.ts";
+import { refuseToReplace, writeFiles } from "../../common/output_files.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
@@ -11,8 +11,10 @@ const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node",
 const rowsPerWrite = 20_000;
 
 /** Begins the CSV files, and empties the reports, so that a killed benchmark does not leave an earlier one's. */
-export function beginDirectory(directory: string, isLive: boolean): Promise<void> {
-  return writeFiles(directory, {
+export async function beginDirectory(directory: string, isLive: boolean): Promise<void> {
+  // A trace is often called pods.csv too.
+  await refuseToReplace(`${directory}/pods.csv`, podColumns.join());
+  await writeFiles(directory, {
     "pods.csv": csvLine([...podColumns, ...isLive ? stageNames.map((stage) => `${stage}_ms`) : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
     ...{ "runs.csv": "", "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
