@@ -34,18 +34,19 @@ export async function demo(flags: DemoFlags): Promise<void> {
   await using recorder = flags.out === undefined ? undefined : await recordInto(toAbsolutePath(flags.out));
   const page = flags.terminal ? undefined : buildPage();
   page?.catch(() => {});
-  printProgress("Starting three zones");
+  const notes: string[] = [];
+  const onNote = (line: string) => (notes.push(line), printNote(line));
   {
     await using demo = await startDemo(flags, {
-      ...{ platform, recorder, onNote: printNote },
+      ...{ platform, recorder, onNote, onStart: () => printProgress("Starting three zones") },
       enableAddOn: (spec, name) => enableAddOn(spec, name, flags.waitMs, { isQuiet: true }),
     });
     const { spec } = demo;
     const kubeconfig = `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`;
     ok(`cluster ${spec.name} runs until Ctrl-C, which removes it`);
-    printNote(`for other terminals: export KUBECONFIG=${kubeconfig} SAUROPOD_NAME=${spec.name}`);
+    onNote(`for other terminals: export KUBECONFIG=${kubeconfig} SAUROPOD_NAME=${spec.name}`);
     isRunning = true;
-    if (page === undefined) await showInTerminal(demo, stop.signal, platform);
+    if (page === undefined) await showInTerminal(demo, notes, stop.signal, platform);
     else {
       const { cluster, owner } = await loadKubeconfigContext([kubeconfig], undefined, platform);
       await using plane = new LocalControlPlane(spec, platform, demo);

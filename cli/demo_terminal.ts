@@ -1,5 +1,5 @@
 /** Shows the demo's map, account and tour as text, for a talk over ssh. */
-import { englishOf } from "../addons/dashboard/mod.ts";
+import { type AccountLine, englishOf } from "../addons/dashboard/mod.ts";
 import { isMirrorPod, isPodReady } from "../api/pods.ts";
 import { alignColumns } from "../base/text_table.ts";
 import { instancesOf, isReady } from "../cluster/model/mod.ts";
@@ -8,7 +8,7 @@ import { lostNodesOf } from "../experiments/driver/node_faults.ts";
 import { oneLine } from "../experiments/report/text.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { print, redraw } from "./output.ts";
+import { print, redraw, useAlternateScreen } from "./output.ts";
 
 const refreshMs = 250;
 const accountLines = 8;
@@ -38,21 +38,36 @@ function mapOf({ story: { view }, spec, view: snapshot }: Demo): string[] {
   return alignColumns(rows.sort((a, b) => a.join().localeCompare(b.join())));
 }
 
-function screenOf(demo: Demo): string[] {
+function lineOf(line: AccountLine): string {
+  return `${String(line.atSeconds).padStart(4)} s  ${oneLine(englishOf(line))}`;
+}
+
+function screenOf(demo: Demo, notes: readonly string[]): string[] {
   const { traffic, account } = demo.view();
   const plots = traffic.map(({ name, ok, failed, seconds }) => [
     name,
     seconds.slice(-40).map(([ok, failed]) => failed > 0 ? "X" : ok > 0 ? "_" : " ").join(""),
     `${ok} ok, ${failed} failed`,
   ]);
-  const lines = account.slice(-accountLines).map((line) =>
-    `${String(line.atSeconds).padStart(4)} s  ${oneLine(englishOf(line))}`
-  );
-  return [...headingOf(demo).map(oneLine), "", ...mapOf(demo), "", ...alignColumns(plots), "", ...lines];
+  const lines = account.slice(-accountLines).map(lineOf);
+  return [...headingOf(demo).map(oneLine), "", ...mapOf(demo), "", ...alignColumns(plots), "", ...lines, "", ...notes];
+}
+
+/** Wraps long lines, and keeps the top of a screen that is too tall. */
+function fitted(lines: readonly string[]): string[] {
+  const { columns, rows } = Deno.consoleSize();
+  const piece = new RegExp(`.{1,${Math.max(20, columns - 1)}}`, "gu");
+  return lines.flatMap((line) => line.match(piece) ?? "").slice(0, rows > 1 ? rows - 1 : undefined);
 }
 
 /** Redraws the screen, or without a terminal prints what is new, until `signal` aborts or the user quits. */
-export async function showInTerminal(demo: Demo, signal: AbortSignal, platform: Platform): Promise<void> {
+export async function showInTerminal(
+  demo: Demo,
+  notes: readonly string[],
+  signal: AbortSignal,
+  platform: Platform,
+): Promise<void> {
+  using _screen = useAlternateScreen();
   const quit = new AbortController();
   const isRaw = Deno.stdin.isTerminal();
   if (isRaw) Deno.stdin.setRaw(true);
@@ -65,18 +80,24 @@ export async function showInTerminal(demo: Demo, signal: AbortSignal, platform: 
     else if (/[\r\n ]/.test(keys) || keys.includes("\x1b[C")) demo.tour.play(index + 1);
   };
   const stop = AbortSignal.any([signal, quit.signal]);
-  const reading = Deno.stdin.readable.pipeTo(new WritableStream({ write }), { signal: stop }).catch(() => {});
-  let [printedId, heading] = [0, ""];
-  await poll(platform, { timeoutMs: Infinity, intervalMs: refreshMs, signal: stop }, () => {
-    if (Deno.stdout.isTerminal()) {
-      return void redraw(screenOf(demo).map((line) => line.slice(0, Deno.consoleSize().columns - 1)));
-    }
-    for (const line of demo.view().account.filter(({ id }) => id > printedId)) {
-      print(`${String(line.atSeconds).padStart(4)} s  ${oneLine(englishOf(line))}`);
-      printedId = line.id;
-    }
-    const now = headingOf(demo).map(oneLine).join("\n");
-    if (now !== heading) print([heading = now, ...mapOf(demo)].join("\n"));
-  }).catch((error) => stop.aborted || Promise.reject(error));
-  await reading;
+  const reading = Deno.stdin.readable.pipeTo(new WritableStream({ write }), { signal: stop, preventCancel: true })
+    .catch(() => {});
+  let [printed, heading] = [new Map<number, string>(), ""];
+  try {
+    await poll(platform, { timeoutMs: Infinity, intervalMs: refreshMs, signal: stop }, () => {
+      if (Deno.stdout.isTerminal()) return void redraw(fitted(screenOf(demo, notes)));
+      // A line is printed again when it was rewritten, as when more pods have joined it.
+      const lines = new Map(demo.view().account.map((line) => [line.id, lineOf(line)]));
+      for (const [id, text] of lines) if (printed.get(id) !== text) print(text);
+      printed = lines;
+      const now = headingOf(demo).map(oneLine).join("\n");
+      if (now !== heading) print([heading = now, ...mapOf(demo)].join("\n"));
+    }).catch((error) => stop.aborted || Promise.reject(error));
+  } finally {
+    quit.abort();
+    await reading;
+    // Ctrl-C must be a signal again while the cluster is removed.
+    if (isRaw) Deno.stdin.setRaw(false);
+    await Deno.stdin.readable.cancel().catch(() => {});
+  }
 }

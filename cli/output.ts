@@ -47,6 +47,13 @@ export function redraw(lines: readonly string[]): void {
   );
 }
 
+/** Keeps what the terminal shows, and brings it back at disposal. */
+export function useAlternateScreen(): Disposable {
+  const send = (code: string) => void (Deno.stdout.isTerminal() && writeText(Deno.stdout, code));
+  send("\x1b[?1049h");
+  return { [Symbol.dispose]: () => send("\x1b[?1049l") };
+}
+
 /** Returns a status line that updates in place, at most ten times a second, and only if stderr is a terminal. */
 export function progressLine(): { show(text: string): void; clear(): void } {
   const isTerminal = Deno.stderr.isTerminal();

@@ -101,7 +101,9 @@ export function startDashboard(
     }
     if (route === "GET /plane" && plane !== null) {
       await requirePermission(session, "look", clock);
-      return json(await plane.view());
+      const view = await plane.view();
+      // The account names the workloads of all namespaces.
+      return json(session.granted.has("listPods") ? view : { ...view, story: undefined });
     }
     if (route === "POST /faults" && plane !== null) {
       const requestJson = await readJson(request);

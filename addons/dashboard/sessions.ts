@@ -97,7 +97,7 @@ export async function requirePermission(session: Session, to: "look" | "break" |
 
 async function review(session: Session, clock: Clock): Promise<void> {
   session.reviewedAt = clock.monotonic();
-  await Promise.all((["view", "inject"] as const).map(async (right) => {
+  await Promise.all((["view", "inject", "listPods"] as const).map(async (right) => {
     try {
       if (await session.upstream.may(controlPlanePermissions[right])) session.granted.set(right, clock.monotonic());
       else session.granted.delete(right);

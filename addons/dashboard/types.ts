@@ -120,6 +120,7 @@ export interface Plane {
 export const controlPlanePermissions = {
   view: { verb: "list", group: "sauropod.dev", resource: "components" },
   inject: { verb: "create", group: "sauropod.dev", resource: "faults" },
+  listPods: { verb: "list", group: "", resource: "pods" },
 } as const;
 
 /** The page's gzipped files by name. */

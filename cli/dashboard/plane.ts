@@ -36,6 +36,7 @@ const pollIntervalMs = 2_000;
 
 /** The account needs a copy of every pod, so a cluster with more nodes than this has none. */
 const maxNodesOfStory = 100;
+const storyIdleMs = 120_000;
 
 /** Reads a local cluster's state from its supervisor, which responds even while the API is down. */
 export class LocalControlPlane implements Plane, AsyncDisposable {
@@ -53,8 +54,8 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
 
   readonly #demo: Demo | undefined;
   readonly #owner: string;
-  readonly #cleanUp = new AsyncDisposableStack();
-  #story: Story | undefined;
+  #own: { readonly story: Story; readonly cleanUp: AsyncDisposableStack } | undefined;
+  #idleTimer: { cancel(): void } | undefined;
   #hasFaultsOfNodes = false;
 
   constructor(spec: ClusterSpec, platform: Platform, demo?: Demo) {
@@ -99,12 +100,24 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     };
   }
 
-  /** Starts the account when a page first asks for it. */
+  /** Starts the account when a page asks for it, and ends it when none has for a while. */
   #ownStory(): Story | undefined {
-    if (this.#story !== undefined || this.#spec.workers + this.#spec.hollowNodes > maxNodesOfStory) return this.#story;
-    this.#story = this.#cleanUp.use(new Story(this.#cleanUp.use(liveSubject(this.#spec, this.#platform))));
-    this.#story.start().catch(() => {});
-    return this.#story;
+    if (this.#spec.workers + this.#spec.hollowNodes > maxNodesOfStory) return undefined;
+    if (this.#own === undefined) {
+      const cleanUp = new AsyncDisposableStack();
+      this.#own = { cleanUp, story: cleanUp.use(new Story(cleanUp.use(liveSubject(this.#spec, this.#platform)))) };
+      this.#own.story.start().catch(() => {});
+    }
+    this.#idleTimer?.cancel();
+    this.#idleTimer = this.#platform.timers.schedule(storyIdleMs, () => void this.#endStory().catch(() => {}));
+    return this.#own.story;
+  }
+
+  async #endStory(): Promise<void> {
+    const own = this.#own;
+    this.#own = undefined;
+    this.#idleTimer?.cancel();
+    await own?.cleanUp.disposeAsync();
   }
 
   /** Kills, cuts off or heals a node or a zone. */
@@ -151,14 +164,15 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await using cleanUp = new AsyncDisposableStack();
+    cleanUp.defer(() => this.#http.close());
+    cleanUp.defer(() => this.#endStory());
+    cleanUp.defer(async () => await this.#failoverTest?.stop());
     for (const injector of this.#faultInjectors) await injector.healAll();
     const heal = { kind: "heal", owner: this.#owner } as const;
     if (this.#hasFaultsOfNodes && this.#demo === undefined) {
       await requestFaultChange(this.#spec.name, heal, this.#platform);
     }
-    await this.#failoverTest?.stop();
-    await this.#cleanUp.disposeAsync();
-    this.#http.close();
   }
 
   async #pollApi(all: readonly ComponentStatus[]): Promise<void> {

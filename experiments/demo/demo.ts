@@ -32,6 +32,8 @@ export interface DemoDeps {
   readonly recorder: StoryRecorder | undefined;
   readonly enableAddOn: (spec: ClusterSpec, name: AddOn) => Promise<void>;
   readonly onNote: (line: string) => void;
+  /** Called when the files were accepted. */
+  readonly onStart: () => void;
 }
 
 export interface Demo extends AsyncDisposable {
@@ -47,7 +49,7 @@ const maxServices = 2;
 /** @throws CliError for a bad file, before anything is created */
 export async function startDemo(
   options: DemoOptions,
-  { platform, recorder, enableAddOn, onNote }: DemoDeps,
+  { platform, recorder, enableAddOn, onNote, onStart }: DemoDeps,
 ): Promise<Demo> {
   const objects = await readManifests([{ path: options.file ?? programFile("examples/demo/app.yaml") }]);
   const { services, workloads } = applicationOf(objects);
@@ -71,6 +73,7 @@ export async function startDemo(
   const { traffic, containers } = (await readExperiment(JSON.stringify(fields), "the demo")).variants[0] ?? {};
   const steps = await tourOf(options, (shown[0]?.workloads[0] ?? workloads[0])?.name ?? "");
 
+  onStart();
   const { runtime, obstacles } = options.simulated ? { runtime: "hollow", obstacles: [] } : await chooseRuntime("auto");
   const isSimulated = runtime !== "container";
   if (isSimulated) onNote(["The pods are simulated, and so are their requests", ...obstacles.slice(0, 1)].join(". "));

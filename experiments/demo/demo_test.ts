@@ -5,6 +5,7 @@ import { programFile } from "../../platform/program/mod.ts";
 import { requireSound } from "../pipeline.ts";
 import { commandOf } from "./commands.ts";
 import { Narrator } from "./narrator.ts";
+import { owedRollbacks } from "./tour.ts";
 import { readTour } from "./tour_files.ts";
 
 Deno.test("the account of a lost node counts its silence in one line, merges its pods' events, and ends with the totals", () => {
@@ -55,4 +56,9 @@ Deno.test("each step of the built-in tour is a sound experiment, with words in b
   const commands = (index: number) => steps[index]?.variant.steps.flatMap((step) => commandOf(step) ?? []);
   assert.deepEqual(commands(2), ["kubectl apply -f web-broken.yaml", "kubectl rollout undo deployment/web"]);
   assert.deepEqual(commands(6), ["sauropod chaos kill leader --for 10s"]);
+});
+
+Deno.test("the bad update is rolled back if its step is left between the update and the rollback", async () => {
+  const { steps = [] } = (await readTour(programFile("examples/demo/tour")))[2]?.variant ?? {};
+  assert.deepEqual([0, 1, 2, 3, 4].map((done) => owedRollbacks(steps, done).length), [0, 1, 1, 0, 0]);
 });

@@ -72,15 +72,19 @@ export class Narrator {
     this.#merging.set(`${sentence} ${owner}`, { id, atMs: before?.atMs ?? atMs, count });
   }
 
-  /** Tells the faults that have begun or ended, whoever injected them. */
-  faults(nowMs: number, faults: readonly Fault[]): void {
+  /** Tells the faults that have begun or ended, whoever injected them. @returns those faults */
+  faults(nowMs: number, faults: readonly Fault[]): [event: "fault" | "healed", fault: Fault][] {
+    const changes: ["fault" | "healed", Fault][] = [];
     const now = new Map(faults.map((each) => [JSON.stringify([each.owner, each.verb, each.targets]), each]));
     const nameOf = ({ targets: [first = ""] }: Fault) => first.replace(/^(zone=|node\/)/, "");
     for (const [key, fault] of this.#faults) {
-      if (!now.has(key)) this.say(nowMs, { sentence: "healed", values: [nameOf(fault)], tone: "good" });
+      if (now.has(key)) continue;
+      changes.push(["healed", fault]);
+      this.say(nowMs, { sentence: "healed", values: [nameOf(fault)], tone: "good" });
     }
     for (const [key, fault] of now) {
       if (this.#faults.has(key)) continue;
+      changes.push(["fault", fault]);
       const isOff = fault.outages?.some(({ state }) => state === "off");
       const sentence = isOff ? "off" : fault.verb === "partition" && fault.targets.length === 1 ? "cutOff" : "fault";
       this.say(nowMs, { sentence, values: [sentence === "fault" ? fault.lines[0] ?? "" : nameOf(fault)], tone: "bad" });
@@ -88,6 +92,7 @@ export class Narrator {
     if (now.size > 0 || this.#faults.size > 0) this.#incident ??= { moved: 0, failed: 0, lastAtMs: nowMs };
     if (now.size !== this.#faults.size) this.disturb(nowMs);
     this.#faults = now;
+    return changes;
   }
 
   /** @param silentMs the time since the last heartbeat of each lost node that is still Ready */

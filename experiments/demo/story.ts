@@ -122,7 +122,10 @@ export class Story implements AsyncDisposable {
       cluster.states({ withLeases: false }),
     ]);
     if (table.version >= this.view.faults.version) this.view.faults = table;
-    this.narrator.faults(this.#nowMs, this.view.faults.faults);
+    for (const [event, { owner, targets }] of this.narrator.faults(this.#nowMs, this.view.faults.faults)) {
+      // A step of the tour adds its own faults to the timeline.
+      if (!owner.startsWith("experiment-")) this.timeline.add(event, targets[0] ?? "", "");
+    }
     const stopped = namesIn(this.view.faults, "component", "down", "off", "paused");
     const members = cluster.instances.filter(({ kind }) => kind === "store").map(({ name }) => name);
     const running = members.filter((name) => !stopped.has(name));

@@ -6,7 +6,7 @@ import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
 import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { StepRunner } from "../driver/steps.ts";
-import type { Variant } from "../file/types.ts";
+import type { Step, Variant } from "../file/types.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { commandOf } from "./commands.ts";
 import type { Story } from "./story.ts";
@@ -22,6 +22,13 @@ export interface TourDeps {
 
 /** How long the end of a step waits for the cluster to become quiet, so that its summary is complete. */
 const settleMs = 15_000;
+
+/** Returns the rollback that an abandoned step still needs, because it has made the update and would leave it in place. */
+export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[] {
+  const isChange = ({ kind }: Step) => kind === "apply" || kind === "restart" || kind === "rollback";
+  const [last, next] = [steps.slice(0, doneCount).findLast(isChange), steps.slice(doneCount).find(isChange)];
+  return last !== undefined && last.kind !== "rollback" && next?.kind === "rollback" ? [next] : [];
+}
 
 export class Tour implements AsyncDisposable {
   readonly #steps: readonly TourStep[];
@@ -89,24 +96,51 @@ export class Tour implements AsyncDisposable {
       announce(`sauropod addons enable ${name}`);
       await enableAddOn(name);
     }
-    const runner = new StepRunner({ subject, view, timeline, containers, signal });
+    const refusals = new Set<string>();
+    const onEvictionRefused = (reason: string) => {
+      if (!refusals.has(reason)) {
+        narrator.say(clock.monotonic(), { sentence: "refused", values: [reason], tone: "warn" });
+      }
+      refusals.add(reason);
+    };
+    const runner = new StepRunner({ subject, view, timeline, containers, signal, onEvictionRefused });
     const added = await this.#missingOf(cluster?.objects ?? []);
-    if (added[0] !== undefined) announce(`kubectl apply -f ${basename(added[0].file)}`);
+    const files = [...new Set(added.map(({ file }) => `-f ${basename(file)}`))].join(" ");
+    if (added.length > 0) announce(`kubectl apply ${files}`);
     undo.defer(async () => {
-      for (const { object } of this.#isClosed ? [] : added.toReversed()) await deleteObject(object, subject.transport);
+      if (this.#isClosed || added.length === 0) return;
+      announce(`kubectl delete ${files}`);
+      for (const { object } of added.toReversed()) {
+        const failure = await deleteObject(object, subject.transport);
+        if (failure !== null && !failure.isNotFound) throw new Error(`${object.metadata?.name}: ${failure.message}`);
+      }
     });
     await runner.apply(added);
     for (const each of traffic) if (!story.sends(each.name)) undo.use(await story.send(each));
-    undo.defer(async () => {
-      if (this.#isClosed) return;
-      await runner.healAll();
-      await runner.undo();
-    });
-    for (const given of steps) {
+    const run = async (given: Step) => {
       const step = runner.resolved(given);
       const command = commandOf(step);
       if (command !== null) announce(command);
       await runner.run(step);
+    };
+    const cordoned = () =>
+      new Set(view.nodes.list().filter(({ spec }) => spec?.unschedulable).map(({ metadata }) => metadata?.name));
+    const cordonedBefore = cordoned();
+    let doneCount = 0;
+    undo.defer(async () => {
+      if (this.#isClosed) return;
+      await runner.healAll();
+      const drained = [...cordoned().difference(cordonedBefore)];
+      if (drained.length > 0 && steps.some(({ kind }) => kind === "drain")) {
+        announce(`kubectl uncordon ${drained.join(" ")}`);
+      }
+      await runner.undo();
+      for (const step of owedRollbacks(steps, doneCount)) await run(step);
+    });
+    for (const step of steps) {
+      signal.throwIfAborted();
+      await run(step);
+      doneCount++;
     }
   }
 

@@ -54,7 +54,11 @@ export class ClusterView implements Disposable {
     for (const info of [resources.deployments, resources.statefulSets, resources.daemonSets, resources.replicaSets]) {
       this.#inform(info);
     }
-    this.pods.subscribe({ added: (pod) => this.#noteStarts(pod), updated: (_, pod) => this.#noteStarts(pod) });
+    this.pods.subscribe({
+      added: (pod) => this.#noteStarts(pod),
+      updated: (old, pod) => (this.#forgetStarts(old, pod), this.#noteStarts(pod)),
+      deleted: (pod) => this.#forgetStarts(pod, {}),
+    });
   }
 
   #inform<T extends KubeObject>(
@@ -73,6 +77,12 @@ export class ClusterView implements Disposable {
 
   [Symbol.dispose](): void {
     for (const informer of this.#informers.values()) informer.stop();
+  }
+
+  #forgetStarts(old: Readonly<Pod>, now: Readonly<Pod>): void {
+    for (const { containerID = "" } of statusesOf(old)) {
+      if (!statusesOf(now).some((each) => each.containerID === containerID)) this.#startedAt.delete(containerID);
+    }
   }
 
   #noteStarts(pod: Readonly<Pod>): void {

@@ -40,6 +40,7 @@ export interface StepContext {
   readonly timeline: Timeline;
   readonly containers: ContainerTimes;
   readonly signal: AbortSignal;
+  readonly onEvictionRefused?: (reason: string) => void;
 }
 
 export class StepRunner {
@@ -81,6 +82,7 @@ export class StepRunner {
         }
         return await drain({ client, platform, waitMs: step.timeoutMs, intervalMs: 1_000, signal }, names, {
           force: false,
+          onRefused: this.#context.onEvictionRefused,
         });
       }
       case "uncordon":

@@ -20,6 +20,7 @@ export const sentences = {
   unreadyMany: "{0}: {1} pods get no more requests",
   unschedulable: "{0}: a pod finds no node",
   unschedulableMany: "{0}: {1} pods find no node",
+  refused: "An eviction is refused: {0}",
   storeLeader: "{0} is elected to lead the store",
   majority: "{0} of {1} stores run: a majority, so the API works",
   minority: "{0} of {1} stores runs: no majority, so the API stops",

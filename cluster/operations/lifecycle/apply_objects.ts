@@ -35,6 +35,8 @@ export interface ApplyFailure {
   readonly message: string;
   /** Whether the failure is transient, because a dependency does not exist yet. */
   readonly isEarly: boolean;
+  /** Whether the API has said that the object, or its kind, does not exist. */
+  readonly isNotFound?: boolean;
 }
 
 export function applyObject(object: KubeObject, transport: Transport): Promise<ApplyFailure | null> {
@@ -45,9 +47,11 @@ export function deleteObject(object: KubeObject, transport: Transport): Promise<
   return send("DELETE", object, transport);
 }
 
-/** Whether the API says that there is no such object. Any other failure gives false. */
+/** Whether the API says that there is no such object. @throws CliError for any other failure */
 export async function isAbsent(object: KubeObject, transport: Transport): Promise<boolean> {
-  return (await send("GET", object, transport))?.isEarly ?? false;
+  const failure = await send("GET", object, transport);
+  if (failure === null || failure.isNotFound) return failure !== null;
+  throw failedError(`Cannot read ${object.kind} ${object.metadata?.name}: ${failure.message}`);
 }
 
 async function send(
@@ -62,7 +66,10 @@ async function send(
   // A group that is not served yet returns a 404 without a JSON body.
   const { resources = [] }: { resources?: readonly ServedResource[] } = await list.json().catch(() => ({}));
   const servedResource = resources.find((each) => each.kind === kind && !each.name.includes("/"));
-  if (servedResource === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };
+  if (!list.ok && list.status !== 404) return { message: `${base} has status ${list.status}`, isEarly: true };
+  if (servedResource === undefined) {
+    return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true, isNotFound: true };
+  }
   const { name = "", namespace = "default" } = metadata;
   const namespacePath = servedResource.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
   const path = `${base}${namespacePath}/${servedResource.name}/${encodeURIComponent(name)}`;
@@ -75,7 +82,8 @@ async function send(
     });
   const { message = `status ${response.status}` }: { message?: string } = await response.json().catch(() => ({}));
   if (response.ok || method === "DELETE" && response.status === 404) return null;
-  return { message, isEarly: response.status === 404 || /service ?account/i.test(message) };
+  const isNotFound = response.status === 404;
+  return { message, isEarly: isNotFound || /service ?account/i.test(message), isNotFound };
 }
 
 /** An entry of an APIResourceList. */

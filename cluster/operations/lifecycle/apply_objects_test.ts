@@ -1,7 +1,7 @@
 import { deepStrictEqual as equal, rejects } from "node:assert/strict";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/types.ts";
-import { applyObjects } from "./apply_objects.ts";
+import { applyObjects, isAbsent } from "./apply_objects.ts";
 import { parseManifestText } from "./manifest_text.ts";
 
 const inFile = (object: { apiVersion: string; kind: string; metadata: { name: string; namespace?: string } }) => ({
@@ -48,4 +48,19 @@ Deno.test("applyObjects() sends a manifest's 64-bit integers exactly", async () 
   const timers = { schedule: () => ({ cancel() {} }), sleep: async () => {} };
   await applyObjects(parseManifestText(manifest).map((object) => ({ object, file: "a.yaml" })), transport, { timers });
   equal(sent, manifest);
+});
+
+Deno.test("isAbsent() takes only a 404 for absence, and throws if discovery or the read fails", async () => {
+  const resources = [{ name: "pods", kind: "Pod", namespaced: true }];
+  const check = (discovery: number, read: number) =>
+    isAbsent(
+      { apiVersion: "v1", kind: "Pod", metadata: { name: "p" } },
+      async (path) =>
+        path === "/api/v1"
+          ? Response.json(discovery === 200 ? { resources } : {}, { status: discovery })
+          : Response.json({}, { status: read }),
+    );
+  equal([await check(200, 200), await check(200, 404), await check(404, 200)], [false, true, true]);
+  await rejects(check(503, 200), /status 503/);
+  await rejects(check(200, 429), /status 429/);
 });

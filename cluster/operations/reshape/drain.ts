@@ -13,7 +13,7 @@ const listedPodsMax = 5;
 export async function drain(
   reshaping: Pick<ReconfigureContext, "client"> & Waiting,
   names: readonly string[],
-  { force }: { readonly force: boolean },
+  { force, onRefused }: { readonly force: boolean; readonly onRefused?: ((reason: string) => void) | undefined },
 ): Promise<void> {
   const { client } = reshaping;
   const evictablePods = async () => (await listPodsOnNodes(reshaping, names)).filter((pod) => !staysWithNode(pod));
@@ -37,7 +37,9 @@ export async function drain(
         else await client.createSubresource(pods, { name, namespace, subresource: "eviction" }, eviction);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        if (!isNotFound(error)) reason = `. ${error.message}`;
+        if (isNotFound(error)) continue;
+        reason = `. ${error.message}`;
+        onRefused?.(error.message);
       }
     }
     return remainingPods.length === 0 ? null : `These pods have not left: ${podNamesText(remainingPods)}${reason}`;

@@ -17,21 +17,29 @@ function setCordon(name: string, unschedulable: true | null): Promise<unknown> {
   });
 }
 
-/** Drains with the user's own rights. Like kubectl, it leaves the pods of DaemonSets, and refuses to lose a pod for good. */
+async function evictablePodsOn(node: string): Promise<Pod[]> {
+  const { items } = await api<{ items: Pod[] }>(
+    withQuery(corePath("pods"), { fieldSelector: `spec.nodeName=${node}` }),
+  );
+  return items.filter((pod) => !isMirrorPod(pod) && !isPodTerminal(pod) && controllerOf(pod) !== "DaemonSet");
+}
+
+function controllerOf({ metadata }: Pod): string | undefined {
+  return metadata?.ownerReferences?.find(({ controller }) => controller)?.kind;
+}
+
+/** Drains with the user's own rights. Nothing is changed if a pod would be lost for good, or its data without consent. */
 async function drain(names: readonly string[]): Promise<void> {
+  const all = (await Promise.all(names.map(evictablePodsOn))).flat();
+  const bare = all.find((pod) => controllerOf(pod) === undefined);
+  if (bare !== undefined) throw new Error(t("{0} has no controller that would replace it", bare.metadata?.name ?? ""));
+  const withData = all.filter(({ spec }) => spec?.volumes?.some(({ emptyDir }) => emptyDir));
+  const listed = withData.map(({ metadata }) => metadata?.name).join(", ");
+  if (withData.length > 0 && !confirm(t("The emptyDir data of {0} will be lost.", listed))) return;
   for (const name of names) await setCordon(name, true);
   const deadline = Date.now() + drainTimeoutMs;
   for (const name of names) {
-    const { items } = await api<{ items: Pod[] }>(
-      withQuery(corePath("pods"), { fieldSelector: `spec.nodeName=${name}` }),
-    );
-    const pods = items.filter((pod) =>
-      !isMirrorPod(pod) && !isPodTerminal(pod) && pod.metadata?.ownerReferences?.[0]?.kind !== "DaemonSet"
-    );
-    const bare = pods.find(({ metadata }) => !metadata?.ownerReferences?.length);
-    if (bare !== undefined) {
-      throw new Error(t("{0} has no controller that would replace it", bare.metadata?.name ?? ""));
-    }
+    const pods = all.filter(({ spec }) => spec?.nodeName === name);
     await Promise.all(pods.map(async ({ metadata: { name, namespace } = {} }) => {
       const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
       for (;; await pause(1_000)) {
