@@ -50,7 +50,17 @@ function screenOf(demo: Demo, notes: readonly string[]): string[] {
     `${ok} ok, ${failed} failed`,
   ]);
   const lines = account.slice(-accountLines).map(lineOf);
-  return [...headingOf(demo).map(oneLine), "", ...mapOf(demo), "", ...alignColumns(plots), "", ...lines, "", ...notes];
+  return [
+    ...headingOf(demo).map(oneLine),
+    "",
+    ...mapOf(demo),
+    "",
+    ...alignColumns(plots),
+    "",
+    ...notes,
+    "",
+    ...lines.toReversed(),
+  ];
 }
 
 /** Wraps long lines, and keeps the top of a screen that is too tall. */
@@ -72,12 +82,17 @@ export async function showInTerminal(
   const isRaw = Deno.stdin.isTerminal();
   if (isRaw) Deno.stdin.setRaw(true);
   const write = (bytes: Uint8Array) => {
-    const { index } = demo.tour.view();
-    const keys = new TextDecoder().decode(bytes);
-    // In raw mode Ctrl-C arrives as a key.
-    if (keys.includes("q") || keys.includes("\x03")) quit.abort();
-    else if (keys.includes("b") || keys.includes("\x1b[D")) demo.tour.play(Math.max(0, index - 1));
-    else if (/[\r\n ]/.test(keys) || keys.includes("\x1b[C")) demo.tour.play(index + 1);
+    const keys = new TextDecoder().decode(bytes).replaceAll("\x1b[D", "b").replaceAll("\x1b[C", " ").replaceAll(
+      "\r\n",
+      " ",
+    );
+    for (const key of keys) {
+      const { index } = demo.tour.view();
+      // In raw mode Ctrl-C arrives as a key.
+      if (key === "q" || key === "\x03") quit.abort();
+      else if (key === "b") demo.tour.play(Math.max(0, index - 1));
+      else if ("\r\n ".includes(key)) demo.tour.play(index + 1);
+    }
   };
   const stop = AbortSignal.any([signal, quit.signal]);
   const reading = Deno.stdin.readable.pipeTo(new WritableStream({ write }), { signal: stop, preventCancel: true })

@@ -71,12 +71,17 @@ export async function startDemo(
     steps: [{ sleep: "1s" }],
   };
   const { traffic, containers } = (await readExperiment(JSON.stringify(fields), "the demo")).variants[0] ?? {};
-  const steps = await tourOf(options, (shown[0]?.workloads[0] ?? workloads[0])?.name ?? "");
+  const allSteps = await tourOf(options, (shown[0]?.workloads[0] ?? workloads[0])?.name ?? "");
 
   onStart();
   const { runtime, obstacles } = options.simulated ? { runtime: "hollow", obstacles: [] } : await chooseRuntime("auto");
   const isSimulated = runtime !== "container";
   if (isSimulated) onNote(["The pods are simulated, and so are their requests", ...obstacles.slice(0, 1)].join(". "));
+  const steps = allSteps.filter(({ title, variant }) => {
+    const isPossible = !isSimulated || !variant.cluster?.request.addons?.includes("metrics");
+    if (!isPossible) onNote(`"${title.en}" is left out of the tour, because simulated pods use no CPU`);
+    return isPossible;
+  });
   await using stack = new AsyncDisposableStack();
   const request = {
     ...{ name: await freeName(platform), controlPlanes: 3, workers: options.workers, zones: 3, hollowNodes: 0 },

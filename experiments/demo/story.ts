@@ -27,13 +27,16 @@ const tickMs = 250;
 const [plotSeconds, rateSeconds] = [60, 2];
 /** A traffic that has not succeeded once in this time is reported. */
 const noAnswerMs = 30_000;
+/** One tier may answer before the next is up, so a traffic waits this long for all pods to be ready. */
+const startMs = 10_000;
 
 interface Tally {
   readonly name: string;
   readonly source: TrafficSource;
   readonly startedAtMs: number;
   /** Requests count from the first success, because until then the application is still starting. */
-  state: "starting" | "reported" | "counted";
+  sinceMs?: number | undefined;
+  isReported?: boolean;
   readonly total: { ok: number; failed: number };
   readonly bySecond: Map<number, { ok: number; failed: number }>;
 }
@@ -100,7 +103,7 @@ export class Story implements AsyncDisposable {
       ? startApplicationTraffic(traffic, { subject, view: this.view, model: this.#model, seed })
       : await startRegisterTraffic(traffic, subject, seed);
     const tally: Tally = {
-      ...{ name: traffic.name, source, startedAtMs: this.#nowMs, state: "starting" },
+      ...{ name: traffic.name, source, startedAtMs: this.#nowMs },
       ...{ total: { ok: 0, failed: 0 }, bySecond: new Map() },
     };
     this.#tallies.add(tally);
@@ -155,15 +158,21 @@ export class Story implements AsyncDisposable {
 
   #count(tally: Tally): void {
     const all = tally.source.takeRows();
-    const first = tally.state === "counted" ? 0 : all.findIndex(({ error }) => error === "");
+    const isStarting = () =>
+      this.#nowMs - tally.startedAtMs < startMs &&
+      this.view.pods.list().some((pod) => pod.metadata?.namespace !== "kube-system" && !isReady(pod));
+    if (tally.sinceMs === undefined && !isStarting()) tally.sinceMs = all.findLast(({ error }) => error === "")?.dueMs;
+    const { sinceMs } = tally;
     const label = tally.name === "api" ? "Kubernetes API" : tally.name.replace(/^service\//, "");
-    if (first < 0) {
-      if (tally.state === "reported" || all[0] === undefined || this.#nowMs - tally.startedAtMs < noAnswerMs) return;
-      tally.state = "reported";
+    if (sinceMs === undefined) {
+      if (tally.isReported || all[0] === undefined || this.#nowMs - tally.startedAtMs < noAnswerMs) return;
+      tally.isReported = true;
       return void this.narrator.say(this.#nowMs, { sentence: "noAnswer", values: [label, all[0].error], tone: "warn" });
     }
-    tally.state = "counted";
-    const rows = all.slice(first).map((row) => ({ ...row, dueMs: row.dueMs - this.#originMs }));
+    const rows = all.filter(({ dueMs }) => dueMs >= sinceMs).map((row) => ({
+      ...row,
+      dueMs: row.dueMs - this.#originMs,
+    }));
     const counts = { ok: 0, failed: 0 };
     for (const { dueMs, error, pod } of rows) {
       const bucket = tally.bySecond.getOrInsert(Math.floor(dueMs / 1_000), { ok: 0, failed: 0 });
@@ -180,7 +189,7 @@ export class Story implements AsyncDisposable {
   }
 
   snapshot(): Omit<StoryView, "tour" | "isSimulated"> {
-    const traffic = [...this.#tallies].filter(({ state }) => state === "counted").map((
+    const traffic = [...this.#tallies].filter(({ sinceMs }) => sinceMs !== undefined).map((
       { name, total, bySecond },
     ): TrafficView => ({
       name: name === "api" ? "Kubernetes API" : name.replace(/^service\//, ""),
