@@ -228,7 +228,7 @@ export class AttemptRunner {
     const isStillValid = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
     let isRefused = false;
     const onPermitWait: BindRequest["onPermitWait"] = (status, waitedMs) => {
-      isRefused = status !== "Success";
+      isRefused = status === "Unschedulable";
       metrics.permitted(status, waitedMs / 1000);
     };
     this.#binder.start({ pod, node, plugins: binders, timer, onPermitWait, stands: isStillValid }, (error) => {

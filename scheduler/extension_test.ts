@@ -88,6 +88,8 @@ Deno.test("pods waiting in Permit block no other pod, and one that is deleted me
   resolve();
   await it.time.advance(300);
   assert.equal(it.binds.length, limits.maxConcurrentBinds + 1);
+  assert.match(it.metrics.text(), /schedule_attempts_total\{.*result="error"\} 1\n/);
+  assert.doesNotMatch(it.metrics.text(), /permit_wait_duration_seconds_count\{result="Unschedulable"\} 1/);
 });
 
 Deno.test("a scheduler plugin that throws or returns invalid results is reported and skipped", async () => {

@@ -83,7 +83,7 @@ export class Binder {
       if (error !== null) break;
     }
     // As upstream, the wait for a permit has a metric of its own, and is no part of the extension point's.
-    const permitStatus = error === null ? "Success" : "Unschedulable";
+    const permitStatus = error === null ? "Success" : order.stands() ? "Unschedulable" : "Error";
     if (waitedMs !== null) order.onPermitWait(permitStatus, waitedMs);
     at = timer.record("Permit", permitStatus, at + (waitedMs ?? 0));
     if (error !== null) return error;
