@@ -98,7 +98,21 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
   }
 
   const runs = finished.map(({ result }) => result);
-  const whole = broken.size === finished.length ? finished : finished.filter((run) => !broken.has(run));
+  const comparable = new Set(finished.filter((run) => !broken.has(run)).map(({ result }) => result.workload));
+  const shown = finished.filter((run) => !broken.has(run) || !comparable.has(run.result.workload));
+  const { summaries, comparisons } = summarize(shown, contenders.map(({ name }) => name));
+  if (shown.length < finished.length) {
+    notes.push(
+      `The figures leave out ${
+        finished.length - shown.length
+      } of ${finished.length} runs, which failed or were interrupted.`,
+    );
+  }
+  for (const { workload } of summaries.filter(({ workload }) => !comparable.has(workload))) {
+    notes.push(
+      `${workload}: no run was complete, so its figures are of failed or interrupted runs, and are not compared.`,
+    );
+  }
   const { out: _out, ...given } = options;
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
@@ -108,11 +122,12 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     options: { ...given, ...given.rate === Infinity && { rate: "max" } },
     ...{ schedulers: contenders, skipped },
     notes: [...new Set([...input.notes, ...notes, ...notesOn(runs, contenders, options)])],
-    ...summarize(whole, contenders.map(({ name }) => name)),
+    summaries,
+    comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),
     runs,
-    dataItems: whole.flatMap(({ dataItems }) => dataItems),
+    dataItems: shown.flatMap(({ dataItems }) => dataItems),
   };
-  if (out !== undefined) await finishDirectory(out, report, whole);
+  if (out !== undefined) await finishDirectory(out, report, shown);
   return report;
 }
 

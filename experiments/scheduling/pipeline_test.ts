@@ -127,16 +127,18 @@ Deno.test("the fragmentation-aware policy keeps a device for the common large sh
   assert.deepEqual(report.runs.map(({ bound }) => bound), [3, 4]);
 });
 
+const pluginConfig = JSON.stringify({
+  ...{ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration" },
+  profiles: [{
+    plugins: { multiPoint: { enabled: [{ name: "Mine" }] } },
+    pluginConfig: [{ name: "Mine", args: { module: "plugin.ts" } }],
+  }],
+});
+
 Deno.test("a user's plug-in decides in virtual time, and one that throws makes the run red", async () => {
   const inputs = (body: string) => ({
     "plugin.ts": `export default { filter(pod, node) { ${body} } };`,
-    "config.yaml": JSON.stringify({
-      ...{ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration" },
-      profiles: [{
-        plugins: { multiPoint: { enabled: [{ name: "Mine" }] } },
-        pluginConfig: [{ name: "Mine", args: { module: "plugin.ts" } }],
-      }],
-    }),
+    "config.yaml": pluginConfig,
     "pods.csv": "name,cpu\na,1\nb,1",
   });
   const { pods } = await bench(
@@ -171,17 +173,16 @@ Deno.test("own pods that never get a node make the benchmark red, and a flag tha
   );
 });
 
-Deno.test("manifests count an owned pod once, and a PriorityClass that never preempts does not", async () => {
+Deno.test("a pod whose PriorityClass never preempts waits for room", async () => {
   const spec = { containers: [{ name: "c", image: "x", resources: { requests: { cpu: 4 } } }] };
-  const pod = (name: string, more: object, metadata = {}) => ({
+  const pod = (name: string, more: object) => ({
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name, ...metadata },
+    metadata: { name },
     spec: { ...spec, ...more },
   });
   const objects = [
-    pod("low", { schedulerName: "default-scheduler" }, { uid: "1" }),
-    pod("owned", { priority: 99 }, { ownerReferences: [{ uid: "1" }] }),
+    pod("low", { schedulerName: "default-scheduler" }),
     pod("high", { priorityClassName: "polite" }),
     {
       apiVersion: "scheduling.k8s.io/v1",
@@ -196,6 +197,48 @@ Deno.test("manifests count an owned pod once, and a PriorityClass that never pre
     nodes: 1,
   });
   assert.deepEqual([report.runs[0]?.bound, report.runs[0]?.preempted], [1, 0]);
+});
+
+/** Returns a scheduler_perf file with a test case for each list of operations, which run on one node. */
+function perfFile(cases: Readonly<Record<string, readonly object[]>>): Record<string, string> {
+  const containers = [{ name: "c", image: "x", resources: { requests: { cpu: "9999" } } }];
+  return {
+    "huge.yaml": JSON.stringify({ spec: { containers } }),
+    "pods.yaml": JSON.stringify(
+      Object.entries(cases).map(([name, operations]) => ({
+        name,
+        workloadTemplate: [
+          { opcode: "createNodes", count: 1 },
+          ...operations,
+          { opcode: "createPods", count: 1, collectMetrics: true },
+        ],
+        workloads: [{ name: "w" }],
+      })),
+    ),
+  };
+}
+
+const hugePods = { opcode: "createPods", count: 3, podTemplatePath: "huge.yaml" };
+
+Deno.test("in virtual time, unmeasured pods without a node fail a run only if it waits for them", async () => {
+  const unawaited = { ...hugePods, skipWaitToCompletion: true };
+  const barrier = { opcode: "barrier" };
+  const { report } = await bench(perfFile({ A: [hugePods, barrier], B: [unawaited, barrier], C: [unawaited] }));
+  assert.deepEqual(report.runs.map(({ problems }) => problems.length), [1, 1, 0]);
+  assert.match(report.runs[0]?.problems[0] ?? "", /^3 unmeasured pods never got a node: .*Insufficient cpu/);
+});
+
+Deno.test("failed runs are never compared, and are summarized only for a workload that has no other", async () => {
+  const { report } = await bench(perfFile({ Bad: [hugePods], Good: [] }), { policy: ["default", "most-allocated"] });
+  assert.deepEqual(report.summaries.map(({ workload }) => workload), ["Bad/w", "Bad/w", "Good/w", "Good/w"]);
+  assert.deepEqual([...new Set(report.comparisons.map(({ workload }) => workload))], ["Good/w"]);
+  assert.match(report.notes.join(), /Bad\/w: no run was complete/);
+  const partly = await bench({
+    "plugin.ts": 'export default { filter() { throw new Error("broken"); } };',
+    "config.yaml": pluginConfig,
+  }, { pods: 1, nodes: 1, policy: ["default"] });
+  assert.deepEqual([partly.report.summaries.length, partly.report.comparisons], [1, []]);
+  assert.match(partly.report.notes.join(), /leave out 1 of 2 runs/);
 });
 
 Deno.test("pairedDifference() uses Student's quantiles, and claims a difference in about 5 % of families of equal figures", () => {

@@ -14,6 +14,8 @@ interface SourcePosition {
 export interface Scalar extends SourcePosition {
   readonly kind: "scalar";
   readonly text: string;
+  /** Set for a quoted or block scalar, which is text to YAML even if it looks like a number. */
+  readonly isQuoted?: true;
 }
 export interface Mapping extends SourcePosition {
   readonly kind: "mapping";
@@ -92,7 +94,8 @@ class TreeReader {
       }
       return { kind: "mapping", line, path, entries };
     }
-    return { kind: "scalar", line, path, text: textOf(node) };
+    const isQuoted = isScalar(node) && node.value !== null && node.type !== "PLAIN";
+    return { kind: "scalar", line, path, text: textOf(node), ...isQuoted && { isQuoted } };
   }
 
   #lineOf(node: unknown): number | null {

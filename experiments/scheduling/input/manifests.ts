@@ -52,15 +52,20 @@ export function nodeFrom({ metadata: { name, labels } = {}, spec, status }: Node
   }, allocatableOf);
 }
 
+export interface PodTemplate {
+  readonly pod: Pod;
+  /** It is at least 1. */
+  readonly replicas: number;
+}
+
 export interface ManifestParts {
-  /** Each pod template, once for each of its replicas. */
-  readonly pods: readonly Pod[];
+  readonly templates: readonly PodTemplate[];
   readonly nodes: readonly Node[];
   readonly ignoredKinds: readonly string[];
 }
 
-/** More replicas than this weigh as much as this many. */
-const maxReplicas = 1_000;
+/** The API's field is an int32. */
+const maxReplicas = 2 ** 31 - 1;
 /** The classes that every cluster has are above what a class of ours may have, so they get the highest that it may. */
 const systemPriorities = { "system-cluster-critical": 1e9 - 1, "system-node-critical": 1e9 };
 
@@ -75,32 +80,61 @@ function priorityOf(
   return omitUndefined({ priority: value, preemptionPolicy: found?.preemptionPolicy ?? preemptionPolicy });
 }
 
-/** The casts are safe, because `withRequests` and `nodeFrom` check what the scheduler reads. @throws ValueError */
+/** Returns an object's template and replicas, or how to name it among what is left out. @throws ValueError */
+function templateOf(object: KubeObject): { template: Pod; spec: PodSpec; replicas: number } | string {
+  const { kind = "", metadata } = object;
+  const workload = getPath(object, "spec", "jobTemplate") ?? object;
+  // The cast is safe, because `withRequests` checks what the scheduler reads.
+  const template = (kind === "Pod" ? object : getPath(workload, "spec", "template")) as Pod | undefined;
+  if (template?.spec === undefined) return kind;
+  const given = kind === "DaemonSet"
+    ? getPath(object, "status", "desiredNumberScheduled")
+    : getPath(workload, "spec", "replicas") ?? getPath(workload, "spec", "parallelism") ?? 1;
+  if (given === undefined) return "DaemonSet without a status";
+  const replicas = Number(given);
+  if (!Number.isInteger(replicas) || replicas < 0 || replicas > maxReplicas) {
+    throw new ValueError(`${kind} ${metadata?.name} has an invalid number of replicas`);
+  }
+  return { template, spec: template.spec, replicas };
+}
+
+/**
+ * Returns the objects for which an ancestor's template stands: a cluster's dump has a Deployment, its ReplicaSets and
+ * their pods, which must count once. A Pod stands only for itself, also if it owns others, as Spark's driver does.
+ */
+function representedByAncestors(objects: readonly KubeObject[]): Set<KubeObject> {
+  const references = objects.flatMap((object) =>
+    items(object.metadata?.ownerReferences).map((owner) => ({ object, owner }))
+  );
+  const byOwner = Map.groupBy(references, ({ owner }) => getPath(owner, "uid"));
+  const ownedBy = ({ metadata }: KubeObject) => byOwner.get(metadata?.uid ?? "")?.map(({ object }) => object) ?? [];
+  const owners = objects.filter((each) => each.kind !== "Pod" && typeof templateOf(each) !== "string");
+  const represented = new Set(owners.flatMap(ownedBy));
+  // The loop also visits what it adds.
+  for (const object of represented) for (const each of ownedBy(object)) represented.add(each);
+  return represented;
+}
+
+/** The casts are safe, because `priorityOf` and `nodeFrom` check what the scheduler reads. @throws ValueError */
 export function partsOf(objects: readonly KubeObject[]): ManifestParts {
   const classes = objects.filter(({ kind }) => kind === "PriorityClass") as PriorityClass[];
-  const uids = new Set(objects.map(({ metadata }) => metadata?.uid));
-  const [pods, nodes, ignored]: [Pod[], Node[], Set<string>] = [[], [], new Set()];
-  for (const object of objects) {
-    const { kind = "", metadata } = object;
-    // A cluster's dump has a Deployment, its ReplicaSets and their pods, which must count once.
-    if (metadata?.ownerReferences?.some(({ uid }) => uids.has(uid))) continue;
-    const workload = getPath(object, "spec", "jobTemplate") ?? object;
-    const template = (kind === "Pod" ? object : getPath(workload, "spec", "template")) as Pod | undefined;
-    if (kind === "Node") nodes.push(nodeFrom(object as Node));
-    else if (template?.spec === undefined) ignored.add(kind);
-    else {
-      const spec = { ...template.spec, ...priorityOf(template.spec, classes), terminationGracePeriodSeconds: 0 };
-      // These fields name objects that the benchmark's cluster lacks, or would keep the pod from the scheduler under test.
-      for (const field of ["nodeName", "serviceAccountName", "serviceAccount", "priorityClassName"] as const) {
-        delete spec[field];
-      }
-      if (spec.schedulerName === "default-scheduler") delete spec.schedulerName;
-      const { labels = {}, annotations = {} } = template.metadata ?? {};
-      const pod = withRequests({ apiVersion: "v1", kind: "Pod", metadata: { labels, annotations }, spec });
-      const replicas = Number(getPath(workload, "spec", "replicas") ?? getPath(workload, "spec", "parallelism") ?? 1);
-      for (let i = 0; i < Math.min(replicas, maxReplicas); i++) pods.push(pod);
+  const nodes = objects.filter(({ kind }) => kind === "Node").map((each) => nodeFrom(each as Node));
+  const represented = representedByAncestors(objects);
+  const [templates, ignored]: [PodTemplate[], Set<string>] = [[], new Set()];
+  for (const found of objects.filter((each) => !represented.has(each)).map(templateOf)) {
+    if (typeof found === "string") {
+      if (found !== "Node" && found !== "PriorityClass") ignored.add(found);
+      continue;
     }
+    const spec = { ...found.spec, ...priorityOf(found.spec, classes), terminationGracePeriodSeconds: 0 };
+    // These fields name objects that the benchmark's cluster lacks, or would keep the pod from the scheduler under test.
+    for (const field of ["nodeName", "serviceAccountName", "serviceAccount", "priorityClassName"] as const) {
+      delete spec[field];
+    }
+    if (spec.schedulerName === "default-scheduler") delete spec.schedulerName;
+    const { labels = {}, annotations = {} } = found.template.metadata ?? {};
+    const pod = withRequests({ apiVersion: "v1", kind: "Pod", metadata: { labels, annotations }, spec });
+    if (found.replicas > 0) templates.push({ pod, replicas: found.replicas });
   }
-  ignored.delete("PriorityClass");
-  return { pods, nodes, ignoredKinds: [...ignored] };
+  return { templates, nodes, ignoredKinds: [...ignored] };
 }

@@ -1,12 +1,12 @@
 /** Turns the input of `bench`, a file or flags, into workloads. */
-import type { Node, Pod } from "../../../api/gen/types.ts";
+import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
 import { decodeUserText, readUserBytes, usageError } from "../../../cluster/system/mod.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
 import * as limits from "../limits.ts";
 import { inflated, inOrderOfArrival, paced, type Pacing } from "./arrivals.ts";
-import { type ManifestParts, partsOf } from "./manifests.ts";
+import { type ManifestParts, partsOf, type PodTemplate } from "./manifests.ts";
 import { type Amounts, gpuMilliIn, nodeWith, podWith, zoneLabel } from "./shapes.ts";
 import type { ColumnMapping } from "./table.ts";
 import { readNodeTable, readPodTrace, type TraceReading } from "./trace.ts";
@@ -105,10 +105,15 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   });
   const isTrace = input?.format === "table";
   const parts = input?.format === "manifests" ? await readParts(input, notes) : null;
-  if (parts?.pods.length === 0) throw usageError(`Cannot use ${input?.file}: it has no pod and no pod template`);
+  if (parts?.templates.length === 0) {
+    throw usageError(
+      [`Cannot use ${input?.file}: it has no pod and no pod template with replicas`, ...notes].join("\n   "),
+    );
+  }
+  const templates = parts?.templates ?? [{ pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
   const whole = input !== null && isTrace
     ? inOrderOfArrival(readPodTrace(input.text, readingOf(input.file)))
-    : repeating(parts?.pods ?? [podWith({ ...defaults.pod, ...options.requests })], options.pods ?? defaults.pods);
+    : repeating(templates, options.pods ?? defaults.pods);
   const list = { ...whole, count: Math.min(whole.count, options.pods ?? Infinity) };
 
   const nodesFile = options.nodesFile === undefined ? null : await readInputFile(options.nodesFile);
@@ -162,12 +167,24 @@ async function readPerfCases(file: string, options: InputOptions): Promise<Bench
   return { cases, skipped, notes };
 }
 
-/** Takes each pod once in a round, in an order that mixes the templates. */
-function repeating(pods: readonly Pod[], count: number): PodList {
+/** Takes each replica once in a round. A stride in the golden ratio mixes the templates in every part of the round. */
+function repeating(templates: readonly PodTemplate[], count: number): PodList {
+  let total = 0;
+  const ends = templates.map(({ replicas }) => total += replicas);
   const gcd = (a: number, b: number): number => b === 0 ? a : gcd(b, a % b);
-  let stride = Math.ceil(0.618 * pods.length);
-  while (gcd(stride, pods.length) > 1) stride++;
-  return { count, podAt: (i) => pods[i * stride % pods.length] ?? {} };
+  let stride = Math.ceil(total * (Math.sqrt(5) - 1) / 2);
+  while (gcd(stride, total) > 1) stride++;
+  const podAt = (i: number) => {
+    const replica = i * stride % total;
+    let [low, high] = [0, ends.length - 1];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (replica < (ends[middle] ?? 0)) high = middle;
+      else low = middle + 1;
+    }
+    return templates[low]?.pod ?? {};
+  };
+  return { count, podAt };
 }
 
 /** Returns the generated nodes, or `--nodes` of the listed ones at even distances, which keeps their mix. */

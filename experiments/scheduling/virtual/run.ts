@@ -106,7 +106,8 @@ export async function runVirtually(
     seed,
     schedulerName: schedulerNameOf(contender),
   }, deps);
-  return { log: await run.perform(), problems };
+  const log = await run.perform();
+  return { log, problems: [...problems, ...run.problems] };
 }
 
 interface RunSetup {
@@ -133,6 +134,7 @@ interface ActivePod {
 }
 
 class VirtualRun {
+  readonly problems = new Set<string>();
   readonly #workload: Workload;
   readonly #setup: RunSetup;
   readonly #deps: VirtualDeps;
@@ -303,9 +305,17 @@ class VirtualRun {
     await this.#advance(() => isOver);
   }
 
-  #advanceUntilBound(counts: (step: OperationOf<"createPods">) => boolean): Promise<void> {
+  async #advanceUntilBound(counts: (step: OperationOf<"createPods">) => boolean): Promise<void> {
     const steps = [...this.#outstanding.keys()].filter(counts);
-    return this.#advance(() => steps.every((step) => this.#outstanding.get(step) === 0));
+    const isDone = () => steps.every((step) => this.#outstanding.get(step) === 0);
+    await this.#advance(isDone);
+    if (isDone() || this.#workload.mayLeavePods || this.#deps.signal.aborted) return;
+    // The report counts the measured pods. Without the others, the cluster is not the one that the workload describes.
+    const [first, ...others] = this.#pods.values()
+      .filter(({ row, step }) => counts(step) && this.#log.isWaiting(row) && !this.#log.isMeasured[row]);
+    if (first === undefined) return;
+    const reason = this.#log.reasonOf(first.row) ?? "the scheduler gave no reason";
+    this.problems.add(`${1 + others.length} unmeasured pods never got a node: ${reason}`);
   }
 
   /** Finishes the present instant, and then takes one instant at a time until `isDone`, or until nothing is left. */

@@ -86,3 +86,48 @@ Deno.test("withPacing() paces only the pods that are measured", async () => {
   const lists = workloads.flatMap((each) => podListsOf(withPacing(each, { rate: 2 }, 1)));
   assert.deepEqual(lists.map(({ arrivalAt }) => arrivalAt?.(1)), [undefined, 500]);
 });
+
+/** Reads a file whose pods have the template `source`. */
+async function readWithTemplate(source: string, operation: (path: string) => string, workloads?: string) {
+  const path = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(path, `${source}\nspec: { containers: [{ name: c, image: x }] }`);
+    return (await read(testCase("A", `${operation(path)}, ${measured}`, workloads))).workloads.flatMap(podListsOf);
+  } finally {
+    await Deno.remove(path);
+  }
+}
+
+Deno.test("a quoted template parameter stays text, and a plain one is a number or a boolean", async () => {
+  const params = `{ a: "1.10", b: $b, c: 1.50, d: "1", e: false }`;
+  const [pods] = await readWithTemplate(
+    `metadata: { name: '{{.a}}-{{.b}}-{{.c}}-{{eq .d "1"}}-{{not .e}}' }`,
+    (path) => `{ opcode: createPods, count: 1, podTemplatePath: ${path}, templateParams: ${params} }`,
+    "{ name: w, params: { b: '007' } }",
+  );
+  assert.equal(pods?.podAt(0).metadata?.name, "1.10-007-1.5-true-true");
+});
+
+Deno.test("the sets of createPodSets share their pods, so that the template is rendered once", async () => {
+  const [first, second] = await readWithTemplate(
+    "metadata: { name: 'p-{{.Index}}' }",
+    (path) =>
+      `{ opcode: createPodSets, count: 2, namespacePrefix: n, createPodsOp: { count: 2, podTemplatePath: ${path} } }`,
+  );
+  assert.equal(second?.podAt(1).metadata?.name, "p-1");
+  assert.equal(first, second);
+});
+
+Deno.test("a pattern of node names takes any range, and a malformed one is refused", async () => {
+  const withNodes = (pattern: string) =>
+    read(
+      testCase(
+        "A",
+        `{ opcode: createResourceDriver, driverName: d, maxClaimsPerNode: 1, nodes: "${pattern}" }, ${measured}`,
+      ),
+    );
+  const [driver] = (await withNodes("n-[1-5]*")).workloads[0]?.operations ?? [];
+  assert.ok(driver?.opcode === "createResourceDriver");
+  assert.deepEqual(["n-50", "n-60"].map((name) => driver.nodes.test(name)), [true, false]);
+  for (const bad of ["[5-1]", `[${"0-9".repeat(80)}!`]) await assert.rejects(withNodes(bad), /Not a pattern/);
+});

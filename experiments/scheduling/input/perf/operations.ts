@@ -50,10 +50,11 @@ const count = rangeReader(0, limits.maxVirtualPods);
 const fewer = rangeReader(0, limits.maxNodes);
 const duration = scalarReader((value) => parseDurationMs(value, "s"));
 const labels: Reader<Labels> = (tree, reading) => reading.texts(tree);
-const templateParams: Reader<TemplateData> = mapOf(
-  scalarReader((value): TemplateValue =>
-    /^(true|false)$/.test(value) ? value === "true" : /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value
-  ),
+const plainValue = scalarReader((value): TemplateValue =>
+  /^(true|false)$/.test(value) ? value === "true" : /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value
+);
+const templateParams: Reader<TemplateData> = mapOf((tree, reading) =>
+  tree.kind === "scalar" && tree.isQuoted ? tree.text : plainValue(tree, reading)
 );
 const opcode = ignoredField;
 
@@ -101,8 +102,7 @@ const podFields = objectReader({ count }, {
   ...{ deletePodsPerSecond: count, signatureBatchSize: count },
 });
 
-/** @returns a step that takes the namespace of a set of pods */
-const createPods = mapReader(podFields, (fields) => {
+const createPods = mapReader(podFields, (fields): Step => {
   const { collectMetrics = false, skipWaitToCompletion = false, steadyState, templateParams: params } = fields;
   const { persistentVolumeTemplatePath: volumePath, persistentVolumeClaimTemplatePath: claimPath } = fields;
   const count = fields.count * (fields.countMultiplier ?? 1);
@@ -114,10 +114,10 @@ const createPods = mapReader(podFields, (fields) => {
   if ((volumePath === undefined) !== (claimPath === undefined)) {
     throw new ValueError("persistentVolumeTemplatePath and persistentVolumeClaimTemplatePath go together");
   }
-  return async ({ templates, defaultPod, index }: StepContext, inSet?: string): Promise<Operation[]> => {
+  return async ({ templates, defaultPod, index }) => {
     const other = (["deletePodsPerSecond", "signatureBatchSize"] as const).find((name) => fields[name]);
     if (other !== undefined) throw new UnsupportedError(`${other} of createPods is not supported`);
-    const [namespace, path] = [inSet ?? fields.namespace ?? `namespace-${index}`, fields.podTemplatePath ?? defaultPod];
+    const [namespace, path] = [fields.namespace ?? `namespace-${index}`, fields.podTemplatePath ?? defaultPod];
     const pods: PodList = path === undefined
       ? copiesOf(benchmarkPod(), count)
       : { count, podAt: await templates.load<Pod>(path, { count, params, kind: "Pod", finish: withRequests }) };
@@ -148,9 +148,14 @@ const createAny = mapReader(objectReader({ templatePath: text }, objectFields), 
   return [{ opcode: "createAny", count, namespace, template }];
 });
 
+const maxPatternLength = 253;
+
 /** Turns a pattern of node names with `*`, `?` and `[0-9]` into a regular expression. */
 function parseNamePattern(pattern: string): RegExp {
-  if (!/^([\w.?*-]|\[\^?(\d-9|0-\d|a-z|\w)+\])+$/.test(pattern) || pattern.split("*").length > 4) {
+  const isWellFormed = pattern.length <= maxPatternLength && pattern.split("*").length <= 4 &&
+    /^([\w.?*-]|\[\^?(\w(-\w)?)+\])+$/.test(pattern);
+  const ranges = () => (pattern.match(/\[.*?\]/g) ?? []).flatMap((each) => each.match(/\w-\w/g) ?? []);
+  if (!isWellFormed || ranges().some((range) => range.charAt(0) > range.charAt(2))) {
     throw new ValueError("Not a pattern such as node-*.");
   }
   return new RegExp(`^${pattern.replaceAll(".", "\\.").replaceAll("?", ".").replaceAll("*", ".*")}$`);
@@ -173,9 +178,10 @@ const stepReaders = new Map(Object.entries<Reader<Step>>({
   createPodSets: mapReader(
     objectReader({ count: fewer, namespacePrefix: text, createPodsOp: createPods }, { opcode }),
     ({ count, namespacePrefix, createPodsOp }): Step => async (context) => {
-      const operations: Operation[] = [];
-      for (let i = 0; i < count; i++) operations.push(...await createPodsOp(context, `${namespacePrefix}-${i}`));
-      return operations;
+      // The sets differ only in their namespace, so their templates are rendered once.
+      const operations = await createPodsOp(context);
+      const setAt = (i: number) => operations.map((each) => ({ ...each, namespace: `${namespacePrefix}-${i}` }));
+      return Array.from({ length: count }, (_, i) => setAt(i)).flat();
     },
   ),
   updateAny: mapReader(

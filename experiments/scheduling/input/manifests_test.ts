@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { readInput } from "./mod.ts";
+import { podListsOf } from "./workload.ts";
+
+/** Returns an object whose pods have the image `uid`. */
+function object(kind: string, uid: string, { owner = "", replicas = 1, status = {} } = {}) {
+  const pod = { spec: { containers: [{ name: "c", image: uid }] } };
+  const metadata = { name: uid, uid, ...owner && { ownerReferences: [{ uid: owner }] } };
+  const spec = kind === "Pod" ? pod.spec : kind === "PyTorchJob" ? {} : { replicas, template: pod };
+  return { apiVersion: "v1", kind, metadata, spec, status };
+}
+
+/** Returns the number of drawn pods of each image, and the notes. */
+async function draw(pods: number, objects: readonly object[]) {
+  const input = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(input, objects.map((each) => JSON.stringify(each)).join("\n---\n"));
+    const { cases, notes } = await readInput({ input, pods });
+    const counts: Record<string, number> = {};
+    for (const { count, podAt } of cases.flatMap((each) => podListsOf(each.workloadFor(1)))) {
+      for (let i = 0; i < count; i++) {
+        const image = podAt(i).spec?.containers[0]?.image ?? "";
+        counts[image] = (counts[image] ?? 0) + 1;
+      }
+    }
+    return { counts, notes: notes.join() };
+  } finally {
+    await Deno.remove(input);
+  }
+}
+
+Deno.test("pod templates are drawn in the ratio of their replicas, however many those are", async () => {
+  const deployments = (...replicas: number[]) =>
+    replicas.map((replicas, i) => object("Deployment", `d${i}`, { replicas }));
+  assert.deepEqual((await draw(10_000, deployments(9_000, 0, 1_000))).counts, { d0: 9_000, d2: 1_000 });
+  const { d1 = 0 } = (await draw(1_000, deployments(1.8e9, 2e8))).counts;
+  assert.ok(Math.abs(d1 - 100) <= 2, `${d1}`);
+  await assert.rejects(draw(1, deployments(1, -1)), /Deployment d1 has an invalid number of replicas/);
+});
+
+Deno.test("an owned pod is left out only if the template of an ancestor stands for it", async () => {
+  const { counts } = await draw(5, [
+    object("Pod", "web-a-1", { owner: "web-a" }),
+    object("ReplicaSet", "web-a", { owner: "web" }),
+    object("Deployment", "web"),
+    object("PyTorchJob", "train"),
+    object("Pod", "master", { owner: "train" }),
+    object("Pod", "worker", { owner: "train" }),
+    object("Pod", "driver"),
+    object("Pod", "executor", { owner: "driver" }),
+  ]);
+  assert.deepEqual(counts, { web: 1, master: 1, worker: 1, driver: 1, executor: 1 });
+});
+
+Deno.test("a DaemonSet weighs as many pods as its status wants, and without a status it is left out with a note", async () => {
+  const { counts, notes } = await draw(51, [
+    object("DaemonSet", "agent", { status: { desiredNumberScheduled: 50 } }),
+    object("Pod", "agent-1", { owner: "agent" }),
+    object("DaemonSet", "new"),
+    object("Pod", "plain"),
+  ]);
+  assert.deepEqual(counts, { agent: 50, plain: 1 });
+  assert.match(notes, /Left out of .*: DaemonSet without a status/);
+});
