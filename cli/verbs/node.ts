@@ -23,13 +23,13 @@ const nodeAdd = defineClusterVerb({
       value: "<cpus>",
       help: "CPUs of each, such as 2 or 500m",
       parse: parseCpuMillis,
-      defaultText: "--node-cpus of up",
+      defaultText: "--node-cpus of up, where it applies",
     },
     memory: {
       value: "<size>",
       help: "memory of each, such as 2Gi",
       parse: parseMemoryBytes,
-      defaultText: "--node-memory of up",
+      defaultText: "--node-memory of up, where it applies",
     },
     pods: {
       value: "<n>",

@@ -1,5 +1,7 @@
 /** The shapes of the simulated nodes of `--hollow-nodes`: their resources and zones. */
-import type { WorkerOptions } from "./worker_options.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import type { StoredOptions } from "./stored_options.ts";
+import { optionsOfWorker, type WorkerOptions } from "./worker_options.ts";
 
 /** The options of a worker that a simulated node has too. */
 const shapeFields = [
@@ -13,6 +15,9 @@ const shapeFields = [
 ] as const;
 
 export type NodeShape = Pick<WorkerOptions, typeof shapeFields[number]>;
+
+/** The size that the kubelet gives a simulated node whose shape has none. */
+export const defaultHollowSize = { cpuMillis: 32_000, memoryBytes: 256 * 2 ** 30 };
 
 export interface HollowShapes {
   /**
@@ -35,6 +40,15 @@ export function isShapeField(name: string): boolean {
 
 function shapeOf(options: WorkerOptions): NodeShape {
   return Object.fromEntries(shapeFields.flatMap((name) => options[name] === undefined ? [] : [[name, options[name]]]));
+}
+
+/**
+ * Returns the shape that the flags of `up` give every simulated node. In a cluster that has workers, or whose cloud
+ * provider adds them, `--node-cpus` and `--node-memory` size only those, as they did up to commit 7c1ec835.
+ */
+export function commonHollowShape(flags: StoredOptions, hasWorkers: boolean): NodeShape {
+  const { cpuMillis, memoryBytes, ...rest } = optionsOfWorker(flags, 0);
+  return shapeOf({ ...rest, ...!hasWorkers && omitUndefined({ cpuMillis, memoryBytes }) });
 }
 
 /** Returns the spec's field for nodes with these options of their own, or undefined if none has a shape. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { effectiveHollowShapes, hollowShapesOf, withHollowNodes } from "./hollow_shapes.ts";
+import { commonHollowShape, effectiveHollowShapes, hollowShapesOf, withHollowNodes } from "./hollow_shapes.ts";
 import { optionsOfWorker } from "./worker_options.ts";
 
 const gpus = { cpuMillis: 96_000, resources: { "nvidia.com/gpu": "8" }, zone: "east" };
@@ -24,4 +24,10 @@ Deno.test("withHollowNodes() shapes only the added nodes, and forgets the shape 
 Deno.test("the simulated nodes of a spec of commit 7c1ec835 do not take its workers' size", () => {
   const stored = { hollowNodes: 2, nodeCpus: 500 };
   assert.deepEqual(effectiveHollowShapes(stored), [{}, {}]);
+});
+
+Deno.test("--node-cpus and --node-memory size simulated nodes only in a cluster without workers", () => {
+  const flags = { nodeCpus: 1_000, nodeMemory: 2 ** 30, nodePods: 20 };
+  assert.deepEqual(commonHollowShape(flags, true), { maxPods: 20 });
+  assert.deepEqual(commonHollowShape(flags, false), { cpuMillis: 1_000, memoryBytes: 2 ** 30, maxPods: 20 });
 });

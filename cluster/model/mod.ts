@@ -203,6 +203,8 @@ export {
   type WorkerOptions,
 } from "./worker_options.ts";
 export {
+  commonHollowShape,
+  defaultHollowSize,
   effectiveHollowShapes,
   type HollowShapes,
   hollowShapesOf,

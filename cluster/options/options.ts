@@ -217,13 +217,15 @@ export const clusterOptions = {
   },
   nodeCpus: {
     value: "<cpus>",
-    help: "CPUs of each node, such as 2 or 500m: its capacity, and the limit of its pods together",
+    help:
+      "CPUs of each worker, such as 2 or 500m: its capacity, and the limit of its pods together; with --workers 0, of each simulated node",
     parse: parseCpuMillis,
     defaultText: "the machine's; 32 for --hollow-nodes",
   },
   nodeMemory: {
     value: "<size>",
-    help: "memory of each node, such as 2Gi: its capacity, and the limit of its pods together",
+    help:
+      "memory of each worker, such as 2Gi: its capacity, and the limit of its pods together; with --workers 0, of each simulated node",
     parse: parseMemoryBytes,
     defaultText: "the machine's; 256Gi for --hollow-nodes",
   },

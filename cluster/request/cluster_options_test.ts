@@ -91,6 +91,10 @@ Deno.test("Cluster.up refuses an option that is unknown, mistyped or without eff
     [{ nodeCpus: 2 }, /from 10m/],
     [{ auditPolicy: "/a", apiServer: { auditPolicyFile: "/b" } }, /auditPolicy is given under two names/],
     [{ workers: 1, nodes: [node, node] }, /nodes lists 2/],
+    [
+      { hollowNodes: 1, nodes: [{ ...node, isHollow: true, options: { reservedCpuMillis: 32_000 } }] },
+      /reserve all of its CPU/,
+    ],
     [{ storeCacert: "/a" }, /--store-cacert goes with --store/],
     [{ oidcClientId: "a" }, /--oidc-client-id goes with --oidc-issuer-url/],
     [{ minWorkers: 1 }, /--min-workers goes with --max-workers/],

@@ -67,6 +67,8 @@ export type ControlResponse =
     readonly versions?: Versions;
     /** The roster format that the supervisor supports. Absent if it supports none. */
     readonly rosterFormat?: number;
+    /** Absent up to commit 7c1ec835, which ignores the shapes of simulated nodes, and a worker's resources and zone. */
+    readonly hasNodeShapes?: true;
     readonly components: readonly ComponentStatus[];
     readonly clockStep?: ClockStep | null;
   }

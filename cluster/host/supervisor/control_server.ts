@@ -69,6 +69,7 @@ function handle(
           supervisorPid: Deno.pid,
           versions: ownVersions,
           rosterFormat,
+          hasNodeShapes: true,
           clockStep: target.steps.last(),
           components: host.statuses(),
         });

@@ -19,7 +19,9 @@ export interface ClusterControl {
   issueCertificates(spec: ClusterSpec): Promise<void>;
   processesOf(spec: ClusterSpec): readonly Instance[];
   /** `status`, `reload` and `replace` throw a CliError if no supervisor responds. */
-  status(): Promise<Pick<ControlResponse & { op: "status" }, "components" | "versions" | "rosterFormat">>;
+  status(): Promise<
+    Pick<ControlResponse & { op: "status" }, "components" | "versions" | "rosterFormat" | "hasNodeShapes">
+  >;
   reload(): Promise<void>;
   /** Restarts a component, without waiting for it to be ready. */
   replace(component: string): Promise<void>;

@@ -18,6 +18,8 @@ import { failedError, linuxHint, requireUnix, usageError, whyPortable } from "..
 import {
   type AddOn,
   type ClusterSpec,
+  commonHollowShape,
+  defaultHollowSize,
   hasOwnPodNetwork,
   hasPodNetwork,
   hollowShapesOf,
@@ -138,9 +140,12 @@ export async function checkRequest(request: UpRequest): Promise<void> {
   const { enableAdmissionPlugins, disableAdmissionPlugins, eventTtl } = request;
   await readApiServerOptions({ enableAdmissionPlugins, disableAdmissionPlugins, eventTtl });
   for (const each of [request, ...workerOptionsOf(request)]) await checkThresholds(each.evictionHard);
-  for (const { options = {} } of request.nodes ?? []) {
+  for (const { isHollow, options = {} } of request.nodes ?? []) {
     checkShape(options, request.cloud !== undefined || request.maxWorkers !== undefined);
-    const problem = reservationProblem({ ...optionsOfWorker(storedOptions(request), 0), ...options });
+    const common = isHollow
+      ? { ...defaultHollowSize, ...hollowShapeOf(request) }
+      : optionsOfWorker(storedOptions(request), 0);
+    const problem = reservationProblem({ ...common, ...options });
     if (problem !== null) throw usageError(problem);
   }
   // If no runtime is requested, check against the container runtime, which supports every option.
@@ -165,6 +170,10 @@ export function checkShape({ zone, resources = {} }: WorkerOptions, hasCloud: bo
     if (!(cause instanceof ValueError)) throw cause;
     throw usageError(`Invalid options of a node. ${cause.message}`, { cause });
   }
+}
+
+function hollowShapeOf(request: UpRequest): WorkerOptions {
+  return commonHollowShape(storedOptions(request), request.workers > 0 || request.maxWorkers !== undefined);
 }
 
 function workerOptionsOf({ nodes = [] }: UpRequest): WorkerOptions[] {
@@ -394,7 +403,7 @@ export async function provisionCluster(
     cni,
     hollowNodes: request.hollowNodes,
     hollowShapes: hollowShapesOf(
-      optionsOfWorker(storedOptions(request), 0),
+      hollowShapeOf(request),
       request.nodes?.filter(({ isHollow }) => isHollow).map(({ options = {} }) => options) ?? [],
     ),
     addOns: unlessEmpty(addOns),

@@ -53,6 +53,7 @@ export async function scaleWorkers(
     );
   }
   await requireReconfigurable(reshaping);
+  if ((options.resources ?? options.zone) !== undefined) await requireNodeShapes(reshaping);
   const added = freeWorkerNumbers(spec, (await client.list<Node>(nodes)).items).slice(0, workers - present.length);
   if (present.length + added.length < workers) {
     throw failedError(`There are addresses for ${added.length} more workers: other nodes have the rest`);
@@ -169,12 +170,21 @@ export async function scaleHollowNodes(
   checkNodeCounts({ ...spec, hollowNodes });
   checkShape(addedShape, spec.cloud !== undefined);
   await requireReconfigurable(reshaping);
+  if (Object.keys(addedShape).length > 0) await requireNodeShapes(reshaping);
   const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
   await drain(reshaping, names.slice(hollowNodes), drainOptions);
   await deleteNodes(reshaping, names.slice(hollowNodes));
   await applySpecChange(reshaping, withHollowNodes(spec, hollowNodes, addedShape));
   await waitForNodesReady(reshaping, names.slice(spec.hollowNodes));
   report(`simulated nodes: ${hollowNodes}`);
+}
+
+/** @throws CliError if the running version would start the added nodes without their shape */
+async function requireNodeShapes({ spec, status }: ReconfigureContext): Promise<void> {
+  if ((await status()).hasNodeShapes) return;
+  throw failedError(`Cluster "${spec.name}" runs an older version, which would ignore the shape of these nodes`, {
+    hint: `deno task cluster upgrade --name ${spec.name}`,
+  });
 }
 
 /** Drains any nodes of the cluster, not only this machine's. */
