@@ -1,15 +1,26 @@
 import { CliError, exitCode, onSignals } from "../cluster/system/mod.ts";
 import { printProgress } from "./output.ts";
 
+const launcherPollMs = 500;
+
+/** Calls `handler` once the Node process that launched this one is gone, because that cannot forward a SIGKILL. */
+function onLauncherExit(handler: () => void): Disposable {
+  const isChild = () => Deno.env.get("SAUROPOD_LAUNCHER_PID") === String(Deno.ppid);
+  const timer = isChild() ? setInterval(() => isChild() || handler(), launcherPollMs) : undefined;
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
+
 /** Runs `body` with a signal that Ctrl-C or SIGTERM aborts, and always awaits it, so that it can clean up. */
 export async function runInterruptible(
   body: (signal: AbortSignal) => Promise<number>,
   cleanUp = "healing what was broken",
 ): Promise<number> {
   const stop = new AbortController();
+  const interrupt = () => stop.abort(new CliError(exitCode.interrupted, "Interrupted"));
   using _signals = onSignals(() => {
     if (!stop.signal.aborted) printProgress(`Interrupted: ${cleanUp}`);
-    stop.abort(new CliError(exitCode.interrupted, "Interrupted"));
+    interrupt();
   });
+  using _launcher = onLauncherExit(interrupt);
   return await body(stop.signal).catch((error) => stop.signal.aborted ? exitCode.interrupted : Promise.reject(error));
 }

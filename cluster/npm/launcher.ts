@@ -25,6 +25,7 @@ const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"
   env: {
     DENO_NO_UPDATE_CHECK: "1",
     ...process.env,
+    SAUROPOD_LAUNCHER_PID: String(process.pid),
     SAUROPOD_COMMAND: invocationCommand(dirname(file("deno.json")), process.env),
   },
 });
