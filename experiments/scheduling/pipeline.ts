@@ -209,12 +209,17 @@ function notesOn(
   const unbound = runs.find(({ unbound }) => unbound > 0);
   const cold = runs.filter(({ live }) => warmUp === undefined && live?.warmUp.isLevel === false);
   const commands = contenders.filter(({ command }) => command !== undefined).length;
+  const ended = runs.filter(({ live, ended }) => live === null && ended > 0);
+  const differInLength = Map.groupBy(ended, ({ seed, workload }) => `${seed} ${workload}`).values()
+    .some((paired) => new Set(paired.map(({ durationMs }) => durationMs)).size > 1);
   const inMemory = allInOne ? ", and all in one it calls the apiserver in memory" : "";
   const notes = [
     unbound && "A pod without a node counts as waiting until the end of its run.",
     unbound?.problems.length === 0 && unbound.unboundReason !== null && `One such pod: ${unbound.unboundReason}`,
     runs.some(({ pods, waitMs }) => pods > 0 && waitMs.p99 === null) &&
     "A percentile is left out where fewer than ten pods lie beyond it.",
+    differInLength &&
+    "The schedulers' runs differ in length, and each mean is over its own run: the same work gives a higher mean in a shorter run.",
     cold.length > 0 &&
     `In ${cold.length} of ${runs.length} runs, a pod's cost was not yet level after the warm-up; --warm-up N makes it longer.`,
     commands > 0 && commands < contenders.length &&

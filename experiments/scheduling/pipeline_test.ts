@@ -158,7 +158,8 @@ Deno.test("own pods that never get a node make the benchmark red, and a flag tha
     metadata: { name: "a" },
     spec: { template: { spec: { containers } } },
   };
-  const { report } = await bench({ "pods.yaml": JSON.stringify(manifest) }, { pods: 20, nodes: 1 });
+  const { report, pods } = await bench({ "pods.yaml": JSON.stringify(manifest) }, { pods: 20, nodes: 1 });
+  assert.deepEqual(Object.keys(pods).slice(0, 2), ["a-1", "a-2"]);
   assert.equal(report.green, false);
   assert.match(report.runs[0]?.problems[0] ?? "", /16 of 20 pods never got a node: .*Insufficient cpu/);
   await assert.rejects(bench({}, { speed: 2 }), /--speed is for a trace/);
@@ -241,6 +242,16 @@ Deno.test("failed runs are never compared, and are summarized only for a workloa
   assert.match(partly.report.notes.join(), /leave out 1 of 2 runs/);
 });
 
+Deno.test("the report gives each scheduler's run length, and says when its means cover different periods", async () => {
+  const { report } = await bench({ "pods.csv": "cpu,arrival,duration\n2,0,10\n2,0,10\n4,0,10" }, {
+    nodes: 2,
+    policy: ["least-allocated", "most-allocated"],
+  });
+  const lengths = report.summaries.map(({ figures }) => figures.find(({ name }) => name === "length of a run")?.value);
+  assert.deepEqual(lengths, [20_000, 10_000]);
+  assert.match(report.notes.join(), /runs differ in length/);
+});
+
 Deno.test("pairedDifference() uses Student's quantiles, and claims a difference in about 5 % of families of equal figures", () => {
   const margin = (count: number) => {
     const { interval, mean = 0 } =
@@ -259,7 +270,7 @@ Deno.test("pairedDifference() uses Student's quantiles, and claims a difference 
   assert.ok(claims.filter(Boolean).length <= 32, `${claims.filter(Boolean).length}`);
 });
 
-Deno.test("--out replaces earlier results, but not a trace called pods.csv", async () => {
+Deno.test("--out replaces earlier results, but not a trace that has the name of an output", async () => {
   const out = await Deno.makeTempDir();
   const hooks = { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} };
   const run = () => runBench({ virtual: true, pods: 1, nodes: 1, out }, hooks);
@@ -269,6 +280,8 @@ Deno.test("--out replaces earlier results, but not a trace called pods.csv", asy
     await Deno.writeTextFile(`${out}/pods.csv`, "name,cpu\na,1\n");
     await assert.rejects(run, /pods.csv exists/);
     assert.equal(await Deno.readTextFile(`${out}/pods.csv`), "name,cpu\na,1\n");
+    await Deno.rename(`${out}/pods.csv`, `${out}/runs.csv`);
+    await assert.rejects(run, /runs.csv exists/);
   } finally {
     await Deno.remove(out, { recursive: true });
   }

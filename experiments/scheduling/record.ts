@@ -12,12 +12,15 @@ import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
 import { requestOf } from "../../scheduler/core/requests.ts";
 import { csvLine } from "../common/formats.ts";
 import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zoneLabel } from "./input/shapes.ts";
+import { observeWatches, type WatchGap } from "./watch_gaps.ts";
 
 export interface RecordedTrace {
   readonly pods: number;
   readonly nodes: number;
   /** The number of nodes whose cordon or taints the trace does not keep. */
   readonly restrictedNodes: number;
+  /** The longer of the times for which pods or nodes were not watched. */
+  readonly gap: WatchGap | null;
   readonly files: { readonly "pods.csv": string; readonly "nodes.csv": string };
 }
 
@@ -153,11 +156,15 @@ export async function recordTrace(
   // An informer would retry a refusal for ever, so the first lists are made directly.
   await listAll<Node>(client, nodesInfo, onNode);
   await listAll<Pod>(client, podsInfo, (pod) => onPod(pod));
+  let gap: WatchGap | null = null;
   if (forMs > 0) {
     const { clock, timers } = platform;
+    const refusal = new AbortController();
+    const observe = () => observeWatches(client, clock, (error) => refusal.abort(error));
+    const watches = [observe(), observe()] as const;
     const informers = [
-      createInformer<Node>(client, nodesInfo, {}, platform),
-      createInformer<Pod>(client, podsInfo, { gatherMs: 0 }, platform),
+      createInformer<Node>(watches[0].client, nodesInfo, {}, platform),
+      createInformer<Pod>(watches[1].client, podsInfo, { gatherMs: 0 }, platform),
     ] as const;
     informers[0].subscribe({ added: onNode, updated: (_old, node) => onNode(node) });
     informers[1].subscribe({
@@ -169,13 +176,15 @@ export async function recordTrace(
       deleted: (pod) => onPod(pod, clock.now(), true),
     });
     for (const informer of informers) informer.start();
-    await timers.sleep(forMs, signal).catch(() => {});
+    await timers.sleep(forMs, AbortSignal.any([signal, refusal.signal])).catch(() => {});
     for (const informer of informers) informer.stop();
+    refusal.signal.throwIfAborted();
+    gap = watches.flatMap((each) => each.gap() ?? []).sort((a, b) => b.ms - a.ms)[0] ?? null;
   }
   const sorted = [...lives.values()].filter(({ nodeName, isPinned, endedMs = Infinity }) =>
     !reserved.has(nodeName) && (!isPinned || nodes.has(nodeName)) && (forMs === 0 || endedMs >= startMs)
   ).sort((a, b) => a.createdMs - b.createdMs);
   const podRows = sorted.map(({ row }) => row(forMs > 0 ? startMs : sorted[0]?.createdMs ?? 0));
   const files = { "pods.csv": tableOf(podHead, podRows), "nodes.csv": tableOf(nodeHead, [...nodes.values()]) };
-  return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, files };
+  return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, gap, files };
 }

@@ -47,9 +47,10 @@ function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figu
   }
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
   const meanWait = figure("mean wait", "ms", ({ waitMs }) => waitMs.mean);
+  const length = hasEnds ? [figure("length of a run", "ms", ({ durationMs }) => durationMs)] : [];
   const main = hasGpus ? 2 : 0;
   return {
-    shown: [...counts, waited, inUse, ...allocated, ...stranded],
+    shown: [...counts, waited, ...length, inUse, ...allocated, ...stranded],
     compared: [
       ...hasEnds ? [meanWait, waited] : [],
       unbound,

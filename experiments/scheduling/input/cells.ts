@@ -46,6 +46,8 @@ const isoTime = /^(\d{4})[-/](\d\d)[-/](\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?
 function timeOf(text: string): number {
   const [, year, month, day, clock = "00:00", zone = "Z"] = isoTime.exec(text) ?? [];
   if (year !== undefined) {
+    // Date.parse() would take 30 February for a day of March.
+    if (new Date(`${year}-${month}-${day}`).getUTCDate() !== Number(day)) return NaN;
     return Date.parse(`${year}-${month}-${day}T${clock}${zone.toUpperCase().replace("UTC", "Z")}`);
   }
   const [, hours, minutes, seconds] = /^(\d+):(\d\d):(\d\d(?:\.\d+)?)$/.exec(text) ?? [];

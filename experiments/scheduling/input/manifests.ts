@@ -53,6 +53,8 @@ export function nodeFrom({ metadata: { name, labels } = {}, spec, status }: Node
 }
 
 export interface PodTemplate {
+  /** The name of its object, after which the report names its pods. */
+  readonly name: string;
   readonly pod: Pod;
   /** It is at least 1. */
   readonly replicas: number;
@@ -81,7 +83,7 @@ function priorityOf(
 }
 
 /** Returns an object's template and replicas, or how to name it among what is left out. @throws ValueError */
-function templateOf(object: KubeObject): { template: Pod; spec: PodSpec; replicas: number } | string {
+function templateOf(object: KubeObject): { name: string; template: Pod; spec: PodSpec; replicas: number } | string {
   const { kind = "", metadata } = object;
   const workload = getPath(object, "spec", "jobTemplate") ?? object;
   // The cast is safe, because `withRequests` checks what the scheduler reads.
@@ -95,7 +97,7 @@ function templateOf(object: KubeObject): { template: Pod; spec: PodSpec; replica
   if (!Number.isInteger(replicas) || replicas < 0 || replicas > maxReplicas) {
     throw new ValueError(`${kind} ${metadata?.name} has an invalid number of replicas`);
   }
-  return { template, spec: template.spec, replicas };
+  return { name: metadata?.name ?? "pod", template, spec: template.spec, replicas };
 }
 
 /**
@@ -134,7 +136,7 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
     if (spec.schedulerName === "default-scheduler") delete spec.schedulerName;
     const { labels = {}, annotations = {} } = found.template.metadata ?? {};
     const pod = withRequests({ apiVersion: "v1", kind: "Pod", metadata: { labels, annotations }, spec });
-    if (found.replicas > 0) templates.push({ pod, replicas: found.replicas });
+    if (found.replicas > 0) templates.push({ name: found.name, pod, replicas: found.replicas });
   }
   return { templates, nodes, ignoredKinds: [...ignored] };
 }

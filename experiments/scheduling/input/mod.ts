@@ -110,7 +110,8 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
       [`Cannot use ${input?.file}: it has no pod and no pod template with replicas`, ...notes].join("\n   "),
     );
   }
-  const templates = parts?.templates ?? [{ pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
+  const templates = parts?.templates ??
+    [{ name: "pod", pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
   const whole = input !== null && isTrace
     ? inOrderOfArrival(readPodTrace(input.text, readingOf(input.file)))
     : repeating(templates, options.pods ?? defaults.pods);
@@ -174,7 +175,7 @@ function repeating(templates: readonly PodTemplate[], count: number): PodList {
   const gcd = (a: number, b: number): number => b === 0 ? a : gcd(b, a % b);
   let stride = Math.ceil(total * (Math.sqrt(5) - 1) / 2);
   while (gcd(stride, total) > 1) stride++;
-  const podAt = (i: number) => {
+  const templateAt = (i: number) => {
     const replica = i * stride % total;
     let [low, high] = [0, ends.length - 1];
     while (low < high) {
@@ -182,9 +183,9 @@ function repeating(templates: readonly PodTemplate[], count: number): PodList {
       if (replica < (ends[middle] ?? 0)) high = middle;
       else low = middle + 1;
     }
-    return templates[low]?.pod ?? {};
+    return templates[low];
   };
-  return { count, podAt };
+  return { count, podAt: (i) => templateAt(i)?.pod ?? {}, nameAt: (i) => `${templateAt(i)?.name}-${i + 1}` };
 }
 
 /** Returns the generated nodes, or `--nodes` of the listed ones at even distances, which keeps their mix. */

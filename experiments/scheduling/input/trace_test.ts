@@ -42,6 +42,7 @@ Deno.test("a trace with an ambiguous, missing or impossible value is refused wit
       ["cpu,memory\n1,16", /line 2: memory "16" has no unit/],
       ["cpu,memory,arrival\n1,1Gi,0\n1,1G", /line 3: the row has 2 cells, and the header 3/],
       ["cpu,arrival\n1,01/02/2026", /line 2: arrival .* is not a time/],
+      ["cpu,arrival\n1,2026-02-30T12:00:00Z", /line 2: arrival .* is not a time/],
       ["cpu,arrival,end\n1,5,4", /line 2: the pod ends before it arrives/],
       ["gpu\n1.5", /whole GPUs or a share of one/],
       ["cpu\n-1", /line 2: cpu "-1" is not/],

@@ -14,6 +14,8 @@ const rowsPerWrite = 20_000;
 export async function beginDirectory(directory: string, isLive: boolean): Promise<void> {
   // A trace is often called pods.csv too.
   await refuseToReplace(`${directory}/pods.csv`, podColumns.join());
+  await refuseToReplace(`${directory}/timeline.csv`, "run,at_ms,");
+  await refuseToReplace(`${directory}/runs.csv`, "run,workload,");
   await writeFiles(directory, {
     "pods.csv": csvLine([...podColumns, ...isLive ? stageNames.map((stage) => `${stage}_ms`) : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),

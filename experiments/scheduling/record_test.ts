@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { createRestClient, TransportError } from "../../client/mod.ts";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { recordTrace } from "./record.ts";
+
+/** Records an empty cluster. @param watch the response to a resource's nth watch, or undefined for an open one */
+function record(watch: (attempt: number) => Response | undefined) {
+  const attempts = new Map<string, number>();
+  const client = createRestClient((path, init) => {
+    const [resource = "", query = ""] = path.split("?");
+    if (!query.includes("watch")) {
+      return Promise.resolve(Response.json({ metadata: { resourceVersion: "1" }, items: [] }));
+    }
+    attempts.set(resource, (attempts.get(resource) ?? 0) + 1);
+    const response = watch(attempts.get(resource) ?? 0);
+    if (response !== undefined) return Promise.resolve(response);
+    return new Promise((_, reject) => init.signal?.addEventListener("abort", () => reject(init.signal?.reason)));
+  }, { encoding: "json", userAgent: "test" });
+  const platform = createDenoPlatform({ component: "test", logLevel: "error" });
+  return recordTrace(client, { forMs: 300, signal: new AbortController().signal }, platform);
+}
+
+const failure = (code: number) => Response.json({ kind: "Status", code, message: `status ${code}` }, { status: code });
+
+Deno.test("recordTrace() rejects if its user may not watch", async () => {
+  await assert.rejects(record(() => failure(403)), /status 403/);
+});
+
+Deno.test("recordTrace() reports the time without a watch, and why", async () => {
+  const { gap } = await record(() => {
+    throw new TransportError("notSent", "connection refused");
+  });
+  assert.ok(gap && gap.ms > 0);
+  assert.match(gap.reason, /connection refused/);
+  assert.equal((await record(() => undefined)).gap, null);
+  assert.equal((await record((attempt) => attempt === 1 ? failure(410) : undefined)).gap, null);
+});
