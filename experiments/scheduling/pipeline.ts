@@ -93,7 +93,7 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     );
     finished.push(run);
     if (signal.aborted || recording.problems.length > 0) broken.add(run);
-    if (out !== undefined) await appendRun(out, i + 1, recording.log, !virtual);
+    if (out !== undefined) await appendRun(out, run.result, recording.log, !virtual);
     hooks.onFinished(run.result, planned.length);
   }
 

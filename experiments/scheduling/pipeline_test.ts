@@ -19,7 +19,7 @@ async function bench(inputs: Readonly<Record<string, string>>, options: BenchOpt
     const pathOf = (...names: string[]) => names.filter((name) => name in inputs).map((name) => `${directory}/${name}`);
     const report = await runBench({
       ...{ virtual: true, out: `${directory}/out`, schedulerConfig: pathOf("config.yaml") },
-      ...{ input: pathOf("pods.csv", "pods.yaml")[0], nodesFile: pathOf("nodes.csv")[0], ...options },
+      ...{ input: pathOf("pods.csv", "pods.yaml")[0], nodesFile: pathOf("nodes.csv", "nodes.yaml")[0], ...options },
     }, { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} });
     const files = Object.fromEntries(
       [...Deno.readDirSync(`${directory}/out`)].map((
@@ -250,6 +250,30 @@ Deno.test("the report gives each scheduler's run length, and says when its means
   const lengths = report.summaries.map(({ figures }) => figures.find(({ name }) => name === "length of a run")?.value);
   assert.deepEqual(lengths, [20_000, 10_000]);
   assert.match(report.notes.join(), /runs differ in length/);
+});
+
+Deno.test("a trace's GPU pods fit on Nodes that advertise only nvidia.com/gpu, and its missing requests get a note", async () => {
+  const status = { allocatable: { cpu: 3, "nvidia.com/gpu": 2 } };
+  const { report } = await bench({
+    "nodes.yaml": JSON.stringify({ apiVersion: "v1", kind: "Node", metadata: { name: "w" }, status }),
+    "pods.csv": "cpu,gpu\n1,1\n,0.5\nNaN,0.5\n1,0.5",
+  });
+  assert.deepEqual([report.runs[0]?.bound, report.runs[0]?.usage.allocated_gpu.end], [3, 1]);
+  assert.match(report.notes.join(), /pods.csv with no value for cpu, which counts as 0: 2\./);
+});
+
+Deno.test("runs.csv names each run as soon as pods.csv has its rows", async () => {
+  const out = await Deno.makeTempDir();
+  try {
+    const seen: string[] = [];
+    const onFinished = () => seen.push(Deno.readTextFileSync(`${out}/runs.csv`));
+    const hooks = { signal: new AbortController().signal, onStatus: () => {}, onFinished };
+    await runBench({ virtual: true, pods: 1, nodes: 1, out }, hooks);
+    onFinished();
+    assert.deepEqual(seen, Array(2).fill("run,workload,scheduler,seed\n1,plain pods,default,1\n"));
+  } finally {
+    await Deno.remove(out, { recursive: true });
+  }
 });
 
 Deno.test("pairedDifference() uses Student's quantiles, and claims a difference in about 5 % of families of equal figures", () => {

@@ -7,7 +7,7 @@ import { QuantityError } from "../../../api/quantity.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { allocatableOf, podInfo } from "../../../scheduler/core/node_info.ts";
-import { hostLabel } from "./shapes.ts";
+import { gpuMilliIn, gpuMilliResource, hostLabel } from "./shapes.ts";
 import { defaultNode } from "./workload.ts";
 
 /** YAML reads `cpu: 2` as a number, and the scheduler expects the API's strings. */
@@ -43,13 +43,16 @@ export function withRequests(pod: Pod): Pod {
 export function nodeFrom({ metadata: { name, labels } = {}, spec, status }: Node): Node {
   const given = quantities(status?.allocatable ?? status?.capacity);
   if (!name || Object.keys(given).length === 0) throw new ValueError("a Node needs a name and status.allocatable");
-  const allocatable = { pods: "110", ...given };
-  return checked(`Node ${name}`, {
+  const nodeWith = (allocatable: Record<string, string>): Node => ({
     ...defaultNode,
     metadata: { name, labels: { [hostLabel]: name, ...labels } },
     spec: { ...spec?.taints && { taints: spec.taints }, ...spec?.unschedulable && { unschedulable: true } },
     status: { ...defaultNode.status, capacity: allocatable, allocatable },
-  }, allocatableOf);
+  });
+  const plain = checked(`Node ${name}`, nodeWith({ pods: "110", ...given }), allocatableOf);
+  // No real node advertises the thousandths of GPUs that the pods of traces and of `--requests` ask for.
+  const gpuMilli = gpuMilliIn(allocatableOf(plain).extended);
+  return gpuMilli === 0 ? plain : nodeWith({ [gpuMilliResource]: `${gpuMilli}`, ...plain.status?.allocatable });
 }
 
 export interface PodTemplate {

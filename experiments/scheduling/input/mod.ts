@@ -102,6 +102,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
       for (const field of Object.keys(fields)) if (fields[field]?.isMapped) unmapped.delete(field);
       if (ignored.length > 0) notes.push(`Columns of ${file} that are not used: ${ignored.join(", ")}.`);
     },
+    onMissing: (title, rows) => notes.push(`Rows of ${file} with no value for ${title}, which counts as 0: ${rows}.`),
   });
   const isTrace = input?.format === "table";
   const parts = input?.format === "manifests" ? await readParts(input, notes) : null;

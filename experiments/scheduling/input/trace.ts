@@ -17,6 +17,8 @@ export interface TraceReading {
   readonly mapping: ColumnMapping;
   /** Receives the fields that the file has, and the titles of the columns that are ignored. */
   readonly onHeader: (fields: Readonly<Partial<Record<string, Column>>>, ignored: readonly string[]) => void;
+  /** Receives the number of rows without a value, for each column of CPU or memory that has such rows. */
+  readonly onMissing?: (title: string, rows: number) => void;
 }
 
 /** Returns the readers of the columns that pods and nodes share. A title such as `example.com/fpga` is a resource. */
@@ -83,6 +85,7 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
   const [arrivals, lifetimes] = [column(), column()];
   const kindIndexes = new Map<string, number>();
   const kindList: (PodConstraints & Pick<Amounts, "others">)[] = [];
+  const missing = { cpu: 0, memory: 0 };
   table.forEach((cells) => {
     const [gpu, share] = [read.gpu(cells), read.share(cells)];
     const gpuMilli = share === undefined ? gpu ?? 0 : Math.round((gpu ?? 1_000) * share / 1_000);
@@ -103,11 +106,13 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
       const groupName = objectName(group) === group ? group : `${objectName(group).slice(0, 40)}g${hashOf(group)}`;
       return kindList.push({ models, priority, group: groupName, node: objectName(node), others }) - 1;
     });
-    const [cpu = 0, memory = 0] = [read.cpu(cells), read.memory(cells)];
+    const [cpu, memory] = [read.cpu(cells), read.memory(cells)];
+    if (cpu === undefined) missing.cpu++;
+    if (memory === undefined) missing.memory++;
     for (const name of read.names(cells, "pod", names.length, limits.maxVirtualPods)) {
       names.push(name);
-      cpus.push(cpu);
-      memories.push(memory);
+      cpus.push(cpu ?? 0);
+      memories.push(memory ?? 0);
       gpus.push(gpuMilli);
       kinds.push(kind);
       arrivals.push(arrival ?? 0);
@@ -115,6 +120,9 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
     }
   });
   if (names.length === 0) throw usageError(`Cannot use ${reading.file}: it has no pod`);
+  for (const field of ["cpu", "memory"] as const) {
+    if (columns[field] && missing[field] > 0) reading.onMissing?.(columns[field].title, missing[field]);
+  }
 
   const first = arrivals.reduce((least, each) => Math.min(least, each));
   const originMs = first >= firstDateMs ? first : 0;

@@ -4,7 +4,7 @@ import { refuseToReplace, writeFiles } from "../../common/output_files.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
-import { type BenchReport, gaugeNames, stageNames } from "./types.ts";
+import { type BenchReport, gaugeNames, type RunIdentity, stageNames } from "./types.ts";
 
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
 /** A million rows are written in parts, so that they are never one text. */
@@ -19,7 +19,8 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
   await writeFiles(directory, {
     "pods.csv": csvLine([...podColumns, ...isLive ? stageNames.map((stage) => `${stage}_ms`) : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
-    ...{ "runs.csv": "", "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
+    "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
+    ...{ "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
   });
 }
 
@@ -27,7 +28,13 @@ function rounded(value = NaN, digits = 3): number | "" {
   return Number.isNaN(value) ? "" : Math.round(value * 10 ** digits) / 10 ** digits;
 }
 
-export async function appendRun(directory: string, run: number, log: PodLog, isLive: boolean): Promise<void> {
+export async function appendRun(
+  directory: string,
+  { run, workload, scheduler, seed }: RunIdentity,
+  log: PodLog,
+  isLive: boolean,
+): Promise<void> {
+  await writeFiles(directory, { "runs.csv": csvLine([run, workload, scheduler, seed]) }, true);
   const podLine = (row: number) =>
     csvLine([
       ...[run, log.names[row] ?? "", rounded(log.arrivedMs[row]), rounded(log.boundMs[row]), rounded(log.endedMs[row])],
@@ -62,9 +69,7 @@ export function finishDirectory(
     ...problems[0] !== undefined && { failure: { message: problems[0], text: problems.join("\n") } },
   }));
   const interruption = { classname: "bench", name: "all runs", failure: { message: "interrupted", text: "" } };
-  const runs = report.runs.map(({ run, workload, scheduler, seed }) => csvLine([run, workload, scheduler, seed]));
   return writeFiles(directory, {
-    "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]) + runs.join(""),
     "report.json": json(report),
     "report.html": benchHtml(report, finished),
     "junit.xml": junitSuite("bench", [...cases, ...report.interrupted ? [interruption] : []]),
