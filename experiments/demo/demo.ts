@@ -126,7 +126,9 @@ function tourOf({ file, tour }: DemoOptions, workload: string): Promise<TourStep
   return readTour(programFile("examples/demo/tour"), (source) => {
     if (file === undefined) return source;
     if (/thumbs|broken/.test(source)) return null;
-    return source.replaceAll("deployment/web", workload).replace(/^cluster:.*\n/m, "").replace(
+    // The texts describe how a Deployment behaves.
+    const told = workload.startsWith("deployment/") ? source : source.replace(/^ +text(\.zh)?:.*\n/gm, "");
+    return told.replaceAll("deployment/web", workload).replace(/^cluster:.*\n/m, "").replace(
       /^ +- \{ service: web.*\n/m,
       "",
     );

@@ -24,19 +24,26 @@ Deno.test("the account of a lost node counts its silence in one line, merges its
   }
   narrator.event({ atMs: 4_100, event: "NotReady", object: "node/worker-2", cause: "" }, "");
   for (const pod of ["a", "b"]) {
-    narrator.event({ atMs: 6_000, event: "evicted", object: `pod/${pod}`, cause: "" }, "web");
+    narrator.event({ atMs: 6_000, event: "evicted", object: `pod/${pod}`, cause: "" }, "web", "worker-2");
+  }
+  for (const node of ["worker-1", "worker-2"]) {
+    narrator.event({ atMs: 6_000, event: "scheduled", object: "pod/c", cause: "" }, "web", node);
   }
   narrator.requests(7_500, "web", { ok: 5, failed: 0 });
   assert.deepEqual([narrator.conclude(8_000), narrator.conclude(10_000)], [false, true]);
-  narrator.faults(11_000, []);
+  // A fault that lasts gets no second summary.
+  narrator.faults(11_000, [kill]);
+  narrator.conclude(20_000);
+  narrator.faults(21_000, []);
   assert.deepEqual(narrator.lines.map(englishOf), [
     "worker-2 loses power",
     "worker-2 has been silent for 3 s; at 4 s it is NotReady",
     "Requests to web begin to fail",
     "worker-2 is NotReady",
     "web: 2 pods are evicted",
+    "web: 2 new pods are placed",
     "Requests to web succeed again",
-    "Pods moved: 2. Requests failed: 34.",
+    "Pods moved: 1. Requests failed: 34.",
     "worker-2 is healed",
   ]);
 });

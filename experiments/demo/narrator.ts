@@ -5,9 +5,17 @@ import type { EventName, TimelineEvent } from "../recording/rows.ts";
 
 type Said = Pick<AccountLine, "sentence" | "values" | "tone">;
 
+interface Incident {
+  moved: number;
+  failed: number;
+  lastAtMs: number;
+  /** The nodes of the evicted pods that have no replacement yet, by workload. */
+  readonly vacated: Map<string, string[]>;
+}
+
 const maxLines = 100;
 /** Equal events of one workload's pods within this time share a line. */
-const mergeMs = 4_000;
+const mergeMs = 1_500;
 /** Requests count as succeeding again, and an incident as over, after this long without a failure or an event. */
 const quietMs = 3_000;
 
@@ -29,8 +37,9 @@ export class Narrator {
   /** When a request of each failing traffic last failed. */
   readonly #failing = new Map<string, number>();
   #faults = new Map<string, Fault>();
+  #stuck: ReadonlyMap<string, string> = new Map();
   #store = { leader: "", running: NaN };
-  #incident: { moved: number; failed: number; lastAtMs: number } | null = null;
+  #incident: Incident | null = null;
   #nextId = 1;
 
   constructor(originMs: number) {
@@ -47,19 +56,24 @@ export class Narrator {
   }
 
   /** Starts an incident, or extends the present one. It ends with a summary. */
-  disturb(nowMs: number): { moved: number; failed: number } {
-    return Object.assign(this.#incident ??= { moved: 0, failed: 0, lastAtMs: 0 }, { lastAtMs: nowMs });
+  disturb(nowMs: number): Incident {
+    return Object.assign(this.#incident ??= { moved: 0, failed: 0, lastAtMs: 0, vacated: new Map() }, {
+      lastAtMs: nowMs,
+    });
   }
 
-  /** @param owner the name of the workload, if the event is a pod's */
-  event({ atMs, event, object }: TimelineEvent, owner: string): void {
+  /** @param owner the name of the workload, and `node` that of the node, if the event is a pod's */
+  event({ atMs, event, object }: TimelineEvent, owner: string, node = ""): void {
     const [kind, name = ""] = object.split("/");
     if (kind === "node" && event === "NotReady") this.say(atMs, { sentence: "notReady", values: [name], tone: "bad" });
     if (kind === "node" && event === "Ready") this.say(atMs, { sentence: "nodeReady", values: [name], tone: "good" });
     const [, [sentence, tone] = []] = Object.entries(podSentences).find(([each]) => each === event) ?? [];
     if (this.#incident !== null) this.disturb(atMs);
     if (kind !== "pod" || sentence === undefined || tone === undefined) return;
-    if (event === "evicted") this.disturb(atMs).moved++;
+    if (event === "evicted") this.disturb(atMs).vacated.getOrInsert(owner, []).push(node);
+    // A pod has moved when its replacement is on another node. A StatefulSet's may wait for its own to return.
+    const from = event === "scheduled" ? this.#incident?.vacated.get(owner)?.shift() : undefined;
+    if (from !== undefined && from !== node) this.disturb(atMs).moved++;
     const last = this.#merging.get(`${sentence} ${owner}`);
     const before = last !== undefined && atMs - last.atMs < mergeMs ? last : undefined;
     const count = (before?.count ?? 0) + 1;
@@ -86,11 +100,11 @@ export class Narrator {
       if (this.#faults.has(key)) continue;
       changes.push(["fault", fault]);
       const isOff = fault.outages?.some(({ state }) => state === "off");
-      const sentence = isOff ? "off" : fault.verb === "partition" && fault.targets.length === 1 ? "cutOff" : "fault";
+      const isIsolation = fault.verb === "partition" && fault.targets[1]?.endsWith(" <-> all others");
+      const sentence = isOff ? "off" : isIsolation ? "cutOff" : "fault";
       this.say(nowMs, { sentence, values: [sentence === "fault" ? fault.lines[0] ?? "" : nameOf(fault)], tone: "bad" });
     }
-    if (now.size > 0 || this.#faults.size > 0) this.#incident ??= { moved: 0, failed: 0, lastAtMs: nowMs };
-    if (now.size !== this.#faults.size) this.disturb(nowMs);
+    if (changes.length > 0) this.disturb(nowMs);
     this.#faults = now;
     return changes;
   }
@@ -99,10 +113,19 @@ export class Narrator {
   silences(nowMs: number, silentMs: ReadonlyMap<string, number>, graceMs: number): void {
     for (const node of this.#silences.keys()) if (!silentMs.has(node)) this.#silences.delete(node);
     for (const [node, ms] of [...silentMs].slice(0, 3)) {
+      const sentence = ms > graceMs + quietMs ? "overdue" : "silent";
       const values = [node, Math.floor(ms / 1_000), Math.round(graceMs / 1_000)];
-      this.#silences.set(node, this.say(nowMs, { sentence: "silent", values, tone: "warn" }, this.#silences.get(node)));
+      this.#silences.set(node, this.say(nowMs, { sentence, values, tone: "warn" }, this.#silences.get(node)));
       this.disturb(nowMs);
     }
+  }
+
+  /** Tells each reason once, for as long as it lasts. @param reasons why a container of each workload does not run */
+  stuck(nowMs: number, reasons: ReadonlyMap<string, string>): void {
+    for (const [owner, reason] of reasons) {
+      if (!this.#stuck.has(owner)) this.say(nowMs, { sentence: "stuck", values: [owner, reason], tone: "bad" });
+    }
+    this.#stuck = reasons;
   }
 
   store(nowMs: number, { leader, running, members }: { leader: string; running: number; members: number }): void {

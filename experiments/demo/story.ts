@@ -79,7 +79,8 @@ export class Story implements AsyncDisposable {
       this.timeline.events.length = 0;
       this.#recorder?.event({ ...event, atMs: event.atMs - this.#originMs });
       const [name = "", namespace = "default"] = event.object.split("/").slice(1).reverse();
-      this.narrator.event(event, workloadOf(this.view.pods.get(`${namespace}/${name}`)) ?? name);
+      const pod = this.view.pods.get(`${namespace}/${name}`);
+      this.narrator.event(event, workloadOf(pod) ?? name, pod?.spec?.nodeName);
     };
     const always = { timeoutMs: Infinity, intervalMs: tickMs, signal: this.#stop.signal };
     // A supervisor that does not answer leaves the last faults in place until it does.
@@ -147,6 +148,19 @@ export class Story implements AsyncDisposable {
       return node && isReady(node) && beatAtMs !== undefined ? [[name, this.#nowMs - beatAtMs] as const] : [];
     });
     narrator.silences(this.#nowMs, new Map(silences), timersOf(spec.timers, spec.timerOverrides).node.monitorGraceMs);
+    narrator.stuck(
+      this.#nowMs,
+      new Map(
+        view.pods.list().flatMap((pod) => {
+          const reason = pod.status?.containerStatuses?.map(({ state }) => state?.waiting?.reason).find((each) =>
+            /Err|BackOff|Invalid/.test(each ?? "")
+          );
+          return reason === undefined || pod.metadata?.namespace === "kube-system"
+            ? []
+            : [[workloadOf(pod) ?? "", reason] as const];
+        }),
+      ),
+    );
     // A lost node's pods are evicted a while after the last other event.
     const isMoving = view.pods.list().some(({ metadata, spec }) => {
       const node = view.nodes.get(spec?.nodeName ?? "");

@@ -5,6 +5,8 @@ export const sentences = {
   fault: "Fault: {0}",
   healed: "{0} is healed",
   silent: "{0} has been silent for {1} s; at {2} s it is NotReady",
+  overdue: "{0} has been silent for {1} s, and no controller has marked it NotReady yet",
+  stuck: "{0}: a container does not run: {1}",
   notReady: "{0} is NotReady",
   nodeReady: "{0} is Ready again",
   command: "$ {0}",

@@ -55,7 +55,11 @@ function ZoneMap(
       {own.length > drawn.podsOfNode && <li>+{count(own.length - drawn.podsOfNode)}</li>}
     </ul>
   );
-  const error = feed.nodes.length > 0 && (feed.news.errors.nodes || feed.news.errors.pods || plane.view && plane.error);
+  // Without a leader, watches stay open and silent.
+  const stores = components.filter(({ kind }) => kind === "store");
+  const noLeader = stores.length > 0 && !stores.some(({ leads }) => leads) && t("The store has no leader");
+  const error = feed.nodes.length > 0 &&
+    (feed.news.errors.nodes || feed.news.errors.pods || plane.view && plane.error || noLeader);
   return (
     <section class="zones" aria-label={t("Zones")}>
       <div class="zone-list">
@@ -101,11 +105,9 @@ function ZoneMap(
 }
 
 function Member({ of: { name, state, leads } }: { of: ControlPlaneComponent }) {
-  const words = state === "ready"
-    ? leads ? t("leader") : t("follower")
-    : state === "starting"
-    ? t("starting")
-    : t("down");
+  const role = leads ? t("leader") : t("follower");
+  const words =
+    { ready: role, starting: t("starting"), down: t("down"), paused: t("paused"), isolated: t("isolated") }[state];
   return <Badge tone={state === "ready" ? leads ? "good" : "plain" : "bad"}>{leads ? "★ " : ""}{name} {words}</Badge>;
 }
 

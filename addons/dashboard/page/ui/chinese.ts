@@ -216,6 +216,10 @@ export const chinese = {
   "{0} does not answer, and is not counted: {1}": "{0} 没有响应，不计入统计：{1}",
   "This step failed: {0}": "此步骤失败：{0}",
   "Pods moved: {0}. Requests failed: {1}.": "迁移的 Pod：{0}。失败的请求：{1}。",
+  "{0} has been silent for {1} s, and no controller has marked it NotReady yet":
+    "{0} 已沉默 {1} 秒，还没有控制器将其标记为 NotReady",
+  "{0}: a container does not run: {1}": "{0}：容器未运行：{1}",
+  "The store has no leader": "存储没有领导者",
   "An eviction is refused: {0}": "驱逐被拒绝：{0}",
   "The emptyDir data of {0} will be lost.": "{0} 的 emptyDir 数据将会丢失。",
   "{0} has no controller that would replace it": "{0} 没有可以重建它的控制器",
