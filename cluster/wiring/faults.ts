@@ -25,9 +25,9 @@ export function simulatedFaultsOf(feed: FaultFeed): SimulatedFaults {
 }
 
 export function proxyFaultsOf(table: FaultTable, { name }: Instance, spec: ClusterSpec): ProxyFaults {
-  const namesOf = (kind: string) => instancesOf(spec).filter((each) => each.kind === kind).map((each) => each.name);
-  const [apiServers, proxies] = [namesOf("apiserver"), namesOf("proxy")];
-  const impaired = impairedComponents(table, apiServers);
+  const instances = instancesOf(spec);
+  const proxies = instances.filter(({ kind }) => kind === "proxy").map((each) => each.name);
+  const impaired = impairedComponents(table, instances);
   const conditionOf = connectionConditionOf(table);
   return {
     // If every proxy has a fault, they serve what they last knew, as in Kubernetes.

@@ -7,14 +7,7 @@ export type NodeLoss = "off" | "paused" | "cut off";
 export function lostNodesOf(table: FaultTable, instances: readonly Instance[]): Map<string, NodeLoss> {
   // A slow or lossy node is still there.
   const cuts = { ...noFaults, links: table.links.filter(({ cut, lossRate }) => cut || lossRate >= 1) };
-  const namesOf = (wanted: string) => instances.filter(({ kind }) => kind === wanted).map(({ name }) => name);
-  const stores = namesOf("store");
-  // A zone that is cut off keeps its apiserver, which is of no use without a majority of the store.
-  const useful = namesOf("apiserver").filter((name) =>
-    2 * cuts.links.filter(({ from, to }) => from === name && stores.includes(to)).length < stores.length
-  );
-  const apiServers = useful.length > 0 ? useful : namesOf("apiserver");
-  const silent = impairedComponents(cuts, apiServers).union(namesIn(table, "component", "down", "off", "paused"));
+  const silent = impairedComponents(cuts, instances).union(namesIn(table, "component", "down", "off", "paused"));
   const lost = new Map<string, NodeLoss>();
   for (const { name, kind, worker } of instances) {
     if (kind === "kubelet" && worker !== null && silent.has(name)) lost.set(worker.node, "cut off");

@@ -159,14 +159,13 @@ export async function kubernetesSubject(
 /** The simulated nodes share their connections, so a node whose kubelet is cut off is silenced instead. */
 function nodeFaults(feed: FaultFeed, instances: readonly Instance[]): SimulatedFaults {
   const faults = simulatedFaultsOf(feed);
-  const apiServers = instances.filter(({ kind }) => kind === "apiserver").map(({ name }) => name);
   return {
     ...faults,
     follow: (follower) =>
       faults.follow((state) => {
         const partitions = feed.table.faults.filter(({ verb }) => verb === "partition");
         const links = partitions.flatMap(({ links = [], owner }) => links.map((link) => ({ ...link, owner })));
-        const impaired = impairedComponents({ ...feed.table, faults: partitions, links }, apiServers);
+        const impaired = impairedComponents({ ...feed.table, faults: partitions, links }, instances);
         const cutOff = instances.flatMap(({ name, worker }) => impaired.has(name) ? worker?.node ?? [] : []);
         follower({ ...state, silentNodes: new Set([...state.silentNodes, ...cutOff]) });
       }),

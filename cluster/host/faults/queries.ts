@@ -28,8 +28,18 @@ export function clockConditionOf({ faults }: FaultTable, component: string): Clo
   };
 }
 
-/** Returns the components that do not run as usual, or have no sound link to any of the apiservers. */
-export function impairedComponents(table: FaultTable, apiServers: readonly string[]): Set<string> {
+/** Returns the components that do not run as usual, or have no sound link to an apiserver that can serve them. */
+export function impairedComponents(table: FaultTable, components: readonly { readonly name: string }[]): Set<string> {
+  const named = (pattern: RegExp) => components.map(({ name }) => name).filter((name) => pattern.test(name));
+  const [stores, all] = [named(/^store-\d+$/), named(/^apiserver-\d+$/)];
+  const isCut = (a: string, b: string) =>
+    table.links.some(({ from, to, cut, lossRate }) =>
+      (cut || lossRate >= 1) && (from === a && to === b || from === b && to === a)
+    );
+  // A zone that is cut off keeps its apiserver, which is of no use without a majority of the store.
+  const serving = all.filter((name) => 2 * stores.filter((store) => isCut(name, store)).length < stores.length);
+  // The apiserver of an all-in-one cluster has no process of its own.
+  const apiServers = [serving, all].find(({ length }) => length > 0) ?? ["apiserver-0"];
   const ends = table.links.flatMap(({ from, to }) => [[from, to], [to, from]] as const);
   const cutOff = [...Map.groupBy(ends, ([name]) => name)]
     .filter(([, links]) => apiServers.every((server) => links.some(([, peer]) => peer === server)));

@@ -41,10 +41,8 @@ function readProcesses(directory: string): Processes {
       Deno.readTextFileSync(`${directory}/${clusterPaths.state}`),
     );
     const running = components.filter((each) => isAlive(each) && !isPaused({ directory, ...each }));
-    const apiServers = components.map(({ name }) => name).filter((name) => name.startsWith("apiserver-"));
     const broken = new Set([
-      // The apiserver of an all-in-one cluster has no process of its own.
-      ...impairedComponents(table, apiServers.length === 0 ? ["apiserver-0"] : apiServers),
+      ...impairedComponents(table, components),
       ...namesIn(table, "node"),
       ...table.faults.flatMap(({ clocks = [], disks = [] }) => [...clocks, ...disks].map(({ component }) => component)),
     ]);
