@@ -44,7 +44,8 @@ export async function demo(flags: DemoFlags): Promise<void> {
     const { spec } = demo;
     const kubeconfig = `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`;
     ok(`cluster ${spec.name} runs until Ctrl-C, which removes it`);
-    onNote(`for other terminals: export KUBECONFIG=${kubeconfig} SAUROPOD_NAME=${spec.name}`);
+    onNote(`for other terminals: export SAUROPOD_NAME=${spec.name}`);
+    onNote(`export KUBECONFIG=${kubeconfig}`);
     isRunning = true;
     if (page === undefined) await showInTerminal(demo, notes, stop.signal, platform);
     else {

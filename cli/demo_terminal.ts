@@ -66,7 +66,8 @@ function screenOf(demo: Demo, notes: readonly string[]): string[] {
 /** Wraps long lines, and keeps the top of a screen that is too tall. */
 function fitted(lines: readonly string[]): string[] {
   const { columns, rows } = Deno.consoleSize();
-  const piece = new RegExp(`.{1,${Math.max(20, columns - 1)}}`, "gu");
+  const width = Math.max(20, columns - 1);
+  const piece = new RegExp(`.{1,${width}}$|.{1,${width - 1}} |.{${width}}`, "gu");
   return lines.flatMap((line) => line.match(piece) ?? "").slice(0, rows > 1 ? rows - 1 : undefined);
 }
 

@@ -22,6 +22,8 @@ export interface TourDeps {
 
 /** How long the end of a step waits for the cluster to become quiet, so that its summary is complete. */
 const settleMs = 15_000;
+/** An audience should not wait for the timeout of a misspelt name. */
+const appearMs = 5_000;
 
 /** Returns the rollback that an abandoned step still needs, because it has made the update and would leave it in place. */
 export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[] {
@@ -119,6 +121,13 @@ export class Tour implements AsyncDisposable {
     for (const each of traffic) if (!story.sends(each.name)) undo.use(await story.send(each));
     const run = async (given: Step) => {
       const step = runner.resolved(given);
+      const isMissing = step.kind === "wait" &&
+        !await poll(
+          subject.platform,
+          { timeoutMs: appearMs, intervalMs: 250, signal },
+          () => view.get(step.object) !== undefined,
+        );
+      if (isMissing) throw new Error(`There is no ${step.object.name} among the ${step.object.resource}`);
       const command = commandOf(step);
       if (command !== null) announce(command);
       await runner.run(step);
