@@ -10,6 +10,7 @@ import { loadKubeconfigContext } from "./dashboard/context.ts";
 import { LocalControlPlane } from "./dashboard/plane.ts";
 import { listen } from "./dashboard/serve.ts";
 import { showInTerminal } from "./demo_terminal.ts";
+import { onLauncherExit } from "./interruptible.ts";
 import { startBrowser } from "./open.ts";
 import { ok, print, printNote, printProgress } from "./output.ts";
 
@@ -31,6 +32,7 @@ export async function demo(flags: DemoFlags): Promise<void> {
     "SIGTERM",
     "SIGHUP",
   ]);
+  using _launcher = onLauncherExit(() => isRunning ? stop.abort() : Deno.exit(130));
   await using recorder = flags.out === undefined ? undefined : await recordInto(toAbsolutePath(flags.out));
   const page = flags.terminal ? undefined : buildPage();
   page?.catch(() => {});

@@ -4,7 +4,7 @@ import { printProgress } from "./output.ts";
 const launcherPollMs = 500;
 
 /** Calls `handler` once the Node process that launched this one is gone, because that cannot forward a SIGKILL. */
-function onLauncherExit(handler: () => void): Disposable {
+export function onLauncherExit(handler: () => void): Disposable {
   const isChild = () => Deno.env.get("SAUROPOD_LAUNCHER_PID") === String(Deno.ppid);
   const timer = isChild() ? setInterval(() => isChild() || handler(), launcherPollMs) : undefined;
   return { [Symbol.dispose]: () => clearInterval(timer) };

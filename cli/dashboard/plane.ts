@@ -123,14 +123,7 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
   /** Kills, cuts off or heals a node or a zone. */
   async #changePlace(spec: ClusterSpec, action: Fault["action"], target: string): Promise<void> {
     try {
-      if (action === "heal") {
-        await healFaults(spec, { target }, this.#platform);
-        const { table } = await requestFaultChange(spec.name, null, this.#platform);
-        const node = target.replace(/^node\//, "");
-        const loss = lostNodesOf(table, instancesOf(spec)).get(node);
-        if (loss !== undefined) throw badRequest(`${node} is still ${loss} through another fault, such as its zone's`);
-        return;
-      }
+      if (action === "heal") return void await healFaults(spec, { target }, this.#platform);
       if (action !== "kill" && action !== "isolate") throw badRequest("A node or a zone is killed, isolated or healed");
       this.#hasFaultsOfNodes = true;
       const request = { verb: action === "kill" ? "kill" : "partition", targets: [target], options: {} } as const;
@@ -168,6 +161,10 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
       if (action !== "kill") this.#faultInjectors.push(faultInjector);
     }
     printNote(`${JSON.stringify(user)}: ${action} ${action === "heal" && !isPlace ? "all" : target}`);
+    if (action !== "heal" || !target.startsWith("node/")) return;
+    const { table } = await requestFaultChange(spec.name, null, this.#platform);
+    const loss = lostNodesOf(table, instancesOf(spec)).get(target.slice("node/".length));
+    if (loss !== undefined) throw badRequest(`${target} is still ${loss} through another fault, such as its zone's`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

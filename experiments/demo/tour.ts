@@ -24,6 +24,7 @@ export interface TourDeps {
 const settleMs = 15_000;
 /** An audience should not wait for the timeout of a misspelt name. */
 const appearMs = 5_000;
+const rolloutStartMs = 1_000;
 
 /** Returns the rollback that an abandoned step still needs, because it has made the update and would leave it in place. */
 export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[] {
@@ -68,7 +69,8 @@ export class Tour implements AsyncDisposable {
       } catch (error) {
         at.state = "failed";
         const said = { sentence: "stepFailed", values: [errorMessage(error)], tone: "bad" } as const;
-        if (!abort.signal.aborted) story.narrator.say(platform.clock.monotonic(), said);
+        // An abandoned step ends with the abort's reason. Any other error, such as one of its clean-up, is told.
+        if (error !== abort.signal.reason && !this.#isClosed) story.narrator.say(platform.clock.monotonic(), said);
       }
       story.narrator.conclude(platform.clock.monotonic(), true);
       story.isHeld = false;
@@ -144,7 +146,11 @@ export class Tour implements AsyncDisposable {
         announce(`kubectl uncordon ${drained.join(" ")}`);
       }
       await runner.undo();
-      for (const step of owedRollbacks(steps, doneCount)) await run(step);
+      for (const step of owedRollbacks(steps, doneCount)) {
+        // The update's ReplicaSet must exist, or the rollback would go back too far.
+        await subject.platform.timers.sleep(rolloutStartMs);
+        await run(step);
+      }
     });
     for (const step of steps) {
       signal.throwIfAborted();

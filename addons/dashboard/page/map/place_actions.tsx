@@ -28,15 +28,25 @@ function controllerOf({ metadata }: Pod): string | undefined {
   return metadata?.ownerReferences?.find(({ controller }) => controller)?.kind;
 }
 
-/** Drains with the user's own rights. Nothing is changed if a pod would be lost for good, or its data without consent. */
-async function drain(names: readonly string[]): Promise<void> {
+/** Returns the pods to evict, or null if the user will not lose their data. It throws if one would be lost for good. */
+async function checkedPodsOn(names: readonly string[], agreed: readonly Pod[]): Promise<Pod[] | null> {
   const all = (await Promise.all(names.map(evictablePodsOn))).flat();
   const bare = all.find((pod) => controllerOf(pod) === undefined);
   if (bare !== undefined) throw new Error(t("{0} has no controller that would replace it", bare.metadata?.name ?? ""));
-  const withData = all.filter(({ spec }) => spec?.volumes?.some(({ emptyDir }) => emptyDir));
+  const known = new Set(agreed.map(({ metadata }) => metadata?.uid));
+  const withData = all.filter(({ metadata, spec }) =>
+    !known.has(metadata?.uid) && spec?.volumes?.some(({ emptyDir }) => emptyDir)
+  );
   const listed = withData.map(({ metadata }) => metadata?.name).join(", ");
-  if (withData.length > 0 && !confirm(t("The emptyDir data of {0} will be lost.", listed))) return;
+  return withData.length === 0 || confirm(t("The emptyDir data of {0} will be lost.", listed)) ? all : null;
+}
+
+/** Drains with the user's own rights. The pods are listed again after the cordon, because more may have come until then. */
+async function drain(names: readonly string[]): Promise<void> {
+  const agreed = await checkedPodsOn(names, []);
+  if (agreed === null) return;
   for (const name of names) await setCordon(name, true);
+  const all = await checkedPodsOn(names, agreed) ?? [];
   const deadline = Date.now() + drainTimeoutMs;
   for (const name of names) {
     const pods = all.filter(({ spec }) => spec?.nodeName === name);
@@ -68,8 +78,11 @@ export function PlaceActions({ name, target, nodes, plane, mayDrain }: PlaceActi
   const mayBreak = plane.view !== undefined && plane.mayInject;
   const cordoned = nodes.filter(({ isCordoned }) => isCordoned);
   async function heal(): Promise<void> {
-    if (mayBreak) await postFault("heal", target);
-    for (const { name } of cordoned) await setCordon(name, null);
+    try {
+      if (mayBreak) await postFault("heal", target);
+    } finally {
+      for (const { name } of cordoned) await setCordon(name, null);
+    }
   }
   const button = (words: string, isEnabled: boolean, onClick: () => void, look = "") => (
     <button type="button" class={look} aria-label={`${words} ${name}`} disabled={!isEnabled} onClick={onClick}>

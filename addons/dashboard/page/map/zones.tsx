@@ -55,9 +55,10 @@ function ZoneMap(
       {own.length > drawn.podsOfNode && <li>+{count(own.length - drawn.podsOfNode)}</li>}
     </ul>
   );
-  // Without a leader, watches stay open and silent.
+  // Without a leader, watches stay open and silent. Another machine's member may lead if all of these are well.
   const stores = components.filter(({ kind }) => kind === "store");
-  const noLeader = stores.length > 0 && !stores.some(({ leads }) => leads) && t("The store has no leader");
+  const noLeader = stores.some(({ state }) => state !== "ready") && !stores.some(({ leads }) => leads) &&
+    t("The store has no leader");
   const error = feed.nodes.length > 0 &&
     (feed.news.errors.nodes || feed.news.errors.pods || plane.view && plane.error || noLeader);
   return (
