@@ -108,6 +108,18 @@ Deno.test("a quoted template parameter stays text, and a plain one is a number o
   assert.equal(pods?.podAt(0).metadata?.name, "1.10-007-1.5-true-true");
 });
 
+Deno.test("a template's field names match in any case, its map keys keep theirs, and an unknown field skips it", async () => {
+  const create = (path: string) => `{ opcode: createPods, count: 1, podTemplatePath: ${path} }`;
+  const [pods] = await readWithTemplate(
+    "Metadata: { Labels: { Name: A }, ownerReferences: [{ UID: u, name: o, kind: K, apiVersion: v1 }] }",
+    create,
+  );
+  const { labels, ownerReferences } = pods?.podAt(0).metadata ?? {};
+  assert.deepEqual([labels, ownerReferences?.[0]?.uid], [{ Name: "A" }, "u"]);
+  assert.deepEqual(await readWithTemplate("metadata: { Lables: { a: b } }", create), []);
+  assert.deepEqual(await readWithTemplate("metadata: { name: a, Name: b }", create), []);
+});
+
 Deno.test("the sets of createPodSets share their pods, so that the template is rendered once", async () => {
   const [first, second] = await readWithTemplate(
     "metadata: { name: 'p-{{.Index}}' }",

@@ -2,9 +2,10 @@
 import { dirname, resolve } from "node:path";
 import { decodeValue } from "../../../../api/codec/mod.ts";
 import { parseYaml, YamlSyntaxError } from "../../../../api/codec/yaml.ts";
-import { asRecord, text } from "../../../../api/json_value.ts";
+import { asRecord, isRecord, text } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { apiVersionOf } from "../../../../api/resources.ts";
+import { type FieldType, schemaOf } from "../../../../api/schema.ts";
 import { ApiError } from "../../../../api/status.ts";
 import { ValueError } from "../../../../base/values/mod.ts";
 import { readUserFile } from "../../../../cluster/system/mod.ts";
@@ -71,6 +72,22 @@ function decoded(yaml: string, wanted: string | undefined): KubeObject {
   const info = resourceOfKind(kind);
   if (wanted !== undefined && kind !== wanted) throw new ValueError(`it is a ${kind}, not a ${wanted}`);
   if (info === undefined) throw new ValueError(kind ? `a workload cannot create a ${kind}` : "it has no kind");
-  const typed = { ...value, kind, apiVersion: apiVersionOf(info) };
+  const fields = asRecord(withSchemaCase(value, { kind: "ref", type: info.type }));
+  const typed = { ...fields, kind, apiVersion: apiVersionOf(info) };
   return decodeValue(typed, info.type, { fieldValidation: "Strict" }).object;
+}
+
+/** Spells field names as the schema does, because scheduler_perf matches them in any case and its templates rely on that. */
+function withSchemaCase(value: unknown, type: FieldType): unknown {
+  if (type.kind === "list" && Array.isArray(value)) return value.map((each) => withSchemaCase(each, type.of));
+  if (type.kind !== "ref" || !isRecord(value)) return value;
+  const { fields } = schemaOf(type.type);
+  return Object.fromEntries(
+    Object.entries(value).map(([key, each]) => {
+      // A second spelling of a field stays as it is, so that the decoder refuses it.
+      const field = fields.get(key) ??
+        fields.values().find(({ name }) => name.toLowerCase() === key.toLowerCase() && !Object.hasOwn(value, name));
+      return field === undefined ? [key, each] : [field.name, withSchemaCase(each, field.type)];
+    }),
+  );
 }
