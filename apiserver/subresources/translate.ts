@@ -1,4 +1,5 @@
-import { concatBytes } from "../../base/bytes.ts";
+import { internalServerError } from "../../api/status.ts";
+import { concatBytes, utf8 } from "../../base/bytes.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
 import { byteTransport, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
 import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
@@ -28,14 +29,21 @@ export async function bridgeWebSocketToSpdy(
   }
   const send = (type: StreamType, data: Uint8Array) =>
     client.send(concatBytes([Uint8Array.of(streamTypes.indexOf(type)), data]));
+  let hasStatus = false;
   async function copy(type: StreamType): Promise<void> {
     const stream = streams.get(type);
     if (stream === undefined) return;
-    for (let data = await stream.read(); data !== null; data = await stream.read()) await send(type, data);
+    for (let data = await stream.read(); data !== null; data = await stream.read()) {
+      hasStatus ||= type === "error";
+      await send(type, data);
+    }
   }
   await send(wanted.find((type) => type === "stdout" || type === "stderr") ?? "error", new Uint8Array(0));
   void copyInput(client, streams).finally(() => kubelet.close());
   await Promise.all([copy("stdout"), copy("stderr"), copy("error")]);
+  // kubectl takes an empty error stream for a success, although the output may be cut short.
+  const lost = internalServerError("the connection to the kubelet ended before the command did");
+  if (!hasStatus) await send("error", utf8(JSON.stringify(lost.status)));
   await client.close();
   kubelet.close();
 }

@@ -51,3 +51,15 @@ Deno.test("the end of a WebSocket's stdin ends the SPDY stream, and output that 
   }
   assert.deepEqual(messages.sort(), ["1 ", "1 a", "1 b", "1 c", "3 status"]);
 });
+
+Deno.test("a kubelet that hangs up without a status gives the client a failure, and not the look of a success", async () => {
+  const [ours, theirs] = connectedPair();
+  const kubelet = new SpdyConnection(byteTransport(theirs, 1024), () => true);
+  void kubelet.run();
+  const client = new TestWebSocketClient();
+  const done = bridgeWebSocketToSpdy(new ServerWebSocket(client.connection), ours, ["stdout"]);
+  await client.next();
+  kubelet.close();
+  await done;
+  assert.match(fromUtf8((await client.next())?.data ?? new Uint8Array()), /"status":"Failure"/);
+});
