@@ -391,24 +391,16 @@ const texts: readonly Target[] = [
   ),
   target(
     "a trace of pods",
-    textOf([
-      ",",
-      ";",
-      "\n",
-      '"',
-      "1",
-      ".",
-      "500",
-      "Gi",
-      "-",
-      "e9",
-      "2026-01-31",
-      ":",
-      "m",
-      " ",
-      "a|b",
-      "\n1,1Gi,1,1,1,a,1\n",
-    ]),
+    // Most cells are valid, because one bad cell refuses the whole trace.
+    fc.array(
+      fc.tuple(...["1", "1Gi", "1", "1", "2", "a", "1"].map((valid) =>
+        fc.oneof(
+          { weight: 12, arbitrary: fc.constant(valid) },
+          textOf([",", ";", "\n", '"', "1", ".", "500", "Gi", "-", "e9", "2026-01-31", ":", "m", " ", "a|b"]),
+        )
+      )).map((cells) => cells.join()),
+      { minLength: 1, maxLength: 3 },
+    ).map((rows) => rows.join("\n")),
     (input) => {
       const reading = { file: "a.csv", mapping: {}, onHeader: () => {} };
       const { count, podAt } = readPodTrace(`cpu,memory,gpu,arrival,end,group,priority\n${input}`, reading);
