@@ -6,7 +6,7 @@ import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
 import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { StepRunner } from "../driver/steps.ts";
-import type { Step, Variant } from "../file/types.ts";
+import type { ObjectName, Step, Variant } from "../file/types.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { commandOf } from "./commands.ts";
 import type { Story } from "./story.ts";
@@ -24,7 +24,6 @@ export interface TourDeps {
 const settleMs = 15_000;
 /** An audience should not wait for the timeout of a misspelt name. */
 const appearMs = 5_000;
-const rolloutStartMs = 1_000;
 
 /** Returns the rollback that an abandoned step still needs, because it has made the update and would leave it in place. */
 export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[] {
@@ -120,19 +119,24 @@ export class Tour implements AsyncDisposable {
       }
     });
     await runner.apply(added);
-    for (const each of traffic) if (!story.sends(each.name)) undo.use(await story.send(each));
-    const run = async (given: Step) => {
-      const step = runner.resolved(given);
-      const isMissing = step.kind === "wait" &&
-        !await poll(
-          subject.platform,
-          { timeoutMs: appearMs, intervalMs: 250, signal },
-          () => view.get(step.object) !== undefined,
-        );
-      if (isMissing) throw new Error(`There is no ${step.object.name} among the ${step.object.resource}`);
+    const requireObject = async (object: ObjectName) => {
+      const waiting = { timeoutMs: appearMs, intervalMs: 250, signal };
+      if (await poll(subject.platform, waiting, () => view.get(object) !== undefined)) return;
+      throw new Error(`There is no ${object.name} among the ${object.resource}`);
+    };
+    for (const each of traffic) {
+      // A later step may bring the Service.
+      if (each.kind === "service" && !steps.some(({ kind }) => kind === "apply")) {
+        await requireObject({ resource: "services", namespace: each.namespace, name: each.target });
+      }
+      if (!story.sends(each.name)) undo.use(await story.send(each));
+    }
+    const run = async (given: Step, by = runner) => {
+      const step = by.resolved(given);
+      if (step.kind === "wait") await requireObject(step.object);
       const command = commandOf(step);
       if (command !== null) announce(command);
-      await runner.run(step);
+      await by.run(step);
     };
     const cordoned = () =>
       new Set(view.nodes.list().filter(({ spec }) => spec?.unschedulable).map(({ metadata }) => metadata?.name));
@@ -146,11 +150,9 @@ export class Tour implements AsyncDisposable {
         announce(`kubectl uncordon ${drained.join(" ")}`);
       }
       await runner.undo();
-      for (const step of owedRollbacks(steps, doneCount)) {
-        // The update's ReplicaSet must exist, or the rollback would go back too far.
-        await subject.platform.timers.sleep(rolloutStartMs);
-        await run(step);
-      }
+      // The step's own signal is aborted by now.
+      const cleaner = new StepRunner({ subject, view, timeline, containers, signal: new AbortController().signal });
+      for (const step of owedRollbacks(steps, doneCount)) await run(step, cleaner);
     });
     for (const step of steps) {
       signal.throwIfAborted();

@@ -1,6 +1,6 @@
 /** Carries out the steps of a run, and undoes what they have left. */
 import { rolloutHistory } from "../../addons/dashboard/core/rollout.ts";
-import type { Pod } from "../../api/gen/types.ts";
+import type { Deployment, Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import {
@@ -102,14 +102,9 @@ export class StepRunner {
       case "delete":
         announce(nameText(step.object));
         return void await client.delete(resources.pods, step.object.name, step.object.namespace);
-      case "rollback": {
+      case "rollback":
         announce();
-        const { name, namespace } = step.object;
-        const { items } = await client.list(resources.replicaSets, { namespace });
-        const [, previous] = rolloutHistory(this.#context.view.get(step.object)?.metadata?.uid ?? "", items);
-        if (previous === undefined) throw notReadyError(`${nameText(step.object)} has no earlier revision`);
-        return void await client.patch(resources.deployments, { name, namespace }, "json", previous.patch);
-      }
+        return await this.#rollBack(step.object);
       case "restart": {
         announce();
         const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
@@ -182,6 +177,20 @@ export class StepRunner {
       .find(({ state }) => state?.waiting)?.state?.waiting;
     const why = waiting?.message ?? waiting?.reason ?? status?.conditions?.find((each) => each.message)?.message;
     return why === undefined ? "" : `: ${objectText("pod", metadata)}: ${why}`;
+  }
+
+  /** The controller must have seen the last update, or the rollback would go back one revision too far. */
+  async #rollBack(object: ObjectName): Promise<void> {
+    const { subject: { client, platform }, signal } = this.#context;
+    const { name, namespace } = object;
+    const uid = await poll(platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, async () => {
+      const { metadata, status } = await client.get<Deployment>(resources.deployments, name, namespace);
+      return status?.observedGeneration === metadata?.generation ? metadata?.uid : undefined;
+    });
+    if (!uid) throw notReadyError(`The controller has not seen the last update of ${nameText(object)}`);
+    const [, previous] = rolloutHistory(uid, (await client.list(resources.replicaSets, { namespace })).items);
+    if (previous === undefined) throw notReadyError(`${nameText(object)} has no earlier revision`);
+    await client.patch(resources.deployments, { name, namespace }, "json", previous.patch);
   }
 
   async #patch({ resource, namespace, name }: ObjectName, patch: object): Promise<void> {

@@ -109,3 +109,11 @@ Deno.test("traffic with keepAlive reaches every pod, and an Ingress leads modell
   // One connection would fail once for each loss, and sixteen fail about five times.
   assert.ok(result?.traffic.every(({ failed }) => failed > 6), JSON.stringify(result?.traffic));
 });
+
+Deno.test("a rollback step straight after an update returns to the revision before that update", async () => {
+  const { runs: [result], green } = await run({
+    cluster: { ...small, workers: 1 },
+    steps: [{ delay: "controller-manager", by: "300ms" }, { restart: "deploy/hello" }, { rollback: "deploy/hello" }],
+  });
+  assert.deepEqual([result?.problems, green], [[], true]);
+});
