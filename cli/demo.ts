@@ -27,11 +27,11 @@ export async function demo(flags: DemoFlags): Promise<void> {
   const stop = new AbortController();
   // A second Ctrl-C, or one during the start, ends this process at once. Another process then removes the cluster.
   let isRunning = false;
-  using _signals = onSignals(() => isRunning && !stop.signal.aborted ? stop.abort() : Deno.exit(130), [
-    "SIGINT",
-    "SIGTERM",
-    "SIGHUP",
-  ]);
+  using _signals = onSignals(() => {
+    if (isRunning && !stop.signal.aborted) return stop.abort();
+    printProgress("Interrupted. The cluster removes itself within a minute");
+    Deno.exit(130);
+  }, ["SIGINT", "SIGTERM", "SIGHUP"]);
   using _launcher = onLauncherExit(() => isRunning ? stop.abort() : Deno.exit(130));
   await using recorder = flags.out === undefined ? undefined : await recordInto(toAbsolutePath(flags.out));
   const page = flags.terminal ? undefined : buildPage();
