@@ -130,6 +130,11 @@ export function controllerOf(metadata: ObjectMeta | undefined): OwnerReference |
   return metadata?.ownerReferences?.find((reference) => reference.controller === true);
 }
 
+/** Whether a drain leaves the pod where it is. */
+export function staysWithNode(pod: Pod): boolean {
+  return controllerOf(pod.metadata)?.kind === "DaemonSet" || isMirrorPod(pod);
+}
+
 export function isControlledBy(metadata: ObjectMeta | undefined, ownerUid: string | undefined): boolean {
   return ownerUid !== undefined && controllerOf(metadata)?.uid === ownerUid;
 }

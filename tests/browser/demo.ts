@@ -60,11 +60,22 @@ try {
     console.log(`${Math.round(performance.now() / 1000)} s: ${title}`);
   }
 
-  await admin.click("Cut off worker-1");
+  await admin.click("Cut off zone-a");
   await admin.sees("worker-1 is NotReady", page.locator(".account li:nth-child(-n+4)"));
   await admin.audit();
-  await admin.click("Heal worker-1");
+  await admin.sees(/^Cut off$/, admin.find("group", "worker-1").locator("header"));
+  await admin.click("Heal zone-a");
   await admin.sees("worker-1 is Ready again", page.locator(".account li:nth-child(-n+4)"));
+  const withData = { spec: { template: { spec: { volumes: [{ name: "data", emptyDir: {} }] } } } };
+  kubectl("create deployment cache --replicas=0 --image=sauropod.dev/echo:1");
+  kubectl("patch deployment cache -p", JSON.stringify(withData));
+  kubectl("patch deployment cache -p", '{"spec":{"replicas":1,"template":{"spec":{"nodeName":"worker-3"}}}}');
+  await admin.sees(/^cache v/, admin.find("group", "worker-3"));
+  const question = page.waitForEvent("dialog").then(async (dialog) => (await dialog.dismiss(), dialog.message()));
+  await admin.click("Drain zone-c");
+  assert.match(await question, /The emptyDir data of cache-\S+ will be lost/);
+  kubectl("delete deployment cache --cascade=foreground");
+  assert.equal(kubectl("get node worker-3 -o jsonpath={.spec.unschedulable}"), "");
   await admin.click("Drain zone-c");
   await admin.find("group", "worker-3").locator(".pod").first().waitFor({ state: "detached" });
   assert.equal(kubectl("get node worker-3 -o jsonpath={.spec.unschedulable}"), "true");

@@ -1,4 +1,5 @@
 import type { Pod } from "../../../api/gen/types.ts";
+import { controllerOf, isPodTerminal, staysWithNode } from "../../../api/pods.ts";
 import { nodes, pods } from "../../../api/resources.ts";
 import { ApiError, isNotFound, nullIfNotFound } from "../../../client/mod.ts";
 import { failedError } from "../../system/mod.ts";
@@ -17,7 +18,7 @@ export async function drain(
 ): Promise<void> {
   const { client } = reshaping;
   const evictablePods = async () => (await listPodsOnNodes(reshaping, names)).filter((pod) => !staysWithNode(pod));
-  const unowned = (await evictablePods()).filter((pod) => controllerOf(pod) === undefined && !hasEnded(pod));
+  const unowned = (await evictablePods()).filter((pod) => !controllerOf(pod.metadata) && !isPodTerminal(pod));
   if (unowned.length > 0 && !force) {
     throw failedError(`No controller would recreate these pods: ${podNamesText(unowned)}`, {
       hint: "nothing was changed; --force deletes them",
@@ -56,18 +57,6 @@ export async function listPodsOnNodes(
   );
   const nodeNames = new Set(names);
   return items.filter(({ spec }) => nodeNames.has(spec?.nodeName ?? ""));
-}
-
-function controllerOf({ metadata }: Pod): string | undefined {
-  return metadata?.ownerReferences?.find(({ controller }) => controller === true)?.kind;
-}
-
-function staysWithNode(pod: Pod): boolean {
-  return controllerOf(pod) === "DaemonSet" || pod.metadata?.annotations?.["kubernetes.io/config.mirror"] !== undefined;
-}
-
-function hasEnded({ status }: Pod): boolean {
-  return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
 function podNamesText(some: readonly Pod[]): string {

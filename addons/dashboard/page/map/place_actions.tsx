@@ -1,5 +1,5 @@
 import type { Pod } from "../../../../api/gen/types.ts";
-import { isMirrorPod, isPodTerminal } from "../../../../api/pods.ts";
+import { controllerOf, isPodTerminal, staysWithNode } from "../../../../api/pods.ts";
 import type { HeatMapCell } from "../../core/census.ts";
 import { api, codeOf, pause, withQuery } from "../data/api.ts";
 import { corePath } from "../data/kinds.ts";
@@ -17,21 +17,18 @@ function setCordon(name: string, unschedulable: true | null): Promise<unknown> {
   });
 }
 
-async function evictablePodsOn(node: string): Promise<Pod[]> {
-  const { items } = await api<{ items: Pod[] }>(
-    withQuery(corePath("pods"), { fieldSelector: `spec.nodeName=${node}` }),
-  );
-  return items.filter((pod) => !isMirrorPod(pod) && !isPodTerminal(pod) && controllerOf(pod) !== "DaemonSet");
-}
-
-function controllerOf({ metadata }: Pod): string | undefined {
-  return metadata?.ownerReferences?.find(({ controller }) => controller)?.kind;
+/** A zone may have thousands of nodes, so its pods come from one list. */
+async function evictablePodsOn(names: readonly string[]): Promise<Pod[]> {
+  const fieldSelector = names.length === 1 ? `spec.nodeName=${names[0]}` : "spec.nodeName!=";
+  const { items } = await api<{ items: Pod[] }>(withQuery(corePath("pods"), { fieldSelector }));
+  const nodes = new Set(names);
+  return items.filter((pod) => nodes.has(pod.spec?.nodeName ?? "") && !staysWithNode(pod) && !isPodTerminal(pod));
 }
 
 /** Returns the pods to evict, or null if the user will not lose their data. It throws if one would be lost for good. */
 async function checkedPodsOn(names: readonly string[], agreed: readonly Pod[]): Promise<Pod[] | null> {
-  const all = (await Promise.all(names.map(evictablePodsOn))).flat();
-  const bare = all.find((pod) => controllerOf(pod) === undefined);
+  const all = await evictablePodsOn(names);
+  const bare = all.find((pod) => !controllerOf(pod.metadata));
   if (bare !== undefined) throw new Error(t("{0} has no controller that would replace it", bare.metadata?.name ?? ""));
   const known = new Set(agreed.map(({ metadata }) => metadata?.uid));
   const withData = all.filter(({ metadata, spec }) =>
@@ -48,8 +45,7 @@ async function drain(names: readonly string[]): Promise<void> {
   for (const name of names) await setCordon(name, true);
   const all = await checkedPodsOn(names, agreed) ?? [];
   const deadline = Date.now() + drainTimeoutMs;
-  for (const name of names) {
-    const pods = all.filter(({ spec }) => spec?.nodeName === name);
+  for (const pods of Map.groupBy(all, ({ spec }) => spec?.nodeName).values()) {
     await Promise.all(pods.map(async ({ metadata: { name, namespace } = {} }) => {
       const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
       for (;; await pause(1_000)) {
