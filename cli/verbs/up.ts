@@ -12,7 +12,7 @@ export const up = defineVerb({
     "deno task cluster up -f examples/cluster.yaml --workers 2",
   ],
   notes:
-    "Flags override environment variables (SAUROPOD_WORKERS), which override the file. cluster config view shows the result.",
+    "Flags override environment variables (SAUROPOD_WORKERS), which override the file. `config view` shows the result.",
   async run({ file, ...flags }, sources) {
     const [{ resolveWithFile, saveConfigurationRecord }, { up }, { upRequestOf }] = await Promise.all([
       import("../config.ts"),
