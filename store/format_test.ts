@@ -13,7 +13,7 @@ import { decodeCommand, encodeCommand } from "./wire.ts";
 
 /** The bytes of the document's blocks that begin with `title`, comments left out. */
 async function documented(title: string): Promise<string> {
-  const text = await Deno.readTextFile(new URL("../docs/store-format.md", import.meta.url));
+  const text = await Deno.readTextFile(new URL("./FORMAT.md", import.meta.url));
   const blocks = [...text.matchAll(/```\n([^]*?)```/g)].map(([, block = ""]) => block.split("\n"));
   const block = blocks.find(([first]) => first === `# ${title}`) ?? assert.fail(`no block "${title}"`);
   return block.map((line) => line.replace(/#.*/, "").replaceAll(" ", "")).join("");
@@ -25,7 +25,7 @@ const request: TxnRequest = {
   failure: [],
 };
 
-Deno.test("docs/store-format.md shows a segment of the log as it is written", async () => {
+Deno.test("store/FORMAT.md shows a segment of the log as it is written", async () => {
   const configuration = votersOnly(["store-0"]);
   const start = { clusterId: "demo", memberId: "store-0", segment: 1 };
   const first = encodeFrame(chainStart, [
@@ -40,7 +40,7 @@ Deno.test("docs/store-format.md shows a segment of the log as it is written", as
   assert.equal(concatBytes([first.bytes, second.bytes]).toHex(), await documented("0000000000000001.wal"));
 });
 
-Deno.test("docs/store-format.md shows a snapshot as it is written", async () => {
+Deno.test("store/FORMAT.md shows a snapshot as it is written", async () => {
   const { machine, mvcc } = createMemberState(decodeCommand);
   machine.run({ kind: "txn", request });
   machine.run({ kind: "leaseGrant", id: 7n, ttlSeconds: 60 });

@@ -2,7 +2,7 @@
 import { table } from "../../cli/output.ts";
 import type { Sample } from "./samples.ts";
 
-/** The limits that docs/unattended.md promises. */
+/** The limits that tests/README.md states. */
 export const limits = { liveMbPerHour: 5, logKbPerHour: 20, descriptorsPerHour: 60, writesMs: 3_000 };
 
 /** A member keeps this much for each write, fault or not, until its history and its log reach their limits. */

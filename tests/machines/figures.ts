@@ -1,4 +1,4 @@
-/** The figures of docs/several-machines.md. LOSSES, PARTITION_SECONDS and DELAY_SECONDS shorten their measurement. */
+/** The figures of several machines in docs/performance.md. LOSSES, PARTITION_SECONDS and DELAY_SECONDS shorten them. */
 import assert from "node:assert/strict";
 import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";

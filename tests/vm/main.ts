@@ -1,4 +1,4 @@
-/** `deno task test:vm`: Sauropod on a stock Debian under qemu. docs/requirements.md says what it covers. */
+/** `deno task test:vm`: Sauropod on a stock Debian under qemu. tests/README.md says what it covers. */
 import { parseArgs } from "node:util";
 import { errorMessage } from "../../base/errors.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";

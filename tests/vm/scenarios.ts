@@ -50,7 +50,7 @@ async function rootless(guest: Guest): Promise<void> {
 
 const cgroupOfWeb = "cat /proc/$(pgrep -of '[h]ttpd -f')/cgroup";
 
-/** That of docs/rootless.md without its ExecStop, so that systemd alone ends the cluster. */
+/** That of docs/unattended.md without its ExecStop, so that systemd alone ends the cluster. */
 const unit = `[Service]
 Type=oneshot
 RemainAfterExit=yes

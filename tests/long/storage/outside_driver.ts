@@ -1,4 +1,4 @@
-/** Programs of the Kubernetes CSI project, unchanged. docs/storage.md says how to build them. */
+/** Programs of the Kubernetes CSI project, unchanged. tests/README.md says how to build them. */
 import assert from "node:assert/strict";
 import { csiMetadataKeys } from "../../../api/csi.ts";
 import { run } from "../../e2e/harness.ts";
