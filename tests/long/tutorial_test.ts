@@ -1,20 +1,26 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { findKubectl, root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { findKubectl, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { runOnTutorialCluster, tutorials } from "../manual/openings.ts";
+import { consoleBlocks, type Step } from "../manual/pages.ts";
 
-/** The commands of a page's console blocks, each with the lines that it shows below them. */
-function stepsOf(page: string): { command: string; shown: string[] }[] {
-  const blocks = [...page.matchAll(/^```console\n([^]*?)^```/gm)].map(([, block]) => block).join("");
-  return blocks.split(/^\$ /m).slice(1).map((step) => {
-    const [command = "", ...shown] = step.trimEnd().split("\n");
-    return { command, shown };
-  });
+const pageWithSharedCluster = "how-it-works.md";
+
+/** Returns a tutorial's steps. Before its last step removes the shared cluster, other pages' first commands use it. */
+function stepsOf(page: string): Step[] {
+  const steps = consoleBlocks(page).flat();
+  if (page !== pageWithSharedCluster) return steps;
+  const waitForDns = { command: "kubectl -n kube-system rollout status deployment/coredns", shown: [] };
+  const openings = runOnTutorialCluster.flatMap((other) => consoleBlocks(other)[0] ?? assert.fail(other));
+  return steps.toSpliced(-1, 0, waitForDns, ...openings);
 }
 
 async function followPage(page: string): Promise<void> {
-  await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
-  const steps = stepsOf(await Deno.readTextFile(`${root}${page}`));
+  // The first command of tracing.md needs a cluster that traces requests.
+  const tracing = page === pageWithSharedCluster ? { SAUROPOD_TRACE_SAMPLING: "200000" } : {};
+  await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container", ...tracing });
+  const steps = stepsOf(page);
   // One shell, because later commands use the variables of earlier ones.
   const separator = "-- next command --";
   const sauropod = 'sauropod() { SAUROPOD_COMMAND=sauropod deno task cluster "$@"; }';
@@ -35,14 +41,8 @@ async function followPage(page: string): Promise<void> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  for (
-    const page of [
-      "docs/how-it-works.md",
-      "docs/federation-tutorial.md",
-      "docs/failover-tutorial.md",
-      "docs/bench-tutorial.md",
-    ]
-  ) {
-    Deno.test(`the commands of ${page} print the output that the page shows`, () => followPage(page));
+  for (const page of tutorials) {
+    const others = page === pageWithSharedCluster ? ", and the first ones of other pages," : "";
+    Deno.test(`the commands of docs/${page}${others} print the output that the manual shows`, () => followPage(page));
   }
 });

@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import { runVerb } from "../../cli/frame.ts";
+import type { Verb } from "../../cli/verb.ts";
+import { verbs } from "../../cli/verbs/mod.ts";
+import { versionRangeText } from "../../cluster/options/mod.ts";
+import { lists, runByTutorial, runOnTutorialCluster, runWithOtherArguments, tutorials } from "./openings.ts";
+import { consoleBlocks, pageNames, readPage } from "./pages.ts";
+
+const introductionWordsMax = 70;
+
+Deno.test("the README links every page of the manual", () => {
+  const readme = readPage("../README.md");
+  assert.deepEqual(pageNames().filter((name) => !readme.includes(`](docs/${name})`)), []);
+});
+
+Deno.test("the README and versions.md state the versions of Kubernetes that the code emulates", () => {
+  for (const name of ["../README.md", "versions.md"]) {
+    assert.ok(readPage(name).includes(`Kubernetes ${versionRangeText}`), name);
+  }
+});
+
+Deno.test("openings.ts names every page of the manual once", () => {
+  const named = [tutorials, runOnTutorialCluster, runByTutorial, Object.keys(runWithOtherArguments), lists].flat();
+  assert.deepEqual(named.toSorted(), pageNames());
+});
+
+Deno.test("every page of the manual but the lists shows a command after a short introduction", () => {
+  const late = pageNames().filter((name) => !lists.includes(name)).filter((name) => {
+    const introduction = /^([^]*?)^```(?:console|ts)$/m.exec(readPage(name))?.[1];
+    return introduction === undefined || introduction.trim().split(/\s+/).length > introductionWordsMax;
+  });
+  assert.deepEqual(late, []);
+});
+
+Deno.test("the test that openings.ts names for a page still has that page's first command", () => {
+  const inTutorials = tutorials.flatMap(consoleBlocks).flat().map(({ command }) => command);
+  assert.deepEqual(
+    runByTutorial.filter((name) => !inTutorials.includes(consoleBlocks(name)[0]?.[0]?.command ?? "")),
+    [],
+  );
+  const stale = Object.entries(runWithOtherArguments)
+    .filter(([, [test, text]]) => !readPage(`../${test}`).includes(text));
+  assert.deepEqual(stale, []);
+});
+
+Deno.test("the CLI's parser accepts every sauropod command in the console blocks of the manual", async () => {
+  const withoutAction = (verb: Verb): Verb => ({ ...verb, run: async () => {} });
+  const parsers = verbs.map((each) =>
+    "verbs" in each
+      ? { name: each.name, summary: each.summary, verbs: each.verbs.map(withoutAction) }
+      : withoutAction(each)
+  );
+  // The tutorials use shell variables, and are run as a whole.
+  const pages = ["../README.md", "../examples/README.md", ...pageNames().filter((name) => !tutorials.includes(name))];
+  const calls = pages.flatMap((page) =>
+    consoleBlocks(page).flat().flatMap(({ command }) => sauropodCalls(command)).map((args) => ({ page, args }))
+  );
+  assert.ok(calls.length > pages.length, "the commands were not found");
+  const refused: string[] = [];
+  for (const { page, args } of calls) {
+    if (await runVerb(parsers, args) !== 0) refused.push(`${page}: sauropod ${args.join(" ")}`);
+  }
+  assert.deepEqual(refused, []);
+});
+
+/** Returns the arguments of each call of sauropod in a shell command, except for calls that are shortened by `...`. */
+function sauropodCalls(command: string): string[][] {
+  const word = String.raw`'[^']*'|"[^"]*"|[^\s#|&)'"]+`;
+  return [...command.matchAll(new RegExp(String.raw`(?:^|sudo |&& |\| |\$\()sauropod((?: (?:${word}))+)`, "g"))]
+    .map(([, args = ""]) => [...args.matchAll(new RegExp(word, "g"))].map(([arg]) => arg.replace(/^['"]|['"]$/g, "")))
+    .filter((args) => !args.includes("..."));
+}

@@ -1,0 +1,71 @@
+/** Says for each page of the manual which test runs the commands that it begins with. */
+
+/** tests/long/tutorial_test.ts runs every command of these pages as it is written, and checks the output that they show. */
+export const tutorials: readonly string[] = [
+  "how-it-works.md",
+  "federation-tutorial.md",
+  "failover-tutorial.md",
+  "bench-tutorial.md",
+];
+
+/** That test also runs the first block of these pages as it is written, in this order, on the cluster of how-it-works.md. */
+export const runOnTutorialCluster: readonly string[] = [
+  "api.md",
+  "bench.md",
+  "commands.md",
+  "configuration.md",
+  "containers.md",
+  "controllers.md",
+  "dns.md",
+  "metrics.md",
+  "network.md",
+  "nodes.md",
+  "storage.md",
+  "store.md",
+  "tracing.md",
+  "troubleshooting.md",
+  "autoscaling.md",
+  "security.md",
+  "chaos.md",
+];
+
+/** The first command of these pages is, word for word, a command of a tutorial. */
+export const runByTutorial: readonly string[] = ["experiments.md", "federation.md", "safety.md", "timers.md"];
+
+/**
+ * The first command of these pages needs a cluster or a program of its own. The named test runs the same command with
+ * other arguments, and has the given text where it does. The tests of demo.md and logging.md are in `soak:long`, not in CI.
+ */
+export const runWithOtherArguments: Readonly<Record<string, readonly [test: string, text: string]>> = {
+  "addons.md": ["tests/long/addons_test.ts", "addons enable ingress"],
+  "backup-and-upgrade.md": ["tests/long/backup_test.ts", '"backup", "save", file, "--with-images"'],
+  "dashboard.md": ["tests/long/browser.ts", '"dashboard", "--url"'],
+  "demo.md": ["tests/long/demo_tour_test.ts", '"demo", "--url"'],
+  "explore.md": ["tests/long/operator_test.ts", '"explore"'],
+  "getting-started.md": ["tests/long/package_test.ts", '"npm", "pack"'],
+  "images.md": ["tests/long/image_build_test.ts", '"image", "build"'],
+  "ingress.md": ["tests/long/addons_test.ts", "addons enable ingress"],
+  "kind.md": ["tests/long/kind_test.ts", '"kind", "create", "cluster"'],
+  "logging.md": ["tests/long/observing_test.ts", "addons enable logging"],
+  "macos.md": ["tests/e2e/portable_test.ts", "so the nodes are simulated"],
+  "multi-cluster-services.md": ["tests/long/multicluster_services_test.ts", '"federation", "kubeconfig", "--path"'],
+  "pod-certificates.md": ["tests/long/storage_test.ts", "--feature-gates=ClusterTrustBundle,PodCertificateRequest"],
+  "recovery.md": ["tests/long/recovery_test.ts", '"member", "replace", "store-1"'],
+  "requirements.md": ["tests/e2e/displaced_home_test.ts", '"doctor"'],
+  "rootless.md": ["tests/long/ordinary_user_test.ts", '"up", "--runtime", "container"'],
+  "scheduling.md": ["tests/long/scheduling_test.ts", '"why"'],
+  "several-machines.md": ["tests/long/pod_network_test.ts", '"--listen"'],
+  "testing.md": ["tests/long/operator_test.ts", '"envtest", "--"'],
+  "typescript.md": ["tests/long/package_test.ts", "await Cluster.up("],
+  "unattended.md": ["tests/long/backup_schedule_test.ts", '"schedule"'],
+  "versions.md": ["tests/long/operator_test.ts", '"envtest", "--kubernetes-version", "all"'],
+};
+
+/** These pages are lists to look things up in, and begin with no task. */
+export const lists: readonly string[] = [
+  "differences.md",
+  "features.md",
+  "performance.md",
+  "reference.md",
+  "store-format.md",
+];
