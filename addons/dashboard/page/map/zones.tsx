@@ -46,6 +46,7 @@ function ZoneMap(
   const mayDrain = useIsAllowed({ verb: "patch", resource: "nodes" });
   const { lostNodes = {}, components = [], story } = plane.view ?? {};
   const zones = [...Map.groupBy(feed.nodes, ({ zone }) => zone)].sort(([a], [b]) => compareNatural(a, b));
+  const lossOf = ({ name }: HeatMapCell) => Object.hasOwn(lostNodes, name) ? lostNodes[name] : undefined;
   const podsOn = (node: string) => pods?.filter((each) => each.node === node) ?? [];
   const podList = (own: readonly MapPod[], isLost = false) => (
     <ul class="pods">
@@ -73,21 +74,33 @@ function ZoneMap(
               ).map((each) => <Member key={each.name} of={each} />)}
             </header>
             {zone && <PlaceActions name={zone} target={`zone=${zone}`} {...{ nodes, plane, mayDrain }} />}
-            {pods === null ? <ZoneCounts nodes={nodes} /> : nodes.map((node) => {
-              const loss = Object.hasOwn(lostNodes, node.name) ? lostNodes[node.name] : undefined;
-              return (
-                <div key={node.name} class={`node ${loss ? "lost" : ""}`} role="group" aria-label={node.name}>
-                  <header>
-                    <a href={linkTo("nodes", { name: node.name })}>{node.name}</a>
-                    {loss && <Badge tone="bad">{losses[loss]}</Badge>}
-                    {node.state === "notReady" && <Badge tone="bad">NotReady</Badge>}
-                    {node.isCordoned && <Badge tone="warn">{t("Cordoned")}</Badge>}
-                  </header>
-                  {podList(podsOn(node.name), loss !== undefined)}
-                  <PlaceActions name={node.name} target={`node/${node.name}`} nodes={[node]} {...{ plane, mayDrain }} />
-                </div>
-              );
-            })}
+            {pods === null
+              ? (
+                <ZoneCounts
+                  nodes={nodes}
+                  lost={nodes.flatMap((node) => lossOf(node) ?? [])}
+                />
+              )
+              : nodes.map((node) => {
+                const loss = lossOf(node);
+                return (
+                  <div key={node.name} class={`node ${loss ? "lost" : ""}`} role="group" aria-label={node.name}>
+                    <header>
+                      <a href={linkTo("nodes", { name: node.name })}>{node.name}</a>
+                      {loss && <Badge tone="bad">{losses[loss]}</Badge>}
+                      {node.state === "notReady" && <Badge tone="bad">NotReady</Badge>}
+                      {node.isCordoned && <Badge tone="warn">{t("Cordoned")}</Badge>}
+                    </header>
+                    {podList(podsOn(node.name), loss !== undefined)}
+                    <PlaceActions
+                      name={node.name}
+                      target={`node/${node.name}`}
+                      nodes={[node]}
+                      {...{ plane, mayDrain }}
+                    />
+                  </div>
+                );
+              })}
           </div>
         ))}
       </div>
@@ -112,12 +125,15 @@ function Member({ of: { name, state, leads } }: { of: ControlPlaneComponent }) {
   return <Badge tone={state === "ready" ? leads ? "good" : "plain" : "bad"}>{leads ? "★ " : ""}{name} {words}</Badge>;
 }
 
-function ZoneCounts({ nodes }: { nodes: readonly HeatMapCell[] }) {
+function ZoneCounts({ nodes, lost }: { nodes: readonly HeatMapCell[]; lost: readonly (keyof typeof losses)[] }) {
   const ready = nodes.filter(({ state }) => state === "ready" || state === "cordoned").length;
   return (
     <p class="counts">
       <b>{t("{0} of {1} ready", ready, nodes.length)}</b>
       {t("{0} pods", nodes.reduce((sum, { requested }) => sum + requested.pods, 0))}
+      {[...Map.groupBy(lost, (loss) => losses[loss])].map(([words, { length }]) => (
+        <Badge key={words} tone="bad">{words}: {count(length)}</Badge>
+      ))}
     </p>
   );
 }
