@@ -70,7 +70,7 @@ Deno.test("dashboard: every request needs a session, and a session needs a key o
   assert.deepEqual(codes, [401, 401, 401, 400, 200, 401]);
 });
 
-Deno.test("dashboard: the API gets only the session's credentials, and other origins get nothing", async () => {
+Deno.test("dashboard: the API proxy forwards only the session's credentials, and answers 403 to other origins", async () => {
   await using world = await startWorld();
   const id = await world.signIn("ann");
   const forged = { authorization: "Bearer owner", "impersonate-user": "owner" };

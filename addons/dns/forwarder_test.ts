@@ -5,7 +5,7 @@ import { recordTypes } from "./core/message.ts";
 import { Forwarder } from "./forwarder.ts";
 import { failureCacheMs } from "./limits.ts";
 
-Deno.test("Forwarder fails fast for a name that has just failed, and queries upstream again later", async () => {
+Deno.test("the DNS forwarder caches a failed lookup briefly, and queries the upstream server again once that expires", async () => {
   const platform = createDenoPlatform({ component: "dns", logSink: () => {} });
   let [now, dials] = [0, 0];
   const dial = () => {

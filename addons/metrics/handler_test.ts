@@ -61,7 +61,7 @@ function container(name: string, cpuSeconds: number, startedAt = 0): string {
     );
 }
 
-Deno.test("a pod has metrics once each of its containers was read twice in one run", async () => {
+Deno.test("metrics.k8s.io lists a pod only after two scrapes of each of its containers without a restart between them", async () => {
   const { hear, get } = server();
   hear(container("a", 1), 0);
   assert.equal((await get(`${usage}/web`)).message, 'podmetrics.metrics.k8s.io "shop/web" not found');
@@ -108,7 +108,7 @@ Deno.test("createHandler() trusts X-Remote-User only from the front proxy, and r
   for (const [rest, code] of Object.entries(wrong)) assert.equal((await get(usage + rest)).code, code, rest);
 });
 
-Deno.test("metricsUrlOf() names the pod's own address, whatever its annotations say", () => {
+Deno.test("metricsUrlOf() always returns a scrape URL on the pod's IP, even if annotations try to inject another host", () => {
   const url = (port: string, path: string) => {
     const annotations = { "prometheus.io/scrape": "true", "prometheus.io/port": port, "prometheus.io/path": path };
     return metricsUrlOf({ metadata: { annotations }, status: { phase: "Running", podIP: "10.0.0.1" } });
@@ -117,7 +117,7 @@ Deno.test("metricsUrlOf() names the pod's own address, whatever its annotations 
   assert.equal(url("80@other.test", "/"), null);
 });
 
-Deno.test("a pod's history is found in its namespace, and not among the nodes'", async () => {
+Deno.test("a pod's usage history is served under its namespace, and is 404 through the nodes path", async () => {
   const { get } = server();
   assert.deepEqual((await get(`${usage}/web/history`)).points, [{
     timestamp: "1970-01-01T00:00:00Z",

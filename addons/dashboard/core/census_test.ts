@@ -3,7 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { prng } from "../../../base/prng.ts";
 import { type HeatMapCell, isEmpty, NodeUsageTracker } from "./census.ts";
 
-Deno.test("NodeUsageTracker's incremental updates equal a full recount after any additions, moves, removals and relists", () => {
+Deno.test("NodeUsageTracker's per-node pod totals equal a full recount after random pod and node changes and relists", () => {
   const random = prng(7);
   const census = new NodeUsageTracker();
   const told = new Map<string, HeatMapCell>();

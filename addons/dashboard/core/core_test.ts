@@ -15,7 +15,7 @@ Deno.test("threeWayMerge() keeps both sides' changes and removals, and reports c
   assert.deepEqual(clashes, ["spec.list"]);
 });
 
-Deno.test("conditionalUpdateBody() puts back the status and the version that withoutServerFields() hides", () => {
+Deno.test("conditionalUpdateBody() restores the status and resourceVersion that withoutServerFields() hides from the editor", () => {
   const current = { metadata: { name: "a", resourceVersion: "7" }, status: { ready: true } };
   assert.deepEqual(withoutServerFields(current), { metadata: { name: "a" } });
   assert.deepEqual(conditionalUpdateBody(withoutServerFields(current), current), current);
@@ -31,14 +31,14 @@ Deno.test("rejectionReason() allows the dashboard's own origin, and no other hos
   for (const origin of ["null", "http://127.0.0.1:8802"]) assert.ok(!passes("127.0.0.1:8801", origin));
 });
 
-Deno.test("appendToLogTail() keeps the end of a log, of many lines or of one", () => {
+Deno.test("appendToLogTail() truncates a log to its newest lines, and to a maximum number of characters", () => {
   assert.equal(appendToLogTail("\na", "b\n"), "\nab\n");
   assert.equal(appendToLogTail("old\n", "new\n".repeat(logLinesMax)), "new\n".repeat(logLinesMax));
   assert.equal(appendToLogTail("", "x".repeat(2 * logCharsMax)).length, logCharsMax);
   assert.equal(stripAnsi("\x1b[1;31mred\x1b[0m [0m"), "red [0m");
 });
 
-Deno.test("rolloutHistory() reads its owner's ControllerRevisions, the newest first", () => {
+Deno.test("rolloutHistory() lists only the given owner's ControllerRevisions, newest first", () => {
   const template = { metadata: { labels: { app: "db" } }, spec: { containers: [{ image: "db:1" }] } };
   const record = (uid: string, revision: number) => ({
     metadata: { ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid, controller: true }] },

@@ -81,7 +81,7 @@ function ask(text: string, type = "A", more: Partial<ClusterOptions> = {}): stri
   return said(answerClusterQuery(question, own, zone, view, { ...options, ...more }));
 }
 
-Deno.test("answerClusterQuery() gives a Service its addresses by family, and its named ports", () => {
+Deno.test("answerClusterQuery() returns A and AAAA records for a Service, and SRV records for its named ports", () => {
   assert.deepEqual(ask("web.shop.svc"), ["A 10.0.0.20"]);
   assert.deepEqual(ask("WEB.Shop.svc", "AAAA"), ["AAAA fd00:0:0:0:0:0:0:20"]);
   assert.deepEqual(ask("_http._tcp.web.shop.svc", "SRV"), ["SRV 0 100 80 web.shop.svc.cluster.local."]);
@@ -89,7 +89,7 @@ Deno.test("answerClusterQuery() gives a Service its addresses by family, and its
   assert.equal(ask("_ftp._tcp.web.shop.svc", "SRV"), "no such name");
 });
 
-Deno.test("answerClusterQuery() gives a headless Service its ready endpoints, each with a name", () => {
+Deno.test("answerClusterQuery() returns A and SRV records for each ready endpoint of a headless Service", () => {
   assert.deepEqual(ask("db.shop.svc"), ["A 10.1.0.1", "A 10.1.0.2"]);
   assert.deepEqual(ask("first.db.shop.svc"), ["A 10.1.0.1"]);
   assert.deepEqual(ask("10-1-0-2.db.shop.svc"), ["A 10.1.0.2"]);
@@ -118,7 +118,7 @@ Deno.test("answerClusterQuery() serves CNAME aliases, pod records and the DNS sc
   assert.deepEqual(ask("dns-version", "TXT"), ['TXT "1.1.0"']);
 });
 
-Deno.test("answerReverseQuery() names the Service or the endpoint at an address", () => {
+Deno.test("answerReverseQuery() returns the PTR record of a Service or endpoint IP, and NXDOMAIN for other IPs", () => {
   const whose = (address: string) => {
     const question = { name: reverseName(address) as Name, type: parseType("PTR") ?? 0, class: 1 };
     return said(answerReverseQuery(question, zone, view, options));

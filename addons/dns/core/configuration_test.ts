@@ -9,7 +9,7 @@ function block(lines: string): string {
   return `.:53 {\n${lines}\n}\n`;
 }
 
-Deno.test("settingsFromCorefile() reads the usual Corefile, and stub domains beside it", () => {
+Deno.test("settingsFromCorefile() parses the default Corefile plus a server block for a stub domain", () => {
   const settings = settingsFromCorefile(`${defaultCorefile}corp.example:53 {\n  forward . 192.0.2.1 192.0.2.2:5353\n}`);
   const [usual, stub] = settings.blocks;
   assert.deepEqual([settings.healthPort, settings.readyPort, settings.metricsPort], [8080, 8181, 9153]);

@@ -6,7 +6,7 @@ const query = Uint8Array.of(1, 2, 7);
 const reply = { bytes: Uint8Array.of(1, 2, 9), note: null };
 const own = { isAuthoritative: true, answers: [] };
 
-Deno.test("ReplyCache reuses a DNS reply with the new query id, until anything changes", () => {
+Deno.test("ReplyCache returns a cached DNS reply with the new query ID, and misses once the cluster's data has changed", () => {
   const replies = new ReplyCache<null>();
   replies.put(query, 0, own, reply);
   assert.deepEqual(replies.get(Uint8Array.of(3, 4, 7), 0)?.bytes, Uint8Array.of(3, 4, 9));

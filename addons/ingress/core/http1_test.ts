@@ -24,7 +24,7 @@ Deno.test("readRequest() and parseChunkSize() reject ambiguous input that allows
   assert.equal(parseChunkSize("1F;a=b\r\n"), 31);
 });
 
-Deno.test("readRequest() drops what Connection names but never the length, and passes on no upgrade to h2c", () => {
+Deno.test("readRequest() strips headers listed in Connection except Content-Length, and ignores an h2c upgrade", () => {
   const { fields, length } = request("Connection: A, Content-Length\r\nA: 1\r\nB: \t2\xa0 \r\nContent-Length: 3");
   assert.deepEqual([fields, length], [[["b", "2\xa0"]], 3]);
   assert.equal(request("Connection: Upgrade\r\nUpgrade: h2c").upgrade, "");

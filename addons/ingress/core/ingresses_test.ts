@@ -16,7 +16,7 @@ function warned({ warnings }: Plan): string[] {
   return [...new Set(warnings.map(({ about, reason }) => `${about.name} ${reason}`))].sort();
 }
 
-Deno.test("planIngresses() prefers a host to its wildcard of one label, and that to rules for all hosts", () => {
+Deno.test("planIngresses() routes by exact host first, then by single-label wildcard, then by rules without a host", () => {
   const defaultBackend = { service: { name: "rest", port: { number: 80 } } };
   const plan = planOf([
     ingress("one", { host: "a.test", path: "/one/" }),
@@ -60,7 +60,7 @@ Deno.test("normalizePath() resolves dots as a URL does", () => {
   );
 });
 
-Deno.test("Ingress routing lets no spelling of a path escape its prefix", () => {
+Deno.test("Ingress routing answers 400 or 404 to encoded dot segments that would escape a path prefix", () => {
   const files = ingress("files", { path: "/files(.*)", annotations: { "rewrite-target": "/public/$1" } });
   expect(planOf([ingress("open", { path: "/open" }), files]), {
     "/open/%2e%2e/closed": "404",
@@ -73,7 +73,7 @@ Deno.test("Ingress routing lets no spelling of a path escape its prefix", () => 
   });
 });
 
-Deno.test("planIngresses() applies the annotations that it supports", () => {
+Deno.test("planIngresses() applies the rewrite-target, app-root, permanent-redirect and ssl-redirect annotations", () => {
   const plan = planOf([
     ingress("api", { path: "/api(/|$)(.*)", annotations: { "rewrite-target": "/$2", "app-root": "/api" } }),
     ingress("old", { path: "/old", annotations: { "permanent-redirect": "https://new.test/ä" } }),
@@ -126,7 +126,7 @@ Deno.test("planIngresses() warns about each invalid Ingress, returns 503 where i
   ]);
 });
 
-Deno.test("planIngresses() serves a certificate only for the hosts that it names, and reports an expired one", () => {
+Deno.test("planIngresses() uses a TLS certificate only for hosts that it covers, and warns when it has expired", () => {
   const plan = planOf([ingress("a", { spec: { tls: [{ hosts: ["a.test", "b.a.test"], secretName: "own" }] } })], {
     certificate: (key) => ({ cert: key, key, names: ["*.test"], notAfter: -1 }),
   });

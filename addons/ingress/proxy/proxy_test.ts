@@ -136,7 +136,7 @@ Deno.test("HttpProxy retries any request that reached no backend, and a lost req
   }
 });
 
-Deno.test("HttpProxy answers pipelined requests in order over one connection to the backend, and follows endpoints", async () => {
+Deno.test("HttpProxy answers pipelined requests in order over one backend connection, and 503 once no endpoint is left", async () => {
   await using backend = serve((asked, { remoteAddr }) =>
     new Response(`<${asked.method} ${Reflect.get(remoteAddr, "port")}>`)
   );
@@ -196,7 +196,7 @@ Deno.test("HttpProxy handles Expect: 100-continue, and disconnects from the back
   assert.match(platform.metrics.text(), /code="499"/);
 });
 
-Deno.test("HttpProxy carries a WebSocket, also while its site is replaced", async () => {
+Deno.test("HttpProxy keeps a proxied WebSocket open while its routing configuration is replaced", async () => {
   await using backend = serve((asked) => {
     const { socket, response } = Deno.upgradeWebSocket(asked);
     socket.onmessage = ({ data }) => socket.close(1000, data);

@@ -82,7 +82,7 @@ Deno.test("every log line of two container runs is stored once and in order, und
   }
 });
 
-Deno.test("a line whose fields a mapping refuses is stored as its text", async () => {
+Deno.test("a JSON log line that conflicts with the index's field mapping is stored as plain text instead of dropped", async () => {
   await using test = await testStore();
   await test.ask("PUT /_template/t", { index_patterns: "*", mappings: { properties: { "json.a": { type: "long" } } } });
   const { shipper } = world((path, init) => test.fetch(path, { method: "POST", body: bodyOf(init) }));
@@ -93,7 +93,7 @@ Deno.test("a line whose fields a mapping refuses is stored as its text", async (
   }
 });
 
-Deno.test("one log sender's field types and chunk ids do not make another sender lose a record", async () => {
+Deno.test("forwarded log records are all stored despite conflicting field types or a reused chunk ID", async () => {
   await using test = await testStore();
   const { shipper } = world((path, init) => test.fetch(path, { method: "POST", body: bodyOf(init) }));
   for (const [id, message] of [["a", 5], ["b", "text"], ["a", 6], ["a", 6], ["/".repeat(256), 7]] as const) {

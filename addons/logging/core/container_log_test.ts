@@ -11,7 +11,7 @@ function read(text: string, step = Infinity) {
   return [...entries, ...log.end()];
 }
 
-Deno.test("a log line has a unique id that does not depend on where the response starts or is split", () => {
+Deno.test("each container log line gets a unique ID that is the same wherever the log stream starts or is split", () => {
   const long = "🦕".repeat(lineLengthMax);
   const later = `${at(2)}same\n${at(2)}same\r\nno time\n${at(3)}${long}\n${at(4)}last`;
   const all = read(`${at(1)}same\n${later}`);

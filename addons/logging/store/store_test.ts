@@ -29,7 +29,7 @@ Deno.test("invalid documents in a bulk request fail only their own items, and an
   await assert.rejects(testStore({ directory: test.directory }), /another log store has it/);
 });
 
-Deno.test("at its size limit the log store removes the oldest lines, and reports it", async () => {
+Deno.test("at its size limit the log store deletes the oldest lines, and logs a warning", async () => {
   await using test = await testStore({ maxBytes: 400_000 });
   await test.ask("POST /a/_bulk", bulkOf(sampleDocuments(1_200)));
   const { min, max, count } = (await test.ask("POST /_search", ends)).aggregations.n;
@@ -93,7 +93,7 @@ Deno.test("log lines expire by the retention or their template's policy, and an 
   assert.equal((await test.ask("POST /kept/_doc", {}))._seq_no, 3, "who follows the log counts on");
 });
 
-Deno.test("a damaged log file loses only its own lines, and a flood of fields does not crowd out the message", async () => {
+Deno.test("a corrupt log store file loses only its own lines, and message stays searchable after the field limit is hit", async () => {
   await using test = await testStore();
   await test.ask("POST /a/_doc", {});
   await test.ask("POST /b/_doc", Object.fromEntries(Array.from({ length: 2 * fieldsMax }, (_, n) => [`f${n}`, "x"])));

@@ -21,7 +21,7 @@ Deno.test("readExposition() reads the labels and values that the components writ
   );
 });
 
-Deno.test("readExposition() leaves out lines that it cannot use, and no others", () => {
+Deno.test("readExposition() skips malformed and non-finite Prometheus samples, and still parses the valid ones", () => {
   const lines = [
     "a",
     "a NaN",

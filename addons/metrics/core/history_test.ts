@@ -7,7 +7,7 @@ function using(amount: number) {
   return { node: { atMs: 0, usage: { atMs: 0, windowMs: 1, cores: amount, memoryBytes: amount } }, pods: new Map() };
 }
 
-Deno.test("History agrees with a plain list of all readings of the last hour, despite gaps", () => {
+Deno.test("UsageHistory returns the same last hour of CPU and memory samples as a naive list, despite gaps", () => {
   const gap = fc.constantFrom(0, 0, 1, 100, limits.steps - 1, limits.steps, 1000);
   fc.assert(
     fc.property(fc.array(fc.tuple(gap, fc.nat(99))), gap, (readings, lastGap) => {
@@ -27,7 +27,7 @@ Deno.test("History agrees with a plain list of all readings of the last hour, de
   );
 });
 
-Deno.test("a full History accepts a new series only in place of one that has ended", () => {
+Deno.test("UsageHistory at its series limit admits a new series only by evicting one that gets no more samples", () => {
   const history = new UsageHistory();
   for (let at = 0; at <= limits.tracksMax; at++) history.record(`${at}`, using(1), 0);
   const later = limits.endedSteps * limits.stepMs;

@@ -18,7 +18,7 @@ Deno.test("simulatedAmountAt() cycles through its steps, and rejects invalid tex
   }
 });
 
-Deno.test("simulateMeters() shares a load among the pods of one owner, and sums it by node", () => {
+Deno.test("simulateMeters() divides an annotated shared CPU load among one owner's pods, and sums usage per node", () => {
   const pod = (name: string, owner: string, cpu = "1") => ({
     metadata: {
       name,
@@ -40,7 +40,7 @@ Deno.test("simulateMeters() shares a load among the pods of one owner, and sums 
   assert.equal(usageAnnotationError(pod("one", "1")), undefined);
 });
 
-Deno.test("a usage function overrides annotations, and its errors affect only the metrics of its pods", () => {
+Deno.test("a custom pod usage function overrides usage annotations, and if it fails only that pod loses its metrics", () => {
   const pods = ["said", "left", "negative", "thrown"].map((name) => ({
     metadata: { name, namespace: "a", annotations: { "sauropod.dev/usage-cpu": "1" } },
     spec: { nodeName: "n", containers: [{ name: "c" }] },

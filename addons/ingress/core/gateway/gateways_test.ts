@@ -86,7 +86,7 @@ Deno.test("planGateways() reports each invalid route with the Gateway API's reas
   }
 });
 
-Deno.test("planGateways() serves a Gateway's valid listeners beside those that are not", () => {
+Deno.test("planGateways() serves a Gateway's valid listeners, and reports a reason for each invalid one", () => {
   const https = { protocol: "HTTPS", tls: { certificateRefs: [{ group: "", kind: "Secret", name: "none" }] } };
   const { reasons, site } = planned([
     listener("good"),
