@@ -70,7 +70,7 @@ const others: [V2MetricSpec, string][] = [
   ],
 ];
 
-Deno.test("an autoscaler's CPU target is a field of autoscaling/v1, and its other metrics are in an annotation", () => {
+Deno.test("toV1Autoscaler() puts an HPA's CPU target in the v1 field and other metrics in an annotation, reversibly", () => {
   const plain = toV1Autoscaler(stored({}));
   deepEqual(plain, {
     apiVersion: "autoscaling/v1",

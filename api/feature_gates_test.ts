@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { checkGates } from "./feature_gates.ts";
 import { featuresOf } from "./versions/mod.ts";
 
-Deno.test("checkGates() accepts, without a warning, a gate at its default and a switch of an implemented one", () => {
+Deno.test("checkGates() accepts without a warning a feature gate set to its default, or an implemented gate that is toggled", () => {
   const terms = [
     "SidecarContainers",
     "CBORServingAndStorage=false",
@@ -27,7 +27,7 @@ Deno.test("checkGates() refuses an unknown, removed or locked gate, as Kubernete
   ]);
 });
 
-Deno.test("checkGates() names an unimplemented gate, and leaves it on if that is its default", () => {
+Deno.test("checkGates() warns about an unimplemented feature gate, and does not turn off one that is on by default", () => {
   const { settings, warnings } = checkGates("1.35", [
     "CBORServingAndStorage",
     "WindowsGracefulNodeShutdown=false",

@@ -45,7 +45,7 @@ Deno.test("parseSelector() rejects invalid selectors with upstream's messages", 
   for (const [text, message] of cases) throws(() => parseSelector(text), { name: "SelectorError", message }, text);
 });
 
-Deno.test("matchesSelector() agrees with a plain reading of random selectors, also after a round trip as text", () => {
+Deno.test("matchesSelector() agrees with a naive reference on random label selectors, also after formatting and reparsing", () => {
   const random = prng(5);
   const keys = ["a", "b", "constructor", "x.io/y"];
   const values = ["", "1", "2", "v"];
@@ -73,7 +73,7 @@ Deno.test("matchesSelector() agrees with a plain reading of random selectors, al
   }
 });
 
-Deno.test("matchesLabelSelector() picks nothing when absent, everything when empty", () => {
+Deno.test("matchesLabelSelector() matches nothing for an absent selector, and everything for an empty one", () => {
   equal(matchesLabelSelector(undefined, { a: "b" }), false);
   equal(matchesLabelSelector({}, undefined), true);
   const selector = { matchLabels: { a: "b" }, matchExpressions: [{ key: "c", operator: "NotIn", values: ["d"] }] };

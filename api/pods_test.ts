@@ -18,7 +18,7 @@ function shown(pod: Pod): Record<string, string> {
   return Object.fromEntries([...podRequests(pod)].map(([name, amount]) => [name, formatQuantity(amount)]));
 }
 
-Deno.test("podRequests() takes the larger of init phase and containers, counts sidecars in both, adds overhead", () => {
+Deno.test("podRequests() returns the larger of the init and app containers' requests, with sidecars and overhead added", () => {
   const pod: Pod = {
     spec: {
       containers: [container("a", { cpu: "100m", memory: "64Mi" }), container("b", { cpu: "200m" })],
@@ -44,7 +44,7 @@ Deno.test("podQosClass() is Guaranteed only when every container limits cpu and 
   equal(podQosClass({ spec: { containers: [container("a", { "x.io/gpu": "1" })] } }), "BestEffort");
 });
 
-Deno.test("tolerates() and findUntoleratedTaint() follow operator, key, value and effect", () => {
+Deno.test("tolerates() and findUntoleratedTaint() match tolerations to taints by operator, key, value and effect", () => {
   const taint = { key: "k", value: "v", effect: "NoSchedule" };
   equal(tolerates({ key: "k", value: "v" }, taint), true);
   equal(tolerates({ key: "k", value: "w" }, taint), false);
@@ -54,7 +54,7 @@ Deno.test("tolerates() and findUntoleratedTaint() follow operator, key, value an
   equal(findUntoleratedTaint([taint], [], ["NoSchedule"]), taint);
 });
 
-Deno.test("podTemplateHash() ignores key order, sees every change, and moves with the collision count", () => {
+Deno.test("podTemplateHash() ignores key order, and changes with the template's content and the collision count", () => {
   const a = podTemplateHash({ metadata: { labels: { x: "1", y: "2" } }, spec: { containers: [{ name: "c" }] } });
   const b = podTemplateHash({ spec: { containers: [{ name: "c" }] }, metadata: { labels: { y: "2", x: "1" } } });
   equal(a, b);

@@ -15,7 +15,7 @@ import {
   subtractQuantities,
 } from "./quantity.ts";
 
-Deno.test("canonicalQuantity() writes what upstream stores", () => {
+Deno.test("canonicalQuantity() normalizes resource quantities as Kubernetes does, such as 0.5 to 500m", () => {
   const cases: Record<string, string> = {
     "0": "0",
     "0.5": "500m",

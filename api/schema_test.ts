@@ -21,7 +21,7 @@ Deno.test("schemaOf() knows every served resource under its group, version and k
   }
 });
 
-Deno.test("schemaOf() gives the strategic-merge facts of a container's ports", () => {
+Deno.test("schemaOf() returns the patch strategy, merge key and list keys of a container's ports field", () => {
   const container = typeAt("io.k8s.api.core.v1.Pod", "spec", "containers");
   equal(container?.name, "io.k8s.api.core.v1.Container");
   deepEqual(container?.fields.get("ports"), {

@@ -31,7 +31,7 @@ Deno.test("ApiError constructors produce upstream's exact messages", () => {
   equal(status.internalServerError(new Error("boom")).message, "Internal error occurred: boom");
 });
 
-Deno.test("invalid() carries one cause a field and joins several in brackets, each once", () => {
+Deno.test("invalid() builds a 422 Status with a cause per field error, and lists the errors once each in its message", () => {
   const one = status.invalid({ group: "", kind: "Pod" }, "x", [required("spec.containers")]);
   equal(one.message, 'Pod "x" is invalid: spec.containers: Required value');
   const many = status.invalid({ group: "apps", kind: "Deployment" }, "x", [
@@ -63,7 +63,7 @@ Deno.test("errorFromBody() restores a Status as an error, and tolerates a body t
   equal(status.errorFromBody(503, null).code, 503);
 });
 
-Deno.test("quote() is Go's %q", () => {
+Deno.test("quote() quotes and escapes a string like Go's %q verb", () => {
   equal(quote('a"b\\c\n\x00é'), '"a\\"b\\\\c\\n\\x00é"');
   equal(quote("\u200b"), '"\\u200b"');
 });

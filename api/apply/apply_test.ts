@@ -40,7 +40,7 @@ function apply(managers: readonly FieldManager[], live: Loose, config: Loose, ma
 const web = (spec: Loose, labels: Loose = { app: "web" }) => ({ metadata: { labels }, spec });
 const containers = (...list: Loose[]) => ({ template: { spec: { containers: list } } });
 
-Deno.test("fieldSetOf() claims leaves, items of keyed lists and map keys, and takes atomic values whole", () => {
+Deno.test("fieldSetOf() lists scalar fields, keyed list items and map keys as managed, and an atomic value as one field", () => {
   const config = web({
     replicas: 1,
     selector: { matchLabels: { app: "web" } },
@@ -117,7 +117,7 @@ Deno.test("managersAfterUpdate() transfers a changed field to the updating manag
   assert.equal(managersAfterUpdate(next, writer("c"), first, first, deployment), next, "no change, no new owner");
 });
 
-Deno.test("applyConfig() merges, removes what the applier no longer names, and keeps what others own", () => {
+Deno.test("applyConfig() merges the applied configuration, removes fields that it now omits, and keeps other fields", () => {
   const one = apply([], {}, web({ replicas: 1, ...containers({ name: "a", image: "1" }, { name: "b", image: "1" }) }));
   assert.equal(one.kind, "applied");
   if (one.kind !== "applied") return;

@@ -67,7 +67,7 @@ Deno.test("compile() reports CEL errors with cel-go's messages and positions", (
   assert.equal(compiled("int('x')").constantProblem, "type conversion error from 'string' to 'int'");
 });
 
-Deno.test("compile() estimates costs by the sizes of what is read", () => {
+Deno.test("compile() estimates a CEL expression's cost from the maximum sizes of the strings and lists that it reads", () => {
   const cases = {
     "has(self.s)": 1,
     "self.s.contains(self.s)": 4 + 4 * 4,

@@ -131,7 +131,7 @@ Deno.test("decode() refuses another kind or version, broken text and unknown med
   });
 });
 
-Deno.test("parseJson() bounds depth, keeps large integers exact and leaves prototypes alone", () => {
+Deno.test("parseJson() rejects deep nesting, keeps 64-bit integers exact, and is safe from prototype pollution", () => {
   throws(() => parseJson("[".repeat(100_000)), { message: "exceeded max depth" });
   equal(parseJson('{"a":9007199254740993}').value instanceof Object, true);
   deepEqual(parseJson('{"a":9007199254740993,"b":1.5}').value, { a: 9007199254740993n, b: 1.5 });
@@ -173,7 +173,7 @@ function randomJson(random: Prng, depth: number): unknown {
   }
 }
 
-Deno.test("parseJson()'s slow parser agrees with JSON.parse, and finds exactly the key that was repeated", () => {
+Deno.test("parseJson()'s agrees with JSON.parse on random documents, and reports exactly the duplicate keys", () => {
   const random = prng(3);
   for (let round = 0; round < 500; round++) {
     const value = { outer: randomJson(random, 0), list: [randomJson(random, 0)] };
@@ -228,7 +228,7 @@ Deno.test("encode() writes YAML that decode() reads back", () => {
   deepEqual(read(text, pod, "Strict", mediaTypes.yaml).object, object);
 });
 
-Deno.test("parseYaml() reads a lone dot as text, as a key and as a value", () => {
+Deno.test('parseYaml() parses a lone "." as a string, both as a key and as a value', () => {
   deepEqual(parseYaml(".: {}\nworkingDir: .\n").value, { ".": {}, workingDir: "." });
 });
 
@@ -240,7 +240,7 @@ Deno.test("parseYaml() reads a document as large as a request body, and one with
   throws(() => parseYaml(`[&a ${"x".repeat(1 << 20)}, ${"*a, ".repeat(20)}]`), /excessive aliasing/);
 });
 
-Deno.test("parseYaml() ignores indentation inside brackets and quotes, and nowhere else", () => {
+Deno.test("parseYaml() accepts under-indented lines inside flow collections and quoted strings only", () => {
   const text = 'a:\n  - b: [\n  it\'s, # ]\n"]"\n]\n    c: "x\ny"\nd: |\n  e: [\n  f\ng: h\n  [i\nj: 1\nj: 2\n';
   deepEqual(parseYaml(text), {
     value: { a: [{ b: ["it's", "]"], c: "x y" }], d: "e: [\nf\n", g: "h [i", j: 2 },
@@ -258,7 +258,7 @@ Deno.test("parseYaml() reads JSON without indentation inside a block, for 300 se
   }
 });
 
-Deno.test("decode() takes a MicroTime only with exactly six decimals", () => {
+Deno.test("decode() rejects a MicroTime that does not have exactly six fractional digits", () => {
   const lease = (time: string) => `{"spec":{"renewTime":"2020-01-01T00:00:00${time}"}}`;
   const type = "io.k8s.api.coordination.v1.Lease";
   ok(read(lease(".123456+01:00"), type));
@@ -292,7 +292,7 @@ Deno.test("encode() writes YAML in which strings that look like numbers stay str
   equal(text.includes("!"), false);
 });
 
-Deno.test("decode() takes 64-bit integers in msgpack, exact or as the doubles that our client holds", () => {
+Deno.test("decode() reads msgpack int64 fields exactly, also when the client encoded them as doubles", () => {
   const grace = (seconds: number | bigint) => {
     const body = encode({ spec: { terminationGracePeriodSeconds: seconds } }, mediaTypes.msgpack);
     const { object } = decode(body, mediaTypes.msgpack, "io.k8s.api.core.v1.Pod", { fieldValidation: "Strict" });

@@ -34,7 +34,7 @@ Deno.test("every kind's Table printer has one defined cell per column", () => {
   }
 });
 
-Deno.test("Table printers show the kinds that limit workloads as kubectl get does", () => {
+Deno.test("Table printers show the kubectl get columns of PDBs, ResourceQuotas and HPAs", () => {
   const budget = { spec: { minAvailable: "50%" }, status: { disruptionsAllowed: 1 } };
   assert.deepEqual(row("poddisruptionbudgets", budget), {
     Name: "x",

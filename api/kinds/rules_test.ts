@@ -462,7 +462,7 @@ Deno.test("StatefulSets drop fields behind a disabled gate, and validate the nam
   );
 });
 
-Deno.test("DaemonSets track their template generation in an annotation, whatever a client writes there", () => {
+Deno.test("a DaemonSet's template generation annotation increments only when its pod template changes", () => {
   const annotation = "deprecated.daemonset.template.generation";
   const labels = { a: "b" };
   const template = { metadata: { labels }, spec: { containers: [box()] } };
@@ -483,7 +483,7 @@ Deno.test("DaemonSets track their template generation in an annotation, whatever
   equal(third.metadata?.annotations?.[annotation], "2");
 });
 
-Deno.test("services get upstream's defaults, keep their address and refuse what upstream refuses", () => {
+Deno.test("Services get upstream's defaults and validation errors, and their clusterIP is immutable", () => {
   const good = made(resources.services, {
     metadata: { name: "s" },
     spec: { selector: { a: "b" }, ports: [{ port: 80 }] },
@@ -546,7 +546,7 @@ Deno.test("ConfigMaps and Secrets are validated for keys, size, immutability and
   deepEqual(retyped, ['type: Invalid value: "other": field is immutable']);
 });
 
-Deno.test("EndpointSlices admit loopback addresses only where the network is loopback", () => {
+Deno.test("EndpointSlice validation rejects loopback addresses unless they are explicitly allowed, and over 1000 endpoints", () => {
   const slice = { metadata: { name: "e" }, addressType: "IPv4", endpoints: [{ addresses: ["127.4.0.1"] }] };
   deepEqual(refusals(resources.endpointSlices, slice), [
     'endpoints[0].addresses[0]: Invalid value: "127.4.0.1": may not be in the loopback range (127.0.0.0/8, ::1/128)',
@@ -559,7 +559,7 @@ Deno.test("EndpointSlices admit loopback addresses only where the network is loo
   deepEqual(refusals(resources.endpointSlices, many), ["endpoints: Too many: 1001: must have at most 1000 items"]);
 });
 
-Deno.test("namespaces are labelled and finalized; nodes keep their pod CIDR; leases have a duration", () => {
+Deno.test("Namespaces, Nodes, Leases and Events get upstream's defaults and validation errors", () => {
   const space = made(resources.namespaces, { metadata: { name: "n" } });
   deepEqual(space, {
     apiVersion: "v1",

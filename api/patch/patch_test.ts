@@ -142,7 +142,7 @@ Deno.test("applyStrategicMergePatch() merges containers by name, env by name and
   );
 });
 
-Deno.test("applyStrategicMergePatch() puts new items first without an order, and obeys $setElementOrder with one", () => {
+Deno.test("applyStrategicMergePatch() prepends new list items, unless $setElementOrder gives an order", () => {
   const live = containers([{ name: "a", image: "1" }, { name: "b", image: "1" }]);
   const added = applyStrategicMergePatch(live, containers([{ name: "c", image: "1" }]), deployment);
   deepEqual(added, containers([{ name: "c", image: "1" }, { name: "a", image: "1" }, { name: "b", image: "1" }]));
@@ -247,7 +247,7 @@ Deno.test("applyStrategicMergePatch() refuses items without their merge key and 
   fails(() => applyStrategicMergePatch(live, [], deployment), "malformed", /cannot unmarshal array/);
 });
 
-Deno.test("applyStrategicMergePatch() agrees with a naive reference on random lists: every item once, patched, others kept", () => {
+Deno.test("applyStrategicMergePatch() merges random keyed lists like a naive reference, and is idempotent", () => {
   const random = prng(23);
   const draw = (with2: boolean) =>
     ["a", "b", "c", "d", "e"].filter(() => random.int(2) === 0).sort(() => random.int(3) - 1)
@@ -269,7 +269,7 @@ Deno.test("applyStrategicMergePatch() agrees with a naive reference on random li
   }
 });
 
-Deno.test("applyJsonPatch() replaces a missing member, but no missing item and nothing in a missing parent, as kube-apiserver", () => {
+Deno.test("applyJsonPatch() lets replace add a missing key, but fails on a missing index or parent, like kube-apiserver", () => {
   const replace = (path: string) => applyJsonPatch({ list: [0] }, [{ op: "replace", path, value: 1 }]);
   deepEqual(replace("/new"), { list: [0], new: 1 });
   for (const path of ["/new/below", "/list/1", "/list/-"]) throws(() => replace(path), PatchError);

@@ -118,7 +118,7 @@ Deno.test("a pod template gets warnings at its own field path, and again only wh
   ]);
 });
 
-Deno.test("warnings cover class annotations, deprecated reclaim policies, ignored Service fields and TLS Secrets without PEM", () => {
+Deno.test("API warnings are returned for deprecated PV and PVC settings, ignored Service fields and non-PEM TLS Secrets", () => {
   const old = { name: "w", annotations: { "volume.beta.kubernetes.io/storage-class": "fast" } };
   const said =
     'metadata.annotations[volume.beta.kubernetes.io/storage-class]: deprecated since v1.8; use "storageClassName" attribute instead';
