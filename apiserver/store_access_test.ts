@@ -115,7 +115,7 @@ Deno.test("after ten seconds without a store leader a request gets 503, or 504 i
   }
 });
 
-Deno.test("a store write is conditional on its side keys and its parent, and the result names the failed condition", async () => {
+Deno.test("a store write fails if its namespace key is missing or an extra key that it reserves is taken, and reports which", async () => {
   using it = world();
   const side = [{ key: utf8("/side/1"), value: utf8("a"), mustBeAbsent: true }];
   const parent = utf8("/registry/namespaces/n");

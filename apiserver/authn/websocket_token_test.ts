@@ -8,7 +8,7 @@ function tokenOf(protocols: string, upgrade = "websocket"): string | null {
   return webSocketToken(new Headers({ upgrade, "sec-websocket-protocol": protocols }));
 }
 
-Deno.test("webSocketToken() reads the one token among the subprotocols", () => {
+Deno.test("webSocketToken() extracts the bearer token from the Sec-WebSocket-Protocol header", () => {
   assert.equal(tokenOf(`${prefix}${encoded}, v5.channel.k8s.io`), "secret?>~");
   assert.equal(tokenOf(`v4.channel.k8s.io,${prefix}${encoded}`, "WebSocket"), "secret?>~");
   assert.equal(tokenOf("v5.channel.k8s.io"), null);

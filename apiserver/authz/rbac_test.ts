@@ -154,7 +154,7 @@ Deno.test(`authorizeByRbac() and rulesFor() agree with an unindexed reference im
   assert.ok(seen.allowed > cases / 25 && seen.denied > cases / 25, JSON.stringify(seen));
 });
 
-Deno.test("rules that missingRules() reports as covered allow no request that their holder could not make", () => {
+Deno.test("RBAC escalation check: rules that missingRules() finds covered allow nothing beyond the rules already held", () => {
   const random = prng(21);
   let covered = 0;
   for (let i = 0; i < cases; i++) {

@@ -4,7 +4,7 @@ import { createMetrics } from "../../platform/metrics.ts";
 import type { Exchange } from "../exchange.ts";
 import { recordRequestMetrics } from "./metrics.ts";
 
-Deno.test("recordRequestMetrics() leaves waits for webhooks and queues out of the SLI, and counts terminations", async () => {
+Deno.test("recordRequestMetrics() excludes webhook and queue waits from the SLI latency, and counts terminated requests", async () => {
   const metrics = createMetrics();
   let nowMs = 0;
   const filter = recordRequestMetrics(metrics, { now: () => nowMs, monotonic: () => nowMs });

@@ -24,7 +24,7 @@ export declare class V1Pod {
 }
 `;
 
-Deno.test("readComments() reads the comment of a class and of each property", () => {
+Deno.test("readComments() extracts the doc comments of a TypeScript class and of its properties", () => {
   const { type, fields } = readComments(declaration);
   assert.equal(type, "Says something of 'pods'.");
   assert.deepEqual([...fields], [["spec", 'The first line.\nThe "second" line.']]);

@@ -33,7 +33,7 @@ function body(apiVersion: string, kind: string, raw: Uint8Array): Uint8Array {
 
 const podType = "io.k8s.api.core.v1.Pod";
 
-Deno.test("decodeProtobuf() reads a Pod as Go writes it: embedded messages, quantities, times, maps, zeros left out", () => {
+Deno.test("decodeProtobuf() decodes a Go-encoded Pod with nested messages, quantities and maps, and omits zero values", () => {
   const quantity = (text: string) => message([1, text]);
   const container = message(
     [1, "c"],
@@ -85,7 +85,7 @@ Deno.test("decodeProtobuf() keeps an explicit zero such as spec.replicas: 0", ()
   assert.deepEqual(deployment["spec"], { replicas: 0 });
 });
 
-Deno.test("decodeProtobuf() reads times and negative numbers", () => {
+Deno.test("decodeProtobuf() decodes timestamps to RFC 3339, and negative integers with their sign", () => {
   const meta = message([8, message([1, 1767225600])], [10, -1]);
   const object = decodeProtobuf(body("v1", "ConfigMap", message([1, meta])), "io.k8s.api.core.v1.ConfigMap");
   assert.deepEqual(object["metadata"], {
@@ -111,7 +111,7 @@ Deno.test("decodeProtobuf() throws only ProtobufError on malformed bytes", () =>
   assert.throws(() => decodeProtobuf(utf8("{}"), podType), /does not appear to be a protobuf message/);
 });
 
-Deno.test("a protobuf body creates an object; a broken one is 400", async () => {
+Deno.test("a POST with a protobuf body creates the object, and a malformed protobuf body is 400", async () => {
   await using server = await start();
   const headers = {
     "content-type": "application/vnd.kubernetes.protobuf",

@@ -14,7 +14,7 @@ function field(bytes: Uint8Array, ...path: readonly number[]): Uint8Array {
   return inside;
 }
 
-Deno.test("encodeOpenApi() puts a v2 query parameter and its extension where gnostic reads them", () => {
+Deno.test("encodeOpenApi() encodes an OpenAPI v2 query parameter and vendor extension with gnostic's protobuf field numbers", () => {
   const bytes = encodeOpenApi({
     swagger: "2.0",
     paths: {

@@ -26,7 +26,7 @@ function connectedPair(): [ByteConnection, ByteConnection] {
   return [end(back, there), end(there, back)];
 }
 
-Deno.test("the end of a WebSocket's stdin ends the SPDY stream, and output that precedes the kubelet's hang-up arrives", async () => {
+Deno.test("the WebSocket-to-SPDY bridge forwards stdin's EOF, and delivers all output sent before the kubelet closes", async () => {
   const [ours, theirs] = connectedPair();
   const streams = new Map<string | undefined, SpdyStream>();
   const opened = Promise.withResolvers<void>();
@@ -52,7 +52,7 @@ Deno.test("the end of a WebSocket's stdin ends the SPDY stream, and output that 
   assert.deepEqual(messages.sort(), ["1 ", "1 a", "1 b", "1 c", "3 status"]);
 });
 
-Deno.test("a kubelet that hangs up without a status gives the client a failure, and not the look of a success", async () => {
+Deno.test("the WebSocket-to-SPDY bridge sends a Failure status if the kubelet disconnects without sending a status", async () => {
   const [ours, theirs] = connectedPair();
   const kubelet = new SpdyConnection(byteTransport(theirs, 1024), () => true);
   void kubelet.run();

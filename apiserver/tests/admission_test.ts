@@ -237,7 +237,7 @@ Deno.test("a pod created before its namespace's default ServiceAccount waits for
   );
 });
 
-Deno.test("OwnerReferencesPermissionEnforcement demands the rights to delete an object and to finalize its owner", async () => {
+Deno.test("OwnerReferencesPermissionEnforcement requires delete on the object and update on the owner's finalizers", async () => {
   await using server = await start({
     config: { admissionPlugins: { enable: ["OwnerReferencesPermissionEnforcement"] } },
   });

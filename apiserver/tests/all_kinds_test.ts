@@ -155,7 +155,7 @@ Deno.test("every served kind, with a few exceptions, rejects an empty object", a
 });
 
 for (const kubernetesVersion of ["1.36", "1.37"] as const) {
-  Deno.test(`every gated kind of ${kubernetesVersion} can be created, read, printed, changed and deleted`, async () => {
+  Deno.test(`every feature-gated kind of Kubernetes ${kubernetesVersion} can be created, read, printed, changed and deleted`, async () => {
     const featureGates = [
       "ClusterTrustBundle",
       "GenericWorkload",

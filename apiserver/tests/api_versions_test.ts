@@ -21,7 +21,7 @@ function warningOf({ headers }: TestResponse): string {
   return (headers.get("warning") ?? "").replaceAll("\\", "");
 }
 
-Deno.test("a field of a later version is unknown to strict validation, warnings, apply and OpenAPI", async () => {
+Deno.test("a field from a later Kubernetes version is treated as unknown by validation, warnings, apply and OpenAPI", async () => {
   const spec = { hostnameOverride: "h", containers: [{ name: "c", image: "i" }] };
   const pod = { apiVersion: "v1", kind: "PodTemplate", metadata: { name: "p" }, template: { spec } };
   const path = pathOf(r.podTemplates, "default");
@@ -47,7 +47,7 @@ Deno.test("a field of a later version is unknown to strict validation, warnings,
   ]);
 });
 
-Deno.test("a version serves only its own APIs, and a beta API only if its gate is named", async () => {
+Deno.test("each Kubernetes version serves only its own APIs, and a beta API only when its feature gate is enabled", async () => {
   const probes = [r.deviceClasses, r.mutatingAdmissionPolicies, r.clusterTrustBundles, r.clusterTrustBundlesV1];
   const expected: [VersionSettings, number[]][] = [
     [{ kubernetesVersion: "1.33" }, [404, 404, 404, 404]],
@@ -63,7 +63,7 @@ Deno.test("a version serves only its own APIs, and a beta API only if its gate i
   }
 });
 
-Deno.test("removedApis() names what an upgrade removes, and servedResource() what replaces it", () => {
+Deno.test("removedApis() lists the APIs that a Kubernetes upgrade removes, and servedResource() returns their replacements", () => {
   const before = featuresOf({ kubernetesVersion: "1.36", featureGates });
   const after = featuresOf({ kubernetesVersion: "1.37", featureGates });
   assert.deepEqual(removedApis(before, after), [
@@ -134,7 +134,7 @@ Deno.test("a request to a deprecated API gets a warning and counts in apiserver_
   assert.ok(series.some((line) => /removed_release="1.40"/.test(line) && /clustertrustbundles.* 1$/.test(line)));
 });
 
-Deno.test("1.37 adds HPA generations, a CSINode status, a pool selector, two safe sysctls and the CRD columns", async () => {
+Deno.test("Kubernetes 1.37, unlike 1.36, has HPA generations, CSINode status, a pool selector, new safe sysctls and CRD columns", async () => {
   const observed = [];
   for (const kubernetesVersion of ["1.36", "1.37"] as const) {
     await using server = await startAt({ kubernetesVersion });
@@ -193,7 +193,7 @@ Deno.test("every Table column of every version has a description", () => {
   }
 });
 
-Deno.test("1.37 drops its alpha fields, defaults a StatefulSet's maxUnavailable and lets an HPA scale to zero", async () => {
+Deno.test("Kubernetes 1.37 drops alpha fields, defaults a StatefulSet's maxUnavailable and accepts HPA minReplicas 0", async () => {
   await using server = await startAt({ kubernetesVersion: "1.37" });
   const create = (info: r.ResourceInfo, more: object) =>
     server.post(`${pathOf(info, "default")}?fieldValidation=Strict`, {

@@ -121,7 +121,7 @@ Deno.test("a JSON patch of many operations, or one that doubles itself, is refus
   assert.ok([400, 413, 422].includes(copied.code), copied.message);
 });
 
-Deno.test("the body size limit holds for a request that declares its length twice", async () => {
+Deno.test("an oversized body is rejected early with 413 even if Content-Length holds two values", async () => {
   await using server = await start();
   const chunk = new Uint8Array(64 * 1024).fill(0x20);
   let sent = 0;
@@ -279,7 +279,7 @@ Deno.test("a request body declared as compressed is not decompressed", async () 
   assert.equal(response.status, 400);
 });
 
-Deno.test("a slowly sent request body times out, with or without Content-Length, and frees its flow-control seat", async () => {
+Deno.test("a slowly sent request body times out with 504, with or without Content-Length", async () => {
   await using server = await start();
   const outcomes: number[] = [];
   for (const headers of [{}, { "content-length": "100" }] as Record<string, string>[]) {

@@ -100,7 +100,7 @@ Deno.test("an unauthorized user is denied with upstream's message", async () => 
   assert.equal((await server.get("/apis", { as: nobody })).code, 200);
 });
 
-Deno.test("a front proxy's identity headers are refused, not obeyed", async () => {
+Deno.test("a request with X-Remote-* identity headers from an ordinary client is rejected with 401 or 403", async () => {
   await using server = await start();
   for (const name of ["X-Remote-User", "X-Remote-Group", "X-Remote-Extra-Scopes"]) {
     assert.equal((await server.get("/api/v1/nodes", { headers: { [name]: "system:masters" } })).code, 403, name);
@@ -248,7 +248,7 @@ Deno.test("a kubelet writes its own Node, Lease and pod statuses only", async ()
   assert.equal((await server.delete(`${pods}/p1`, { gracePeriodSeconds: 0 }, { as })).code, 200);
 });
 
-Deno.test("the kubelet of a joined machine may not pass its Node off as one of the first machine", async () => {
+Deno.test("a kubelet on a joined machine may not remove the label and annotation that mark its Node as remote", async () => {
   await using server = await start();
   const as = node("n1");
   const marks = { annotations: "sauropod.dev/machine", labels: "sauropod.dev/other-machine" };

@@ -50,7 +50,7 @@ async function withPods(names: readonly string[]): Promise<TestServer> {
   return api;
 }
 
-Deno.test("a batch returns one response per request, in order, and one failure does not affect the others", async () => {
+Deno.test("the batch endpoint returns one response per request, in order, and one failure does not affect the others", async () => {
   await using api = await withPods(["a", "b"]);
   const { answers } = await send(api, [binding("a", "n1"), binding("gone", "n1"), binding("b", "n2")], scheduler);
   assert.deepEqual(answers.map(({ status }) => status), [201, 404, 201]);
@@ -78,7 +78,7 @@ Deno.test("each request in a batch is authorized as if it were sent alone", asyn
   assert.equal((await send(api, [binding("a", "n1")], null)).code, 401);
 });
 
-Deno.test("a batch is refused as a whole when it cannot be read or holds anything but writes of resources", async () => {
+Deno.test("the batch endpoint answers 400 if the batch is malformed or contains anything but resource writes", async () => {
   await using api = await withPods([]);
   for (const path of ["/api/v1/namespaces/default/pods?watch=1", "/api/v1/namespaces/default/pods/p", "/livez"]) {
     const { code, body } = await send(api, [request("GET", path, {})]);

@@ -146,7 +146,7 @@ Deno.test("the /openapi/v3 index links to immutable hashed documents, and a wron
   assert.equal((await server.get("/openapi/v3/apis/nope/v1")).code, 404);
 });
 
-Deno.test("/openapi/v3 has what kubectl apply, create and explain read", async () => {
+Deno.test("/openapi/v3 includes the GVK, fieldValidation and patch-merge metadata that kubectl needs", async () => {
   await using server = await start();
   const { body } = await server.get("/openapi/v3/apis/apps/v1");
   const item = body.paths["/apis/apps/v1/namespaces/{namespace}/deployments/{name}"];

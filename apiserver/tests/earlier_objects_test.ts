@@ -32,7 +32,7 @@ const invalidObjects: readonly [ResourceInfo, object][] = [
   [resources.endpointSlices, { addressType: "IPv4", endpoints: [{ addresses: ["::1"] }] }],
 ];
 
-Deno.test("a stored object that is now invalid can be read, updated in other fields and deleted", async () => {
+Deno.test("a stored object that fails today's validation can still be read, updated in other fields and deleted", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   for (const [info, fields] of invalidObjects) {
@@ -58,7 +58,7 @@ Deno.test("adding the defaults and zero values that a stored Deployment lacks do
   assert.deepEqual([code, body.metadata.generation], [200, 1]);
 });
 
-Deno.test("a stored default PriorityClass with an invalid preemptionPolicy blocks no pod", async () => {
+Deno.test("pods are still admitted when the stored default PriorityClass has an invalid preemptionPolicy", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   await stored(server, resources.priorityClasses, { value: 7, globalDefault: true, preemptionPolicy: "never" });

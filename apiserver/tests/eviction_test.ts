@@ -57,7 +57,7 @@ Deno.test("eviction without a budget deletes the pod gracefully, by its delete o
   assert.equal(other.body.message, "name in URL does not match name in Eviction object");
 });
 
-Deno.test("eviction accepts policy/v1beta1 from old clients, and records the reason on the pod", async () => {
+Deno.test("eviction accepts policy/v1beta1 from old clients, and sets the pod's DisruptionTarget condition", async () => {
   await using server = await withAccount();
   await runningPod(server, "p");
   assert.equal((await evict(server, "p", { apiVersion: "policy/v2" })).code, 400);

@@ -38,7 +38,7 @@ Deno.test("invalid FlowSchemas and priority levels are refused with the field th
   assert.equal((await server.patch(`${levels}/exempt`, { spec: { exempt: { lendablePercent: 5 } } })).code, 200);
 });
 
-Deno.test("invalid flow control that is already stored harms no request, and can be repaired and deleted", async () => {
+Deno.test("invalid FlowSchemas and priority levels already in storage break no request, and can be repaired or deleted", async () => {
   await using first = await start();
   await storeFlow(first, "FlowSchema", "no-subjects", withoutSubjects);
   await storeFlow(first, "FlowSchema", "no-spec", {});

@@ -11,7 +11,7 @@ async function startWithAccount(): Promise<TestServer> {
   return server;
 }
 
-Deno.test("objects have the zero values and nulls that Go writes", async () => {
+Deno.test("responses include or omit empty fields as Go's JSON encoder does, such as resources: {} and rules: null", async () => {
   await using server = await startWithAccount();
   const pod = await server.post(pods, { metadata: { name: "p" }, spec: { containers, hostNetwork: false } });
   assert.deepEqual([pod.body.spec.containers[0].resources, pod.body.spec.hostNetwork], [{}, undefined]);
@@ -45,7 +45,7 @@ Deno.test("a Node that is created by apply keeps its status", async () => {
   assert.deepEqual(body.status.capacity, { cpu: "4" });
 });
 
-Deno.test("an object with more errors than can be listed is invalid, not a panic", async () => {
+Deno.test("a pod with 150,000 validation errors is rejected with 422 instead of an internal error", async () => {
   await using server = await startWithAccount();
   const spec = { containers, volumes: Array(150_000).fill({}) };
   assert.equal((await server.post(pods, { metadata: { name: "p" }, spec })).code, 422);

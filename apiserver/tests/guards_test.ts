@@ -23,7 +23,7 @@ const cases: readonly [resources.ResourceInfo, object, string][] = [
   [resources.podDisruptionBudgets, { minAvailable: 1, maxUnavailable: 1 }, "spec"],
 ];
 
-Deno.test("quotas, limits, policies and budgets whose spec would enforce nothing are rejected at the faulty field", async () => {
+Deno.test("quotas, LimitRanges, policies and PDBs with an invalid spec are rejected, and the error names the field", async () => {
   await using server = await start();
   for (const [info, spec, field] of cases) {
     const { example } = kindOf(info);

@@ -73,7 +73,7 @@ Deno.test("limit and continue paginate a consistent snapshot despite concurrent 
   assert.equal(third.body.metadata.remainingItemCount, undefined);
 });
 
-Deno.test("the next page of a list does not depend on a lagging store member", async () => {
+Deno.test("a paginated list's next page succeeds even if the local store member lags behind the list's revision", async () => {
   const time = new VirtualTime();
   const inner = createLocalStore({ clock: time, timers: time, random: testRandom(1) });
   const store = new Proxy(inner, {
@@ -135,7 +135,7 @@ Deno.test("malformed continue tokens and those with path traversal are 400", asy
   assert.equal(both.body.message, "specifying resource version is not allowed when using continue");
 });
 
-Deno.test("resourceVersionMatch: Exact reads that snapshot, NotOlderThan at least it", async () => {
+Deno.test("a list with resourceVersionMatch=Exact returns that revision's objects; the default returns newer ones too", async () => {
   await using server = await start();
   const a = await make(server, "a");
   await make(server, "b");
@@ -297,7 +297,7 @@ Deno.test("a watch reports DELETED when an object stops matching its selector, a
   await watch.cancel();
 });
 
-Deno.test("a pod watch by spec.nodeName sees a pod when it is bound there, and no other", async () => {
+Deno.test("a pod watch with a spec.nodeName selector gets ADDED when a pod is bound to that node, and no other pods", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   const pods = "/api/v1/namespaces/default/pods";
@@ -500,7 +500,7 @@ Deno.test("stopping the server ends its watches", async () => {
   assert.equal(await end, null);
 });
 
-Deno.test("a continue token that names another namespace lists nothing of it, also from history", async () => {
+Deno.test("a forged continue token that points into another namespace returns no objects of that namespace", async () => {
   await using server = await start();
   await make(server, "other");
   const revision = Number((await make(server, "own", {}, "kube-public")).metadata.resourceVersion);
@@ -509,7 +509,7 @@ Deno.test("a continue token that names another namespace lists nothing of it, al
   assert.deepEqual(names(await server.get(`/api/v1/namespaces/kube-public/configmaps?continue=${token}`)), ["own"]);
 });
 
-Deno.test("list items include their kind only for Sauropod's own components", async () => {
+Deno.test("list items omit their kind field, except for the user agents of Sauropod's own components", async () => {
   await using server = await start();
   await make(server, "a");
   const kind = async (agent: string) =>
@@ -534,7 +534,7 @@ Deno.test("a field selector supplies the resource name for authorizing a list, b
   assert.equal((await server.post(path, { metadata: { name: "b" } }, { as })).code, 403);
 });
 
-Deno.test("a watch resumes over more cached changes than a stalled client may leave unread", async () => {
+Deno.test("a resumed watch replays a backlog of cached events that is larger than the slow-client buffer limit", async () => {
   await using server = await start();
   const path = "/api/v1/namespaces/default/configmaps";
   const { resourceVersion } = (await server.get(path)).body.metadata;

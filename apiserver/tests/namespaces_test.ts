@@ -95,7 +95,7 @@ Deno.test("a create that races with the removal of its namespace is 404, so no o
   assert.equal(later.code, 404);
 });
 
-Deno.test("a namespace watch reports phase changes", async () => {
+Deno.test("a namespace watch gets ADDED, MODIFIED and DELETED as a namespace is created, deleted and finalized", async () => {
   await using server = await start();
   const rv = (await server.get(namespaces)).body.metadata.resourceVersion;
   const watch = await server.watch(`${namespaces}?watch=1&resourceVersion=${rv}`);

@@ -110,7 +110,7 @@ Deno.test("an invalid object is 422 with a cause for each field, details.kind th
   assert.match(answer.body.message, /^Pod "B@d" is invalid: \[metadata\.name: Invalid value: "B@d": /);
 });
 
-Deno.test("POST with a resourceVersion is 500 without a reason, as upstream answers it", async () => {
+Deno.test("POST with a resourceVersion set is rejected with 500 and kube-apiserver's Status body", async () => {
   await using server = await start();
   const answer = await server.post(configMaps, { metadata: { name: "a", resourceVersion: "5" } });
   assert.deepEqual(answer.body, {
@@ -158,7 +158,7 @@ Deno.test("PUT with an old resourceVersion is 409 Conflict; with none it overwri
   assert.equal(blind.body.metadata.creationTimestamp, made.body.metadata.creationTimestamp);
 });
 
-Deno.test("PUT with another uid is 409 and names both", async () => {
+Deno.test("PUT with a mismatched UID is 409, and the message has both UIDs", async () => {
   await using server = await start();
   const made = await server.post(configMaps, { metadata: { name: "a" } });
   const answer = await server.put(`${configMaps}/a`, { metadata: { name: "a", uid: "other" } });
@@ -172,7 +172,7 @@ Deno.test("PUT with another uid is 409 and names both", async () => {
   );
 });
 
-Deno.test("a write that changes nothing keeps the resourceVersion", async () => {
+Deno.test("a no-op PUT or PATCH leaves the resourceVersion unchanged", async () => {
   await using server = await start();
   const made = await server.post(configMaps, { metadata: { name: "a", labels: { x: "y" } }, data: { k: "1", l: "2" } });
   const put = await server.put(`${configMaps}/a`, {
@@ -184,7 +184,7 @@ Deno.test("a write that changes nothing keeps the resourceVersion", async () => 
   assert.equal(patched.body.metadata.resourceVersion, made.body.metadata.resourceVersion);
 });
 
-Deno.test("PUT without resourceVersion on a Lease is refused, and creates one that is missing", async () => {
+Deno.test("PUT of a Lease without resourceVersion creates it if it is missing, and is 422 if it exists", async () => {
   await using server = await start();
   const leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
   const lease = { metadata: { name: "l" }, spec: { holderIdentity: "me", leaseDurationSeconds: 10 } };
@@ -233,7 +233,7 @@ Deno.test("fieldValidation=Warn returns Warning headers, Strict returns 400, and
   assert.equal(wrong.code, 422);
 });
 
-Deno.test("DELETE returns a Success Status with the uid, but the object for Pods, Services and ServiceAccounts", async () => {
+Deno.test("DELETE returns a Success Status with the UID for a ConfigMap, but the deleted object for a ServiceAccount", async () => {
   await using server = await start();
   const made = await server.post(configMaps, { metadata: { name: "a" } });
   const gone = await server.delete(`${configMaps}/a`);
@@ -291,7 +291,7 @@ Deno.test("propagationPolicy Foreground and Orphan add their finalizers, and Bac
   assert.equal(wrong.code, 422);
 });
 
-Deno.test("POST of a name whose object is being deleted reports the pending deletion", async () => {
+Deno.test('POST of a name whose object is still terminating fails with "object is being deleted"', async () => {
   await using server = await start();
   await server.post(configMaps, { metadata: { name: "a", finalizers: ["example.com/f"] } });
   await server.delete(`${configMaps}/a`);
@@ -480,7 +480,7 @@ Deno.test("a body of more than 3 MiB is 413, with or without Content-Length", as
   assert.equal((await answer.json()).reason, "RequestEntityTooLarge");
 });
 
-Deno.test("a key called __proto__ is data like any other", async () => {
+Deno.test("map keys named __proto__ or constructor in a request cause no prototype pollution or server error", async () => {
   await using server = await start();
   const made = await server.post(
     configMaps,
@@ -492,7 +492,7 @@ Deno.test("a key called __proto__ is data like any other", async () => {
   assert.equal(got.body.data.constructor, "y");
 });
 
-Deno.test("Events are stored under a store lease that many of them share", async () => {
+Deno.test("Events created close together share one etcd-style lease for their TTL", async () => {
   await using server = await start();
   const events = "/api/v1/namespaces/default/events";
   const event = (name: string) => ({

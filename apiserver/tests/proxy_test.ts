@@ -5,7 +5,7 @@ import { start } from "../testing.ts";
 
 const location = { prefix: "/p/proxy", backendHost: "pod:80", host: "api:6443" };
 
-Deno.test("rewriteUrl() moves only absolute paths of the backend and this server below the proxy", () => {
+Deno.test("rewriteUrl() prefixes the proxy path only to absolute URLs of the backend or the apiserver", () => {
   for (const url of ["next", "#a", "", "//other/a", "http://other/a", "mailto:a@b", "/p/proxy/a"]) {
     assert.equal(rewriteUrl(url, location), url);
   }
@@ -19,7 +19,7 @@ Deno.test("rewriteHtml() rewrites URL attributes in any quoting, and leaves text
   assert.equal(rewriteHtml(page.replaceAll("@", ""), location), page.replaceAll("@", location.prefix));
 });
 
-Deno.test("pods/proxy does not verify a pod's certificate, and rewrites the links of HTML only", async () => {
+Deno.test("pods/proxy skips TLS verification of the pod, and rewrites links only in HTML responses", async () => {
   const calls: HttpsCall[] = [];
   const unused = () => Promise.reject(new Error("this client verifies certificates"));
   await using server = await start({

@@ -16,7 +16,7 @@ const webhook = {
   rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }],
 };
 
-Deno.test("DELETE requests that Kubernetes rejects are rejected, and delete nothing", async () => {
+Deno.test("DELETE with failed preconditions, invalid options or a protected target is rejected and deletes nothing", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces", { metadata: { name: "kept" } });
   await server.post(configMaps, { metadata: { name: "a" } });
@@ -40,7 +40,7 @@ Deno.test("DELETE requests that Kubernetes rejects are rejected, and delete noth
   assert.equal((await server.get(classes)).body.items.length, 2);
 });
 
-Deno.test("selectors, tolerations, conditions and required lists are validated wherever they occur", async () => {
+Deno.test("invalid selectors, tolerations and conditions, and missing required lists, are rejected across kinds", async () => {
   await using server = await start();
   async function refusedAt(info: resources.ResourceInfo, fields: object, spec?: object): Promise<string> {
     const { example } = kindOf(info);
@@ -75,7 +75,7 @@ Deno.test("selectors, tolerations, conditions and required lists are validated w
   assert.equal((await server.patch(`${budgets}/b/status`, { status: { conditions: [{ type: "A" }] } })).code, 422);
 });
 
-Deno.test("stored webhooks that are invalid block no write, and can be changed and deleted", async () => {
+Deno.test("invalid webhook configurations already in storage block no write, and can be patched and deleted", async () => {
   await using server = await start();
   const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/old";
   const everything = { matchExpressions: [{ key: "a", operator: "NotIn" }] };
@@ -94,7 +94,7 @@ Deno.test("stored webhooks that are invalid block no write, and can be changed a
   assert.equal((await server.delete(path)).code, 200);
 });
 
-Deno.test("the first apply to an untracked object gives its status to no manager", async () => {
+Deno.test("the first server-side apply to an object without managedFields assigns its status fields to no manager", async () => {
   await using server = await start();
   const path = "/api/v1/namespaces/default/persistentvolumeclaims";
   const { example } = kindOf(resources.persistentVolumeClaims);

@@ -26,7 +26,7 @@ async function make(server: TestServer, info: r.ResourceInfo, object: object, na
   return body;
 }
 
-Deno.test("a spec that upstream refuses is refused, at the field that is wrong", async () => {
+Deno.test("invalid specs of Ingresses, PVCs, HPAs, StatefulSets and other kinds are rejected with the faulty field's path", async () => {
   await using server = await start();
   const path = (more: object) => ({
     rules: [{ http: { paths: [{ path: "/", pathType: "Prefix", backend: {}, ...more }] } }],
@@ -59,7 +59,7 @@ Deno.test("a spec that upstream refuses is refused, at the field that is wrong",
   }
 });
 
-Deno.test("conditional defaults follow the object's other fields, as in RoleBindings, StatefulSets and Services", async () => {
+Deno.test("defaults that depend on other fields are applied to RoleBindings, StatefulSets, Services and Pods", async () => {
   await using server = await start();
   const subjects = [{ kind: "ServiceAccount", name: "own" }, { kind: "Group", name: "g", apiGroup: "" }];
   assert.equal((await make(server, r.roleBindings, { roleRef, subjects })).subjects[1].apiGroup, r.roles.group);
@@ -136,7 +136,7 @@ Deno.test("PUT needs the create verb for a new Role and a resourceVersion for a 
   assert.equal((await server.delete(at(r.resourceQuotas, "x"))).body.kind, "ResourceQuota");
 });
 
-Deno.test("a bound pod gets its node's zone label and a long-lived token; bound tokens end with their object", async () => {
+Deno.test("binding copies the node's zone label to the pod; a bound token gets 401 once its object is deleted", async () => {
   await using server = await start();
   const labels = { "topology.kubernetes.io/zone": "z" };
   await make(server, r.nodes, { metadata: { name: "x", labels: { ...labels, other: "o" } } });
@@ -221,7 +221,7 @@ Deno.test("custom resources keep 64-bit integers exactly, and are validated agai
   assert.match(await change({ address: "nowhere" }), /must be of type ipv4.*rules were not checked/);
 });
 
-Deno.test("a new pod's label keys are merged into its selectors, and a binding clears its nominated node", async () => {
+Deno.test("a new pod's matchLabelKeys are merged into its label selectors, and binding clears its nominatedNodeName", async () => {
   await using server = await start();
   const term = { topologyKey: "zone", labelSelector: {}, matchLabelKeys: ["app", "absent"] };
   const pod = (more: object) => ({
@@ -239,7 +239,7 @@ Deno.test("a new pod's label keys are merged into its selectors, and a binding c
   assert.equal((await server.get(at(r.pods, "x"))).body.status.nominatedNodeName, undefined);
 });
 
-Deno.test("an apply that creates an object without setting a field records no manager", async () => {
+Deno.test("a server-side apply that creates an object with only a name records no managedFields", async () => {
   await using server = await start();
   const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "a" } };
   const headers = { "content-type": "application/apply-patch+yaml" };
@@ -247,7 +247,7 @@ Deno.test("an apply that creates an object without setting a field records no ma
   assert.deepEqual([code, body.metadata.managedFields], [201, undefined]);
 });
 
-Deno.test("a StatefulSet's template may have any hostname, and a claim's Table shows the beta class annotation", async () => {
+Deno.test("a StatefulSet template's hostname is not validated, and a PVC's Table row shows its beta class annotation", async () => {
   await using server = await start();
   const labels = { a: "b" };
   const template = { metadata: { labels }, spec: { hostname: "A_b", containers: [{ name: "c", image: "i" }] } };
@@ -262,7 +262,7 @@ Deno.test("a StatefulSet's template may have any hostname, and a claim's Table s
   assert.equal(body.rows[0].cells[5], "old");
 });
 
-Deno.test("PodTolerationRestriction adds only well-typed tolerations from a namespace's annotation", async () => {
+Deno.test("PodTolerationRestriction adds a namespace's default tolerations to pods, and fails on a mistyped annotation", async () => {
   const admissionPlugins = { enable: ["PodTolerationRestriction"], disable: ["ServiceAccount"] };
   await using server = await start({ config: { admissionPlugins } });
   async function createPod(name: string, extra: object) {

@@ -79,12 +79,12 @@ async function dialsTo(ip: string, settings: VersionSettings = {}, hosts = new S
   return [...dialled].sort();
 }
 
-Deno.test("a simulated pod is never dialled: not as webhook, converter or extension server, nor by a proxy path", async () => {
+Deno.test("the apiserver never connects to a simulated pod's IP, for webhooks, conversion, aggregation or proxying", async () => {
   assert.deepEqual(await dialsTo("127.9.0.1"), ["admit", "apis", "convert", "pod", "service"]);
   assert.deepEqual(await dialsTo("100.64.0.1"), []);
 });
 
-Deno.test("an address with leading zeros is dialled as it was validated, in decimal", async () => {
+Deno.test("the apiserver dials an endpoint IP with leading zeros as decimal, the same way that it was validated", async () => {
   const lenient = { kubernetesVersion: "1.35" } as const;
   for (const ip of ["0100.64.0.1", "::ffff:100.64.0.1"]) assert.deepEqual(await dialsTo(ip, lenient), []);
   const hosts = new Set<string>();

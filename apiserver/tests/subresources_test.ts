@@ -234,7 +234,7 @@ Deno.test("exec relays both directions between the client and the kubelet, until
   assert.equal(kubelet.sent.length, 1);
 });
 
-Deno.test("attach sends both parameter names, for kubelets of the previous release, and requests no stderr with a TTY", async () => {
+Deno.test("attach sends the kubelet both old and new query parameter names, and requests no stderr with a TTY", async () => {
   const dialled: string[] = [];
   const webSocket = (url: string) => {
     dialled.push(new URL(url).search);

@@ -178,7 +178,7 @@ Deno.test("a static token file authenticates its users", async () => {
   assert.throws(() => parseTokenFile("only-a-token"), /line 1/);
 });
 
-Deno.test("anonymous requests come to the configured paths alone, or to none if anonymous access is off", async () => {
+Deno.test("anonymous requests are allowed only on the configured paths, and get 401 everywhere if disabled", async () => {
   const codes = async (anonymous: { enabled: boolean; paths: string[] }) => {
     await using server = await start({ config: { authentication: { anonymous } } });
     return await Promise.all(

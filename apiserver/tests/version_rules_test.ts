@@ -75,7 +75,7 @@ Deno.test("each Kubernetes version accepts and rejects the same objects as its u
   assert.deepEqual(codes.map((row) => row.join(" ")), cases.map(([, , expected]) => expected));
 });
 
-Deno.test("a gate that is off drops an image volume with its mounts, and restart policies except a sidecar's", async () => {
+Deno.test("disabled feature gates drop image volumes with their mounts, and container restart policies except a sidecar's", async () => {
   await using server = await startAt({ kubernetesVersion: "1.34" });
   const { body } = await server.post(
     templates,
@@ -91,7 +91,7 @@ Deno.test("a gate that is off drops an image volume with its mounts, and restart
   assert.deepEqual([containers[0].restartPolicy, containers[0].volumeMounts], [undefined, undefined]);
 });
 
-Deno.test("a field stays after its gate is switched off, if the stored object uses it", async () => {
+Deno.test("an update keeps a feature-gated field whose gate is off only if the stored object already uses it", async () => {
   await using server = await startAt({ kubernetesVersion: "1.34" });
   const template = templateOf({ hostnameOverride: "h" });
   await server.post(templates, template);
@@ -118,7 +118,7 @@ Deno.test("an earlier Kubernetes version uses its own validation wording, withou
   assert.equal(body.details.causes[0].message, `Invalid value: "${value}": must be no more than 63 characters`);
 });
 
-Deno.test("a lenient spelling of a cluster IP cannot allocate it twice", async () => {
+Deno.test("an allocated cluster IP cannot be allocated again by writing it with leading zeros or as IPv4-mapped IPv6", async () => {
   await using server = await startAt({ kubernetesVersion: "1.35" });
   const create = (name: string, clusterIP?: string): Promise<TestResponse> =>
     server.post(pathOf(r.services, "default"), { metadata: { name }, spec: { ports: [{ port: 80 }], clusterIP } });
@@ -153,7 +153,7 @@ Deno.test("a CEL function of the next Kubernetes release is reported at its rule
   assert.match(body.details.causes[0].field, /x-kubernetes-validations\[0\]\.rule$/);
 });
 
-Deno.test("a token request with another UID is refused, or only warned of if its gate is switched off", async () => {
+Deno.test("a TokenRequest with a mismatched UID is 409, or only gets a warning if the feature gate is off", async () => {
   const accounts = pathOf(r.serviceAccounts, "default");
   const requestToken = async (settings: VersionSettings) => {
     await using server = await startAt(settings);
@@ -167,7 +167,7 @@ Deno.test("a token request with another UID is refused, or only warned of if its
   assert.deepEqual(await requestToken({ kubernetesVersion: "1.33" }), [201, false]);
 });
 
-Deno.test("only 1.33 serves a template's creationTimestamp as null, and writing it back changes nothing", async () => {
+Deno.test("only Kubernetes 1.33 serves a pod template's creationTimestamp as null, and writing it back is a no-op", async () => {
   for (const [kubernetesVersion, expected] of [["1.33", { creationTimestamp: null }], ["1.34", {}]] as const) {
     await using server = await startAt({ kubernetesVersion });
     const { body: created } = await server.post(templates, templateOf({}));
@@ -177,7 +177,7 @@ Deno.test("only 1.33 serves a template's creationTimestamp as null, and writing 
   }
 });
 
-Deno.test("1.33 prints the values in its errors in Go's syntax", async () => {
+Deno.test("Kubernetes 1.33 formats the values in validation errors in Go syntax", async () => {
   await using server = await startAt({ kubernetesVersion: "1.33" });
   const spec = { selector: {}, template: { metadata: { labels: { a: "b" } }, spec: { containers: [container] } } };
   const messageFor = async (selector: Json) =>
@@ -187,7 +187,7 @@ Deno.test("1.33 prints the values in its errors in Go's syntax", async () => {
   assert.match(await messageFor({}), /v1.LabelSelector\{MatchLabels:map\[string\]string\(nil\), MatchExpressions:/);
 });
 
-Deno.test("before 1.36, a create or update writes a ServiceCIDR's status", async () => {
+Deno.test("create and update can set a ServiceCIDR's status before Kubernetes 1.36, and ignore it from 1.36 on", async () => {
   const path = pathOf(r.serviceCidrs);
   const statusOf = (reason: string) => ({
     conditions: [{ type: "Ready", status: "True", reason, message: "", lastTransitionTime: "2025-01-01T00:00:00Z" }],

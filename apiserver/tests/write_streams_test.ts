@@ -25,7 +25,7 @@ async function openStream(api: TestServer, options: CallOptions = {}) {
   return { connection, send, responses, statuses };
 }
 
-Deno.test("a streamed write gets its status, and the whole response if it asks for it or fails", async () => {
+Deno.test("a write sent over a multiplexed write stream gets only a status code, or the full response on request or error", async () => {
   await using api = await start();
   const { send, responses } = await openStream(api);
   send("a");
@@ -60,7 +60,7 @@ Deno.test("a write stream rejects malformed requests, and any that is not a writ
   deepEqual(await statuses(), [421, 421, 201]);
 });
 
-Deno.test("past a limit, a write stream completes its running writes and processes no others", async () => {
+Deno.test("a write stream over its concurrency or buffer limit finishes in-flight writes, skips the rest and closes", async () => {
   await using api = await start();
   const busy = await openStream(api);
   for (let i = 0; i < maxStreamedWrites + 2; i++) busy.send(`n${i}`);
@@ -73,7 +73,7 @@ Deno.test("past a limit, a write stream completes its running writes and process
   equal((await api.get(configMaps)).body.items.length, maxStreamedWrites);
 });
 
-Deno.test("a stopping server tells its streams which writes it has not processed", async () => {
+Deno.test("a stopping apiserver finishes a write stream's in-flight writes, reports later ones as unprocessed and closes", async () => {
   await using api = await start();
   const { connection, send, statuses } = await openStream(api);
   send("before");
@@ -82,7 +82,7 @@ Deno.test("a stopping server tells its streams which writes it has not processed
   deepEqual([await statuses(), connection.isClosed], [[201, null], true]);
 });
 
-Deno.test("a user who opens too many write streams loses the oldest, and other users keep theirs", async () => {
+Deno.test("a user over the limit of open write streams has the oldest closed, and other users' streams stay open", async () => {
   await using api = await start();
   const other = await openStream(api);
   const open = () => openStream(api, { as: { commonName: "a", organizations: [] } });

@@ -159,7 +159,7 @@ Deno.test("StoreFeed.waitUntil() resolves for revisions without an event, and ti
   assert.equal(await never, false);
 });
 
-Deno.test("ResourceCache keeps a bounded ring of events, and reports a revision that is older than the ring", async () => {
+Deno.test("ResourceCache keeps a bounded ring buffer of watch events, and returns null for an older revision", async () => {
   using it = await world();
   const first = await it.put("x");
   for (let i = 0; i < limits.ringEvents + 10; i++) await it.put("x");
@@ -169,7 +169,7 @@ Deno.test("ResourceCache keeps a bounded ring of events, and reports a revision 
   assert.deepEqual(it.cache.changesAfter(it.feed.revision), []);
 });
 
-Deno.test("ResourceCache.forgetUpTo() shortens the ring, but keeps later changes and the newest few", async () => {
+Deno.test("ResourceCache.forgetUpTo() drops watch events up to a revision, but retains a minimum number of the newest", async () => {
   using it = await world();
   const first = await it.put("x");
   for (let i = 0; i < 2 * limits.ringEventsMin; i++) await it.put("x");

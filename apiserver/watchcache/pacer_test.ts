@@ -3,7 +3,7 @@ import { VirtualTime } from "../testing.ts";
 import { limits } from "../limits.ts";
 import { FlushPacer, preferredBatchDelayMs, WatchPacers } from "./pacer.ts";
 
-Deno.test("FlushPacer flushes the first event at once, batches later ones within a period, and stops when idle", async () => {
+Deno.test("FlushPacer sends the first watch event at once, batches later ones per interval, and stops its timer when idle", async () => {
   const time = new VirtualTime();
   const pacer = new FlushPacer({ clock: time, timers: time }, 2);
   const sent: string[] = [];
@@ -32,7 +32,7 @@ Deno.test("FlushPacer flushes the first event at once, batches later ones within
   assert.equal(time.pending, 0);
 });
 
-Deno.test("FlushPacer waits longer the more watchers wrote, up to a bound", async () => {
+Deno.test("FlushPacer lengthens the pause between watch flushes with the number of watchers flushed, up to a maximum", async () => {
   const time = new VirtualTime();
   const pacer = new FlushPacer({ clock: time, timers: time }, 2);
   let sent = 0;
@@ -51,7 +51,7 @@ Deno.test("FlushPacer waits longer the more watchers wrote, up to a bound", asyn
   pacer.stop();
 });
 
-Deno.test("FlushPacer doubles its period while every period has a change, and resets it after an idle one", async () => {
+Deno.test("FlushPacer doubles the watch flush interval under continuous changes, and resets it after an idle interval", async () => {
   const time = new VirtualTime();
   const pacer = new FlushPacer({ clock: time, timers: time }, 2, { busyMs: 8 });
   const sentAt: number[] = [];
@@ -72,7 +72,7 @@ Deno.test("FlushPacer doubles its period while every period has a change, and re
   pacer.stop();
 });
 
-Deno.test("FlushPacer with credit sends a few changes in a row at once, sets no timer for them, and paces a burst", async () => {
+Deno.test("FlushPacer with a burst allowance flushes the first few watch events immediately, then batches the rest", async () => {
   const time = new VirtualTime();
   const pacer = new FlushPacer({ clock: time, timers: time }, 2, { creditMs: 4 });
   let sent = 0;
@@ -89,7 +89,7 @@ Deno.test("FlushPacer with credit sends a few changes in a row at once, sets no 
   assert.equal(sent, 3 + 10);
 });
 
-Deno.test("WatchPacers never exceeds a watcher's requested delay, and keeps low-delay watchers apart from high-delay ones", async () => {
+Deno.test("WatchPacers honours each watcher's requested batching delay, so a slow-paced watcher does not delay a fast one", async () => {
   const time = new VirtualTime();
   const pacers = new WatchPacers({ clock: time, timers: time }, 2);
   assert.notEqual(pacers.of(null), pacers.of(0));
@@ -114,7 +114,7 @@ Deno.test("WatchPacers never exceeds a watcher's requested delay, and keeps low-
   assert.equal(unpaced.of(500), unpaced.of(null), "a server without a pace has none for anybody");
 });
 
-Deno.test("preferredBatchDelayMs() finds its preference among others, and ignores invalid values", () => {
+Deno.test("preferredBatchDelayMs() parses the gather=<ms> preference of a Prefer header, and returns null if invalid", () => {
   assert.equal(preferredBatchDelayMs("gather=250"), 250);
   assert.equal(preferredBatchDelayMs("respond-async, gather=10; x=1"), 10);
   for (const other of [null, "", "gather", "gather=", "gather=-1", "gather=1e9", "agather=5", "gather=99999999"]) {

@@ -51,7 +51,7 @@ Deno.test("a watcher whose client does not read is closed at its buffer limit, a
   stalled.offer(new Change(resource, 1000, object("a", 1000), null));
 });
 
-Deno.test("frames are encoded once for all watchers of an encoding", () => {
+Deno.test("a watch event is encoded once and shared by all watchers that use the same encoding", () => {
   let encoded = 0;
   const encode = (...given: Parameters<typeof encodeJsonFrame>) => {
     encoded++;
@@ -91,7 +91,7 @@ Deno.test("a watcher does not resend changes that its client has already seen", 
   assert.match(text, /"name":"new"/);
 });
 
-Deno.test("watchers that write the same frames share one chunk, and others get their own", async () => {
+Deno.test("watchers that send identical events share one output buffer, and a watcher at another revision gets its own", async () => {
   const pacer = new FlushPacer(standingTime(), 2);
   const made = Array.from({ length: 3 }, (_, i) => watcher({ pacer, after: i === 2 ? 1 : 0 }).watcher);
   const readers = made.map(({ body }) => body.getReader());
