@@ -32,7 +32,7 @@ function engineWith(cpus: readonly number[]) {
   return engine;
 }
 
-Deno.test("createScoreEngine() filters, scores and picks; two engines share no memory", () => {
+Deno.test("the WASM score engine filters, scores and picks nodes, and two instances do not affect each other", () => {
   const engine = engineWith([4000, 500, 4000, 2000, 4000]);
   const other = engineWith([500]);
   engine.filter(5, 0, false, request);
@@ -48,7 +48,7 @@ Deno.test("createScoreEngine() filters, scores and picks; two engines share no m
   assert.deepEqual([best, engine.scores[1]], [87 + 68 + 300, -1]);
 });
 
-Deno.test("createScoreEngine() scores capacities beyond 2^53 / 100 in int64", () => {
+Deno.test("the WASM score engine computes exact int64 node scores for capacities that would overflow float64 precision", () => {
   const engine = engineWith([4000]);
   const memory = engine.columns[nodeColumns.allocMemory];
   const used = engine.columns[nodeColumns.nonZeroMemory];
@@ -62,7 +62,7 @@ Deno.test("createScoreEngine() scores capacities beyond 2^53 / 100 in int64", ()
   assert.equal(engine.scores[0], Math.floor((75 + 10) / 2) + 300);
 });
 
-Deno.test("createScoreEngine() scores as int64 does, one unit either side of every whole percentage", () => {
+Deno.test("the WASM score engine's least-allocated score equals int64 arithmetic at every rounding boundary", () => {
   const random = prng(1);
   const count = 64;
   const engine = engineWith(Array.from({ length: count }, () => 1));
@@ -84,7 +84,7 @@ Deno.test("createScoreEngine() scores as int64 does, one unit either side of eve
   }
 });
 
-Deno.test("createScoreEngine() rounds a balance as upstream's float64 operations do, also at whole percentages", () => {
+Deno.test("the WASM score engine rounds the balanced-allocation score exactly as kube-scheduler's float64 code does", () => {
   const random = prng(2);
   const count = 64;
   const engine = engineWith(Array.from({ length: count }, () => 4_000));
