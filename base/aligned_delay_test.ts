@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { alignedDelayMs } from "./aligned_delay.ts";
 
-Deno.test("aligned timers that were set at different times fire together", () => {
+Deno.test("alignedDelayMs() makes timers that are set at different times fire at the same period boundary", () => {
   for (const nowMs of [7_000, 7_001, 7_500, 7_949]) assert.equal(nowMs + alignedDelayMs(nowMs, 1_000), 8_000);
 });
 
-Deno.test("an aligned timer that fired slightly early waits a whole period", () => {
+Deno.test("alignedDelayMs() waits a full period when a periodic timer fired just before its boundary", () => {
   assert.equal(alignedDelayMs(7_999, 1_000), 1_000);
 });
 

@@ -71,7 +71,7 @@ Deno.test("BTree agrees with a sorted array over 20,000 random sets, deletes and
   }
 });
 
-Deno.test("BTree loaded in ascending and descending order keeps every key and its shape", () => {
+Deno.test("BTree retains every key and stays balanced after 20,000 ascending or descending inserts", () => {
   for (const direction of [1, -1]) {
     const tree = new BTree<number>();
     for (let i = 0; i < 20_000; i++) {

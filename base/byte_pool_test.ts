@@ -25,7 +25,7 @@ Deno.test("BytePool never changes a buffer that it has handed out, whatever is a
   for (const { got, wanted } of handed) assert.deepEqual(got, wanted);
 });
 
-Deno.test("BytePool packs short allocations into one buffer, and a long allocation retains no other", () => {
+Deno.test("BytePool packs small allocations into one shared buffer, and gives a large allocation its own", () => {
   const pool = new BytePool();
   const [first, long, second] = [pool.take(100), pool.take(20_000), pool.utf8("text")];
   assert.equal(first.buffer, second.buffer);

@@ -52,7 +52,7 @@ Deno.test("ipText writes IPv6 as the URL standard does", () => {
   );
 });
 
-Deno.test("the IPv4 functions agree with those for both families", () => {
+Deno.test("the IPv4-only address and CIDR helpers agree with the dual-stack ones on random input", () => {
   fc.assert(
     fc.property(fc.ipV4(), fc.nat(32), (text, prefix) => {
       const value = parseIpv4(text) ?? NaN;
@@ -67,7 +67,7 @@ Deno.test("the IPv4 functions agree with those for both families", () => {
   );
 });
 
-Deno.test("only the sloppy parser accepts leading zeros, and reads them as decimal", () => {
+Deno.test("parseIpv4() rejects leading zeros, and parseIpv4Sloppy() reads them as decimal", () => {
   assert.deepEqual([parseIpv4("0.0.0.010"), parseIpv4Sloppy("0.0.0.010")], [undefined, 10]);
   for (const text of ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "::/0"]) assert.equal(parseIpv4Range(text), undefined);
 });

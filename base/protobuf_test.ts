@@ -22,7 +22,7 @@ const codec = protobufCodec({
 
 const bytes = (...values: number[]) => Uint8Array.from(values);
 
-Deno.test("protobufCodec() writes proto3's own bytes: zero values and absent fields take none", () => {
+Deno.test("protobufCodec() encodes the standard proto3 wire format, and omits zero values and absent fields", () => {
   assert.deepEqual(codec.encode("Outer", {}), bytes());
   assert.deepEqual(codec.encode("Outer", { key: bytes(), revision: 0, ok: false, id: 0n, inners: [] }), bytes());
   assert.deepEqual(codec.encode("Outer", { revision: 150 }), bytes(0x10, 0x96, 0x01));
@@ -69,13 +69,13 @@ Deno.test("protobufCodec() reads packed and unpacked lists, skips fields it does
   assert.deepEqual([message.id, message.member], [id, member]);
 });
 
-Deno.test("protobufCodec() cuts an int64 beyond the safe integers to the largest of them", () => {
+Deno.test("protobufCodec() clamps a decoded int64 above 2^53 to Number.MAX_SAFE_INTEGER", () => {
   const over = codec.encode("Outer", { id: 2n ** 62n }).slice();
   over[0] = 0x10; // the same varint as `revision`
   assert.equal(codec.decode("Outer", over).revision, Number.MAX_SAFE_INTEGER);
 });
 
-Deno.test("protobufCodec() gives every message lists of its own", () => {
+Deno.test("protobufCodec() does not share the arrays of repeated fields between decoded messages", () => {
   const first = codec.decode("Outer", codec.encode("Outer", { names: ["a", "b"] }));
   assert.deepEqual(first.names, ["a", "b"]);
   assert.deepEqual(codec.decode("Outer", bytes()).names, []);

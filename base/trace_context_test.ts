@@ -6,14 +6,14 @@ const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
 const spanId = "00f067aa0ba902b7";
 const header = `00-${traceId}-${spanId}-01`;
 
-Deno.test("parseTraceparent() reads the specification's example, and only the lowest flag counts", () => {
+Deno.test("parseTraceparent() parses the W3C example header, and reads sampled from the lowest flag bit only", () => {
   assert.deepEqual(parseTraceparent(header), { traceId, spanId, sampled: true });
   for (const [flags, sampled] of [["00", false], ["02", false], ["03", true], ["fe", false], ["ff", true]] as const) {
     assert.equal(parseTraceparent(`00-${traceId}-${spanId}-${flags}`)?.sampled, sampled, flags);
   }
 });
 
-Deno.test("parseTraceparent() takes later versions with more behind the flags, and never version ff", () => {
+Deno.test("parseTraceparent() accepts future versions with extra trailing fields, and rejects version ff", () => {
   assert.deepEqual(parseTraceparent(`cc-${traceId}-${spanId}-01`), { traceId, spanId, sampled: true });
   assert.deepEqual(parseTraceparent(`cc-${traceId}-${spanId}-01-what-the-future`), { traceId, spanId, sampled: true });
   assert.equal(parseTraceparent(`cc-${traceId}-${spanId}-01.what`), null);

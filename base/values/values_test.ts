@@ -29,7 +29,7 @@ function check<T>(read: (text: string) => T, taken: Record<string, T>, refused: 
   }
 }
 
-Deno.test("parseWholeNumber() accepts digits however they are wrapped, and suggests the digits for other notations", () => {
+Deno.test("parseWholeNumber() accepts digits inside spaces or quotes, and suggests plain digits for 0x50, 5,000 or 1e3", () => {
   check(parseWholeNumber, { "3": 3, " 3 ": 3, "\u00a03\u200b": 3, "“3”": 3, "+3": 3, "０３": 3 }, {
     "0x50": /write 80\./,
     "5,000": /write 5000\./,
@@ -102,7 +102,7 @@ Deno.test("parseByteCount() takes SI and binary units with either decimal sign",
   });
 });
 
-Deno.test("parseFraction(), parseBoolean() and parseNameList() take the usual spellings", () => {
+Deno.test("parseFraction(), parseBoolean() and parseNameList() accept common spellings such as 50%, yes and A,B", () => {
   check(parseFraction, { "50%": 0.5, "50 %": 0.5, "0,5": 0.5, ".5": 0.5, "1": 1 }, {
     "0": /Not a share/,
     "50": /Not a share/,
