@@ -6,7 +6,7 @@ import { cachedObjectOverhead } from "./memory.ts";
 import { idleWatchBytes } from "./watch_memory.ts";
 import { type ApiTarget, createPods, listPods, measureWatchFanout } from "./steps.ts";
 
-Deno.test("the steps of bench apiserver create, list and deliver what they count", async () => {
+Deno.test("the apiserver benchmark's create, list and watch fan-out steps do real work and report non-zero figures", async () => {
   await using server = await start();
   const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } };
   assert.equal((await server.post("/api/v1/namespaces/default/serviceaccounts", account)).code, 201);
@@ -36,18 +36,18 @@ Deno.test("the steps of bench apiserver create, list and deliver what they count
   assert.ok((fanned.figures["eventsPerChunk"] ?? 0) >= 1);
 });
 
-Deno.test("idleWatchBytes() opens real watches, which hold a few kilobytes each", async () => {
+Deno.test("idleWatchBytes() measures between 500 bytes and 16 KiB of memory per idle watch", async () => {
   const bytes = await idleWatchBytes(300);
   assert.ok(bytes > 500 && bytes < 16 * 1_024, `${bytes}`);
 });
 
-Deno.test("cachedObjectOverhead() counts what a cache holds, the bytes among it", async () => {
+Deno.test("cachedObjectOverhead() measures a watch cache's memory at one to four times the objects' encoded size", async () => {
   const { factor, bytesPerObject } = await cachedObjectOverhead(500);
   assert.ok(factor > 1 && factor < 4, `${factor}`);
   assert.ok(bytesPerObject > 1_400);
 });
 
-Deno.test("measureMemoryPerCrd() shows that an unused CRD costs an apiserver little more than its text", async () => {
+Deno.test("an unused CRD takes less apiserver memory than seven times the size of its definition", async () => {
   const { text, defined, used, idle } = await measureMemoryPerCrd(10, 1);
   assert.ok(text > 20_000 && text < 500_000, `${text}`);
   assert.ok(defined < 5 * text && idle < 7 * text, `${defined} or ${idle} for ${text}`);

@@ -8,13 +8,13 @@ function judged(change: (index: number) => Partial<IntervalFigures>): string {
     .join();
 }
 
-Deno.test("the drift check tolerates warm-up growth and one bad interval, but fails steady growth", () => {
+Deno.test("the endurance benchmark's check tolerates warm-up and one slow interval, but fails on steady growth", () => {
   assert.equal(judged((i) => ({ memoryMb: { store: Math.min(100, 30 * i) }, p99Ms: i === 7 ? 500 : 20 })), "");
   assert.equal(judged((i) => ({ memoryMb: { store: 100 + 20 * i } })), "memory of store in MB grew from 180 to 240");
   assert.equal(judged((i) => ({ p99Ms: 10 * i })), "p99 in ms grew from 40 to 70");
 });
 
-Deno.test("the drift check fails a long run for a single election or pod failure at any time", () => {
+Deno.test("the endurance benchmark's check fails on a single Raft election or pod failure at any time", () => {
   assert.equal(judged((i) => ({ term: Math.min(i, 1) })), "1 elections in the store");
   assert.equal(
     judged((i) => i === 0 ? { failures: 2, podsPerSecond: 0 } : {}),

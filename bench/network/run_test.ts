@@ -3,7 +3,7 @@ import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { benchNetwork, tableOf } from "./run.ts";
 
 inOwnNetwork(import.meta.url, () => {
-  const name = "benchNetwork() has a figure for each plane and for policies, and leaves no link";
+  const name = "benchNetwork() measures the nftables and userspace proxies and NetworkPolicies, and leaves no veth";
   // Deno.connect() leaks a connection that is made just as its signal aborts, and the benchmark aborts after 2 ms.
   Deno.test(name, { sanitizeResources: false }, async () => {
     const input = {

@@ -25,7 +25,7 @@ function lineOf(text: string, what: string): string {
   return line;
 }
 
-Deno.test("tableOf() takes percentiles over all runs, lists each run, and orients ratios so that higher is better", () => {
+Deno.test("the store benchmark's table has percentiles over all runs, and ratios to etcd where higher is better", () => {
   const put = (target: string, samplesMs: number[]): Run => ({ target, step: "put", samplesMs, figures: {} });
   const rate = (target: string, perSecond: number): Run => ({
     target,
@@ -45,6 +45,6 @@ Deno.test("tableOf() takes percentiles over all runs, lists each run, and orient
   assert.match(lineOf(text, "put 2 KB, 64 clients  "), / 300 \/s .* 100 \/s .* 3x/);
 });
 
-Deno.test("tableOf() leaves out what was not run", () => {
+Deno.test("tableOf() omits the memory rows when that benchmark was not run", () => {
   assert.ok(!tableOf(result([])).includes("memory"));
 });
