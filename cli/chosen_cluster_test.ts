@@ -8,7 +8,7 @@ function homeWith(names: readonly string[], current = ""): ScratchHome {
   return new ScratchHome({ ...Object.fromEntries(specs), kubeconfig: `current-context: "${current}"\n` });
 }
 
-Deno.test("chosenCluster() takes what was named, else default, the only cluster, or kubectl's current one", async () => {
+Deno.test('chosenCluster() picks the named cluster, else "default", else the only one, else kubectl\'s current context', async () => {
   const cases: readonly [string[], string, string][] = [
     [[], "", "default"],
     [["apps"], "", "apps"],
@@ -23,7 +23,7 @@ Deno.test("chosenCluster() takes what was named, else default, the only cluster,
   }
 });
 
-Deno.test("chosenCluster() does not pass over a cluster whose spec is damaged", async () => {
+Deno.test("chosenCluster() does not fall back to a healthy cluster when another one's cluster.json is corrupt", async () => {
   for (const damaged of ["default", "apps"]) {
     using _home = new ScratchHome({
       [`${damaged}/cluster.json`]: "{",
@@ -34,7 +34,7 @@ Deno.test("chosenCluster() does not pass over a cluster whose spec is damaged", 
   }
 });
 
-Deno.test("chosenCluster() does not pass over a renamed or half-removed directory named default", async () => {
+Deno.test('chosenCluster() still picks "default" when that cluster\'s directory was renamed or is half removed', async () => {
   for (const spec of ["default/cluster.json", "default/cluster.json.removed"]) {
     const kubeconfig = "current-context: sauropod-web\n";
     using _home = new ScratchHome({ [spec]: specText("apps"), "web/cluster.json": specText("web"), kubeconfig });
@@ -42,7 +42,7 @@ Deno.test("chosenCluster() does not pass over a renamed or half-removed director
   }
 });
 
-Deno.test("verbs that destroy something do not guess the cluster", async () => {
+Deno.test("destructive CLI commands fail without --name instead of picking the only existing cluster", async () => {
   using _home = homeWith(["apps"], "sauropod-apps");
   const destroying = leafVerbs().filter(({ words, verb }) =>
     "name" in verb.flags && /remove|delete|disable|replace|drain|scale|leave|recover/.test(words.join(" "))

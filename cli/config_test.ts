@@ -11,7 +11,7 @@ import { ScratchHome } from "../cluster/testing.ts";
 
 const examples = new URL("../examples/", import.meta.url);
 
-Deno.test("every flag of up is a field, and examples/cluster.schema.json has them all", async () => {
+Deno.test("every flag of `up` is a config file field, and examples/cluster.schema.json is up to date", async () => {
   const { file: _, ...flags } = up.flags;
   assert.deepEqual(Object.keys(flags), Object.keys(configurableFlags));
   const written: unknown = JSON.parse(await Deno.readTextFile(new URL("cluster.schema.json", examples)));
@@ -54,7 +54,7 @@ Deno.test("an omitted flag is read from its environment variable, and an invalid
   assert.deepEqual(seen, [[5, "environment"], [7, "flag"], [2, undefined]]);
 });
 
-Deno.test("config view refuses what up refuses", async () => {
+Deno.test("`config view` rejects the same invalid cluster config files as `up`", async () => {
   const view = configVerbs.verbs.find(({ name }) => name === "view");
   const file = await Deno.makeTempFile();
   const refused = {
@@ -86,7 +86,7 @@ Deno.test("config view shows the version and the gates that are in force, so tha
   assert.deepEqual(withVersionInForce(file, upgraded).values.featureGates, ["GenericWorkload"]);
 });
 
-Deno.test("an invalid feature gate is reported with its line, or dropped if a kind file names no version", async () => {
+Deno.test("an unknown feature gate in a config file is an error with its line, but ignored in a kind file without a version", async () => {
   const gates = "kind: Cluster\nfeatureGates:\n  WatchList: true\n  Nothing: false\n  kube:HPAScaleToZero: true\n";
   const kind = `apiVersion: kind.x-k8s.io/v1alpha4\n${gates}`;
   using home = new ScratchHome({

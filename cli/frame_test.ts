@@ -6,7 +6,7 @@ import { runVerb } from "./frame.ts";
 import { defineVerb, type Verb, type VerbGroup } from "./verb.ts";
 import { verbs } from "./verbs/mod.ts";
 
-Deno.test("runVerb() hands a listed verb a value for each flag and argument, and ends with its exit code", async () => {
+Deno.test("runVerb() passes parsed flags and arguments to the matching subcommand, and returns its exit code", async () => {
   const seen: unknown[] = [];
   const sample = defineVerb({
     name: "paint",
@@ -28,7 +28,7 @@ Deno.test("runVerb() hands a listed verb a value for each flag and argument, and
   assert.deepEqual(seen, [["north", [], 2, undefined, false], ["east", ["a", "b"], 3, "red", false]]);
 });
 
-Deno.test("runVerb() takes --version for the verb version", async () => {
+Deno.test("runVerb() runs the version subcommand for --version", async () => {
   const version = defineVerb({ name: "version", summary: "for this test", run: async () => 7 });
   assert.equal(await runVerb([version], ["--version"]), 7);
 });

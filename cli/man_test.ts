@@ -7,7 +7,7 @@ import { verbs } from "./verbs/mod.ts";
 
 const page = manualPage(verbs, { ...manualText, version: "1.2.3" });
 
-Deno.test("the manual page has each verb, those of groups under both words, with arguments and flags", () => {
+Deno.test("the man page has a section for each subcommand, nested ones included, and lists flags", () => {
   for (const words of ["up", "member add", "chaos partition", "completion"]) {
     assert.match(page, new RegExp(`^\\.SS ${words}( |$)`, "m"));
   }

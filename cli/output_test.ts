@@ -18,11 +18,11 @@ Deno.test("every function of output.ts escapes control characters, and JSON keep
   );
 });
 
-Deno.test("table() keeps a cell on its line", () => {
+Deno.test("table() escapes a newline in a cell, so that each row stays on one line", () => {
   assert.equal(table(["A", "B"], [["x\nD etc", "y"]]), "A              B\nx\\u000aD etc   y");
 });
 
-Deno.test("subprocessOutputWriter() drops colours, escapes the rest, and joins a character that comes in two parts", () => {
+Deno.test("subprocessOutputWriter() strips colours, escapes other control codes, and rejoins a split UTF-8 character", () => {
   let shown = "";
   const write = subprocessOutputWriter((text) => shown += text);
   const bytes = utf8("\x1b[1;32mok\x1b[0m\r\n\x1b]0;title\x07 10%\r20% é");

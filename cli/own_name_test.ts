@@ -3,7 +3,7 @@ import { cliInvocation, withOwnCommand } from "./own_name.ts";
 
 const hint = "deno task cluster stop && deno task cluster start";
 
-Deno.test("messages name the command as it was started: by Deno, by npx, from the npm package", () => {
+Deno.test("CLI hints spell the command the way it was invoked: through deno task, npx or the npm binary", () => {
   const started = (env: Record<string, string>, module = "file:///cli/own_name.ts") =>
     withOwnCommand(hint, cliInvocation({ get: (name) => env[name] }, module));
   assert.equal(started({}), hint);
@@ -15,7 +15,7 @@ Deno.test("messages name the command as it was started: by Deno, by npx, from th
   assert.equal(started({ SAUROPOD_COMMAND: "npx ./a.tgz" }), "npx ./a.tgz stop && npx ./a.tgz start");
 });
 
-Deno.test("withOwnCommand() keeps --quiet in a command whose output a shell evaluates", () => {
+Deno.test("withOwnCommand() rewrites the CLI's name in an eval hint, and keeps deno task's --quiet flag", () => {
   const line = 'eval "$(deno task --quiet cluster completion bash)"';
   assert.equal(
     withOwnCommand(line, "npx -y deno task cluster"),

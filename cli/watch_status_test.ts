@@ -7,7 +7,7 @@ function member(index: number, more: Partial<NonNullable<StoreMemberStatus>> = {
 
 const names = ["store-0", "store-1", "store-2"];
 
-Deno.test("headerLines() shows the leader, and each member's lag behind the commit index", () => {
+Deno.test("headerLines() of the status view shows the Raft leader, and each member's lag behind the commit index", () => {
   const behind = member(2, { commitIndex: 38, appliedIndex: 37 });
   assert.deepEqual(
     headerLines("demo", { nodes: [3, 3], pods: [2, 4] }, [member(0), member(1), behind], "553 MB", names),
@@ -18,7 +18,7 @@ Deno.test("headerLines() shows the leader, and each member's lag behind the comm
   );
 });
 
-Deno.test("headerLines() trusts the highest term, and shows what is unreachable", () => {
+Deno.test("headerLines() of the status view shows the leader of the highest Raft term, and marks unreachable members", () => {
   const stale = member(0, { term: 2, leaderId: "store-0" });
   assert.equal(
     headerLines("demo", null, [stale, null, member(2, { term: 4, leaderId: "" })], "1 MB", names).join("\n"),

@@ -75,7 +75,7 @@ Deno.test("toTimelineEvent() uses an Event's last-seen time and its source", () 
   assert.deepEqual(told, { at, kind: "event", source: "scheduler", says: "Ready node n: " });
 });
 
-Deno.test("drawTimeLine() has a lane for each source, and shows the most severe event of each column", () => {
+Deno.test("drawTimeLine() draws one row per component, and shows the most severe event in each time slot", () => {
   const happened: TimelineEvent[] = [
     { at, kind: "restart", source: "store-0", says: "" },
     { at: at + 1, kind: "change", source: "store-0", says: "" },

@@ -28,7 +28,7 @@ Deno.test("mergedTable matches the columns of different versions by name, and es
   );
 });
 
-Deno.test("statusText shows problems and workloads before the placements that it cuts off", () => {
+Deno.test("federation status lists problems and workloads first, and truncates the remaining placements", () => {
   const plain = { namespace: "n", kind: "ConfigMap", name: "c", replicas: null, members: [], detail: "" };
   const members = [{ name: "m1", replicas: 2, ready: 1 }, { name: "m2", replicas: 1, ready: null }];
   const placements = [
