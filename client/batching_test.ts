@@ -71,7 +71,7 @@ Deno.test("createBatchingTransport() sends a lone write immediately, and batches
   assert.deepEqual(texts.sort(), ["/1", "/2", "/3", "/4", "/5"]);
 });
 
-Deno.test("createBatchingTransport() passes through reads, watches and calls with a signal, and limits the batch size", async () => {
+Deno.test("createBatchingTransport() does not batch reads, watches or abortable calls, and limits a batch's size", async () => {
   const { calls, transport } = server();
   const send = createBatchingTransport(transport);
   const { signal } = new AbortController();
@@ -90,7 +90,7 @@ Deno.test("createBatchingTransport() passes through reads, watches and calls wit
   assert.equal(calls[6]?.paths.length, 15, "a MiB");
 });
 
-Deno.test("createBatchingTransport() fails every call of a failed batch, and retries calls singly where that is appropriate", async () => {
+Deno.test("createBatchingTransport() fails all calls of a lost batch, and resends a throttled call on its own", async () => {
   const { calls, transport } = server();
   const send = createBatchingTransport(transport);
   const lost = new TransportError("unknown", "the connection failed");

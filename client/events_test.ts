@@ -64,7 +64,7 @@ Deno.test("createEventRecorder() rate-limits Events per object after a burst, wi
   assert.equal(written()[0]?.count, limits.eventBurst + 1);
 });
 
-Deno.test("createEventRecorder() begins a new Event when the old one has expired, and tries again after a failure", async () => {
+Deno.test("createEventRecorder() creates a new Event if the one to update was deleted, and retries a failed create", async () => {
   const { time, api, recorder, reference, written } = setUp();
   recorder.event(reference, "Normal", "Pulled", "x");
   await time.advance(0);
@@ -86,7 +86,7 @@ Deno.test("createEventRecorder() queues no more Events than its configured limit
   assert.deepEqual([written().length, recorder.dropped], [6, 14]);
 });
 
-Deno.test("createEventRecorder() lets a success pass after a flood of warnings", async () => {
+Deno.test("createEventRecorder() rate-limits Normal and Warning Events separately, so warnings cannot block a Normal one", async () => {
   const { time, recorder, reference, written } = setUp();
   for (let i = 0; i < limits.eventBurst; i++) recorder.event(reference, "Warning", "Failed", "not yet");
   recorder.event(reference, "Normal", "Done", "at last");
@@ -95,7 +95,7 @@ Deno.test("createEventRecorder() lets a success pass after a flood of warnings",
   assert.deepEqual(written().map(({ reason }) => reason), ["Failed", "Done"]);
 });
 
-Deno.test("createEventRecorder() with gatherMs writes the first Event at once, the next together, and all at flush()", async () => {
+Deno.test("createEventRecorder() with a batching delay writes the first Event at once, later ones together or on flush()", async () => {
   const time = new VirtualTime();
   const api = createFakeApi({ clock: time.clock });
   const deps = { client: api.client, clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog };
@@ -116,7 +116,7 @@ Deno.test("createEventRecorder() with gatherMs writes the first Event at once, t
   assert.deepEqual([api.objects(events).length, recorder.dropped], [recorded, 0]);
 });
 
-Deno.test("a burst of Events beyond the usual queue is dropped, unless the recorder was given a longer one", async () => {
+Deno.test("createEventRecorder() drops Events beyond its default queue size, and none with a larger configured queue", async () => {
   const time = new VirtualTime();
   const count = limits.maxQueuedEvents + 100;
   async function writtenOf(options: { queuedEventsMax?: number }): Promise<number> {

@@ -91,7 +91,7 @@ Deno.test("createInformer() reports an object of another uid under the same name
   informer.stop();
 });
 
-Deno.test("createInformer() moves its resourceVersion on at a bookmark", async () => {
+Deno.test("createInformer() advances its resourceVersion on a watch bookmark", async () => {
   const { informer, put, api } = setUp();
   await put("a", "1");
   informer.start();
@@ -108,7 +108,7 @@ Deno.test("createInformer() moves its resourceVersion on at a bookmark", async (
   informer.stop();
 });
 
-Deno.test("createInformer().pace() reopens the watch at its resourceVersion, and caughtUp() waits for earlier changes", async () => {
+Deno.test("an informer's pace() reopens the watch with a new batching delay, and caughtUp() waits for earlier changes", async () => {
   const { informer, seen, put, api } = setUp({ gatherMs: 250 });
   await put("a", "1");
   informer.start();
@@ -166,7 +166,7 @@ Deno.test("createInformer() waits longer after each failure, up to the maximum",
   informer.stop();
 });
 
-Deno.test("createInformer() replays known objects to a late subscriber, indexes and transforms", async () => {
+Deno.test("createInformer() replays cached objects to a late subscriber, and applies its transform before indexing", async () => {
   const { informer, put, set } = setUp({
     indexers: { v: (object) => [object.data?.["v"] ?? ""] },
     transform: (object) => ({ ...object, data: { v: (object.data?.["v"] ?? "").toUpperCase() } }),
@@ -186,7 +186,7 @@ Deno.test("createInformer() replays known objects to a late subscriber, indexes 
   informer.stop();
 });
 
-Deno.test("an informer confines an exception in a handler, an indexer or the transform to its object, with an Event", async () => {
+Deno.test("an informer survives an exception in a handler, indexer or transform, and records an Event for that object", async () => {
   const time = new VirtualTime();
   const api = createFakeApi(time);
   const refuse = (name: string) => (object: KubeObject) => {
@@ -215,7 +215,7 @@ Deno.test("an informer confines an exception in a handler, an indexer or the tra
   await settle();
 });
 
-Deno.test("createInformer() asks for busyGatherMs while changes come fast, and misses none of them", async () => {
+Deno.test("createInformer() requests a longer watch batching delay while the event rate is high, and misses no event", async () => {
   const time = new VirtualTime();
   const api = createFakeApi({ clock: time.clock });
   const paces: (number | undefined)[] = [];

@@ -26,7 +26,7 @@ Deno.test("mergeContext() adds cluster, user and current context, and keeps ever
   }]);
 });
 
-Deno.test("mergeContext() replaces a context of the same name in place, and makes a whole config from nothing", () => {
+Deno.test("mergeContext() replaces a kubeconfig context of the same name, and creates a valid kubeconfig if there is none", () => {
   const twice = mergeContext(mergeContext(null, ours), { ...ours, server: "https://other" });
   assert.deepEqual(twice["clusters"], [{
     name: "sauropod-x",

@@ -106,7 +106,7 @@ Deno.test("runLeaderElection() releases on stop, and another takes over at once 
   assert.equal(holder(), "");
 });
 
-Deno.test("runLeaderElection(): a leader cut off stops before any other may lead", async () => {
+Deno.test("runLeaderElection(): a leader that cannot reach the API steps down before another candidate becomes leader", async () => {
   const { time, candidate, log, cut, stop } = setUp();
   const a = candidate("a", 1);
   await time.advance(100);
@@ -153,7 +153,7 @@ Deno.test("releaseLease() frees the Lease of a dead holder, and nobody else's", 
   await stop(a);
 });
 
-Deno.test("with waitsForExpiry, a restarted leader waits for the Lease of its predecessor to expire", async () => {
+Deno.test("a restarted leader can be configured to wait for its previous process's Lease to expire before it leads", async () => {
   const { time, api, candidate, stop } = setUp({ waitsForExpiry: true });
   const spec = { holderIdentity: "a", leaseDurationSeconds: 2 };
   await api.client.create<LeaseObject>(leases, { metadata: { name: "test", namespace: "kube-system" }, spec });

@@ -43,7 +43,7 @@ async function collect<T>(changes: AsyncIterable<WatchChange<T>>): Promise<Watch
   return all;
 }
 
-Deno.test("createRestClient() builds paths, queries and bodies as the API wants them", async () => {
+Deno.test("createRestClient() sends the correct Kubernetes URL, query, content type and body for each verb", async () => {
   const { client, seen } = setUp(() => new Response('{"items":[]}'));
   await client.create(configMaps, { metadata: { name: "c", namespace: "n" } });
   await client.list(pods, { fieldSelector: "spec.nodeName=w1", resourceVersion: "0" });

@@ -60,7 +60,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
 const ok: Responder = () => new Response("fine");
 const broken: Responder = () => Promise.reject(new NetworkError("reset"));
 
-Deno.test("createTransport() fails a GET over to the next endpoint when the connection breaks, and stays there", async () => {
+Deno.test("createTransport() retries a GET on the next apiserver when the connection breaks, and keeps using that one", async () => {
   const { get, sent, transport } = setUp({ a: broken, b: broken, c: ok });
   assert.equal(await (await get()).text(), "fine");
   assert.equal(sent.at(-1), "GET c");
@@ -70,7 +70,7 @@ Deno.test("createTransport() fails a GET over to the next endpoint when the conn
   transport.close();
 });
 
-Deno.test("createTransport() fails a write over only when it was certainly not sent", async () => {
+Deno.test("createTransport() retries a write on another apiserver only if the request was certainly not sent", async () => {
   const refusing = setUp({ b: ok });
   assert.equal(await (await refusing.post()).text(), "fine");
   refusing.transport.close();
@@ -101,7 +101,7 @@ Deno.test("createTransport() abandons an unresponsive endpoint after the timeout
   assert.equal(time.pending, 0);
 });
 
-Deno.test("createTransport() obeys Retry-After of a 503, at another endpoint, a bounded number of times", async () => {
+Deno.test("createTransport() retries a 503 on another apiserver after Retry-After, a bounded number of times", async () => {
   const busy: Responder = () => new Response("no leader", { status: 503, headers: { "retry-after": "1" } });
   const { get, sent, time, transport } = setUp({ a: busy, b: busy, c: busy });
   const answer = get();
@@ -114,7 +114,7 @@ Deno.test("createTransport() obeys Retry-After of a 503, at another endpoint, a 
   transport.close();
 });
 
-Deno.test("createTransport() opens a further client before a connection's streams run out", async () => {
+Deno.test("createTransport() opens another HTTP/2 connection before watches exhaust the stream limit of the first", async () => {
   const silent: Responder = () => new Response(new ReadableStream({}));
   const { watch, clients, transport } = setUp({ a: silent, b: silent, c: silent });
   const open: Response[] = [];
@@ -175,7 +175,7 @@ Deno.test("createTransport() ends the watches of an apiserver that restarted bef
   transport.close();
 });
 
-Deno.test("createTransport() leaves a live watch alone, and ends it when its caller aborts", async () => {
+Deno.test("createTransport() keeps an idle watch on a healthy apiserver open, and closes it when the caller aborts", async () => {
   let feed: ReadableStreamDefaultController<Uint8Array> | undefined;
   const { watch, hosts, time, transport, sent } = setUp({});
   for (const host of ["a", "b", "c"]) {
@@ -219,7 +219,7 @@ Deno.test("createTransport() counts requests by code, method and host, and times
   assert.equal(timed?.get('host="a",verb="GET"'), 2, "the watch has no latency");
 });
 
-Deno.test("createTransport() leaves a silent apiserver in time and closes its connection, also without a watch", async () => {
+Deno.test("createTransport() fails over from an unresponsive apiserver and closes that connection, even with no watch open", async () => {
   const { time, transport, hosts, sent, get, open } = setUp({ a: ok, b: ok, c: ok });
   await get();
   const [connection] = open;
@@ -231,7 +231,7 @@ Deno.test("createTransport() leaves a silent apiserver in time and closes its co
   transport.close();
 });
 
-Deno.test("createTransport() with our own HTTP/2 has one connection for requests and the first watches, and keeps it", async () => {
+Deno.test("createTransport() in HTTP/2-only mode shares one connection between requests and watches up to the stream limit", async () => {
   const streaming: Responder = (url) => new Response(url.includes("watch") ? new ReadableStream() : "fine");
   const { get, watch, transport, open, clients } = setUp({ a: streaming, b: streaming, c: streaming }, 1, "only");
   await get();

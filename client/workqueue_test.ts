@@ -73,7 +73,7 @@ Deno.test("createWorkQueue() shutdown() drains the queued keys, then ends, and l
   assert.equal(time.pending, 0);
 });
 
-Deno.test("runWorkers() tries a failed key again and forgets its failures once it succeeds", async () => {
+Deno.test("runWorkers() retries a failed work queue key, and resets its retry count once it succeeds", async () => {
   const time = new VirtualTime();
   const queue = createWorkQueue<string>(time);
   let tries = 0;

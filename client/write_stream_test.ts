@@ -46,7 +46,7 @@ async function busyTransport({ refusesStreams = false, isFrozen = false } = {}) 
   return { time, requests, connections, stream, write, reply, [Symbol.dispose]: transport.close };
 }
 
-Deno.test("frequent writes use the stream, and a write after a pause does not", async () => {
+Deno.test("the client sends rapid writes over one multiplexed stream, and a write after a pause as a plain request", async () => {
   using it = await busyTransport();
   const statuses = Promise.all([it.write("/0"), it.write("/1")]);
   it.reply(1, 202);
@@ -57,7 +57,7 @@ Deno.test("frequent writes use the stream, and a write after a pause does not", 
   deepEqual(it.requests, ["a/late"]);
 });
 
-Deno.test("only writes that the server has not processed are sent again", async () => {
+Deno.test("the write stream client resends only the writes that the server reports as unprocessed", async () => {
   using it = await busyTransport();
   const statuses = Promise.all(["/0", "/1", "/2", "/3"].map(it.write));
   it.reply(0, misdirectedStatus);
@@ -68,7 +68,7 @@ Deno.test("only writes that the server has not processed are sent again", async 
   deepEqual([it.requests, it.stream.isClosed], [["a/0", "a/2", "a/3"], true]);
 });
 
-Deno.test("a write on a lost stream has an unknown outcome, and the next goes to another server", async () => {
+Deno.test("a write on a broken write stream fails with an unknown outcome, and the next write uses another apiserver", async () => {
   using it = await busyTransport();
   const lost = it.write("/lost");
   it.stream.onClose(new NetworkError("reset", { notSent: true }));
@@ -77,7 +77,7 @@ Deno.test("a write on a lost stream has an unknown outcome, and the next goes to
   deepEqual(it.requests, ["b/next"]);
 });
 
-Deno.test("a write that times out does not fail a later one", async () => {
+Deno.test("a write that times out on a write stream does not fail a later write on the same stream", async () => {
   using it = await busyTransport();
   const timedOut = rejects(it.write("/slow"), { outcome: "unknown" });
   await it.time.advance(100);
@@ -88,7 +88,7 @@ Deno.test("a write that times out does not fail a later one", async () => {
   deepEqual([await later, it.stream.isClosed], [201, true]);
 });
 
-Deno.test("a write to a frozen server fails when the probe does, before its own timeout", async () => {
+Deno.test("a streamed write to a hung apiserver fails as soon as the health probe times out", async () => {
   using it = await busyTransport({ isFrozen: true });
   const failed = rejects(it.write("/"), { outcome: "unknown" });
   await it.time.advance(limits.watchProbePeriodMs + limits.watchProbeTimeoutMs);
@@ -104,7 +104,7 @@ Deno.test("a throttled write is repeated after Retry-After", async () => {
   equal(await status, 200);
 });
 
-Deno.test("a server without write streams gets ordinary requests, and is asked again later", async () => {
+Deno.test("the client falls back to plain requests if the server refuses a write stream, and tries a stream again later", async () => {
   using it = await busyTransport({ refusesStreams: true });
   deepEqual([await it.write("/"), it.connections.length], [200, 1]);
   await it.time.advance(limits.writeStreamRetryMs + 1);

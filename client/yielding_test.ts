@@ -16,7 +16,7 @@ function lanes() {
   return { calls, ...both };
 }
 
-Deno.test("createYieldingLanes() sends few other requests, in order, while an urgent one is in flight, and more after it", async () => {
+Deno.test("createYieldingLanes() limits low-priority requests while an urgent one is in flight, and keeps their order", async () => {
   const { calls, urgent, yielding } = lanes();
   void urgent("/first", init);
   const paths = Array.from({ length: 2 * maxLowPriorityRequests.alone }, (_, i) => `/${i}`);
@@ -35,7 +35,7 @@ Deno.test("createYieldingLanes() sends few other requests, in order, while an ur
   );
 });
 
-Deno.test("createYieldingLanes() passes a failure to its caller and frees its slot, while an urgent request hangs", async () => {
+Deno.test("a failed low-priority request rejects and frees its concurrency slot, even while an urgent request hangs", async () => {
   const { calls, urgent, yielding } = lanes();
   void urgent("/hangs", init);
   const answers = Array.from({ length: maxLowPriorityRequests.beside + 1 }, (_, i) => yielding(`/${i}`, init));
