@@ -38,7 +38,7 @@ function started(program: Program): string {
   return `${new TextDecoder().decode(stdout).trim()} from ${file.endsWith(".js") ? "a bundle" : "the sources"}`;
 }
 
-Deno.test("a code bundle is reused while its sources are unchanged, and kept while it is in use", async () => {
+Deno.test("the cached JavaScript bundle is reused while the sources are unchanged, and is not pruned while in use", async () => {
   using program = smallCheckout();
   const bundles = () => [...Deno.readDirSync(program.file(".cache"))].map(({ name }) => program.file(`.cache/${name}`));
   program.say('"one"');
@@ -64,7 +64,7 @@ Deno.test("a code bundle is reused while its sources are unchanged, and kept whi
   assert.deepEqual(bundles().map((each) => `${each}/store.js`), [held]);
 });
 
-Deno.test("modules load lazily only from a bundle, since source files may have been edited after start-up", () => {
+Deno.test("Deno's lazy dynamic imports are enabled only for bundled entry points, not for source files", () => {
   const isLazy = (entry: string) =>
     denoRunCommand(ownProgram, [], entry).args.includes("--unstable-lazy-dynamic-imports");
   const entries = ["/a/.cache/1f.entry/store.js", "/a/cluster/entry/store.ts", "/a/program/1/cluster/entry/store.js"];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { FederationRole } from "../model/spec.ts";
 import { belongsToFederation } from "./federation_names.ts";
 
-Deno.test("belongsToFederation: a cluster is a federation's only if its spec says so and it still has the name that it was given", () => {
+Deno.test("belongsToFederation() is true only if the cluster's spec names the federation and the cluster was not renamed", () => {
   const hub: FederationRole = { role: "hub", members: ["member1"] };
   const member: FederationRole = { role: "member", hub: "lab", name: "member1" };
   assert.ok(belongsToFederation("lab", { name: "lab", federation: hub }));

@@ -4,7 +4,7 @@ import type { ClusterSpec } from "../model/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { changeSpec, parseSpec, requireKnownFields, requireSpec } from "./spec_file.ts";
 
-Deno.test("a spec gets format 4 only if a release that knows just Kubernetes 1.36 would misread it", async () => {
+Deno.test("cluster.json is written as format version 4 only if a release that supports just Kubernetes 1.36 would misread it", async () => {
   const formatAfter = async (fields: Partial<ClusterSpec>, before: Partial<ClusterSpec> = {}) => {
     using home = new ScratchHome({ "a/cluster.json": specText("a", before) });
     await changeSpec(`${home.path}/a`, (spec) => ({ ...spec, ...fields }));
@@ -23,7 +23,7 @@ Deno.test("a spec of format 1 is Kubernetes 1.36, and one of an unknown version 
   assert.throws(() => parseSpec(newer, "cluster.json"), /not a cluster of this version/);
 });
 
-Deno.test("the hint for a missing cluster creates the cluster of that name", async () => {
+Deno.test("the error for a missing cluster suggests the command that creates a cluster of that name", async () => {
   using _home = new ScratchHome({});
   const commands = {
     "a": "up --name a",
@@ -69,7 +69,7 @@ Deno.test("a value of the wrong type anywhere in cluster.json is refused with th
   assert.ok(tried > 200);
 });
 
-Deno.test("an unknown field of cluster.json is read, but start refuses it unless another machine may have sent it", () => {
+Deno.test("an unknown field in cluster.json is parsed, but blocks start unless the machine joined a remote cluster", () => {
   const read = (fields: object) => parseSpec(specText("a", fields), "cluster.json");
   assert.throws(() => requireKnownFields(read({ addons: [] })), /addons is unknown; did you mean addOns\?/);
   assert.throws(() => requireKnownFields(read({ storeOptions: { quota: 1 } })), /storeOptions.quota is unknown/);

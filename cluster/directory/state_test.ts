@@ -4,7 +4,7 @@ import { defaultWaitMs, setCommandWait } from "../system/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { directoryState, lockLifecycle, readCreationProgress, writeCreationProgress } from "./state.ts";
 
-Deno.test("lockLifecycle() gives a waiter a stale lock, and creates nothing, when the lock holder removes the cluster", async () => {
+Deno.test("lockLifecycle() returns a lock marked stale, and recreates no file, if the cluster was removed during the wait", async () => {
   for (const [removed, left] of [["a", {}], ["a/lifecycle.lock", { "a/cluster.json": specText("a") }]] as const) {
     using home = new ScratchHome({ "a/cluster.json": specText("a") });
     const platform = cliPlatform();

@@ -7,7 +7,7 @@ import { heartbeatMs } from "../host/supervisor/watchdog.ts";
 import { parseObjectOrEmpty } from "../system/json.ts";
 import { listenForFaults } from "./_faults.ts";
 
-Deno.test("a component with a slow clock sends the supervisor its heartbeats on time", async () => {
+Deno.test("a component with an injected slow-clock fault still sends heartbeats to the supervisor on time", async () => {
   const world = createWorld({ seed: 1 });
   const real = world.host("machine").platform;
   let heartbeats = 0;

@@ -4,7 +4,7 @@ import { optionsOfWorker } from "./worker_options.ts";
 
 const gpus = { cpuMillis: 96_000, resources: { "nvidia.com/gpu": "8" }, zone: "east" };
 
-Deno.test("simulated nodes have the shape of the flags, and over it that of their group", () => {
+Deno.test("simulated nodes take their resources from the --node-* flags, overridden by their node group's settings", () => {
   const common = optionsOfWorker({ nodeCpus: 4_000, nodePods: 20, nodeResources: ["a.io/b=2"], evictionHard: "x" }, 0);
   const hollowShapes = hollowShapesOf(common, [gpus, gpus, {}]);
   assert.deepEqual(hollowShapes?.groups.map(({ count }) => count), [2, 1]);
@@ -13,7 +13,7 @@ Deno.test("simulated nodes have the shape of the flags, and over it that of thei
   assert.equal(hollowShapesOf({ evictionHard: "x" }, [{}, {}]), undefined);
 });
 
-Deno.test("withHollowNodes() shapes only the added nodes, and forgets the shape of a removed one", () => {
+Deno.test("withHollowNodes() applies resource sizes only to newly added simulated nodes, and drops those of removed ones", () => {
   const grown = withHollowNodes({ hollowNodes: 1 }, 3, gpus);
   assert.deepEqual(effectiveHollowShapes(grown), [{}, gpus, gpus]);
   const regrown = (least: number) => withHollowNodes({ ...grown, ...withHollowNodes(grown, least) }, 3);
@@ -21,7 +21,7 @@ Deno.test("withHollowNodes() shapes only the added nodes, and forgets the shape 
   assert.deepEqual(effectiveHollowShapes(regrown(1)), [{}, {}, {}]);
 });
 
-Deno.test("the simulated nodes of a spec of commit 7c1ec835 do not take its workers' size", () => {
+Deno.test("simulated nodes in a cluster.json from an earlier release (7c1ec835) do not inherit the workers' CPU size", () => {
   const stored = { hollowNodes: 2, nodeCpus: 500 };
   assert.deepEqual(effectiveHollowShapes(stored), [{}, {}]);
 });

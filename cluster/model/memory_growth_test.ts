@@ -25,7 +25,7 @@ Deno.test("MemoryHistory reports no leak for peaks, large data, or data that was
   deepEqual(alarms(times(100, () => [3_000, 250]), "all-in-one"), []);
 });
 
-Deno.test("MemoryHistory allows more growth when the data size is unknown, but still has a limit", () => {
+Deno.test("the memory leak detector uses a higher but finite threshold when the store's data size is unknown", () => {
   deepEqual(alarms(times(100, () => [1_000, null])), []);
   equal(alarms(times(100, () => [2_000, null]))[0], requiredMemoryChecks - 1);
 });

@@ -8,7 +8,7 @@ import { instancesOf } from "./topology.ts";
 
 const firstPort = 10_000;
 
-Deno.test("the largest portable cluster gives each listener a port of its own on 127.0.0.1, within the block", () => {
+Deno.test("the largest cluster in single-address mode gives each listener a unique port on 127.0.0.1, within its port range", () => {
   const numbers = Array.from({ length: maxStoreNumber + 1 }, (_, i) => i);
   const largest = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: 1, cloud: { name: "local" } };
   const text = specText("x", { ...largest, storeMembers: { numbers, next: numbers.length }, version: 3, firstPort });
@@ -22,7 +22,7 @@ Deno.test("the largest portable cluster gives each listener a port of its own on
   assert.deepEqual(urls.filter(({ hostname, port }) => hostname !== "127.0.0.1" || !isInBlock(Number(port))), []);
 });
 
-Deno.test("parseSpec() takes a block of ports only with version 3, which earlier releases reject", () => {
+Deno.test("parseSpec() accepts a port range only in cluster.json format version 3, which earlier releases reject", () => {
   for (const fields of [{ firstPort }, { version: 3 }, { version: 3, firstPort: 65_000 }] as const) {
     assert.throws(() => parseSpec(specText("x", fields), "x"), /not a cluster of this version|firstPort must be/);
   }

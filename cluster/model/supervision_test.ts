@@ -39,7 +39,7 @@ function cluster(more: Partial<ClusterSpec> = {}) {
 const names = (states: readonly InstanceState[]) => states.map(({ instance }) => instance.name).join(" ");
 const ready = { ready: true, role: "", detail: "" };
 
-Deno.test("a start-up wave begins once all earlier waves are ready, and each instance starts once", () => {
+Deno.test("components start in dependency order, each group after the previous one is ready, and each only once", () => {
   const { all } = cluster();
   const waves: string[] = [];
   for (let due = instancesDueToStart(all); due.length > 0; due = instancesDueToStart(all)) {
@@ -57,14 +57,14 @@ Deno.test("a start-up wave begins once all earlier waves are ready, and each ins
   ]);
 });
 
-Deno.test("an overdue start-up wave begins although the servers are not ready, unless it is being stopped", () => {
+Deno.test("after a timeout the next group of components starts although the apiserver is not ready, except stopping ones", () => {
   const { all, get } = cluster();
   for (const state of instancesDueToStart(all)) recordStart(state, 1, 0);
   get("scheduler-0").isStopping = true;
   assert.equal(names(instancesDueToStart(all, 1)), "controller-manager-0 kubelet-worker-1 proxy-worker-1");
 });
 
-Deno.test("the restart delay doubles up to five seconds, and starts over after a long run", () => {
+Deno.test("a crashed component's restart delay doubles up to five seconds, and resets after a long run", () => {
   const { all, get } = cluster();
   const state = get("apiserver-0");
   const delayAfter = (ranMs: number) => {
@@ -78,7 +78,7 @@ Deno.test("the restart delay doubles up to five seconds, and starts over after a
   assert.equal(state.restarts, 11);
 });
 
-Deno.test("a leader's restart waits only if a standby of its own kind can take over", () => {
+Deno.test("a crashed leader's restart is delayed only if a standby of the same component can take over", () => {
   for (const [standby, delayMs] of [["scheduler-1", 400], ["controller-manager-1", 20]] as const) {
     const { all, get } = cluster({ controlPlanes: 3 });
     for (const [name, role] of [["scheduler-0", "leader"], [standby, "standby"]] as const) {
@@ -100,7 +100,7 @@ Deno.test("a stopped instance and a removed Raft member are not restarted", () =
   assert.deepEqual(outcomes, [["stopped", false], ["removed", false], ["restart", true]]);
 });
 
-Deno.test("the exit and the reports of a replaced process do not affect its successor", () => {
+Deno.test("a late exit or readiness report from a replaced process is ignored, and does not affect the new process", () => {
   const { all, get } = cluster();
   const state = get("apiserver-0");
   recordStart(state, 1, 100);
@@ -113,7 +113,7 @@ Deno.test("the exit and the reports of a replaced process do not affect its succ
   assert.deepEqual([state.pid, state.isStopping, state.restarts, state.readyAfterMs], [2, false, 0, 250]);
 });
 
-Deno.test("inherited processes keep their status, and only the missing ones are started", () => {
+Deno.test("a new supervisor adopts running processes with their status, and starts only the missing components", () => {
   const { all, get } = cluster();
   for (const state of all.slice(0, -1)) {
     recordInheritedProcess(state, 1, { ...ready, restarts: 3, readyAfterMs: 70 }, 0);
@@ -125,13 +125,13 @@ Deno.test("inherited processes keep their status, and only the missing ones are 
   assert.deepEqual([state.isInherited, state.report.ready], [false, false]);
 });
 
-Deno.test("diffInstances() starts new instances and stops former ones, and leaves the rest alone", () => {
+Deno.test("diffInstances() returns the components to start and to stop after a spec change, and omits unchanged ones", () => {
   const { start, stop } = diffInstances(cluster({ workers: 2 }).all, instances({ workers: 2, workerNumbers: [2, 3] }));
   assert.deepEqual(start.map(({ name }) => name), ["kubelet-worker-3", "proxy-worker-3"]);
   assert.equal(names(stop), "kubelet-worker-1 proxy-worker-1");
 });
 
-Deno.test("clients stop first and stores last, and apiservers one at a time while the cluster keeps serving", () => {
+Deno.test("shutdown stops API clients first and stores last, and apiservers one at a time in a rolling shutdown", () => {
   const { stop } = diffInstances(cluster({ controlPlanes: 3 }).all, instances());
   const clients = "controller-manager-1 controller-manager-2 scheduler-1 scheduler-2 etcd-1 etcd-2";
   assert.deepEqual(shutdownBatches(stop, "rolling").map(names), [

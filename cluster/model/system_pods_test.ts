@@ -24,7 +24,7 @@ function podsOf(cluster: ClusterSpec, container = ""): string[] {
   );
 }
 
-Deno.test("systemPodsOf() puts the control plane on kind's control-plane node, wherever the file lists it", () => {
+Deno.test("systemPodsOf() places the control-plane pods on kind's control-plane node, even if it is not listed first", () => {
   assert.deepEqual(podsOf(spec({ workers: 2, workerNames: ["k-worker", "k-control-plane"], kindName: "k" })), [
     "kube-proxy-k-worker 10.64.1.1:10249",
     "etcd-k-control-plane 10.64.239.30:2381",
@@ -35,7 +35,7 @@ Deno.test("systemPodsOf() puts the control plane on kind's control-plane node, w
   ]);
 });
 
-Deno.test("systemPodsOf() gives each instance a name and an address, with fewer workers than control planes too", () => {
+Deno.test("systemPodsOf() gives each control-plane pod a unique name and IP, even with fewer nodes than control planes", () => {
   assert.deepEqual(podsOf(spec({ controlPlanes: 3, workers: 2 }), "scheduler"), [
     "kube-scheduler-worker-1 10.64.239.10:10259",
     "kube-scheduler-2-worker-1 10.64.239.12:10259",
@@ -43,13 +43,13 @@ Deno.test("systemPodsOf() gives each instance a name and an address, with fewer 
   ]);
 });
 
-Deno.test("systemPodsOf() has no pod for an external store, and without a pod network has pods only for kind", () => {
+Deno.test("systemPodsOf() returns no etcd pod for an external etcd, and no pods in the process runtime except for kind", () => {
   assert.deepEqual(podsOf(spec({ store: { endpoints: [], tls: false, clientCertificate: false } }), "etcd"), []);
   assert.deepEqual(podsOf(spec({ runtime: "process" })), []);
   assert.deepEqual(podsOf(spec({ runtime: "process", kindName: "k" }), "etcd"), ["etcd-worker-1 127.64.0.30:2381"]);
 });
 
-Deno.test("controlPlanePorts() has the API and metrics but not the store's data, at addresses in the certificate", () => {
+Deno.test("controlPlanePorts() exposes the API and metrics ports to pods but not etcd's client port, on IPs in the certificate", () => {
   const cluster = spec({ podCidr: "172.30.0.0/16" });
   assert.deepEqual(controlPlanePorts(cluster).map(({ ip, port, to }) => `${ip}:${port} ${to}`), [
     "172.30.239.30:2381 127.64.0.30",

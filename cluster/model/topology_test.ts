@@ -46,7 +46,7 @@ Deno.test("processesOf() lists three of each control-plane component, a balancer
   assert.ok(names.includes("kubelet-worker-3") && names.includes("proxy-worker-3"));
 });
 
-Deno.test("processesOf() has a store process and an etcd gateway per current member, and an unchanged number of other processes", () => {
+Deno.test("processesOf() lists a store and an etcd gateway per Raft member after membership changes, and the same apiservers", () => {
   const grown = spec({ storeMembers: { numbers: [4, 0, 2], next: 5 } });
   const named = (kind: string) => processesOf(grown).filter((plan) => plan.kind === kind).map((plan) => plan.name);
   assert.deepEqual(named("store"), ["store-0", "store-2", "store-4"]);
@@ -72,7 +72,7 @@ Deno.test("processesOf() has one process for everything in an all-in-one cluster
   assert.deepEqual(instancesOf(one), processesOf(spec({ controlPlanes: 1 })));
 });
 
-Deno.test("topologyOf() of a machine that has joined finds the apiservers on the first machine, and no store", () => {
+Deno.test("topologyOf() for a joined worker machine points to the first machine's apiservers, and runs no store", () => {
   const joined = spec({
     runtime: "container",
     workers: 1,
@@ -89,7 +89,7 @@ Deno.test("topologyOf() of a machine that has joined finds the apiservers on the
   assert.deepEqual(storeClientAddresses(joined), []);
 });
 
-Deno.test("etcdGatewayUrl() looks a member up by its whole name, and finds none for a member that the cluster does not run", () => {
+Deno.test("etcdGatewayUrl() returns a store member's etcd URL by exact name, and null for an unknown member", () => {
   const urls = ["store-1", "other-1", "store-3"].map((member) => etcdGatewayUrl(spec(), member));
   assert.deepEqual(urls, ["https://127.64.0.31:2379", null, null]);
 });
@@ -159,7 +159,7 @@ Deno.test("a cluster of isolated containers puts nodes, pods and Services in its
   assert.equal(parseSpec(JSON.stringify(isolated), "cluster.json").runtime, "container");
 });
 
-Deno.test("a cluster with scheduler none has every instance but the schedulers, also all in one", () => {
+Deno.test("`--scheduler none` omits only the schedulers from a cluster's components, also in all-in-one mode", () => {
   for (const allInOne of [false, true]) {
     const names = (more: Partial<ClusterSpec>) => instancesOf(spec({ allInOne, ...more })).map(({ name }) => name);
     const missing = new Set(names({})).difference(new Set(names({ scheduler: "none" })));

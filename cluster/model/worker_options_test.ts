@@ -10,7 +10,7 @@ Deno.test("commonKubeletSettings() returns the settings that all workers share, 
   assert.deepEqual(commonKubeletSettings({ workerOptions }, []), {});
 });
 
-Deno.test("reservationProblem() names a reservation that leaves nothing for pods", () => {
+Deno.test("reservationProblem() reports a CPU or memory reservation that leaves a node nothing for pods", () => {
   assert.match(reservationProblem({ memoryBytes: 2 ** 30, reservedMemoryBytes: 2 ** 31 }) ?? "", /memory/);
   assert.match(reservationProblem({ cpuMillis: 500, reservedCpuMillis: 500 }) ?? "", /CPU/);
   assert.equal(reservationProblem({ cpuMillis: 500, reservedCpuMillis: 100, reservedMemoryBytes: 2 ** 31 }), null);

@@ -27,7 +27,7 @@ Deno.test("parseKubernetesVersion() reads the spellings of kind, k3d, kubeadm an
   assert.throws(() => parseKubernetesVersions(","), ValueError);
 });
 
-Deno.test("nearestVersion() gives a supported version or a ValueError for any text, and reports each substitution", () => {
+Deno.test("nearestVersion() returns a supported Kubernetes version or throws ValueError for random text, noting substitutions", () => {
   const parts = ["1.", "1.", "v", "3", "35", "29", "40", ".", "x", "-", "+", ":", "/", "@", "k3s1", " ", "０"];
   const random = prng(1);
   const outcomes = new Set<string>();
@@ -45,7 +45,7 @@ Deno.test("nearestVersion() gives a supported version or a ValueError for any te
   assert.ok(["1.33", "1.35", "1.37"].every((each) => outcomes.has(each)));
 });
 
-Deno.test("resolveVersionSettings() defaults to 1.36, takes the nearest version, and checks gates against that one", () => {
+Deno.test("resolveVersionSettings() defaults to Kubernetes 1.36, clamps unsupported versions, and checks gates for the result", () => {
   const notes: string[] = [];
   assert.deepEqual(resolveVersionSettings({}), { kubernetesVersion: "1.36" });
   assert.deepEqual(

@@ -34,7 +34,7 @@ function sampleOf(name: string, { value, choices }: Flag): unknown {
   return value === undefined ? true : byName[name] ?? choices?.at(-1) ?? byValue[value] ?? "/a";
 }
 
-Deno.test("every cluster option changes the request, in the same way from Cluster.up as from a file", async () => {
+Deno.test("every cluster option takes effect, and identically whether passed to Cluster.up or set in a config file", async () => {
   const plain = await requestOf({});
   for (const [name, flag] of Object.entries<Flag>(clusterOptions)) {
     const options = { [name]: sampleOf(name, flag) };
@@ -50,7 +50,7 @@ Deno.test("every cluster option changes the request, in the same way from Cluste
   }
 });
 
-Deno.test("Cluster.up takes parsed numbers, and the nested options of earlier releases", async () => {
+Deno.test("Cluster.up accepts numeric sizes and earlier releases' nested options as equivalents of today's options", async () => {
   assert.deepEqual(
     await requestOf({
       nodeCpus: 500,
@@ -103,7 +103,7 @@ Deno.test("Cluster.up refuses an option that is unknown, mistyped or without eff
   for (const [options, message] of refused) await assert.rejects(requestOf(options).then(checkRequest), message);
 });
 
-Deno.test("Cluster.sim and Cluster.envtest refuse the options that they would ignore", async () => {
+Deno.test("Cluster.sim and Cluster.envtest reject unknown options, and options that would have no effect", async () => {
   const sim = (options: object) => startSimCluster({ seed: 1, ...options });
   await assert.rejects(sim({ worker: 1 }), /worker is unknown/);
   await assert.rejects(sim({ encryptSecrets: true }), /encryptSecrets would have no effect here/);

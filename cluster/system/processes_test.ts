@@ -19,7 +19,7 @@ Deno.test("terminateProcesses() ends a whole process group, SIGKILLing what igno
   await reader.cancel();
 });
 
-Deno.test("isAlive() does not mistake a later holder of a pid for the process that was recorded", () => {
+Deno.test("isAlive() is false when a recorded pid has been reused by a process with another start time", () => {
   const self = identifyProcess(Deno.pid);
   assert.ok(self !== null && isAlive(self));
   assert.ok(!isAlive({ pid: Deno.pid, startTime: "1" }));

@@ -168,7 +168,7 @@ Deno.test("kwokctl config: nodes are simulated, and the file may also hold kwok'
   throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);
 });
 
-Deno.test("a config restriction that cannot be enforced is rejected, but its non-restricting value is accepted", () => {
+Deno.test("a kind or k3d setting that asks for an unenforceable restriction is rejected, but its permissive value is accepted", () => {
   const worker = (patch: string) => kind(`nodes: [{}, {role: worker, kubeadmConfigPatches: ["${patch}"]}]`);
   const kubelet = (field: string) => worker(`{kind: KubeletConfiguration, ${field}}`);
   const flag = (arg: string) => worker(`{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {${arg}}}}`);

@@ -45,7 +45,7 @@ kubeadmConfigPatchesJSON6902:
   match(narrow.notes.join(), /chooses another range than 10.244.0.0\/24: it must be a \/16/);
 });
 
-Deno.test("kind: a worker's own patch applies to it alone, after the cluster's, and one that kind skips is noted", () => {
+Deno.test("kind config: a worker's kubeadm patch overrides the cluster-wide one for that node, and an ignored patch is noted", () => {
   const { nodes, notes, ports, values } = kind(`kubeadmConfigPatches: ["{kind: KubeletConfiguration, maxPods: 50}"]
 nodes:
 - role: control-plane
@@ -158,7 +158,7 @@ nodes:
   throws(() => own("nodeCpus: 0"), /Not a number of CPUs/);
 });
 
-Deno.test("mount() and parsePortMappings() return something usable or a ValueError, for any text", () => {
+Deno.test("mount() and parsePortMappings() return a valid value or throw ValueError for random input", () => {
   const { random } = createWorld({ seed: 1 }).host("any").platform;
   const parts = [":", ":", "/", "/a", "..", "ro", ",", "80", "81", "-", "0", "udp", "0.0.0.0", " ", "\0", "C:\\"];
   let accepted = 0;
@@ -204,7 +204,7 @@ Deno.test("repeated config settings accumulate, and an unsupported one gets a no
   throws(() => k3d(5, "volumes: [{volume: $NO_SUCH_VARIABLE/data:/data}]"), /NO_SUCH_VARIABLE is not set/);
 });
 
-Deno.test("the version comes from kind's and k3d's images and from kubeadm, and the first one in a file wins", () => {
+Deno.test("the Kubernetes version is read from kind or k3d image tags or a kubeadm patch, and the first in the file wins", () => {
   const versionOf = (
     found: ReturnType<typeof read>,
   ) => [found.values.get("kubernetesVersion")?.value, found.notes.length];

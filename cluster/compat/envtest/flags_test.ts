@@ -18,7 +18,7 @@ Deno.test("parseFlags() reads --flag=value and --flag value alike, in order", ()
   );
 });
 
-Deno.test("readApiServerFlags() warns of each setting that has no effect, without its value", () => {
+Deno.test("readApiServerFlags() warns about each ignored kube-apiserver flag, without printing its possibly secret value", () => {
   const { warnings, features } = readApiServerFlags([
     "--allow-privileged",
     "--oidc-client-secret=hunter2",
@@ -35,7 +35,7 @@ Deno.test("readApiServerFlags() warns of each setting that has no effect, withou
   ]);
 });
 
-Deno.test("readApiServerFlags() refuses a restriction that would not be enforced", () => {
+Deno.test("readApiServerFlags() rejects kube-apiserver flags that ask for a restriction which Sauropod cannot enforce", () => {
   const refusals = (...args: string[]) => readApiServerFlags(args).refusals;
   for (
     const flag of [

@@ -59,7 +59,7 @@ Deno.test("envtest in full mode is ready with its default objects, binds PVCs, a
   match(JSON.stringify(ingress), /"ip":"198\.18\./);
 });
 
-Deno.test("without NamespaceLifecycle an object needs no namespace, and a disabled webhook is not called", async () => {
+Deno.test("envtest with admission plug-ins disabled creates objects in a missing namespace, and calls no mutating webhook", async () => {
   await using server = await start("api", {
     admissionPlugins: { disable: ["NamespaceLifecycle", "MutatingAdmissionWebhook"] },
   });

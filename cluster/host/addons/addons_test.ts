@@ -3,7 +3,7 @@ import type { RestClient } from "../../../client/types.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { applyAddOns } from "./addons.ts";
 
-Deno.test("applyAddOns() creates passive objects together, and a Deployment only once they exist", async () => {
+Deno.test("applyAddOns() creates RBAC objects, ConfigMaps and StorageClasses concurrently, and Deployments after them", async () => {
   const existingAtStart = new Map<string, string[]>();
   const existing: string[] = [];
   const create: RestClient["create"] = async ({ kind }, object) => {

@@ -23,7 +23,7 @@ async function watchedBackend(platform: Platform, tls: TlsIdentity) {
   return { listener, health, say, address: `tcp:127.0.0.1:${new URL(listener.url).port}` };
 }
 
-Deno.test("startBalancer() leaves the watches of an apiserver that is slow or not ready alone, and cuts a silent one's", async () => {
+Deno.test("startBalancer() keeps connections to a slow or unready apiserver, and closes them when it stops responding", async () => {
   const platform = createDenoPlatform({ component: "test", logSink: () => {} });
   const authority = await createAuthority("test-ca");
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
@@ -132,7 +132,7 @@ Deno.test("startBalancer() passes TLS through, spreads connections, and survives
   await balancer.stop();
 });
 
-Deno.test("startBalancer() takes a client to the next backend when the first hangs up without a word", async () => {
+Deno.test("startBalancer() retries a client's connection on the next backend if the first closes without sending data", async () => {
   const platform = createDenoPlatform({ component: "test", logSink: () => {} });
   const authority = await createAuthority("test-ca");
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
@@ -177,7 +177,7 @@ Deno.test("startBalancer() takes a client to the next backend when the first han
   }
 });
 
-Deno.test("startBalancer() holds a client while its only backend cannot be dialled, even past a long stall", async () => {
+Deno.test("startBalancer() keeps a client waiting and redials while its only backend is unreachable, even after a long stall", async () => {
   const platform = createDenoPlatform({ component: "test", logSink: () => {} });
   const authority = await createAuthority("test-ca");
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
@@ -211,7 +211,7 @@ Deno.test("startBalancer() holds a client while its only backend cannot be diall
   }
 });
 
-Deno.test("startBalancer() probes seldom without clients, and sends the next to no backend that has hung meanwhile", async () => {
+Deno.test("startBalancer() slows health probes while idle, and sends no new client to a backend that hung meanwhile", async () => {
   const platform = createDenoPlatform({ component: "test", logSink: () => {} });
   const authority = await createAuthority("test-ca");
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });

@@ -91,7 +91,7 @@ Deno.test("killing a node turns off its kubelet, its proxy and its containers, a
   ]]]);
 });
 
-Deno.test("a zone holds every third worker, simulated node and control plane", async () => {
+Deno.test("with three zones, a zone kill fault stops every third worker, simulated node and control plane", async () => {
   const names = (await outages("kill zone=zone-b", {}, { zones: 3, workers: 5, hollowNodes: 2 })).map((each) =>
     each.split(" ")[0]
   );
@@ -121,7 +121,7 @@ Deno.test("a pod fault selects by name or selector, and cuts the pod off from th
   await refused(/worker-1 is on two sides/, exitCode.usage, "partition pod/web worker-1");
 });
 
-Deno.test("the sides of a partition are A|B, A B, kinds without the named instances, or one side against all", async () => {
+Deno.test("a partition fault accepts its sides as A|B, as A B, as a component kind, or as one side against all others", async () => {
   const expected = ["store-0>store-1", "store-1>store-0", "store-0>store-2", "store-2>store-0"];
   for (const sides of ["store-0|store-1,store-2", "store-0 store-1,store-2", "store-0 store"]) {
     assert.deepEqual(await links(`partition ${sides}`), expected);

@@ -42,7 +42,7 @@ Deno.test("the fault table round-trips through its file, reads an earlier releas
   assert.equal(asFaultChange({ kind: "heal" }), null);
 });
 
-Deno.test("a partitioned address range reaches only itself, and a two-sided partition cuts only traffic between the sides", () => {
+Deno.test("an isolated CIDR reaches only itself, and a two-sided partition cuts only the traffic between its sides", () => {
   const between = (from: string[] | null, to: string[] | null) =>
     connectionConditionOf(tableOf({ ...linkFault("partition", {}), packets: [{ ...cutLink, from, to }] }));
   const pairs = [["10.0.1.2", "10.0.1.3"], ["10.0.1.2", "10.0.2.2"], ["10.0.3.2", "10.0.1.2"], [
@@ -62,7 +62,7 @@ function publisherWith(enforce: FaultEnforcer["enforce"]) {
   return { world, publisher: createFaultPublisher({ save: async () => {}, enforcer }, deps) };
 }
 
-Deno.test("the fault publisher heals a fault when its duration ends, unless it was injected again", async () => {
+Deno.test("an injected fault is removed when its duration ends, and injecting it again restarts the duration", async () => {
   const { world, publisher } = publisherWith(async () => {});
   await world.complete(publisher.change(addition([{ ...linkFault("partition", { cut: true }), forMs: 1_000 }])));
   await world.complete(publisher.change(addition([{ ...linkFault("delay", { delayMs: 1 }), forMs: 1_000 }])));
@@ -74,7 +74,7 @@ Deno.test("the fault publisher heals a fault when its duration ends, unless it w
   assert.ok(isEmpty(publisher.table));
 });
 
-Deno.test("the fault publisher withdraws a fault that cannot be applied", async () => {
+Deno.test("a fault that fails to apply is removed from the fault table, and earlier faults stay", async () => {
   const { world, publisher } = publisherWith(async ({ links }) => assert.ok(links.every(({ cut }) => !cut), "refused"));
   await world.complete(publisher.change(addition([linkFault("delay", { delayMs: 1 })])));
   await assert.rejects(world.complete(publisher.change(addition([linkFault("partition", { cut: true })]))), /refused/);

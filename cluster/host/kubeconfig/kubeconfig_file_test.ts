@@ -154,7 +154,7 @@ Deno.test("renewInKubeconfigs() replaces only the certificates, and removal stil
   assert.equal(home.read("config"), theirs);
 });
 
-Deno.test("entries that another program wrote are neither replaced nor removed, in any file of KUBECONFIG", async () => {
+Deno.test("same-named kubeconfig entries that another program wrote are neither replaced nor removed, in any KUBECONFIG file", async () => {
   const realKind = btoa((await createAuthority("kubernetes")).cert);
   const foreign = [
     `clusters: [{name: sauropod-x, cluster: {certificate-authority-data: ${realKind}}}]`,
@@ -182,7 +182,7 @@ Deno.test("requireMergeable() recognizes the context of a kind cluster that is n
   await assert.rejects(requireMergeable("kind-demo", null, "demo"), /entry named kind-demo/);
 });
 
-Deno.test("the context of another Sauropod cluster is taken over by a start, and left by a removal", async () => {
+Deno.test("writeKubeconfig() replaces a same-named context of another Sauropod cluster; removeKubeconfig() leaves it alone", async () => {
   await using home = new Home("config");
   const ca = btoa((await createAuthority("sauropod-x-ca")).cert);
   const text = `clusters: [{name: sauropod-x, cluster: {certificate-authority-data: ${ca}}}]\n`;
@@ -213,7 +213,7 @@ Deno.test("a UTF-16 kubeconfig keeps its encoding when the context is added and 
   }
 });
 
-Deno.test("the context of another home's running cluster works again after down, whichever file has it", async () => {
+Deno.test("removeKubeconfig() restores the same-named context of a running cluster from another SAUROPOD_HOME", async () => {
   using api = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { cert } = await createAuthority("sauropod-x-ca");
   const other = {
@@ -237,7 +237,7 @@ Deno.test("the context of another home's running cluster works again after down,
   }
 });
 
-Deno.test("down does not bring back the context of a cluster that no longer runs", async () => {
+Deno.test("removeKubeconfig() does not restore the replaced context of a cluster that is no longer running", async () => {
   const api = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   api.close();
   const { cert } = await createAuthority("sauropod-x-ca");

@@ -68,7 +68,7 @@ inOwnNetwork(import.meta.url, () => {
     assert.equal(await iptables("-S"), before);
   });
 
-  test("iptables-legacy gets rules for its DROP policy, and commands for its explicit rules", async () => {
+  test("with iptables-legacy, a DROP policy is overridden automatically, and a REJECT rule gets a working suggested fix", async () => {
     await using cleanUp = new AsyncDisposableStack();
     cleanUp.defer(async () => void await shell("iptables-legacy -F; iptables-legacy -P FORWARD ACCEPT"));
     const before = await shell("iptables-legacy -P FORWARD DROP; iptables-legacy -S");
@@ -88,7 +88,7 @@ inOwnNetwork(import.meta.url, () => {
     assert.equal((await probeFirewall(spec, platform))?.blocked, "forward");
   });
 
-  test("the commands suggested for a firewall problem fix it", async () => {
+  test("the nft or iptables command suggested for blocked pod traffic unblocks it when run", async () => {
     const nft = (hook: string) =>
       `nft 'table inet mine { chain my_${hook} { type filter hook ${hook} priority 0; ct state new reject; }; }'`;
     for (const block of [...["forward", "output", "input"].map(nft), "iptables -A FORWARD -j REJECT"]) {
@@ -99,7 +99,7 @@ inOwnNetwork(import.meta.url, () => {
     }
   });
 
-  test("probeFirewall() notices that forwarding was turned off, and allowPodTraffic() turns it on", async (home) => {
+  test("probeFirewall() detects disabled IP forwarding, and allowPodTraffic() enables it again", async (home) => {
     await (await workerNetworkOf(spec, workerOf(spec, 1), `${home}/network`, platform))?.setUp();
     for (const setting of ["ip_forward", "conf/sp-*/forwarding"]) {
       await shell(`cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 | tee ${setting}`);

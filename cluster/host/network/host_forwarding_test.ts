@@ -56,7 +56,7 @@ function test(name: string, body: (network: Record<"up" | "down", () => Promise<
 
 inOwnNetwork(import.meta.url, () => {
   for (const links of ["lan wan", "lan wan default lo"]) {
-    test(`a cluster keeps the settings of a host that forwards on ${links}, and forwards no more`, async (network) => {
+    test(`on a host with IP forwarding on ${links}, a cluster enables no other forwarding and restores the sysctls`, async (network) => {
       await using lan = await startNeighbour("lan", 1);
       await using _wan = await startNeighbour("wan", 2);
       await using guest = await startNeighbour("guest", 3);
@@ -72,7 +72,7 @@ inOwnNetwork(import.meta.url, () => {
     });
   }
 
-  test("forwarding that an earlier release turned on is turned off, with or without an upgrade", async (network) => {
+  test("down restores the IP forwarding sysctls that an earlier release's cluster changed, with or without an upgrade", async (network) => {
     await using _similar = await startNeighbour("sp-office", 1);
     const before = await readSettings();
     for (const isUpgraded of [false, true]) {
@@ -84,7 +84,7 @@ inOwnNetwork(import.meta.url, () => {
     }
   });
 
-  test("forwarding that others turn on while a cluster runs stays on", async (network) => {
+  test("down leaves IP forwarding enabled where another program enabled it while the cluster ran", async (network) => {
     await using _lan = await startNeighbour("lan", 1);
     for (const [link, expected] of [["lan", "0\n0\n1\n"], ["all", "1\n1\n1\n"]]) {
       await network.up();

@@ -50,7 +50,7 @@ Deno.test("planRanges() avoids CIDRs that the host routes, even all of 10.0.0.0/
   assert.deepEqual([79, 80].map(beside.otherUse), ["10.64.0.0/12", null]);
 });
 
-Deno.test("planRanges() lets root's cluster take part of a VPN's range, but not the range of a LAN", () => {
+Deno.test("planRanges() lets a rootful cluster's pod CIDR lie inside a VPN's broad route, but not overlap a LAN subnet", () => {
   const request = { podCidr: "192.168.0.0/16" };
   const host = { used: ["192.168.1.0/24"], slices, isRootless: false };
   assert.throws(() => planRanges(request, host), /overlaps 192\.168\.1\.0\/24/);
@@ -74,7 +74,7 @@ Deno.test("node, pod and Service addresses are derived from the cluster's config
   assert.deepEqual(hosts.filter((host) => isClusterAddress(small, host)), hosts.slice(0, 3));
 });
 
-Deno.test("planOptionalRanges() drops a file's range that is in use, and keeps one that a flag asks for", () => {
+Deno.test("planOptionalRanges() drops a config file's CIDR that the host already uses, but keeps one given by a flag", () => {
   const request = { podCidr: "10.244.0.0/16", serviceCidr: "10.96.0.0/16" };
   const host = { used: ["10.244.0.0/16", "10.96.0.0/16"], slices, isRootless: false };
   assert.deepEqual(planOptionalRanges(request, ["podCidr"], host), {

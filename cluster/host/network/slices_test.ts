@@ -37,7 +37,7 @@ Deno.test("releaseSlice() frees a subnet for the next cluster, and ignores one t
     assert.equal(await claimSlice("b"), first);
   }));
 
-Deno.test("claimSubnet() skips ranges that are in other use, and names that use when none is left", () =>
+Deno.test("claimSubnet() skips subnets that the host already uses, and names the conflict when none is left", () =>
   withHome(async () => {
     const first = await claimSlice("a");
     await releaseSlice("a");
@@ -67,7 +67,7 @@ Deno.test("claimSubnet() reads the clusters' own files when the subnet registry 
     assert.equal(JSON.parse(await Deno.readTextFile(`${home}/slices.json`)).a, 64);
   }));
 
-Deno.test("claimSubnet() passes over a slice that a cluster of another home is about to use", () =>
+Deno.test("subnet allocation skips a subnet that a cluster in another SAUROPOD_HOME has reserved", () =>
   withHome(async () => {
     using first = await claimAndReserve("default");
     await withHome(async () => assert.notEqual(await claimSlice("default"), first.slice));

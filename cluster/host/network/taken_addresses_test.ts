@@ -8,7 +8,7 @@ function specAt(port: number): string {
   return JSON.stringify({ version: 1, name: "x", clusterId: "c", runtime: "process", timers: "fast", ...counts, port });
 }
 
-Deno.test("withFreePort() moves the API to the next free port permanently, and fails if another component's port is taken", async () => {
+Deno.test("withFreePort() saves the next free port if the API port is taken, and fails if a kubelet's port is taken", async () => {
   const home = await Deno.makeTempDir({ prefix: "sauropod-port-" });
   const before = Deno.env.get("SAUROPOD_HOME");
   Deno.env.set("SAUROPOD_HOME", home);

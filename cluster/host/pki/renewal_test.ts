@@ -54,7 +54,7 @@ Deno.test("renewCertificates() waits for two thirds of a certificate's lifetime,
   }
 });
 
-Deno.test("renewCertificates() recovers a cluster after twenty years, and one whose clock was set back", async () => {
+Deno.test("renewCertificates() reissues certificates after the clock has jumped twenty years ahead or thirty years back", async () => {
   await using pki = await Pki.make();
   const stranger = pki.read("external-etcd").serialNumber;
   for (const days of [20 * 365, -30 * 365]) {

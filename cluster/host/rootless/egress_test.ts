@@ -21,7 +21,7 @@ function clientsOf(
   };
 }
 
-Deno.test("withEgress() dials through the host for addresses outside the cluster, and for loopback ports closed inside", async () => {
+Deno.test("withEgress() sends a rootless cluster's requests via the host for external addresses and closed loopback ports", async () => {
   const directory = await Deno.makeTempDir();
   const address = `unix:${directory}/egress.sock`;
   const [started, cancelled] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];

@@ -15,7 +15,7 @@ function machine(files: Readonly<Record<string, string>> = {}, over: Partial<Hos
   };
 }
 
-Deno.test("detectIsolationSupport() relies on the trial run, even if the overlay module is not loaded yet", async () => {
+Deno.test("detectIsolationSupport() decides container support by a trial run, even if the overlay module is not loaded", async () => {
   const free = { obstacles: [], isRootless: false, hasNftables: true };
   assert.deepEqual(await detectIsolationSupport(machine()), free);
   const ordinary = { "/proc/self/status": "CapEff:\t0000000000000000\n" };
@@ -25,7 +25,7 @@ Deno.test("detectIsolationSupport() relies on the trial run, even if the overlay
   assert.match((await detectIsolationSupport(machine({}, { os: "darwin" }))).obstacles.join(), /darwin/);
 });
 
-Deno.test("chooseRuntime() returns the requested runtime; `auto` is the user's preference, else the best that works", async () => {
+Deno.test("chooseRuntime() returns the requested runtime; auto means SAUROPOD_RUNTIME, else the best that works", async () => {
   const before = Deno.env.get("SAUROPOD_RUNTIME");
   try {
     Deno.env.set("SAUROPOD_RUNTIME", "process");

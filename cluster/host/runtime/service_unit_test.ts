@@ -46,7 +46,7 @@ Deno.test("unitText() rejects a line break, which would inject another systemd s
   assert.throws(() => unitText({ ...settings, environment: { PATH: "/bin\nUser=x" } }), /cannot hold/);
 });
 
-Deno.test("unitText() waits for a runtime and retries only for a cri cluster", () => {
+Deno.test("unitText() orders the systemd unit after containerd and restarts it on failure only for a CRI cluster", () => {
   assert.match(unitText(settings), /^\[Service\]$[^[]*^Restart=on-failure$/m);
   assert.doesNotMatch(unitText({ ...settings, usesCriSocket: false }), /Restart|containerd/);
 });

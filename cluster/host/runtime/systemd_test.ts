@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ifAccepted, type InScope, serviceOf } from "./systemd.ts";
 
-Deno.test("serviceOf() finds the service of a cgroup, and takes neither a scope nor a user's manager for one", () => {
+Deno.test("serviceOf() returns the systemd service of a cgroup path, and null for a scope or the user manager", () => {
   const system = { cgroup: "/system.slice/ci.service", unit: "ci.service", isUsers: false };
   assert.deepEqual(serviceOf("/system.slice/ci.service"), system);
   assert.deepEqual(serviceOf("/system.slice/ci.service/.control"), system);
@@ -12,7 +12,7 @@ Deno.test("serviceOf() finds the service of a cgroup, and takes neither a scope 
   }
 });
 
-Deno.test("ifAccepted() drops an option with which no scope can be created", async () => {
+Deno.test("ifAccepted() drops a systemd-run option if a trial scope fails to start with it", async () => {
   const wrap: InScope = (command, options = []) => options.includes("--new") ? { program: "false", args: [] } : command;
   assert.deepEqual([await ifAccepted(wrap, "--old"), await ifAccepted(wrap, "--new")], [["--old"], []]);
 });

@@ -4,7 +4,7 @@ import { explainProbeFailure, probeHost } from "./trial.ts";
 
 const isRoot = Deno.build.os === "linux" && Deno.uid() === 0;
 
-Deno.test("tryHost() passes with and without a user namespace, and cleans up", { ignore: !isRoot }, async () => {
+Deno.test("probeHost() finds container support as root and rootless, and cleans up", { ignore: !isRoot }, async () => {
   const parent = await Deno.makeTempDir();
   try {
     for (const isRootless of [false, true]) {
@@ -16,7 +16,7 @@ Deno.test("tryHost() passes with and without a user namespace, and cleans up", {
   }
 });
 
-Deno.test("tryHost() names a home that lies on an overlay or is mounted noexec", { ignore: !isRoot }, async () => {
+Deno.test("probeHost() reports a data directory on overlayfs or a noexec mount", { ignore: !isRoot }, async () => {
   const directory = await Deno.makeTempDir();
   const script = `mkdir lower upper work overlay noexec
     mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work,volatile overlay overlay

@@ -52,7 +52,7 @@ Deno.test("parseStoreFlags() rejects values that etcd rejects and obvious mistak
   }
 });
 
-Deno.test("memberOptions() restores an unlimited quota after a JSON round trip of the spec", () => {
+Deno.test("memberOptions() preserves an unlimited store quota when the cluster spec is saved to JSON and read back", () => {
   const kept = JSON.parse(JSON.stringify(parseStoreFlags({ quotaBackendBytes: "-1", corruptCheckTime: "0" })));
   assert.deepEqual(memberOptions(kept), { quotaBytes: Infinity, hashCheckIntervalMs: 0 });
   assert.deepEqual(memberOptions({}), {});

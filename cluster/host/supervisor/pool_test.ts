@@ -51,7 +51,7 @@ function deferringPool() {
   };
 }
 
-Deno.test("deferred standbys start a moment after all else is ready, and are announced until they are ready", () => {
+Deno.test("the supervisor starts standby replicas shortly after all else is ready, and lists them as pending until ready", () => {
   const { unstarted, imminent, fire, settle } = deferringPool();
   assert.deepEqual(imminent(), []);
   settle();
@@ -62,7 +62,7 @@ Deno.test("deferred standbys start a moment after all else is ready, and are ann
   assert.deepEqual(imminent(), []);
 });
 
-Deno.test("deferred standbys start later on a slow machine, where up needs longer to finish", () => {
+Deno.test("the supervisor delays the start of standby replicas longer when the other components were slow to start", () => {
   const { advance, unstarted, fire, settle } = deferringPool();
   advance(8_000);
   settle();
@@ -72,14 +72,14 @@ Deno.test("deferred standbys start later on a slow machine, where up needs longe
   assert.deepEqual(unstarted(), []);
 });
 
-Deno.test("deferred standbys start eventually even if nothing becomes ready, and are not waited for", () => {
+Deno.test("the supervisor eventually starts standby replicas even if no component becomes ready, and does not wait for them", () => {
   const { unstarted, imminent, fire } = deferringPool();
   fire(() => true);
   fire((delayMs) => delayMs === standbyDelayMs(0));
   assert.deepEqual([unstarted(), imminent()], [[], []]);
 });
 
-Deno.test("hanging deferred standbys are waited for, after their delay, only as long as the others took to start", () => {
+Deno.test("the supervisor waits for a hanging standby replica only as long as the other components took to start", () => {
   const { imminent, advance, settle } = deferringPool();
   advance(20_000);
   settle();
@@ -89,7 +89,7 @@ Deno.test("hanging deferred standbys are waited for, after their delay, only as 
   assert.deepEqual(imminent(), []);
 });
 
-Deno.test("deferred standbys do not start in a cluster that was stopped meanwhile", async () => {
+Deno.test("the supervisor does not start delayed standby replicas once the cluster has been stopped", async () => {
   const { pool, unstarted, imminent, fire, settle } = deferringPool();
   settle();
   await pool.stopAll();
@@ -97,7 +97,7 @@ Deno.test("deferred standbys do not start in a cluster that was stopped meanwhil
   assert.deepEqual([unstarted(), imminent()], [standbys, []]);
 });
 
-Deno.test("the supervisor does not wait for a deferred standby that has crashed", () => {
+Deno.test("the supervisor stops waiting for a standby replica that crashed during start-up", () => {
   const { pool, imminent, fire, settle } = deferringPool();
   settle();
   fire((delayMs) => delayMs === standbyDelayMs(0));
@@ -105,7 +105,7 @@ Deno.test("the supervisor does not wait for a deferred standby that has crashed"
   assert.deepEqual(imminent(), standbys.filter((name) => name !== "scheduler-1"));
 });
 
-Deno.test("a held instance is killed, stays down through restarts and replacements, and starts when released", async () => {
+Deno.test("hold() kills a supervised component and keeps it down despite restarts and replace(), until it is released", async () => {
   const { pool, settle, fire } = deferringPool();
   settle();
   const kubelet = () => pool.statuses().find(({ kind }) => kind === "kubelet");

@@ -21,7 +21,7 @@ function assertAbout(ms: number | null, expectedMs: number): void {
   assert.ok(ms !== null && ms >= expectedMs && ms <= expectedMs + 3 * heartbeatMs, `${ms} is not about ${expectedMs}`);
 }
 
-Deno.test("Watchdog counts CPU time for a spinning process, so a busy machine gives it longer", () => {
+Deno.test("Watchdog measures a busy loop in CPU time, so a process with a tenth of a core gets ten times as long", () => {
   assertAbout(stuckAfterMs(running(), "R", 1), busyLoopLimitMs);
   assertAbout(stuckAfterMs(running(), "R", 0.1), 10 * busyLoopLimitMs);
   assert.equal(stuckAfterMs(running(), "R", 0), null);
@@ -42,7 +42,7 @@ Deno.test("Watchdog reports a process that waits for a disk, never kills it, and
   assert.equal(watchdog.check(() => assert.fail("a process that is heard is not sampled")).kind, "responsive");
 });
 
-Deno.test("Watchdog gives more time to a starting process, and after each restart", () => {
+Deno.test("Watchdog allows a longer hang timeout during start-up, and doubles it after each restart", () => {
   const starting = new Watchdog();
   starting.processStarted(false);
   assertAbout(stuckAfterMs(starting, "R", 1), 8 * busyLoopLimitMs);
@@ -54,7 +54,7 @@ Deno.test("Watchdog gives more time to a starting process, and after each restar
   }
 });
 
-Deno.test("Watchdog leaves an inherited process alone that has never sent a heartbeat", () => {
+Deno.test("Watchdog does not flag a process adopted from an earlier supervisor as hung until it has sent a heartbeat", () => {
   const watchdog = new Watchdog();
   watchdog.processStarted(true);
   assert.equal(stuckAfterMs(watchdog, "S", 0), null);

@@ -65,7 +65,7 @@ class Scratch {
 const missing = Deno.build.os === "linux" ? requires("tar") : "file trees need Linux";
 
 Deno.test(
-  skipIf(missing, "a backup gives back a volume's odd files, also to GNU tar, and leaves the rest out"),
+  skipIf(missing, "a backup preserves a volume's links, FIFOs and sparse files, is readable by GNU tar, omits logs"),
   async () => {
     using scratch = new Scratch();
     await scratch.sh(`
@@ -168,7 +168,7 @@ Deno.test(skipIf(missing, "walkTree() stays in a directory that a pod swaps for 
 });
 
 Deno.test(
-  skipIf(missing, "fingerprintTree() differs after a write that changes no time, as one through mmap"),
+  skipIf(missing, "fingerprintTree() changes when file content changes without an mtime change, as through mmap"),
   async () => {
     using scratch = new Scratch();
     await scratch.sh("mkdir -p volumes/a; echo 1 >volumes/a/db");
@@ -195,14 +195,14 @@ Deno.test("an extended attribute with = or % in its name survives a backup archi
   assert.deepEqual(found?.extended, extended);
 });
 
-Deno.test(skipIf(missing, "a symbolic link outside the volumes is not saved, and fails the save"), async () => {
+Deno.test(skipIf(missing, "a backup fails on a symlink among the cluster's files outside the volumes"), async () => {
   using scratch = new Scratch();
   await scratch.sh("mkdir -p from/config; ln -s ../../secret from/config/link");
   await assert.rejects(scratch.save(), /config\/link of the cluster's directory: it is a link/);
 });
 
 Deno.test(
-  skipIf(missing, "a backup omits what a pod has mounted in a node's root, but no volume's own disk"),
+  skipIf(missing, "a backup skips what pods mounted in a node's root, but includes a disk mounted as a volume"),
   async () => {
     using scratch = new Scratch();
     const mountPoints = ["data/kubelet-a/root/mnt/é", "volumes/a"];

@@ -43,7 +43,7 @@ function restoredPath(savedDirectory: string | null, annotations: object, field:
   return JSON.parse(fromUtf8(rewriter.rewrite(kv))).spec[field].path;
 }
 
-Deno.test("no restored PersistentVolume leads into the saved cluster's volumes, however its home was spelled", () => {
+Deno.test("a restore rewrites PersistentVolume paths from the old cluster directory to the new one, however they are spelled", () => {
   for (const saved of ["/old/a", "/old//a", "/old/./a/", null]) {
     for (const path of [`/old/a/volumes/${handle}`, `/old//a/volumes/${handle}`]) {
       assert.equal(restoredPath(saved, provisioned, "hostPath", path), `/new/b/volumes/${handle}`);
@@ -57,7 +57,7 @@ Deno.test("no restored PersistentVolume leads into the saved cluster's volumes, 
   );
 });
 
-Deno.test("a snapshot's version is that of its newest Node", () => {
+Deno.test("a snapshot's Kubernetes version is inferred from the highest kubeletVersion among its Nodes", () => {
   const rewriter = new ObjectRewriter(
     { savedDirectory: null, directory: "/b", isLocalNode: () => true, joined: null },
     plain,
@@ -89,7 +89,7 @@ const target = {
   joined: { node: "n", address: "192.0.2.1" },
 };
 
-Deno.test("a restore rewrites encrypted objects, encrypts them again, and gives every member the same bytes", () => {
+Deno.test("a restore decrypts, rewrites and re-encrypts objects, with identical bytes for every store member", () => {
   const rewriter = new ObjectRewriter(target, encrypting);
   const expected = { pod: /"Ready","status":"False"/, volume: /"\/new\/volumes\/own"/, node: /192\.0\.2\.1/ };
   for (const name of ["pod", "volume", "node"] as const) {
@@ -108,7 +108,7 @@ Deno.test("a restore fails on an object that it cannot read, and leaves other cl
   assert.equal(rewriter.rewrite({ key: utf8("/other/pods/p"), value } as KeyValue), value);
 });
 
-Deno.test("a save finds the images and volumes of encrypted objects, and fails on any value that no key decrypts", async () => {
+Deno.test("a backup finds the images and volumes that encrypted objects reference, and fails on an undecryptable value", async () => {
   using home = new ScratchHome({});
   const store = createLocalStore(platform);
   const read = async (file: string, pairs: readonly KeyValue[]) => {
@@ -125,7 +125,7 @@ Deno.test("a save finds the images and volumes of encrypted objects, and fails o
   store.close();
 });
 
-Deno.test("a save requires the archives of this machine's ready volume snapshots", async () => {
+Deno.test("a backup includes the archives of ready local VolumeSnapshots on this machine, and no others", async () => {
   using home = new ScratchHome({});
   const store = createLocalStore(platform);
   const content = (snapshotHandle: string, readyToUse: boolean, driver = "sauropod.dev/local") =>
@@ -144,7 +144,7 @@ Deno.test("a save requires the archives of this machine's ready volume snapshots
   assert.deepEqual(saved.volumes, [".snapshots/a.tar"]);
 });
 
-Deno.test("a restore removes the tokens of keys that the cluster does not trust from token Secrets, and no others", () => {
+Deno.test("a restore clears ServiceAccount token Secrets signed by an untrusted key, and leaves other Secrets unchanged", () => {
   const jwt = (kid: string) =>
     `${utf8(JSON.stringify({ kid })).toBase64({ alphabet: "base64url", omitPadding: true })}.a.b`;
   const secret = (token: string, type = "kubernetes.io/service-account-token") =>

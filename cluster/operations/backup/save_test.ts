@@ -10,7 +10,7 @@ import { replaceBackup, saveCluster } from "./save.ts";
 import { appendDocument, appendStream, verifyBackup, withFileAppender } from "./archive.ts";
 import { entryNames, formatVersion } from "./format.ts";
 
-Deno.test("saveCluster() refuses another file, the cluster's own directory and an external etcd, and changes nothing", async () => {
+Deno.test("saveCluster() refuses to overwrite a non-backup file, to write inside the cluster, or to save an external etcd", async () => {
   const store = { endpoints: ["tcp:127.0.0.1:1"], tls: false, clientCertificate: false };
   const files = { "a/cluster.json": specText("a"), "b/cluster.json": specText("b", { store }), "thesis.txt": "mine" };
   using home = new ScratchHome(files);
@@ -22,7 +22,7 @@ Deno.test("saveCluster() refuses another file, the cluster's own directory and a
   assert.deepEqual(home.files(), { ...files, "a/lifecycle.lock": "", "b/lifecycle.lock": "" });
 });
 
-Deno.test("saveCluster() refuses a cluster whose restore was interrupted, which may hold the older of two states", async () => {
+Deno.test("saveCluster() refuses to back up a cluster whose restore was interrupted", async () => {
   using home = new ScratchHome({ "a/cluster.json": specText("a"), "a/restore/outgoing/cluster.json": specText("a") });
   const request = { name: "a", path: `${home.path}/backup`, withImages: false };
   await assert.rejects(saveCluster(request, cliPlatform()), /restore of cluster "a" was interrupted/);
@@ -37,7 +37,7 @@ Deno.test("saveCluster() refuses a cluster with a damaged key, whose backup coul
   await assert.rejects(saveCluster(request, cliPlatform()), /damaged: pki\/ca.crt, pki\/ca.key/);
 });
 
-Deno.test("a killed save leaves the earlier backup or the new one, whole, and the next save succeeds", () => {
+Deno.test("a backup killed at any step leaves the old or the new backup file intact, and the next backup succeeds", () => {
   const path = `${homeDirectory()}/backup`;
   const save = ({ disk }: Platform, savedAt: string) =>
     replaceBackup(disk, path, `${path}.tmp`, () =>

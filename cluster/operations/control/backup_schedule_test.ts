@@ -89,7 +89,7 @@ Deno.test("a scheduled backup that hangs is reported after ten minutes, killed a
   assert.deepEqual([state.signals, state.spawned], [["SIGKILL"], 2]);
 });
 
-Deno.test("turning the schedule off kills a running save, and removes its temporary file and its report", async () => {
+Deno.test("disabling scheduled backups kills a running backup, and deletes its temporary file and its hang and failure markers", async () => {
   const { state, draft, readAt } = await hangingSchedule();
   assert.equal(await readAt(11 * 60_000, draft), "half");
   state.spec = { ...state.spec, backupSchedule: null };
@@ -99,7 +99,7 @@ Deno.test("turning the schedule off kills a running save, and removes its tempor
   assert.deepEqual([state.signals, state.spawned], [["SIGKILL"], 1]);
 });
 
-Deno.test("backupProblem() reports a hanging save and its paused containers, also once the schedule is off", async () => {
+Deno.test("backupProblem() reports a hung backup that left containers paused, even after scheduled backups are disabled", async () => {
   using _home = new ScratchHome({ "a/run/backup-hanging": "noon" });
   const problem = await backupProblem({ name: "a", clusterId: "c", backupSchedule: null }, hostPlatform.disk);
   assert.match(problem?.cause ?? "", /of noon has not finished.*paused/);

@@ -3,7 +3,7 @@ import { parseSpec } from "../../directory/spec_file.ts";
 import { ScratchHome, specText } from "../../testing.ts";
 import { directoryProblemOf } from "./displaced.ts";
 
-Deno.test("directoryProblemOf() does not mistake an unreadable spec for a deleted directory, for which it advises down", async () => {
+Deno.test("directoryProblemOf() reports a deleted cluster directory, but not one whose cluster.json is only unreadable", async () => {
   // A directory in the spec's place is unreadable for root too.
   using home = new ScratchHome({ "a/cluster.json/file": "" });
   const directory = `${home.path}/a`;

@@ -4,7 +4,7 @@ import { leases } from "../../../api/resources.ts";
 import { createFakeApi, VirtualTime } from "../../../client/testing.ts";
 import { withNodeLeasesRenewed } from "./node_leases.ts";
 
-Deno.test("withNodeLeasesRenewed() renews a node's Lease for as long as the work takes, and no longer", async () => {
+Deno.test("withNodeLeasesRenewed() keeps renewing Node Leases while its callback runs, and stops afterwards", async () => {
   const time = new VirtualTime();
   const { clock, timers } = time;
   const api = createFakeApi({ clock });

@@ -181,7 +181,7 @@ Deno.test("installCommand() uses the machine's package manager, and only names t
   assert.equal(installCommand("pasta", having()), "install passt");
 });
 
-Deno.test("parseOpenFilesLimit() takes the hard limit, to which a process may raise itself", () => {
+Deno.test("parseOpenFilesLimit() returns the hard limit on open files from /proc's limits, not the soft limit", () => {
   assert.equal(
     parseOpenFilesLimit("Max open files            1024                 524288               files     \n"),
     524_288,

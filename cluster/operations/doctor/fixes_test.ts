@@ -36,7 +36,7 @@ Deno.test("planFixes() changes nothing on a machine that lacks nothing", async (
 const ubuntu = { ...healthy, "/usr/lib/sysctl.d/10-apparmor.conf": `# comment\n${apparmor} = 1\n` };
 const profile = "/etc/apparmor.d/sauropod-unshare";
 
-Deno.test("planFixes() exempts one program from Ubuntu's restriction, for one user, and sets no sysctl", async () => {
+Deno.test("planFixes() lifts Ubuntu's AppArmor user namespace restriction for one user's copy of unshare, without a sysctl", async () => {
   const [write = "", ...others] = await commandsFor(machineWith({ ...ubuntu, [apparmorPath]: "1\n" }));
   assert.deepEqual(others, [
     `apparmor_parser --replace ${profile} || { rm ${profile}; echo 'Try --system-wide' >&2; exit 1; }`,
@@ -50,7 +50,7 @@ Deno.test("planFixes() exempts one program from Ubuntu's restriction, for one us
   );
 });
 
-Deno.test("planFixes() repeats the exemption only for another user, or if a part of it is missing", async () => {
+Deno.test("planFixes() reinstalls the AppArmor exemption only for a new user, or if its profile or binary is missing", async () => {
   const copy = (owner: string) => ({ [`/usr/local/libexec/sauropod/${owner}/unshare`]: "" });
   const count = async (files: Record<string, string>) =>
     (await planFixes(machineWith({ ...ubuntu, ...files }), ada)).length;
@@ -60,11 +60,11 @@ Deno.test("planFixes() repeats the exemption only for another user, or if a part
   }
 });
 
-Deno.test("planFixes() installs the program for every user when root names none", async () => {
+Deno.test("planFixes() installs the AppArmor-exempt unshare binary for all users when root names no user", async () => {
   assert.match((await commandsFor(machineWith(ubuntu), null)).at(-1) ?? "", /-g 0 -m 755 .*\/all\/unshare$/);
 });
 
-Deno.test("planFixes() lifts Ubuntu's restriction on request, also when `sysctl -w` has lifted it until the reboot", async () => {
+Deno.test("planFixes() with --system-wide persistently disables Ubuntu's user namespace restriction, even if off until reboot", async () => {
   const planned = (files: Record<string, string>) =>
     commandsFor(machineWith({ ...ubuntu, ...files }), ada, { systemWide: true });
   const file = `/etc/sysctl.d/zz-sauropod-${apparmor}.conf`;
@@ -76,7 +76,7 @@ Deno.test("planFixes() lifts Ubuntu's restriction on request, also when `sysctl 
   assert.deepEqual(await commandsFor(machineWith({ ...ubuntu, ...lifted })), []);
 });
 
-Deno.test("planFixes() opens port 80 only on request, and closes no lower one", async () => {
+Deno.test("planFixes() lowers ip_unprivileged_port_start to 80 only on request, and never raises it", async () => {
   const name = "net.ipv4.ip_unprivileged_port_start";
   const [path, file] = ["/proc/sys/net/ipv4/ip_unprivileged_port_start", `/etc/sysctl.d/zz-sauropod-${name}.conf`];
   const planned = (files: Record<string, string>) =>

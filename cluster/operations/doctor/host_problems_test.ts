@@ -26,7 +26,7 @@ Deno.test("doctor reports a full disk under a stopped cluster, and advises clust
   assert.match(await problemsOfStopped({ freeBytes: 0 }), /0 MB are free.*cluster start --name a$/);
 });
 
-Deno.test("lostVolumesProblem() names the bound volumes of this machine whose directories are gone, and no others", async () => {
+Deno.test("lostVolumesProblem() reports only this machine's bound PersistentVolumes whose directories are missing", async () => {
   using home = new ScratchHome({ "a/volumes/whole/file": "" });
   const volume = (name: string, phase: string, annotations = {}) => ({
     metadata: { annotations: { "pv.kubernetes.io/provisioned-by": "sauropod.dev/local", ...annotations } },

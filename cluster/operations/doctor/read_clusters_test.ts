@@ -4,7 +4,7 @@ import { cliPlatform } from "../../host/access/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
 import { readClusterFacts } from "./read_clusters.ts";
 
-Deno.test("doctor reports the remains of a killed join or leave as unfinished, not as damaged or absent", async () => {
+Deno.test("doctor reports a cluster directory left by an interrupted creation or removal as incomplete", async () => {
   using _home = new ScratchHome({
     "a/creation.json": '{"step":"prepare"}',
     "b/cluster.json.removed": specText("b"),

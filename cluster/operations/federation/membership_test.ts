@@ -5,7 +5,7 @@ import { ScratchHome, specText } from "../../testing.ts";
 import { unregisterMember } from "./departure.ts";
 import { registerMember } from "./membership.ts";
 
-Deno.test("federation join and leave do not mistake an ordinary cluster for the hub that it replaced while they waited for the lock", async () => {
+Deno.test("federation join and leave fail if the federation was replaced by an ordinary cluster while they awaited the lock", async () => {
   using _home = new ScratchHome({ "hub/cluster.json": specText("hub") });
   const former = parseSpec(specText("hub", { federation: { role: "hub", members: ["member1"] } }), "");
   const request = { name: "edge", access: { endpoints: [] } };

@@ -21,7 +21,7 @@ const stopped = {
   "a/volumes/claim/data": "precious",
 };
 
-Deno.test("createCluster() leaves the cluster of that name alone, whatever it refuses", async () => {
+Deno.test("createCluster() leaves the cluster of that name alone when it rejects a duplicate name or invalid options", async () => {
   using home = new ScratchHome(stopped);
   const refusals: readonly [Partial<UpRequest>, RegExp][] = [
     [{}, /already exists/],
@@ -35,7 +35,7 @@ Deno.test("createCluster() leaves the cluster of that name alone, whatever it re
   }
 });
 
-Deno.test("createCluster() leaves a cluster alone whose spec is damaged or lost", async () => {
+Deno.test("createCluster() refuses to overwrite a cluster whose cluster.json is corrupt or missing", async () => {
   const { "a/cluster.json": _, ...lost } = stopped;
   for (const files of [lost, { ...lost, "a/cluster.json": "{" }]) {
     using home = new ScratchHome(files);
@@ -54,14 +54,14 @@ Deno.test("createCluster() and removeCluster() do not touch a directory that is 
   assert.deepEqual(home.files(), files);
 });
 
-Deno.test("createCluster() removes what it made itself when a later step fails", async () => {
+Deno.test("createCluster() removes the new cluster's directory when a later creation step fails", async () => {
   using home = new ScratchHome({});
   const seed = () => Promise.reject(new Error("no seed"));
   await assert.rejects(createCluster(request, { ...options, seed }, cliPlatform()), /no seed/);
   assert.deepEqual(home.files(), { "slices.lock": "" });
 });
 
-Deno.test("resumeCluster() does not start a cluster whose first data was never written whole", async () => {
+Deno.test("resumeCluster() refuses to start a cluster whose creation failed before its initial data was written", async () => {
   using _home = new ScratchHome({});
   const seed = () => Promise.reject(new Error("no seed"));
   await assert.rejects(createCluster(request, { ...options, seed, retain: true }, cliPlatform()), /no seed/);
@@ -80,7 +80,7 @@ Deno.test("removeCluster() keeps the context of another home's cluster of the sa
   assert.deepEqual(home.files(), { kubeconfig });
 });
 
-Deno.test("a copy of a cluster's directory under another name is refused, because its files name the original", async () => {
+Deno.test("a renamed copy of a cluster's directory cannot be started, removed or overwritten", async () => {
   const copy = Object.entries(stopped).map(([path, text]) => [path.replace("a/", "copy/"), text]);
   const files = { ...stopped, ...Object.fromEntries(copy) };
   using home = new ScratchHome(files);
@@ -91,7 +91,7 @@ Deno.test("a copy of a cluster's directory under another name is refused, becaus
   assert.deepEqual(home.files(), files);
 });
 
-Deno.test("resumeCluster() names a damaged file, and removeCluster() removes the cluster all the same", async () => {
+Deno.test("resumeCluster() reports a corrupt cluster file by name, and removeCluster() still removes the cluster", async () => {
   for (
     const [file, reason] of [["creation.json", /Cannot read .*creation.json/], ["pki/a.crt", /pki\/a.crt/]] as const
   ) {

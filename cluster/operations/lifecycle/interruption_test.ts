@@ -40,7 +40,7 @@ async function stage(platform: Platform): Promise<void> {
   await fill(platform.disk, await createStagingDirectory("a", platform), "new");
 }
 
-Deno.test("a killed restore leaves all old data or all new data, and keeps the old until the cluster has started", () =>
+Deno.test("a restore killed at any step leaves all old or all new data, and keeps the old data until the cluster starts", () =>
   killAtEachStep({
     prepare: stage,
     act: (platform) => commitStaging("a", platform),
@@ -51,7 +51,7 @@ Deno.test("a killed restore leaves all old data or all new data, and keeps the o
     },
   }));
 
-Deno.test("a killed rollback of a restore leaves all old data or all new data", () =>
+Deno.test("a restore's rollback killed at any step leaves all old data or all new data", () =>
   killAtEachStep({
     prepare: (platform) => stage(platform).then(() => commitStaging("a", platform)),
     act: (platform) => revertDataSwap("a", platform),
@@ -63,7 +63,7 @@ Deno.test("a killed rollback of a restore leaves all old data or all new data", 
     },
   }));
 
-Deno.test("a killed clean-up after a restore leaves the new data", () =>
+Deno.test("a restore's clean-up killed at any step leaves the restored data intact", () =>
   killAtEachStep({
     prepare: (platform) => stage(platform).then(() => commitStaging("a", platform)),
     act: (platform) => removeRestoreLeftovers("a", quietly, platform),
@@ -73,7 +73,7 @@ Deno.test("a killed clean-up after a restore leaves the new data", () =>
     },
   }));
 
-Deno.test("a killed removal leaves the whole cluster, or remains that the next command may discard", () =>
+Deno.test("a cluster removal killed at any step leaves the whole cluster, or leftovers that the next command cleans up", () =>
   killAtEachStep({
     prepare: ({ disk }) => fill(disk, root, "old"),
     act: (platform) => markRemoved("a", platform.disk).then(() => removeDirectory("a", platform)),
@@ -85,7 +85,7 @@ Deno.test("a killed removal leaves the whole cluster, or remains that the next c
     },
   }));
 
-Deno.test("a killed creation leaves a cluster that start can finish, or remains that the next up may discard", () =>
+Deno.test("a cluster creation killed at any step leaves a cluster that can be started, or leftovers that up cleans up", () =>
   killAtEachStep({
     async act(platform) {
       using _lock = await claimDirectory("a", async () => {}, platform);

@@ -11,7 +11,7 @@ function joinDataOf(fields: Partial<ClusterSpec>): Record<string, string> {
   return found?.data ?? {};
 }
 
-Deno.test("a joining machine gets the cluster's version, and keeps it while other machines are upgraded", () => {
+Deno.test("a joining machine gets the cluster's Kubernetes version, and keeps it while other machines are upgraded", () => {
   const joined = { node: "n", number: 1, server: "192.0.2.1:6443", address: "192.0.2.2" };
   const spec = joinedMachineSpec(parseJoinData(joinDataOf({ kubernetesVersion: "1.34" })), {
     name: "a",
@@ -22,7 +22,7 @@ Deno.test("a joining machine gets the cluster's version, and keeps it while othe
   assert.equal(withSharedSettings(spec, published).kubernetesVersion, "1.34");
 });
 
-Deno.test("only a cluster of Kubernetes 1.36 publishes the key that earlier releases need to join", () => {
+Deno.test("join data uses the legacy key that earlier releases read only when the cluster runs Kubernetes 1.36", () => {
   assert.deepEqual(Object.keys(joinDataOf({ kubernetesVersion: "1.36" })), ["cluster"]);
   assert.deepEqual(Object.keys(joinDataOf({ kubernetesVersion: "1.37" })), ["versionedCluster"]);
 });

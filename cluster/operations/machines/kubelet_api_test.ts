@@ -4,7 +4,7 @@ import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import type { PeerIdentity, RequestContext } from "../../../platform/mod.ts";
 import { createMachineHandler } from "./kubelet_api.ts";
 
-Deno.test("a kubelet serves volumes only to the controller manager, and images without a registry to other nodes", async () => {
+Deno.test("a kubelet lets only the controller manager manage volumes, and serves only locally built images to other nodes", async () => {
   const stored = [["docker.io/library/built:1"], ["docker.io/library/pulled:1", "docker.io/library/pulled@sha256:1"]];
   const removed: string[] = [];
   const handler = createMachineHandler({

@@ -47,7 +47,7 @@ Deno.test("planMachines() gives each joining machine its own range, and each mac
   assert.deepEqual(asC.neighbours, [home, b]);
 });
 
-Deno.test("planMachines() uses VXLAN at both ends of each pair of machines in which one asks for it", () => {
+Deno.test("planMachines() tunnels with VXLAN in both directions between two machines if either one requests it", () => {
   const b = node("b", "10.64.237.0/24", "192.168.1.2");
   const asking = {
     ...b,
@@ -59,7 +59,7 @@ Deno.test("planMachines() uses VXLAN at both ends of each pair of machines in wh
   assert.deepEqual([null, "b", "c"].map(tunnelsOf), [["b"], ["worker-1", "c"], ["b"]]);
 });
 
-Deno.test("planMachines() routes nothing to a Node whose address or range would harm the other machines", () => {
+Deno.test("planMachines() adds no route to a Node with an invalid or reserved address, or an invalid pod CIDR", () => {
   const addresses = ["invalid", "", "127.0.0.1", "0.0.0.0", "224.0.0.1", "10.64.1.5", "192.168.1.2/8"];
   const ranges = ["10.64.0.0/16", "10.64.1.0/25", "10.64.240.0/24", "10.64.0.0/24"];
   const nodes = [
@@ -90,7 +90,7 @@ Deno.test("isServingCsrAllowed() approves a joined kubelet's serving CSR only fo
   assert.ok(!isServingCsrAllowed(node("b", "10.64.237.0/24"), own), "of the cluster's first machine");
 });
 
-Deno.test("ownsValidPodCidr() refuses a range that a Node has given itself to pose as another server", () => {
+Deno.test("ownsValidPodCidr() rejects a Node's pod CIDR that is outside the pod range or belongs to another Node", () => {
   const others = [node("worker-1", "10.64.1.0/24")];
   const has = (podCidr?: string) => ownsValidPodCidr(node("b", podCidr), [...others, node("b", podCidr)], "10.64");
   assert.ok(has("10.64.237.0/24"));
@@ -98,7 +98,7 @@ Deno.test("ownsValidPodCidr() refuses a range that a Node has given itself to po
   assert.deepEqual(foreign.filter(has), []);
 });
 
-Deno.test("sharedSpec() gives workers only the fields that are listed as settings", () => {
+Deno.test("sharedSpec() shares only allow-listed cluster settings with joined workers, and omits all other fields", () => {
   const settings = { clusterId: "id", slice: 64, timers: "fast", addOns: [], controlPlanes: 1 } as const;
   const spec = { ...settings, schedulerProfiles: [{ key: "secret" }], unlisted: "secret" };
   assert.deepEqual(sharedSpec(spec), settings);

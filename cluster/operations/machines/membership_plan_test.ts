@@ -62,14 +62,14 @@ function settle(roster: MachineRoster, view: ReturnType<typeof viewOf>): { steps
 const [a, b, c] = [machine("a", [0, 1, 2]), machine("b", [3]), machine("c", [4])];
 const three = rosterOf(machine("a", [0]), b, c);
 
-Deno.test("planMembership() makes the second machine a learner, and gives each of three machines one voter", () => {
+Deno.test("planMembership() adds a Raft learner on a second machine, and spreads the voters one each over three machines", () => {
   assert.deepEqual(settle(rosterOf(a, b), viewOf([0, 1, 2])).steps, ["add store-3"]);
   const { steps, roster } = settle(rosterOf(a, b, c), viewOf([0, 1, 2], [3]));
   assert.deepEqual(steps, ["add store-4", "promote store-3", "promote store-4", "remove store-1", "remove store-2"]);
   assert.deepEqual(roster.machines.map(({ members }) => members.map(({ number }) => number)), [[0], [3], [4]]);
 });
 
-Deno.test("planMembership() promotes nobody while one of three machines is down, and keeps a voter that is up", () => {
+Deno.test("planMembership() promotes no Raft learner while one of three machines is down, and removes dead voters first", () => {
   assert.deepEqual(settle(rosterOf(a, b, c), viewOf([0, 1, 2], [3, 4], [3])).steps, []);
   assert.deepEqual(settle(rosterOf(a, b, c), viewOf([0, 1, 2, 3, 4], [], [0])).steps, [
     "remove store-0",
@@ -77,20 +77,20 @@ Deno.test("planMembership() promotes nobody while one of three machines is down,
   ]);
 });
 
-Deno.test("planMembership() never promotes a machine whose join has not finished, and drops it at its deadline", () => {
+Deno.test("planMembership() never promotes the Raft learner of a machine still joining, and removes it when the join times out", () => {
   const { steps, roster } = settle(rosterOf(a, b, { ...c, state: "joining", deadline: 9_000 }), viewOf([0, 1, 2], [3]));
   assert.deepEqual(steps, ["add store-4", "remove store-4", "forget c"]);
   assert.deepEqual(roster.machines, [a, b]);
 });
 
-Deno.test("planMembership() transfers the store before the only voting machine leaves, and never to a machine that is down", () => {
+Deno.test("planMembership() promotes a Raft voter elsewhere before the only voting machine leaves, and waits if it is down", () => {
   const roster = rosterOf({ ...a, state: "leaving" }, b);
   assert.deepEqual(settle(roster, viewOf([0, 1, 2], [3], [3])).steps, []);
   const removals = [0, 1, 2].map((number) => `remove store-${number}`);
   assert.deepEqual(settle(roster, viewOf([0, 1, 2], [3])).steps, ["promote store-3", ...removals, "forget a"]);
 });
 
-Deno.test("planMembership() replaces a dead member by removing it first, and a healthy one by removing it last", () => {
+Deno.test("planMembership() removes a dead Raft member before adding its replacement, and a healthy one afterwards", () => {
   const roster = withRetiredMembers(rosterOf(machine("a", [0]), b, machine("c", [4, 5])), [4]);
   assert.deepEqual(settle(roster, viewOf([0, 3, 4], [], [4])).steps, [
     "remove store-4",
@@ -100,11 +100,11 @@ Deno.test("planMembership() replaces a dead member by removing it first, and a h
   assert.deepEqual(settle(roster, viewOf([0, 3, 4])).steps, ["add store-5", "promote store-5", "remove store-4"]);
 });
 
-Deno.test("planMembership() removes a learner that the roster does not list, and never such a voter", () => {
+Deno.test("planMembership() removes a Raft learner that is not in the machine list, but never an unlisted voter", () => {
   assert.deepEqual(settle(rosterOf(a), viewOf([0, 1, 2, 4], [3])).steps, ["remove store-3"]);
 });
 
-Deno.test("removalBlocker() and removableMachines() count the voters that are up", () => {
+Deno.test("removalBlocker() and removableMachines() allow removing a machine only if the live voters keep a Raft quorum", () => {
   assert.equal(removalBlocker(three, viewOf([0, 3, 4]), "a"), null);
   assert.equal(removalBlocker(three, viewOf([0, 3, 4], [], [4]), "c"), null);
   assert.match(removalBlocker(three, viewOf([0, 3, 4], [], [4]), "a") ?? "", /no quorum.* from c$/);
@@ -115,7 +115,7 @@ Deno.test("removalBlocker() and removableMachines() count the voters that are up
   assert.deepEqual(names(rosterOf(a, b), viewOf([0, 1, 2], [3])), ["b"]);
 });
 
-Deno.test("withRoster() adopts only a newer roster of its own cluster, and detects that its machine was removed", () => {
+Deno.test("withRoster() accepts only a newer machine list of the same cluster, and detects that this machine was removed", () => {
   const settings = { clusterId: "x", slice: 64, timers: "network" } as const;
   const own = {
     version: 2,

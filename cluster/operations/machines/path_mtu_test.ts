@@ -18,7 +18,7 @@ function probe(isLost: (packetBytes: number) => boolean): Promise<number | null>
   return findMtuLimit({ target: "tcp:192.0.2.1:443" }, deps);
 }
 
-Deno.test("findMtuLimit() reports a packet size that passes, and is not misled by a silent server or one lost packet", async () => {
+Deno.test("findMtuLimit() finds the path MTU by probing, and reports no limit for a silent server or one lost packet", async () => {
   for (const [mtu, expected] of [[1400, 1400], [1499, 1492], [1500, 1500], [Infinity, null], [0, null]] as const) {
     assert.equal(await probe((bytes) => bytes > mtu), expected);
   }

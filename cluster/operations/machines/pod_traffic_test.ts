@@ -24,7 +24,7 @@ function refusingNetwork() {
   } as unknown as Parameters<typeof connectToMachines>[2];
 }
 
-Deno.test("connectToMachines() shares one deadline between both kinds of route", async () => {
+Deno.test("connectToMachines() gives up within one overall deadline for direct routing and the VXLAN fallback", async () => {
   const deps = refusingNetwork();
   const options = { node: "own", deadline: 30_000, report() {} };
   await assert.rejects(connectToMachines(spec, options, deps), /does not pass between this machine and other/);
@@ -32,13 +32,13 @@ Deno.test("connectToMachines() shares one deadline between both kinds of route",
   assert.ok(now > 25_000 && now <= 30_000, `it gave up after ${now} ms`);
 });
 
-Deno.test("unreachableAfterStart() waits a few seconds for routes, and then names the machine", async () => {
+Deno.test("unreachableAfterStart() waits a few seconds for pod routes, then reports the machine that is still unreachable", async () => {
   const deps = refusingNetwork();
   assert.match((await unreachableAfterStart(spec, deps))?.cause ?? "", /and other \(192.0.2.2\)/);
   assert.ok(deps.clock.monotonic() >= 3_000 && deps.clock.monotonic() <= 7_000);
 });
 
-Deno.test("absentMachines() reports a NotReady machine and a deleted own Node, but no local node", () => {
+Deno.test("absentMachines() reports a NotReady remote machine and this machine's deleted Node, but ignores local workers", () => {
   const local: Node = { metadata: { name: "worker-1" }, spec: { podCIDR: `${podPrefix(spec)}.1.0/24` } };
   assert.deepEqual(absentMachines(spec, [other, local]), []);
   assert.match(absentMachines(spec, [{ ...other, status: {} }])[0]?.cause ?? "", /other \(192.0.2.2\) is NotReady/);

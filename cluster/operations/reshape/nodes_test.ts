@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { scaleHollowNodes, scaleWorkers } from "./nodes.ts";
 import type { ReconfigureContext } from "./reshaping.ts";
 
-Deno.test("a node's shape is refused before any change if the running supervisor would ignore it", async () => {
+Deno.test("adding nodes with custom resources is refused before any change if the running supervisor is too old for them", async () => {
   // The cast is safe, because the refusal comes before the other members are used.
   const reshaping = {
     spec: { name: "old", controlPlanes: 1, workers: 1, hollowNodes: 0 },

@@ -5,7 +5,7 @@ import { reserveRevision } from "./revision.ts";
 
 const at = (ms: number) => ({ ...hostPlatform, clock: { ...hostPlatform.clock, now: () => 1_800_000_000_000 + ms } });
 
-Deno.test("reserveRevision() starts above what an earlier restore handed out, in any home", async () => {
+Deno.test("reserveRevision() returns a store revision above any that an earlier restore used, even in another data directory", async () => {
   const inNewHome = async (saved: number, ms: number) => {
     using _home = new ScratchHome({});
     return await reserveRevision(saved, at(ms));

@@ -14,7 +14,7 @@ Deno.test("inUpgradeOrder() puts broken components first, then store members, se
   );
 });
 
-Deno.test("every injected fault but the pause of a component blocks an upgrade", () => {
+Deno.test("every injected fault blocks an upgrade, except a paused component", () => {
   const blocks = (verb: string, ...outages: Outage[]) =>
     blocksUpgrade({ faults: [{ owner: "user", verb, targets: [], lines: [], outages }] });
   assert.ok(blocks("kill", { scope: "node", name: "worker-1", state: "off" }));
