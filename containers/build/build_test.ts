@@ -15,7 +15,7 @@ function rootTest(name: string, fn: () => Promise<void>): void {
   Deno.test({ name: isRoot ? name : `${name} (skipped: only root gives files to others)`, ignore: !isRoot, fn });
 }
 
-rootTest("COPY puts files where docker puts them", () =>
+rootTest("COPY resolves destinations, wildcards, --chown and --chmod like Docker", () =>
   withBuilds(async (builds) => {
     await builds.write({ "a.txt": "a", "b.txt": "b", "src/x/y": "y", "src/.env": "-", "etc/passwd": "w:x:7:8::/:\n" });
     await Deno.symlink("../a.txt", `${builds.directory}/src/link`);
@@ -51,7 +51,7 @@ END
   }));
 
 rootTest(
-  "ADD unpacks archives with their owners, through the links that the image has",
+  "ADD unpacks tar archives with their file owners, and follows the image's directory symlinks",
   () =>
     withBuilds(async (builds) => {
       const base = tarOf([{ path: "usr/bin/sh", text: "sh", uid: 5 }, { path: "bin", kind: "link", link: "usr/bin" }]);
@@ -219,7 +219,7 @@ Deno.test("build errors name the Dockerfile line and a fix", () =>
   }));
 
 rootTest(
-  "COPY takes wildcards that match nothing, --parents, symbolic modes, and exclusions below its source",
+  "COPY supports wildcards that match nothing, --parents, symbolic --chmod modes and --exclude",
   () =>
     withBuilds(async (builds) => {
       await builds.write({ "p/a/package.json": "a", "p/b/c/package.json": "c", "p/a/notes.md": "n", "lock.json": "l" });

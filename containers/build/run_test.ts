@@ -97,7 +97,7 @@ RUN id -u; touch mine; echo $HOME
       match(await build.then(() => "", String), /called off/);
     }));
 
-  Deno.test("RUN mounts the context, stages and secrets, and keeps nothing of them", () =>
+  Deno.test("RUN --mount exposes the build context, other stages and secrets, and none of them ends up in the layer", () =>
     withBuilds(async (builds) => {
       await prepare(builds);
       await builds.write({ "src/a": "1\n", "src/hidden": "h" });

@@ -6,7 +6,7 @@ const of = (add: string[], drop: string[], held = all) => {
   return containerCapabilities({ privileged: false, add, drop }, held);
 };
 
-Deno.test("containerCapabilities() adds to and drops from the usual ones, ALL before single names", () => {
+Deno.test("containerCapabilities() applies add and drop to the default set, handling ALL before individual names", () => {
   equal(all.length, 41);
   deepEqual(of([], []).sort(), [...defaultCapabilities].sort());
   ok(of(["NET_ADMIN"], []).includes("NET_ADMIN"));
@@ -16,7 +16,7 @@ Deno.test("containerCapabilities() adds to and drops from the usual ones, ALL be
   deepEqual(containerCapabilities({ privileged: true, add: [], drop: ["ALL"] }, all), all);
 });
 
-Deno.test("containerCapabilities() gives only what the machine has, and refuses unknown names", () => {
+Deno.test("containerCapabilities() omits capabilities outside the host's bounding set, and rejects unknown names", () => {
   const held = boundingCapabilities("Name:\tx\nCapBnd:\t000001fffeffffff\nCapAmb:\t0\n");
   deepEqual(all.filter((name) => !held.includes(name)), ["SYS_RESOURCE"]);
   deepEqual(of(["SYS_RESOURCE"], ["ALL"], held), []);

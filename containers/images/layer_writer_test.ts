@@ -60,7 +60,7 @@ Deno.test("LayerWriter converts whiteouts to overlayfs's format, and keeps files
   assert.deepEqual([isOpaque(tree, "directory"), isOpaque(tree, "late")], [true, true]);
 });
 
-Deno.test("LayerWriter replaces an earlier entry of the same layer, including a whole directory", () => {
+Deno.test("LayerWriter lets a later tar entry replace an earlier one at the same path, even a whole directory", () => {
   const tree = unpack([
     { path: "a/b/c", text: "old" },
     { path: "a", kind: "link", link: "/etc" },
@@ -104,7 +104,7 @@ Deno.test("LayerWriter skips entries that need root when it runs as an ordinary 
   assert.deepEqual([...tree.readExtended("f").keys(), tree.stat("g")?.kind], ["user.x", "character"]);
 });
 
-Deno.test("LayerWriter either rejects a layer or writes only below paths that it has created", () => {
+Deno.test("LayerWriter never writes through a symlink or dot segment for random layers; it rejects them with TarError", () => {
   // The simulated tree throws another error when a path has a link, `.` or `..` on its way.
   const part = fc.constantFrom("a", "b", "..", ".", "", ".wh.a", ".wh.b", ".wh..wh..opq", ".wh...", ".wh.");
   const path = fc.array(part, { minLength: 1, maxLength: 4 }).map((parts) => parts.join("/"));

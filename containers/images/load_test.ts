@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dockerArchive, streamOf, tarOf, withStore } from "./testing.ts";
 
-Deno.test("ImageStore.load takes an archive of docker save, and finds the image by any of its names", async () => {
+Deno.test("ImageStore.load imports a `docker save` archive, and the image is then found by name, ID or ID prefix", async () => {
   const layers = [
     tarOf([{ path: "bin/", mode: 0o755 }, { path: "bin/app", text: "#!/bin/sh\n", mode: 0o755 }]),
     tarOf([{ path: "bin/.wh.app" }, { path: "etc/motd", text: "hello" }]),

@@ -119,7 +119,7 @@ simTest("two processes that pull one image at once fetch each of its parts once"
 });
 
 simTest(
-  "a machine that dies in the middle of a pull has no image then, and a whole one after the next pull",
+  "a crash during an image pull leaves no partial image, and the next pull completes",
   async (world) => {
     let wait = true;
     const registry = await simRegistry(world, "hub", async (request, answer) => {
@@ -139,7 +139,7 @@ simTest(
   },
 );
 
-simTest("ImageStore.pull takes what a mirror has, and the rest from the registry", async (world) => {
+simTest("ImageStore.pull uses a mirror if it has the image, and otherwise the registry", async (world) => {
   const mirror = await simRegistry(world, "mirror");
   const registry = await simRegistry(world, "hub");
   await push(mirror, { name: "library/old", layers });

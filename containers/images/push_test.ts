@@ -5,7 +5,7 @@ import { dockerArchive, streamOf, tarOf } from "./testing.ts";
 const layers = [tarOf([{ path: "a", text: "a".repeat(300_000) }]), tarOf([{ path: "b", text: "b" }])];
 const archive = dockerArchive({ name: "hub:5000/team/app:1", layers, architecture: "amd64" });
 
-simTest("ImageStore.push sends what the registry lacks, by the name that the image has", async (world) => {
+simTest("ImageStore.push uploads only the blobs that the registry lacks, and then the manifest", async (world) => {
   const sent: string[] = [];
   let failures = 1;
   await simRegistry(world, "hub", async (request, answer) => {

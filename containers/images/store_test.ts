@@ -14,7 +14,7 @@ async function directoriesOf(directory: string): Promise<number> {
   return (await Array.fromAsync(Deno.readDir(`${directory}/layers`))).filter((entry) => entry.isDirectory).length;
 }
 
-Deno.test("ImageStore.load gives a name to the newest image that has it, and keeps a shared layer once", async () => {
+Deno.test("ImageStore.load moves a tag to the most recently loaded image, and stores a shared layer once", async () => {
   await withStore(async (store, directory) => {
     const first = await load(store, { name: "app", layers: [base, tarOf([{ path: "v", text: "1" }])] });
     const second = await load(store, { name: "app", layers: [base, tarOf([{ path: "v", text: "2" }])] });
@@ -41,7 +41,7 @@ Deno.test("ImageStore.find unpacks an image again for a process with its own lay
   });
 });
 
-Deno.test("ImageStore.remove deletes an image's blobs, except those that are shared or held", async () => {
+Deno.test("ImageStore.remove deletes an image's blobs, except those that another image or a container uses", async () => {
   await withStore(async (store, directory) => {
     const one = await load(store, { name: "one", layers: [base, tarOf([{ path: "v", text: "1" }])] });
     await load(store, { name: "two", layers: [base, tarOf([{ path: "v", text: "2" }])] });
@@ -62,7 +62,7 @@ Deno.test("ImageStore.remove deletes an image's blobs, except those that are sha
   });
 });
 
-Deno.test("ImageStore.hold lets a container hold several images, but not a removed one", async () => {
+Deno.test("ImageStore.hold protects a container's images from deletion on disk, and rejects an image already removed", async () => {
   await withStore(async (store, directory) => {
     const images: StoredImage[] = [];
     for (const name of ["own", "volume"]) {
@@ -81,7 +81,7 @@ Deno.test("ImageStore.hold lets a container hold several images, but not a remov
   });
 });
 
-Deno.test("ImageStore.collect removes the least recently used first, and none that is young, held or in use", async () => {
+Deno.test("ImageStore.collect deletes least recently used images first, and spares recent ones and those in use", async () => {
   await withStore(async (store, directory) => {
     const images: StoredImage[] = [];
     for (const name of ["a", "b", "c", "d"]) {
@@ -102,7 +102,7 @@ Deno.test("ImageStore.collect removes the least recently used first, and none th
   });
 });
 
-Deno.test("a layer that writes into a directory without an entry for it keeps the lower layer's directory metadata", async () => {
+Deno.test("a layer that adds a file without its parent directory's tar entry keeps the lower layer's directory mode", async () => {
   await withStore(async (store) => {
     const below = tarOf([{ path: "tmp/", mode: 0o1777 }, { path: "opt/", kind: "link", link: "/" }]);
     const image = await load(store, {
@@ -115,7 +115,7 @@ Deno.test("a layer that writes into a directory without an entry for it keeps th
   });
 });
 
-Deno.test("a layer that an image has twice is mounted once, where it is uppermost", async () => {
+Deno.test("a layer that occurs twice in an image is mounted once, at its topmost position", async () => {
   await withStore(async (store) => {
     const [empty, other] = [tarOf([]), tarOf([{ path: "a" }])];
     const image = await load(store, { name: "app", layers: [empty, base, empty, other] });
@@ -138,7 +138,7 @@ Deno.test("ImageStore.save writes an archive that loads as the same image, under
   });
 });
 
-Deno.test("a store whose catalog is missing refuses to work and deletes nothing, until the catalog is back", async () => {
+Deno.test("an image store whose images.json is missing fails its operations and deletes nothing, until the file is back", async () => {
   await withStore(async (store, directory, open) => {
     await load(store, { name: "app", layers: [base] });
     await Deno.rename(`${directory}/images.json`, `${directory}/aside`);
@@ -162,7 +162,7 @@ Deno.test("ImageStore.save fails on a blob that does not match its digest", asyn
   });
 });
 
-Deno.test("a missing catalog is also noticed by a process that keeps its layers in another directory", async () => {
+Deno.test("a missing images.json is also detected when the layers were unpacked into another directory", async () => {
   await withStore(async (_, directory, open) => {
     await load(await open({ layers: "layers-by-range" }), { name: "app", layers: [base] });
     await Deno.remove(`${directory}/images.json`);

@@ -141,7 +141,7 @@ const unified = Deno.build.os !== "linux"
   ? undefined
   : cgroupMounts(Deno.readTextFileSync("/proc/self/mountinfo")).find(({ version }) => version === 2);
 if (unified !== undefined) {
-  containerTest("the eBPF device filter of cgroup v2 enforces the same, also on a v1 host", async (world) => {
+  containerTest("the cgroup v2 eBPF device filter allows only permitted devices, also on a v1 host", async (world) => {
     const directory = `${unified.at}/sauropod-test-${Deno.pid}`;
     Deno.mkdirSync(directory);
     try {

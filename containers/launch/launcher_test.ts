@@ -50,7 +50,7 @@ containerTest("Launcher.start gives runc's error for a program that cannot be st
   equal((await world.run(["true"])).exitCode, 0);
 });
 
-containerTest("Launcher.start does not report a script as missing when its interpreter is", async (world) => {
+containerTest("Launcher.start gives runc's exec error for a script whose interpreter is missing", async (world) => {
   const source = `${world.directory}/script`;
   await Deno.writeTextFile(source, "#!/bin/absent\n", { mode: 0o755 });
   const mounts: MountSpec[] = [
@@ -61,7 +61,7 @@ containerTest("Launcher.start does not report a script as missing when its inter
   }
 });
 
-containerTest("a container outlives its launcher; the next one writes to it and reads its exit code", async (world) => {
+containerTest("a container outlives its launcher, and a new one gets its stdin and exit code", async (world) => {
   const module = new URL("test_killed.ts", import.meta.url).pathname;
   const args = ["run", "--allow-all", "--no-check", "--quiet", module, world.directory, String(world.sandboxPid)];
   equal((await new Deno.Command(Deno.execPath(), { args }).output()).signal, "SIGKILL");
@@ -86,7 +86,7 @@ containerTest("a container and a sandbox with endsWithLauncher are killed with t
   await until(async () => await Deno.readTextFile(`/proc/${pid}/cmdline`).catch(() => "") === "");
 });
 
-containerTest("many containers start at once", async (world) => {
+containerTest("25 containers start concurrently, and each reports its own exit code", async (world) => {
   const ended = await Promise.all(Array.from({ length: 25 }, (_, index) => world.run(`exit ${index}`)));
   deepEqual(ended.map(({ exitCode }) => exitCode), [...ended.keys()]);
 });

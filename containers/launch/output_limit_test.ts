@@ -5,7 +5,7 @@ import { containerTest, openLauncher } from "./testing.ts";
 const maxOutputBytes = 64 * 1024;
 
 containerTest(
-  "a container's output stops growing at its limit, and goes on without loss once truncated",
+  "a container blocks when its output file is full, and resumes without loss once the file is truncated",
   async (world) => {
     const spec = world.spec(["seq", "1000000"], { maxOutputBytes });
     const path = `${spec.directory}/stdout`;
@@ -24,7 +24,7 @@ containerTest(
   },
 );
 
-containerTest("the last output of a container is kept, though its file is full", async (world) => {
+containerTest("a container's final output is kept even beyond the output size limit", async (world) => {
   const { stdout } = await world.run("head -c 20000 /dev/zero; echo last", { maxOutputBytes: 100 });
   equal(stdout.length, 20_005);
 });

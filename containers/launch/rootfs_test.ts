@@ -61,7 +61,7 @@ containerTest(
 );
 
 containerTest(
-  "a container's volumes are files and directories, writable, read-only, and read-only all the way down",
+  "a container can mount files and directories as writable, read-only or recursively read-only volumes",
   async (world) => {
     const data = `${world.directory}/data`;
     Deno.mkdirSync(`${data}/below`, { recursive: true });
@@ -84,7 +84,7 @@ containerTest(
 );
 
 containerTest(
-  "the layers of an image are one volume, read-only, and none of its links leads to the machine",
+  "an image volume merges the image's layers read-only, and its symlinks cannot reach host files",
   async (world) => {
     await showLayers(world, {});
   },
@@ -155,7 +155,7 @@ containerTest(
   },
 );
 
-containerTest("a container is in its cgroup, and reads its limits where programs look for them", async (world) => {
+containerTest("a container can read but not change its cgroup limits under /sys/fs/cgroup", async (world) => {
   const platform = { disk: createDisk(), timers: createTimers(), signal: world.launcher.signal };
   const cgroups = await openCgroups(platform, "sauropod-test");
   const group = await cgroups.create("sauropod-test/launch", { memoryLimitBytes: 64 << 20 });
@@ -175,7 +175,7 @@ containerTest("a container is in its cgroup, and reads its limits where programs
   }
 });
 
-containerTest("a container of the host's programs sees no other file of the host", async (world) => {
+containerTest("a container that runs the host's binaries cannot see its /home, /root or /etc/shadow", async (world) => {
   const file = `${world.directory}/private`;
   Deno.writeTextFileSync(file, "");
   const script =

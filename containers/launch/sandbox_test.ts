@@ -34,7 +34,7 @@ containerTest(
   { sharePid: true },
 );
 
-containerTest("the executable that enters a container is a sealed copy, not the host's file", async (world) => {
+containerTest("the container shim runs from a memfd copy, not from the host's executable", async (world) => {
   const { pid, shimPid, ended } = await world.launcher.start(world.spec(["sleep", "100"], { marks: { MARK: "1" } }));
   equal(Deno.readLinkSync(`/proc/${shimPid}/exe`), "/memfd:sauropod-shim (deleted)");
   equal(Deno.readTextFileSync(`/proc/${shimPid}/environ`), "MARK=1\0");

@@ -49,7 +49,7 @@ containerTest(
 );
 
 containerTest(
-  "Launcher.exec rejects the exit code of a command that is not there, and kill() ends one",
+  "Launcher.exec fails for a command that is not in PATH, and kill() ends a running command with 137",
   async (world) => {
     const { command, end } = await waiting(world);
     const missing = await world.launcher.exec({ ...command(""), argv: ["nosuch"] });
@@ -73,7 +73,7 @@ containerTest(
   },
 );
 
-containerTest("Launcher.exec gives a terminal, whose size can change and whose ^C interrupts", async (world) => {
+containerTest("Launcher.exec with a TTY supports resizing, and delivers Ctrl-C as SIGINT", async (world) => {
   const { command, end } = await waiting(world);
   const terminal = { rows: 33, columns: 111 };
   const script = "trap 'echo interrupted; exit 9' INT; tty; stty size; read line; stty size; while :; do sleep 1; done";
@@ -94,7 +94,7 @@ containerTest("Launcher.exec gives a terminal, whose size can change and whose ^
 });
 
 containerTest(
-  "Launcher.attachStdin writes to a container's input, again and again, until it is closed",
+  "Launcher.attachStdin can attach to a container's stdin repeatedly, until one attachment closes it",
   async (world) => {
     const spec = world.spec("cat; echo over", { stdin: true });
     const { ended } = await world.launcher.start(spec);

@@ -36,7 +36,7 @@ containerTest("an image whose /proc, /sys or /dev is a symbolic link is refused"
   }
 });
 
-containerTest("an image's VOLUME uncovers nothing of /proc, and hides no volume", async (world) => {
+containerTest("an image's VOLUME cannot make /proc writable, or hide a volume mounted below it", async (world) => {
   const data = withLinks(world, { link: "nowhere" });
   for (const path of ["/proc", "/proc/sys/kernel", "/alias"]) {
     const { stdout } = await world.run(`${printIfWritable(`/proc/${setting}`)}; ls /data/inner; touch /data/x`, {
@@ -49,13 +49,13 @@ containerTest("an image's VOLUME uncovers nothing of /proc, and hides no volume"
   }
 });
 
-containerTest("a volume at /dev cannot replace what masks the files of /proc", async (world) => {
+containerTest("a volume at /dev with a symlink named null cannot unmask the masked files of /proc", async (world) => {
   const mounts = [volume(withLinks(world, { null: `/proc/${setting}` }), "/dev")];
   const { stdout } = await world.run("stat -c %t:%T /proc/keys", { mounts });
   equal(stdout, "1:3\n");
 });
 
-containerTest("no path of a container leads into another process's root", async (world) => {
+containerTest("a container's cwd, mounts and exec cannot escape through /proc/PID/root", async (world) => {
   // It stands in for a container that is still starting, whose root is the host's.
   const other = world.spec(["sleep", "100"]);
   const { pid, ended } = await world.launcher.start(other);

@@ -10,7 +10,7 @@ function obstacle(): string | null {
 }
 
 Deno.test(
-  skipIf(obstacle(), "frame relays carry TCP between two user namespaces, and end with their links"),
+  skipIf(obstacle(), "the Ethernet relay between two user namespaces carries TCP, and exits when its link is gone"),
   async () => {
     const directory = await Deno.makeTempDir();
     const program = [Deno.execPath(), "run", "--allow-all", "--no-check", `${import.meta.dirname}/test_link_end.ts`];

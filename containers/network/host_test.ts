@@ -38,7 +38,7 @@ Deno.test("parseGatewayRoutes() reads routes by a gateway, and neither the defau
   fc.assert(fc.property(fc.string({ unit: "binary" }), (any) => void parseGatewayRoutes(any)), { seed: 1 });
 });
 
-Deno.test("overlaps() agrees with counting addresses, seeded", () => {
+Deno.test("overlaps() agrees with a comparison of first and last addresses for random CIDR pairs", () => {
   const range = fc.record({ start: fc.nat(0xffff), bits: fc.integer({ min: 16, max: 32 }) });
   fc.assert(
     fc.property(range, range, (a, b) => {

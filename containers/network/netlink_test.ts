@@ -19,7 +19,7 @@ Deno.test("decodeMessages() reads what encodeMessage() wrote, and refuses it cut
   );
 });
 
-Deno.test("commit() names the kernel's error", () => {
+Deno.test("commit() of an nftables batch throws with the errno name that the kernel returned", () => {
   const exchange = () => encodeMessage({ type: 2, flags: 0, head: u32(-1), attributes: [] });
   assert.throws(() => commit({ maxBytes: 4096, exchange }, emptyTable("t")), /refuses: EPERM/);
 });

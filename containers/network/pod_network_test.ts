@@ -38,7 +38,7 @@ function hex(calls: readonly NetworkCall[], label: string): string {
   return found.message.toHex();
 }
 
-Deno.test("callsFor() writes the kernel's own structures, byte by byte", () => {
+Deno.test("callsFor() encodes the netlink messages for a pod's veth pair, address and route byte for byte", () => {
   const calls = network.callsFor("10.64.1.7");
   const parts = [
     "84000000 1000 0506 00000000 00000000", // length, RTM_NEWLINK; REQUEST, ACK, EXCL, CREATE
@@ -64,7 +64,7 @@ Deno.test("callsFor() writes the kernel's own structures, byte by byte", () => {
   );
 });
 
-Deno.test("a node has the first address of its range, and interface names within the kernel's 15 characters", async () => {
+Deno.test("a node gets the first IP of its pod CIDR, and interface names fit the kernel's 15-character limit", async () => {
   assert.equal(network.nodeAddress, "10.64.1.1");
   const launcher = recorder();
   await createPodNetwork({ ...config, podCidr: "10.250.239.0/24" }, { launcher, disk }).release("10.250.239.254");

@@ -73,7 +73,7 @@ tested("the registry rejects a manifest with missing blobs, and invalid names", 
   assert.equal(await codeOf(await send("GET", "/v2/app/blobs/sha256:1")), "DIGEST_INVALID");
 });
 
-tested("localOnly() refuses other hosts' names and every Origin", async (_send, handler) => {
+tested("the local registry answers 403 to a non-loopback Host or any Origin header", async (_send, handler) => {
   const status = async (host: string, headers: Record<string, string> = {}) =>
     (await localOnly(handler)(new Request(`http://${host}/v2/`, { headers }), {} as RequestContext)).status;
   for (const host of ["localhost:5000", "127.0.0.1:5000", "[::1]", "kind.localhost:5000"]) {

@@ -7,7 +7,7 @@ import { decodeArm, decodeX86, run } from "./test_processor.ts";
 
 const processors: readonly CpuArchitecture[] = ["x86_64", "aarch64"];
 
-Deno.test("machineCode() matches, byte for byte, the instructions that are written beside it", () => {
+Deno.test("machineCode() disassembles to exactly the documented x86-64 and arm64 instructions", () => {
   for (const processor of processors) {
     const code = machineCode(processor);
     const decode = processor === "x86_64" ? decodeX86 : decodeArm;
@@ -22,7 +22,7 @@ Deno.test("machineCode() matches, byte for byte, the instructions that are writt
   }
 });
 
-Deno.test("machineCode() executes step rows on both architectures, with their arguments, results and jumps", () => {
+Deno.test("machineCode() runs a table of system calls with their arguments, results and jumps, on x86-64 and arm64", () => {
   for (const processor of processors) {
     const buffer = new Uint8Array(8);
     const first = new Call("openat", -100, "file", 0, 1n << 40n, 5, 6);

@@ -1,7 +1,7 @@
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { signalNumber } from "./signals.ts";
 
-Deno.test("signalNumber() knows signals as images name them, real-time ones too", () => {
+Deno.test("signalNumber() parses STOPSIGNAL names, numbers and real-time signals, and returns null for invalid ones", () => {
   const names = [
     "SIGTERM",
     "TERM",

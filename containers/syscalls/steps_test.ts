@@ -59,7 +59,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
   const missing = Deno.build.os !== "linux" ? "needs Linux" : isRunnable ? null : requires(`qemu-${processor}`);
   const test = (name: string, fn: () => Promise<void>) => Deno.test(skipIf(missing, `${processor}: ${name}`), fn);
 
-  test("a step that fails reports its name and error, and ends the process; tolerated errors do not", async () => {
+  test("a failing system call step reports its name and errno and exits, unless that errno is marked as tolerated", async () => {
     const outcome = await run(processor, (steps) => {
       steps.must("make what is there", "mkdirat", AT_FDCWD, "/tmp", 0o755);
       steps.unless("ENOENT", "EEXIST");
@@ -72,7 +72,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
     deepEqual(outcome, { code: failedStepExitCode, said: "went on\n", failure });
   });
 
-  test("SyscallListBuilder.fork() runs a child, and mustBeZero() reports what is in memory", async () => {
+  test("SyscallListBuilder.fork() runs steps in a child process, and mustBeZero() fails on its non-zero wait status", async () => {
     const outcome = await run(processor, (steps) => {
       const child = steps.fork("start a child", 0, () => {
         say(steps, "child\n");
@@ -87,7 +87,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
 }
 
 Deno.test({
-  name: "SyscallListBuilder.inHelper() shares results, thread() copies concurrently, and join() waits for it",
+  name: "SyscallListBuilder runs steps in a helper process that shares memory, and in a thread that join() waits for",
   ignore: Deno.build.os !== "linux", // qemu's user mode does not know such processes
   async fn() {
     const outcome = await run(Deno.build.arch, (steps) => {

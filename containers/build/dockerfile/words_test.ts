@@ -42,7 +42,7 @@ Deno.test("expandVariables() trims and replaces by patterns as bash does", () =>
   }
 });
 
-Deno.test("expandVariables() keeps the quotes of a heredoc", () => {
+Deno.test("expandVariables() substitutes variables in a heredoc without removing its quotes", () => {
   equal(expandVariables(`it's "\\"$X\\"" \\$X`, "\\", (name) => values[name], { keepsQuotes: true }), `it's ""x"" $X`);
 });
 

@@ -33,7 +33,7 @@ Deno.test("requests and limits become shares and quotas within the kernel's boun
   deepEqual(["2Mi", "1Gi", "64Ki", "2M", "../x"].map(hugePageFileSize), ["2MB", "1GB", "64KB", null, null]);
 });
 
-Deno.test("podCgroup() puts pods where the kubelet does", () => {
+Deno.test("podCgroup() builds a pod's cgroup path from the cluster, node, QoS class and pod UID", () => {
   equal(web, "sauropod/dev/w1/burstable/pod7a1f/c0ffee");
   const guaranteed = { uid: "1", qosClass: "Guaranteed" } as const;
   equal(podCgroup({ cluster: "dev", node: "w1", pod: guaranteed }), "sauropod/dev/w1/pod1");
@@ -128,14 +128,14 @@ Deno.test("Cgroups gives an ordinary user only the controllers that systemd has 
   deepEqual(cgroups.notes, [], "nothing is said of hugetlb, which no setting of systemd brings");
 });
 
-Deno.test("Cgroups: pods go into the cgroup that is delegated to the cluster, even where one above is writable", async () => {
+Deno.test("Cgroups creates pod cgroups in the cluster's delegated systemd unit, even if a parent cgroup is writable", async () => {
   for (const unit of [`${manager}/app.slice/sauropod-dev.scope`, "/system.slice/cluster.service"]) {
     const { cgroups } = await onMachine({ v2: all, own: `${unit}/${componentsCgroup}` });
     deepEqual(procsOf(await cgroups.create(web, {})), [`/sys/fs/cgroup${unit}/${web}/cgroup.procs`]);
   }
 });
 
-Deno.test("Cgroups: a terminal's processes may join cgroups of their user; limits are the containers' own", async () => {
+Deno.test("Cgroups started from a desktop terminal creates limited cgroups under the user's systemd manager", async () => {
   const terminal = `${manager}/app.slice/vte-spawn-1.scope`;
   const processes = new Map([[`/sys/fs/cgroup${terminal}`, [7, 8]], [`${mine}/init.scope`, [3]]]);
   const { fake, cgroups } = await onMachine({ v2: all, own: terminal, mine: [mine], processes });
@@ -165,7 +165,7 @@ Deno.test("Cgroups names a controller that systemd has not delegated, and the se
   equal(directories.length, 1);
 });
 
-Deno.test("Cgroups: an ssh login is outside the user's delegated subtree, and a systemd scope is inside it", async () => {
+Deno.test("Cgroups is unavailable from an ssh session's cgroup, and available inside a systemd user scope", async () => {
   const session = "/user.slice/user-1000.slice/session-3.scope";
   const processes = new Map([[`/sys/fs/cgroup${session}`, [7]]]);
   const { cgroups } = await onMachine({ v2: all, own: session, mine: [mine], processes });
@@ -176,7 +176,7 @@ Deno.test("Cgroups: an ssh login is outside the user's delegated subtree, and a 
   equal(inScope.cgroups.version, 2);
 });
 
-Deno.test("Cgroups: a service of its own with Delegate=yes makes room for its containers", async () => {
+Deno.test("Cgroups in a Delegate=yes service moves its own processes to a child cgroup, and creates containers beside it", async () => {
   const service = "/system.slice/cluster.service";
   const own = `/sys/fs/cgroup${service}`;
   const processes = new Map([[own, [7, 8]]]);
@@ -185,7 +185,7 @@ Deno.test("Cgroups: a service of its own with Delegate=yes makes room for its co
   deepEqual(procsOf(await cgroups.create(web, {})), [`${own}/${web}/cgroup.procs`]);
 });
 
-Deno.test("Cgroups reports missing permissions to the user, and everything else still works", async () => {
+Deno.test("Cgroups without write permission warns that pods run without limits, and its operations become no-ops", async () => {
   const { cgroups } = await onMachine({ v2: all, own: "/user.slice/session-3.scope", mine: [] });
   equal(cgroups.version, null);
   match(cgroups.notes.join(), /pods run without limits.*systemd user manager/);

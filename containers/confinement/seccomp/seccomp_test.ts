@@ -45,7 +45,7 @@ Deno.test("the runtimeDefault seccomp profile allows ordinary system calls, and 
   }
 });
 
-Deno.test("runtimeDefault follows the container's capabilities", () => {
+Deno.test("the runtimeDefault seccomp profile allows mount, bpf and unshare for a container with CAP_SYS_ADMIN", () => {
   const filter = compileSeccomp(runtimeDefault, admin);
   for (const name of ["mount", "bpf", "unshare", "clone3"]) equal(answer(filter, "x86_64", name), allow, name);
   equal(answer(filter, "x86_64", "clone", 0x1000_0011), allow);

@@ -35,7 +35,7 @@ function read(layers: readonly LayerFiles[], path: string): string | null {
   return bytes === null ? null : fromUtf8(bytes);
 }
 
-Deno.test("readFileFromLayers() sees what overlayfs shows: the upper file, no removed one, nothing below an opaque directory", () => {
+Deno.test("readFileFromLayers() follows overlayfs rules: the upper layer wins, and whiteouts and opaque directories hide files", () => {
   const base = layer({ "etc/passwd": { file: "old" }, "etc/group": { file: "group" }, "opt/a": { file: "a" } });
   const upper = layer({
     "etc/passwd": { file: "new" },
@@ -76,7 +76,7 @@ const files = layer({
 });
 const nothing = { groups: [], groupsPolicy: "Merge" } as const;
 
-Deno.test("resolveUser() takes USER in all its forms", () => {
+Deno.test("resolveUser() resolves an image's USER given as name, uid, name:group or uid:gid", () => {
   const of = (user: string) => Object.values(resolveUser(user, nothing, [files]));
   deepEqual(of(""), [0, 0, [0], "/root"]);
   deepEqual(of("nginx"), [101, 102, [102, 7], "/var/cache/nginx"]);
@@ -104,7 +104,7 @@ Deno.test("resolveUser() names a user or group that the image's passwd and group
   message("99999999999", "99999999999 is not a valid user or group ID: they range from 0 to 2147483647");
 });
 
-Deno.test("parsePasswd() and parseGroups() find every good line among any others", () => {
+Deno.test("parsePasswd() and parseGroups() parse a valid line that is surrounded by random garbage lines", () => {
   const noise = fc.array(fc.string(), { maxLength: 5 });
   const name = fc.stringMatching(/^[a-z_][a-z0-9_-]{0,20}$/);
   fc.assert(

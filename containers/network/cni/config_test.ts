@@ -6,7 +6,7 @@ const list = { cniVersion: "1.0.0", name: "pods", plugins: [bridge, { type: "por
 const parse = (value: unknown, file = "/etc/cni/net.d/10-pods.conflist") =>
   parseNetworkConfig(JSON.stringify(value), file);
 
-Deno.test("parseNetworkConfig() reads lists, single plug-ins of older files, and the newest version that both know", () => {
+Deno.test("parseNetworkConfig() parses CNI conflists and legacy single-plugin files, and picks the newest supported version", () => {
   deepEqual(parse(list), { name: "pods", version: "1.0.0", plugins: list.plugins, canCheck: true });
   const single = { ...bridge, cniVersion: "0.3.1", name: "old" };
   deepEqual(parse(single, "/x/a.conf"), { name: "old", version: "0.3.1", plugins: [single], canCheck: false });
