@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import { createLocalVolumes } from "./local_volumes.ts";
 
-Deno.test("local volume copies keep links, holes and modes, are made once, and leave nothing when they fail", {
+Deno.test("local volume clones and snapshots keep links, sparse files and modes, and leave nothing on failure", {
   ignore: Deno.build.os !== "linux",
 }, async () => {
   const platform = createDenoPlatform({ component: "test", logLevel: "error" });

@@ -25,7 +25,7 @@ function fakeInformer() {
   return { state, informer };
 }
 
-Deno.test("OwnWrites holds a key until the informer has seen its latest write, in whatever order the responses arrived", () => {
+Deno.test("PendingWrites reports a key as stale until the informer cache has seen the controller's latest write", () => {
   const { state, informer } = fakeInformer();
   const writes = new PendingWrites();
   assert.equal(writes.isSeen("k", 0), true);
@@ -38,7 +38,7 @@ Deno.test("OwnWrites holds a key until the informer has seen its latest write, i
   assert.equal(writes.isSeen("k", 1), true);
 });
 
-Deno.test("OwnWrites holds a key until a deleted uid is gone, replaced, or shows its deletionTimestamp", () => {
+Deno.test("PendingWrites reports a key as stale until the cache shows a deleted object gone, replaced or terminating", () => {
   for (const after of [undefined, { uid: "new" }, { uid: "old", deletionTimestamp: "x" }]) {
     const { state, informer } = fakeInformer();
     const writes = new PendingWrites();
@@ -51,7 +51,7 @@ Deno.test("OwnWrites holds a key until a deleted uid is gone, replaced, or shows
   }
 });
 
-Deno.test("OwnWrites gives up waiting after its time limit", () => {
+Deno.test("PendingWrites stops waiting for the informer cache after a timeout", () => {
   const { informer } = fakeInformer();
   const writes = new PendingWrites();
   writes.wrote("k", informer, "99", 1000);

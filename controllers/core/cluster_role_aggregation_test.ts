@@ -34,7 +34,7 @@ Deno.test("reconcileAggregation() empties a role whose sources are gone, and lea
   assert.equal(wanted(role("plain", [["get"]]), [stale]), undefined);
 });
 
-Deno.test("reconcileAggregation() gives roles that select each other the same rules whatever they hold now", () => {
+Deno.test("reconcileAggregation() drops stale rules from two aggregated ClusterRoles that select each other", () => {
   const source = role("c", [["get"]], { both: "true" });
   const [a, b] = [
     aggregate("a", "both", role("", [["list"]]).rules),
@@ -43,7 +43,7 @@ Deno.test("reconcileAggregation() gives roles that select each other the same ru
   for (const each of [a, b]) assert.deepEqual(wanted(each, [a, b, source]), source.rules);
 });
 
-Deno.test("reconcileAggregation() orders the aggregated rules by selector", () => {
+Deno.test("reconcileAggregation() orders an aggregated ClusterRole's rules by the order of its selectors", () => {
   const clusterRoleSelectors = [{ matchLabels: { first: "true" } }, { matchLabels: { second: "true" } }];
   const all = [role("a", [["get"]], { second: "true" }), role("b", [["list"]], { first: "true" })];
   assert.deepEqual(wanted({ aggregationRule: { clusterRoleSelectors } }, all), role("", [["list"], ["get"]]).rules);

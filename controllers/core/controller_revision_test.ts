@@ -71,7 +71,7 @@ Deno.test("syncRevisionHistory() renumbers the revision of a rolled-back templat
   assert.deepEqual(actions, [{ kind: "patch", info: controllerRevisions, object: old, patch: { revision: 5 } }]);
 });
 
-Deno.test("syncRevisionHistory() skips a name that another revision has, and counts the collision", () => {
+Deno.test("syncRevisionHistory() increments collisionCount and picks a new name if a ControllerRevision's name is taken", () => {
   const first = syncRevisionHistory(owner("a"), [], nobody).current.metadata?.name;
   const taken = (name: string) => name === first ? revision(name, "other", 1) : undefined;
   const { current, collisionCount } = syncRevisionHistory(owner("a"), [], taken);
@@ -81,7 +81,7 @@ Deno.test("syncRevisionHistory() skips a name that another revision has, and cou
   assert.deepEqual(again.actions, [], "found again by what it holds");
 });
 
-Deno.test("syncRevisionHistory() keeps the newest of equal revisions, reports the duplicates, and uses the name for a missing hash", () => {
+Deno.test("syncRevisionHistory() keeps the newest of identical ControllerRevisions, and adds its missing hash label", () => {
   const bare = revision("y", "a", 3);
   bare.metadata = { ...bare.metadata, labels: { app: "log" } };
   const { current, duplicates, actions } = syncRevisionHistory(owner("a"), [revision("x", "a", 1), bare], nobody);

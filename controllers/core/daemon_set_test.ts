@@ -317,7 +317,7 @@ Deno.test("a DaemonSet converges to one pod per eligible node after random node 
   }
 });
 
-Deno.test("reconcileDaemonSet() moves the pods of a duplicate revision and deletes it", () => {
+Deno.test("reconcileDaemonSet() relabels the pods of a duplicate ControllerRevision, and deletes the older duplicate", () => {
   const world = new DaemonSetSimulator(daemonSet(), threeNodes());
   world.settle();
   const [original] = world.revisions.values();

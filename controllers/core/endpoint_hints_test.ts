@@ -11,7 +11,7 @@ const nodesIn = (zones: string): Node[] =>
     status: { allocatable: { cpu: "2" }, conditions: [{ type: "Ready", status: "True" }] },
   }));
 
-Deno.test("assignTopologyHints() names a ready endpoint's own zone, and its node for PreferSameNode", () => {
+Deno.test("assignTopologyHints() hints each ready endpoint for its own zone, and also for its node with PreferSameNode", () => {
   const forZones = [{ name: "a" }];
   const wanted = {
     PreferClose: { forZones },

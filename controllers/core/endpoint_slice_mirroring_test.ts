@@ -20,7 +20,7 @@ function made(object: Endpoints): EndpointSlice[] {
   });
 }
 
-Deno.test("reconcileMirroring() makes one slice for each family of addresses, and then has nothing to do", () => {
+Deno.test("reconcileMirroring() mirrors Endpoints into one EndpointSlice per IP family, and is then a no-op", () => {
   const object = endpoints(["10.0.0.1", "10.0.0.1", "fd00::1"]);
   const slices = made(object);
   assert.deepEqual(slices.map(({ addressType, endpoints }) => [addressType, endpoints?.map((it) => it.addresses)]), [

@@ -52,7 +52,7 @@ class Slices {
   }
 }
 
-Deno.test("reconcileEndpointSlices() makes a slice that the proxy can use", () => {
+Deno.test("reconcileEndpointSlices() creates an EndpointSlice with the Service's labels, owner, ports and ready endpoints", () => {
   const slices = new Slices();
   slices.reconcile(service(), [pod(1)], new Map([["n", "zone-a"]]));
   assert.deepEqual(slices.all, [{
@@ -86,7 +86,7 @@ Deno.test("reconcileEndpointSlices() makes a slice that the proxy can use", () =
   }]);
 });
 
-Deno.test("reconcileEndpointSlices() keeps a placeholder, writes nothing twice, and ignores Services without a selector", () => {
+Deno.test("reconcileEndpointSlices() keeps one empty slice without pods, skips no-op writes, and ignores selectorless Services", () => {
   const slices = new Slices();
   slices.reconcile(service(), []);
   slices.reconcile(service(), []);
@@ -101,7 +101,7 @@ Deno.test("reconcileEndpointSlices() keeps a placeholder, writes nothing twice, 
   assert.equal(slices.writes, 2);
 });
 
-Deno.test("reconcileEndpointSlices() splits by how a named port resolves, and marks headless Services", () => {
+Deno.test("reconcileEndpointSlices() creates a slice per resolved number of a named port, and labels headless Services' slices", () => {
   const slices = new Slices();
   slices.reconcile(service({ clusterIP: "None" }), [pod(1), pod(2, 9090), pod(3)]);
   assert.deepEqual(
@@ -123,7 +123,7 @@ Deno.test("reconcileEndpointSlices() publishes unready pods only when the Servic
   assert.deepEqual(readyOf(service({ publishNotReadyAddresses: true }), [unready, finished]), [true]);
 });
 
-Deno.test("reconcileEndpointSlices() holds every pod once, in slices within the bound, over 200 random changes", () => {
+Deno.test("reconcileEndpointSlices() lists every pod exactly once, within the slice size limit, over 200 random changes", () => {
   const random = prng(11);
   const slices = new Slices();
   let pods: Pod[] = [];
@@ -141,7 +141,7 @@ Deno.test("reconcileEndpointSlices() holds every pod once, in slices within the 
   }
 });
 
-Deno.test("reconcileEndpointSlices() keeps the slices of a Service in deletion current, and makes no new one", () => {
+Deno.test("reconcileEndpointSlices() updates a terminating Service's existing slices, but creates no new one", () => {
   const going = { ...service(), metadata: { ...service().metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
   const slices = new Slices();
   slices.reconcile(going, [pod(1)]);

@@ -62,7 +62,7 @@ Deno.test("reconcileEndpoints() separates ready from unready addresses, sorts th
   assert.deepEqual(eager.subsets?.[0]?.addresses, [address(3), address(4)]);
 });
 
-Deno.test("reconcileEndpoints() makes a subset for each way in which pods name the ports", () => {
+Deno.test("reconcileEndpoints() creates one subset for each port number that a named targetPort resolves to", () => {
   const { subsets } = made([pod(1), pod(2, true, 9090), pod(3)]);
   assert.deepEqual(subsets?.map(({ addresses, ports }) => [ports?.[0]?.port, addresses?.map(({ ip }) => ip)]), [
     [8080, ["10.1.0.1", "10.1.0.3"]],
@@ -71,7 +71,7 @@ Deno.test("reconcileEndpoints() makes a subset for each way in which pods name t
   assert.equal(made([pod(1)], service({ ports: [{ port: 80, targetPort: "nowhere" }] })).subsets, undefined);
 });
 
-Deno.test("reconcileEndpoints() marks headless Services, which may have no ports", () => {
+Deno.test("reconcileEndpoints() labels a headless Service's Endpoints, and lists its addresses even without ports", () => {
   const { metadata, subsets } = made([pod(1)], service({ clusterIP: "None", ports: [] }));
   assert.deepEqual(metadata?.labels, { ...labels, "service.kubernetes.io/headless": "" });
   assert.deepEqual(subsets, [{ addresses: [address(1)] }]);
@@ -129,7 +129,7 @@ Deno.test("reconcileEndpoints() truncates addresses at the limit, keeping ready 
   );
 });
 
-Deno.test("reconcileEndpoints() lists a port once, with all the pods that serve it", () => {
+Deno.test("reconcileEndpoints() groups pods into subsets so that each port appears in only one subset", () => {
   const ports = [{ name: "web", port: 80, targetPort: "http" }, { name: "dns", port: 53 }];
   const portsAndPods = (...pods: Pod[]) =>
     made(pods, service({ ports })).subsets?.map((it) =>

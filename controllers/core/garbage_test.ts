@@ -65,7 +65,7 @@ Deno.test("reconcileGarbage() releases a foreground-deleted owner once no depend
   assert.deepEqual(decide({}, { deletionTimestamp: "x", finalizers: ["mine"] }, [blocking]), []);
 });
 
-Deno.test("reconcileGarbage() orphans by removing the owner references first, then the finalizer", () => {
+Deno.test("reconcileGarbage() handles an orphan deletion by removing dependents' ownerReferences, then the finalizer", () => {
   const deleting = { deletionTimestamp: "x", finalizers: ["orphan"] };
   const owned = dependent({ ownerReferences: [reference("p"), reference("other")] });
   assert.deepEqual(decide({}, deleting, [owned]), ["owners of d: other"]);

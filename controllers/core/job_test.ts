@@ -229,7 +229,7 @@ Deno.test("reconcileJob() ends early by successPolicy", () => {
   assert.equal(world.job.status?.conditions?.[0]?.message, "Matched rules at index 0");
 });
 
-Deno.test("reconcileJob() waits for a terminating pod only when podReplacementPolicy says so", () => {
+Deno.test("reconcileJob() delays replacing a terminating pod only with podReplacementPolicy: Failed", () => {
   for (const [podReplacementPolicy, pods] of [["TerminatingOrFailed", 2], ["Failed", 1]] as const) {
     const world = new JobSimulator({ podReplacementPolicy });
     world.rest();
@@ -254,7 +254,7 @@ Deno.test("reconcileJob() adopts matching pods, adds its finalizer, and ignores 
   assert.deepEqual(new JobSimulator({ managedBy: "example.com/other" }).decide().actions, []);
 });
 
-Deno.test("isOrphanedJobPod() is true for a pod whose Job is deleted, replaced or finished", () => {
+Deno.test("isOrphanedJobPod() is true for a pod whose Job was deleted or recreated with another UID", () => {
   const { job } = new JobSimulator({});
   assert.deepEqual([isOrphanedJobPod(job, "job"), isOrphanedJobPod(job, "old"), isOrphanedJobPod(undefined, "job")], [
     false,
@@ -344,7 +344,7 @@ function check(world: JobSimulator, truth: ReadonlyMap<string, "Succeeded" | "Fa
   assert.equal((status?.succeeded ?? 0) + succeeded.length + waiting.Succeeded, total.Succeeded, `${where}: successes`);
 }
 
-Deno.test("reconcileJob() does not count the pods that it stops for its success policy", () => {
+Deno.test("reconcileJob() does not count pods as failed when it terminates them because successPolicy is met", () => {
   const successPolicy = { rules: [{ succeededIndexes: "0" }] };
   const world = new JobSimulator({ completionMode: "Indexed", completions: 3, parallelism: 3, successPolicy });
   world.rest();

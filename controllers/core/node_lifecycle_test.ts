@@ -206,7 +206,7 @@ Deno.test("garbageCollectPods() removes pods of absent and out-of-service nodes,
   });
 });
 
-Deno.test("reconcileNode() lets the first matching toleration decide, even if a later one is shorter", () => {
+Deno.test("reconcileNode() uses a pod's first matching toleration for taint eviction, even if a later one is shorter", () => {
   const forEver: Toleration = { operator: "Exists" };
   const short: Toleration = { key: unreachable, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 };
   const pods = [pod("stays", [forEver, short]), pod("leaves", [short, forEver])];

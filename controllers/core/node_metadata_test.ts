@@ -7,7 +7,7 @@ Deno.test("nextTtlSeconds() grows with the cluster size, and does not flap at a 
   assert.deepEqual(sizes.map((size) => seconds = nextTtlSeconds(seconds, size)), [0, 0, 15, 15, 0, 300, 300, 0]);
 });
 
-Deno.test("reconcileNodeMetadata() writes the TTL and the deprecated labels once", () => {
+Deno.test("reconcileNodeMetadata() adds a Node's TTL annotation and beta.kubernetes.io labels, and is then a no-op", () => {
   const labels = { "kubernetes.io/os": "linux" };
   const wanted = { annotations: { "node.alpha.kubernetes.io/ttl": "0" }, labels: { "beta.kubernetes.io/os": "linux" } };
   const [action] = reconcileNodeMetadata({ metadata: { labels } }, 0).actions;

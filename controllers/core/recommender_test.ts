@@ -35,7 +35,7 @@ function recommended(history: History, ...containerPolicies: ContainerPolicy[]) 
     ?.containerRecommendations?.[0];
 }
 
-Deno.test("recommendationStatus() recommends 587m for 500m as upstream does, within the policy, and the same from a checkpoint", () => {
+Deno.test("the VPA recommender gives upstream's 587m for 500m of usage, obeys min and max, and restores from a checkpoint", () => {
   const history = aDayOf(() => ({ cpu: 500, memory: 1e6 }));
   const amounts = (cpu: string) => ({ cpu, memory: "250Mi" });
   assert.deepEqual(recommended(history), {
@@ -62,7 +62,7 @@ Deno.test("recommendationStatus() recommends 587m for 500m as upstream does, wit
   assert.equal(recommended(history), undefined);
 });
 
-Deno.test("recordUsage() keeps a one-minute peak of memory but not of CPU, and adds 20 % after an OOM kill", () => {
+Deno.test("the VPA recommender follows a one-minute spike of memory but not of CPU, and adds 20 % after an OOM kill", () => {
   const spiked = recommended(aDayOf((minute) => minute === 7 ? { cpu: 900, memory: 1.2e9 } : { cpu: 1, memory: 1 }));
   assert.deepEqual(spiked?.target, { cpu: "25m", memory: "1389197403" });
   const terminated = { reason: "OOMKilled", exitCode: 137, finishedAt: formatTime(start) };
@@ -95,7 +95,7 @@ Deno.test("recommendationStatus() reports why there is no recommendation, and cl
   assert.deepEqual(conditions?.map(({ message }) => message), ["no metrics"]);
 });
 
-Deno.test("UsageHistogram.percentile() is at most a bucket above that of the sorted samples, halved in weight each day", () => {
+Deno.test("the VPA histogram's percentile is within one bucket of the exact value, with weights halving each day", () => {
   for (let seed = 1; seed <= 50; seed++) {
     const random = prng(seed);
     // A spoilt checkpoint adds nothing.

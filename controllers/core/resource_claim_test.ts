@@ -4,7 +4,7 @@ import { formatTime } from "../../api/time.ts";
 import { allocatedFinalizer } from "../../api/resource_claims.ts";
 import { evictForTaints, reconcilePodClaims, releaseClaim } from "./resource_claim.ts";
 
-Deno.test("evictForTaints() waits for tolerationSeconds, and uses only the newest ResourceSlices of a pool", () => {
+Deno.test("device taint eviction waits for tolerationSeconds, and reads only a pool's newest ResourceSlices", () => {
   const effect = "NoExecute";
   const slice = (generation: number, taints: DeviceTaint[]): ResourceSlice => ({
     spec: { driver: "d", pool: { name: "p", generation, resourceSliceCount: 1 }, devices: [{ name: "x", taints }] },
@@ -27,7 +27,7 @@ Deno.test("evictForTaints() waits for tolerationSeconds, and uses only the newes
   assert.equal(after10s([], [hot, slice(2, [])]), undefined);
 });
 
-Deno.test("releaseClaim() removes the finalizer on top of the write that frees the devices", () => {
+Deno.test("releaseClaim() deallocates a ResourceClaim's devices first, and removes its finalizer after that write", () => {
   const status = { allocation: {}, reservedFor: [{ resource: "pods", name: "a", uid: "a" }] };
   const [freeing, releasing] = releaseClaim(
     { metadata: { finalizers: [allocatedFinalizer] }, spec: {}, status },
@@ -37,7 +37,7 @@ Deno.test("releaseClaim() removes the finalizer on top of the write that frees t
   assert.deepEqual([releasing.patch, releasing.followsLast], [{ metadata: { finalizers: [] } }, true]);
 });
 
-Deno.test("reconcilePodClaims() keeps part of both names in a long claim's name", () => {
+Deno.test("reconcilePodClaims() truncates both the pod name and the claim name in a long ResourceClaim generateName", () => {
   const resourceClaims = [{ name: "e".repeat(18), resourceClaimTemplateName: "t" }];
   const [action] = reconcilePodClaims({
     pod: { metadata: { name: "p".repeat(60) }, spec: { containers: [], resourceClaims } },

@@ -272,7 +272,7 @@ Deno.test("reconcileDeployment() with Recreate starts no new pod before the last
   assert.notEqual(controllerOf(world.active[0]?.metadata)?.uid, first?.metadata?.uid);
 });
 
-Deno.test("reconcileDeployment() reports ProgressDeadlineExceeded when nothing moves, and recovers", () => {
+Deno.test("reconcileDeployment() reports ProgressDeadlineExceeded for a stalled rollout, and clears it on completion", () => {
   const world = new World(deployment({ progressDeadlineSeconds: 10 }));
   for (let i = 0; i < 5; i++) {
     world.reconcileDeployment();
@@ -375,7 +375,7 @@ Deno.test("a Deployment scaled in the middle of a rollout converges and keeps wi
   }
 });
 
-Deno.test("reconcileDeployment() without a progress deadline has no Progressing, also while paused", () => {
+Deno.test("reconcileDeployment() sets no Progressing condition without a progress deadline, even while paused", () => {
   const world = new World(deployment({ progressDeadlineSeconds: 2 ** 31 - 1 }));
   world.settle();
   world.edit((spec) => spec.paused = true);

@@ -190,7 +190,7 @@ Deno.test("reconcileStatefulSet() reuses the revision of an earlier template, an
   deepEqual([...world.revisions.values()].map((each) => each.revision).sort(), [4, 5]);
 });
 
-Deno.test("reconcileStatefulSet() adopts orphans with its names and releases what no longer matches", () => {
+Deno.test("reconcileStatefulSet() adopts orphan pods with valid ordinal names, and releases pods whose labels stop matching", () => {
   const world = new StatefulSetSimulator(statefulSet({ replicas: 1 }));
   const orphan = (name: string): Pod => ({
     metadata: { name, namespace: "d", uid: name, labels: { app: "web" } },
@@ -211,7 +211,7 @@ Deno.test("reconcileStatefulSet() adopts orphans with its names and releases wha
   deepEqual(ownerOf("web-0"), []);
 });
 
-Deno.test("reconcileStatefulSet() makes claims before their pod, names them in its volumes, and keeps them", () => {
+Deno.test("reconcileStatefulSet() creates each PVC before its pod, mounts it, and retains it across a scale-down", () => {
   const world = new StatefulSetSimulator(statefulSet({ volumeClaimTemplates: [data] }));
   const { actions } = world.decide();
   deepEqual(
@@ -307,7 +307,7 @@ Deno.test("reconcileStatefulSet() only updates the status of a StatefulSet that 
   deepEqual(world.decide().actions.map(({ kind }) => kind), ["updateStatus"]);
 });
 
-Deno.test("reconcileStatefulSet() keeps order, partition and one pod an ordinal over random histories", () => {
+Deno.test("reconcileStatefulSet() respects pod order and the partition, with one pod per ordinal, under random changes", () => {
   for (let seed = 1; seed <= 60; seed++) {
     const random = prng(seed);
     const ordered = random.int(3) > 0;

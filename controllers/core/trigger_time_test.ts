@@ -11,7 +11,7 @@ function pod(name: string, second: number): Pod {
   };
 }
 
-Deno.test("nextTriggerTimeState() gives a Service's creation first, then the earliest change of readiness that is new", () => {
+Deno.test("the Endpoints last-change trigger time is the Service's creation, then the earliest new pod readiness change", () => {
   const service = { metadata: { uid: "1", creationTimestamp: at(3) } };
   const first = nextTriggerTimeState(undefined, service, [pod("a", 1)]);
   const second = nextTriggerTimeState(first, service, [pod("a", 1), pod("b", 6), pod("c", 5)]);

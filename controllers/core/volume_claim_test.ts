@@ -184,7 +184,7 @@ Deno.test("a provisioned PV whose PVC bound another PV is released only if its r
   assert.match(outcome("Retain"), /"claimRef":\{"uid":null/);
 });
 
-Deno.test("a claim takes a volume with fewer access modes before a smaller one", () => {
+Deno.test("a PVC prefers a PV with fewer access modes over a smaller PV", () => {
   const shared = volumeOf("shared", "2Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] });
   assert.match(words(decide(claimOf(), { candidates: [shared, volumeOf("plain", "9Gi")] }).actions).join(), /^plain /);
 });

@@ -67,7 +67,7 @@ Deno.test("a pre-provisioned VolumeSnapshotContent binds only to the snapshot th
   );
 });
 
-Deno.test("resolveSecretReference() lets a claim's name choose the Secret, but not its namespace", () => {
+Deno.test("resolveSecretReference() allows the PVC name template in a CSI Secret's name, but not in its namespace", () => {
   const tokens = { anywhere: { "pvc.namespace": "ns" }, inName: { "pvc.name": "kube-system" } };
   const found = (name: string, namespace: string) =>
     resolveSecretReference(
