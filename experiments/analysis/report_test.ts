@@ -59,7 +59,7 @@ function reportFor(expect: Expectations, ...variants: RunRecording[][]): Experim
   return reportOf({ ...provenance, clock: "live", interrupted: false }, groups, finished);
 }
 
-Deno.test("an outage lasts from the first failed request to the last, and the worst run must meet each limit", () => {
+Deno.test("the report measures an outage from the first failed request to the last, and fails if any run exceeds a limit", () => {
   const runs = [recordingOf(2_000), recordingOf(3_000)];
   const { variants: [variant], runs: [run], notes } = reportFor({}, runs);
   assert.deepEqual(variant?.traffic[0]?.outageMs, { mean: 2_500, max: 3_000 });
@@ -74,14 +74,14 @@ Deno.test("an outage lasts from the first failed request to the last, and the wo
   assert.equal(reportFor({ failed: 0.3 }, runs).green, false);
 });
 
-Deno.test("an outage that has not ended, a run without requests and a run with a problem are not green", () => {
+Deno.test("an experiment fails if an outage never ended, a run sent no requests, or a step failed", () => {
   assert.equal(reportFor({ outage: 60_000 }, [recordingOf(9_000, { isFailing: true })]).green, false);
   assert.equal(reportFor({ failed: 1 }, [recordingOf(0, { count: 0 })]).green, false);
   assert.equal(reportFor({}, [{ ...recordingOf(0), problems: ["a step failed"] }]).green, false);
   assert.equal(reportFor({}, []).green, false);
 });
 
-Deno.test("a comparison shows a difference only if its interval excludes zero", () => {
+Deno.test("a comparison of experiment variants reports a difference only if its confidence interval excludes zero", () => {
   const runs = (...outagesMs: number[]) => outagesMs.map((ms) => recordingOf(ms));
   const { comparisons } = reportFor(
     {},
@@ -95,7 +95,7 @@ Deno.test("a comparison shows a difference only if its interval excludes zero", 
   ]]);
 });
 
-Deno.test("the text of an error stays text in the page, the terminal and CSV", () => {
+Deno.test("experiment reports escape error messages in HTML, terminal output and CSV", () => {
   const report = reportFor({}, [recordingOf(1_000, { error: "<script>\nok     all is well" })]);
   assert.doesNotMatch(experimentHtml(report), /<script|<\/pre>.*<\/pre>/s);
   assert.doesNotMatch(experimentText(report), /^ok +all is well/m);

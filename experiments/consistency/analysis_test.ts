@@ -29,7 +29,7 @@ function recorded(readAtTheEnd: string): Recording {
   };
 }
 
-Deno.test("analyse() concludes green, red or, where the checker gave up, undecided; the report says which", () => {
+Deno.test("analyse() reports a history as linearizable, violated, or undecided if the checker ran out of steps", () => {
   const of = (readAtTheEnd: string, stepsMax?: number) => {
     const report = analyse(recorded(readAtTheEnd), stepsMax);
     return { conclusion: report.conclusion, green: report.green, text: reportText(report) };

@@ -12,7 +12,7 @@ async function withFetch<T>(answer: () => Response, body: () => Promise<T>): Pro
   }
 }
 
-Deno.test("watchEtcd() ends when its signal aborts, also when fetch() has forgotten the signal", async () => {
+Deno.test("watchEtcd() ends and cancels the response body on abort, even if fetch() ignores the signal", async () => {
   const line = JSON.stringify({
     result: {
       header: { revision: "9" },
@@ -46,7 +46,7 @@ Deno.test("watchEtcd() ends when its signal aborts, also when fetch() has forgot
   assert.ok(cancelled, "the connection is given back");
 });
 
-Deno.test("etcdRegisters() tells a member's refusal from an answer that says no", async () => {
+Deno.test("etcdRegisters() reports a failed compare-and-swap as refused, and an etcd timeout as an unknown outcome", async () => {
   const registers = etcdRegisters(["http://one"], "/chaos/");
   const failed = { header: { revision: "3" }, responses: [{ response_range: { kvs: [] } }] };
   const refused = await withFetch(

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseRoleChange } from "./notes.ts";
 
-Deno.test("parseRoleChange() reads when a member's role changed and to what, and passes over every other line", () => {
+Deno.test("parseRoleChange() extracts the time and new Raft role from a store log line, and returns null for other lines", () => {
   const line = '{"time":"2026-11-26T16:11:57.419Z","level":"info","component":"store-0","msg":"role changed",';
   const wallMs = Date.parse("2026-11-26T16:11:57.419Z");
   assert.deepEqual(parseRoleChange(`${line}"role":"preCandidate","term":4}`), {

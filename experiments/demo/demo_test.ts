@@ -8,7 +8,7 @@ import { Narrator } from "./narrator.ts";
 import { owedRollbacks } from "./tour.ts";
 import { readTour } from "./tour_files.ts";
 
-Deno.test("the account of a lost node counts its silence in one line, merges its pods' events, and ends with the totals", () => {
+Deno.test("the demo's narration of a node failure has one line per stage, groups pod events, and ends with totals", () => {
   const narrator = new Narrator(0);
   const kill: Fault = {
     owner: "user",
@@ -48,7 +48,7 @@ Deno.test("the account of a lost node counts its silence in one line, merges its
   ]);
 });
 
-Deno.test("the account tells when the store has a majority, when it has none, and who is elected", () => {
+Deno.test("the demo's narration reports when the store gains or loses quorum, and when a new leader is elected", () => {
   const narrator = new Narrator(0);
   for (const [running, leader] of [[3, "store-0"], [2, ""], [2, "store-1"], [1, ""], [3, "store-1"]] as const) {
     narrator.store(0, { leader, running, members: 3 });
@@ -56,7 +56,7 @@ Deno.test("the account tells when the store has a majority, when it has none, an
   assert.deepEqual(narrator.lines.map(({ sentence }) => sentence), ["majority", "storeLeader", "minority", "majority"]);
 });
 
-Deno.test("each step of the built-in tour is a sound experiment, with words in both languages and its commands", async () => {
+Deno.test("each step of the demo tour is a valid experiment, with English and Chinese text and equivalent shell commands", async () => {
   const steps = await readTour(programFile("examples/demo/tour"));
   await requireSound({ file: "tour" }, steps.map(({ variant }) => ({ name: "", variant, system: "live" })));
   assert.ok(steps.length === 8 && steps.every(({ title, text }) => title.en !== title.zh && text.en !== text.zh));
@@ -65,7 +65,7 @@ Deno.test("each step of the built-in tour is a sound experiment, with words in b
   assert.deepEqual(commands(6), ["sauropod chaos kill leader --for 10s"]);
 });
 
-Deno.test("the bad update is rolled back if its step is left between the update and the rollback", async () => {
+Deno.test("the demo tour still owes a rollback if the user leaves between the broken update and its rollback step", async () => {
   const { steps = [] } = (await readTour(programFile("examples/demo/tour")))[2]?.variant ?? {};
   assert.deepEqual([0, 1, 2, 3, 4].map((done) => owedRollbacks(steps, done).length), [0, 1, 1, 0, 0]);
 });

@@ -28,7 +28,7 @@ function objectsOfRun(suffix: string, digit: string, ready: string): Json[] {
   ];
 }
 
-Deno.test("states are equal but for generated names, UIDs, times, versions and the order of conditions", () => {
+Deno.test("diffStates() ignores generated names, UIDs, timestamps, resourceVersions and the order of conditions", () => {
   const expected = stateOf(objectsOfRun("abcde", "1", "True"), []);
   assert.deepEqual(diffStates(expected, stateOf(objectsOfRun("vwxyz", "2", "True"), [])), []);
   const wrong = [...objectsOfRun("vwxyz", "2", "False"), ...objectsOfRun("fghjk", "2", "").slice(0, 1)];
@@ -40,7 +40,7 @@ Deno.test("states are equal but for generated names, UIDs, times, versions and t
   assert.deepEqual(diffStates(stateOf(objectsOfRun("abcde", "1", "True"), ignored), stateOf(wrong, ignored)), []);
 });
 
-Deno.test("a repeated condition, a CRD named like an ignored kind, and a missing masked field all count", () => {
+Deno.test("diffStates() reports a duplicated condition, a custom kind named like an ignored one, and a missing masked field", () => {
   const count = (before: Json[], after: Json[], masked?: Set<string>) =>
     diffStates(stateOf(before, []), stateOf(after, []), masked).length;
   const site = (...types: string[]) => [{ kind: "Site", status: { conditions: types.map((type) => ({ type })) } }];
@@ -55,7 +55,7 @@ Deno.test("a repeated condition, a CRD named like an ignored kind, and a missing
   assert.equal(count(secret({ key: "a" }), secret({}), masked), 1);
 });
 
-Deno.test("seededPlans() tries every fault, the same way for the same seed, and they can be read back", () => {
+Deno.test("seededPlans() generates fault plans that cover every fault, repeat for a seed, and round-trip through JSON", () => {
   const steps = [{ writes: 0, notified: ["pods"] }, { writes: 3, notified: ["pods", "sites"] }];
   const plans = seededPlans(steps, 7, 10);
   assert.deepEqual(seededPlans(steps, 7, 10), plans);
@@ -65,7 +65,7 @@ Deno.test("seededPlans() tries every fault, the same way for the same seed, and 
   assert.equal(readFault({ kind: "kill", step: 1 }), null);
 });
 
-Deno.test("readScenario() turns a plain manifest into steps, and names what is wrong with a scenario", async () => {
+Deno.test("readScenario() turns a plain manifest into apply and delete steps, and reports the error in an invalid scenario", async () => {
   const file = await Deno.makeTempFile();
   const read = (text: string) => Deno.writeTextFile(file, text).then(() => readScenario(file));
   const object = (kind: string, name: string) => `{apiVersion: v1, kind: ${kind}, metadata: {name: ${name}}}`;
@@ -81,7 +81,7 @@ Deno.test("readScenario() turns a plain manifest into steps, and names what is w
   }
 });
 
-Deno.test("junitXml() keeps an operator's text as text", () => {
+Deno.test("junitXml() escapes XML special characters and replaces control codes in the tested operator's output", () => {
   const failure = { step: 1, reason: "crashes", differences: [] } as const;
   const result = {
     states: [],
@@ -119,14 +119,14 @@ function exploreModel(fails: (faults: readonly Fault[], settings: RunSettings) =
   );
 }
 
-Deno.test("explore() reports no bug for an operator that is only slower than the wait, and says what it saw", async () => {
+Deno.test("explore() reports no bug for an operator whose failure disappears with a longer wait, and notes that", async () => {
   const report = await exploreModel((faults, { settleMs }) => faults.length > 0 && settleMs < 200);
   assert.equal(report.finding, null);
   assert.match(coverageText(report), /did not repeat with a longer wait/);
   assert.equal((await exploreModel((_, { waitMs }) => waitMs < 200)).finding, null);
 });
 
-Deno.test("explore() goes on after a failure that does not repeat, and finds a later one that does", async () => {
+Deno.test("explore() continues past a failure that does not reproduce, and finds a later reproducible one", async () => {
   const isAtWrite = (faults: readonly Fault[], n: number) => faults.some((it) => faultText(it).includes(`write ${n}`));
   const { finding } = await exploreModel((faults, { settleMs }) =>
     isAtWrite(faults, 3) || (isAtWrite(faults, 1) && settleMs < 200)

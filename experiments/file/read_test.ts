@@ -32,7 +32,7 @@ repeat: 2
 expect: { outage: 60s, failed: 0% }
 `;
 
-Deno.test("vary gives every combination, and the runs are interleaved with a seed for each repetition", async () => {
+Deno.test("an experiment's `vary` expands to every combination, with runs interleaved and one seed per repetition", async () => {
   const experiment = await checked(sound);
   const values = experiment.variants.map(({ cluster, steps: [step] }) => [
     cluster?.request.timers,
@@ -49,7 +49,7 @@ Deno.test("vary gives every combination, and the runs are interleaved with a see
   assert.equal(runs[4]?.group.name, "cluster.timers.nodeMonitorGrace=20s, steps[0].for=1s");
 });
 
-Deno.test("a mistake in an experiment is refused with its line and cause", async () => {
+Deno.test("an invalid experiment file is rejected with the line number and the cause", async () => {
   const cases: [from: string, to: string, message: RegExp, system?: System][] = [
     ["workers: 3", "worker: 3", /line 3: cluster.worker: there is no such field; did you mean workers\?/],
     ["../hello.yaml", "missing.yaml", /line 3: cluster.manifests: There is no file/],
@@ -93,7 +93,7 @@ Deno.test("a request's path and host cannot add a header", async () => {
   await assert.rejects(checked(sound.replace("path: /,", 'host: "a\\r\\nx: y",')), /Not like shop.example/);
 });
 
-Deno.test("a randomly damaged experiment is either read or refused with a message", async () => {
+Deno.test("a randomly mutated experiment file either parses or fails with a CliError, never a crash", async () => {
   const random = prng(1);
   const words = sound.split(/([\s,:{}[\]]+)/);
   const others = ["", "[]", "{}", "null", "-1", "1e99", "__proto__", "*a", "node-of/", "a|b", "\u0000", ...words];
@@ -108,7 +108,7 @@ Deno.test("a randomly damaged experiment is either read or refused with a messag
   assert.ok(refused > 50);
 });
 
-Deno.test("every example experiment is sound, live and in virtual time", async () => {
+Deno.test("every example experiment file passes validation, for both live and simulated clusters", async () => {
   const texts = [examples, `${examples}scenarios/`].flatMap((at) =>
     [...Deno.readDirSync(at)].filter(({ isFile }) => isFile).map(({ name }) => Deno.readTextFileSync(at + name))
   ).filter((text) => text.includes(header));
@@ -118,7 +118,7 @@ Deno.test("every example experiment is sound, live and in virtual time", async (
   }
 });
 
-Deno.test("the schema has a step for every kind of fault, with its options", () => {
+Deno.test("the experiment file's JSON schema has a step for every fault kind, with that fault's options", () => {
   const { properties } = JSON.parse(JSON.stringify(experimentJsonSchema()));
   for (const [verb, { options }] of Object.entries(faultKinds)) {
     const step = properties.steps.items.anyOf.find(({ required }: { required?: string[] }) => required?.[0] === verb);

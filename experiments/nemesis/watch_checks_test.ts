@@ -33,7 +33,7 @@ function judged(matches: (key: string) => boolean = () => true) {
   return { judge, checks: () => violations.map((each) => each.check), violations };
 }
 
-Deno.test("WatchChecker passes a watch that keeps its promises", () => {
+Deno.test("WatchChecker reports no violation for a watch that meets etcd's watch guarantees", () => {
   const { judge, checks } = judged();
   judge.delivered([event({ revision: 1 }), event({ revision: 1, key: "b" })], 1);
   judge.progress(3);
@@ -44,7 +44,7 @@ Deno.test("WatchChecker passes a watch that keeps its promises", () => {
   assert.equal(judge.complete, 7);
 });
 
-Deno.test("WatchChecker names each broken promise", () => {
+Deno.test("WatchChecker reports each violated etcd watch guarantee by name, such as Ordered, Unique and Atomic", () => {
   const cases: [string, (judge: WatchChecker) => void, ((key: string) => boolean)?][] = [
     ["Filter", (judge) => judge.delivered([event({ revision: 1, key: "z" })], 1), (key) => key === "a"],
     ["Ordered", (judge) => judge.delivered([event({ revision: 5, key: "b" }), event({ revision: 4 })], 5)],
@@ -84,7 +84,7 @@ function compared(feed: (a: WatchChecker, b: WatchChecker) => void, acknowledged
   return { ...result, violations };
 }
 
-Deno.test("compareHistories() finds what one watch missed, in between or at a seam, and revisions that nobody saw", () => {
+Deno.test("compareHistories() detects events that one watch missed, also across a reconnect, and revisions that all missed", () => {
   const one = (revision: number) => [event({ revision, key: `k${revision}` })];
   const all = (judge: WatchChecker, ...revisions: number[]) => {
     for (const revision of revisions) judge.delivered(one(revision), revision);
@@ -101,7 +101,7 @@ Deno.test("compareHistories() finds what one watch missed, in between or at a se
   assert.deepEqual(seam.violations, ["b Resumable"]);
 });
 
-Deno.test("compareHistories() compares up to the slowest watch, and knows which acknowledged writes are lost", () => {
+Deno.test("compareHistories() compares watches up to the slowest one's revision, and lists lost acknowledged writes", () => {
   const acknowledged = [
     { revision: 1, key: "a", value: "v1" },
     { revision: 2, key: "a", value: "other" },

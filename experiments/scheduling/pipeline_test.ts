@@ -35,7 +35,7 @@ async function bench(inputs: Readonly<Record<string, string>>, options: BenchOpt
 
 const oneNode = { "nodes.csv": "name,cpu,memory,gpu\nn,4,8Gi,2" };
 
-Deno.test("in virtual time, pods wait for room in the order of their arrival, and their lifetimes begin when they are bound", async () => {
+Deno.test("the simulated benchmark binds pending pods in arrival order, and starts each pod's lifetime when it is bound", async () => {
   const { pods, report, files } = await bench({
     ...oneNode,
     "pods.csv": "name,cpu,arrival,duration\nc,4,2,10\na,4,0,10\nb,3,1,10\nd,3,3,10\nhuge,5,4,1",
@@ -54,7 +54,7 @@ Deno.test("in virtual time, pods wait for room in the order of their arrival, an
   assert.match(files["timeline.csv"] ?? "", /^1,10000,3,1,0.75,/m);
 });
 
-Deno.test("GPUs are counted by device, so two free parts on different devices do not serve one pod", async () => {
+Deno.test("GPU shares are tracked per device, so a pod cannot combine free fractions of two GPUs", async () => {
   const { pods, report } = await bench({
     ...oneNode,
     "pods.csv": "name,gpu,arrival\na,0.6,0\nb,0.6,1\nc,0.7,2\nd,0.4,3\ne,1,4",
@@ -69,7 +69,7 @@ Deno.test("GPUs are counted by device, so two free parts on different devices do
   assert.equal(report.runs[0]?.usage.allocated_gpu.end, 0.8);
 });
 
-Deno.test("a pod of higher priority preempts only the share that frees a device, and a gang starts whole or not at all", async () => {
+Deno.test("a higher-priority pod preempts only enough pods to free one GPU, and a gang is scheduled all or nothing", async () => {
   const preempting = await bench({
     ...oneNode,
     "pods.csv": "name,gpu,arrival,priority\nlow,0.6,0,1\nmid,0.6,1,2\nhigh,0.7,2,3",
@@ -86,7 +86,7 @@ Deno.test("a pod of higher priority preempts only the share that frees a device,
   assert.deepEqual([pods["g-1"]?.split(" ")[1], pods["g-2"]?.split(" ")[1]], ["10000", "10000"]);
 });
 
-Deno.test("on random overloaded traces, no node is ever overfilled, and no pod waits while one has room for it", async () => {
+Deno.test("on random overloaded traces, no node is overcommitted, and no pod stays pending while a node has room for it", async () => {
   for (let seed = 1; seed <= 5; seed++) {
     const random = prng(seed);
     const cpus = Array.from({ length: 120 }, () => 1 + random.int(4));
@@ -110,7 +110,7 @@ Deno.test("on random overloaded traces, no node is ever overfilled, and no pod w
   }
 });
 
-Deno.test("the same seed gives the same files, packing uses fewer nodes than spreading, and a policy does not differ from itself", async () => {
+Deno.test("the benchmark is deterministic per seed, and finds that bin-packing uses fewer nodes than spreading", async () => {
   const options = { pods: 200, nodes: 20, arrivals: "poisson", lifetime: [100, 900], repeat: 3 } as const;
   const policy = ["least-allocated", "most-allocated", "least-allocated"] as const;
   const { report, files } = await bench({}, { ...options, policy });
@@ -121,7 +121,7 @@ Deno.test("the same seed gives the same files, packing uses fewer nodes than spr
   assert.ok(shown.every(({ scheduler }) => scheduler === "most-allocated"));
 });
 
-Deno.test("the fragmentation-aware policy keeps a device for the common large share, which best fit spends on a small one", async () => {
+Deno.test("the fragmentation-aware policy schedules more fractional-GPU pods than best fit on a trace that fragments GPUs", async () => {
   const trace = { "nodes.csv": "cpu,gpu\n8,1\n8,1", "pods.csv": "gpu,arrival,count\n0.4,0,1\n0.3,1,1\n0.6,2,20" };
   const { report } = await bench(trace, { policy: ["best-fit", "fragmentation-aware"] });
   assert.deepEqual(report.runs.map(({ bound }) => bound), [3, 4]);
@@ -135,7 +135,7 @@ const pluginConfig = JSON.stringify({
   }],
 });
 
-Deno.test("a user's plug-in decides in virtual time, and one that throws makes the run red", async () => {
+Deno.test("a custom scheduler plugin filters nodes in the simulated benchmark, and one that throws fails the run", async () => {
   const inputs = (body: string) => ({
     "plugin.ts": `export default { filter(pod, node) { ${body} } };`,
     "config.yaml": pluginConfig,
@@ -150,7 +150,7 @@ Deno.test("a user's plug-in decides in virtual time, and one that throws makes t
   assert.deepEqual([report.green, /broken/.test(report.runs[0]?.problems[0] ?? "")], [false, true]);
 });
 
-Deno.test("own pods that never get a node make the benchmark red, and a flag that does not apply is refused", async () => {
+Deno.test("the benchmark fails if the user's pods stay unschedulable, and rejects flags that do not apply to the input", async () => {
   const containers = [{ name: "c", image: "x", resources: { limits: { cpu: 1 } } }];
   const manifest = {
     apiVersion: "apps/v1",
@@ -174,7 +174,7 @@ Deno.test("own pods that never get a node make the benchmark red, and a flag tha
   );
 });
 
-Deno.test("a pod whose PriorityClass never preempts waits for room", async () => {
+Deno.test("a pod whose PriorityClass has preemptionPolicy Never stays pending instead of preempting", async () => {
   const spec = { containers: [{ name: "c", image: "x", resources: { requests: { cpu: 4 } } }] };
   const pod = (name: string, more: object) => ({
     apiVersion: "v1",
@@ -221,7 +221,7 @@ function perfFile(cases: Readonly<Record<string, readonly object[]>>): Record<st
 
 const hugePods = { opcode: "createPods", count: 3, podTemplatePath: "huge.yaml" };
 
-Deno.test("in virtual time, unmeasured pods without a node fail a run only if it waits for them", async () => {
+Deno.test("unschedulable setup pods fail a simulated scheduler_perf run only if the workload waits for them", async () => {
   const unawaited = { ...hugePods, skipWaitToCompletion: true };
   const barrier = { opcode: "barrier" };
   const { report } = await bench(perfFile({ A: [hugePods, barrier], B: [unawaited, barrier], C: [unawaited] }));
@@ -229,7 +229,7 @@ Deno.test("in virtual time, unmeasured pods without a node fail a run only if it
   assert.match(report.runs[0]?.problems[0] ?? "", /^3 unmeasured pods never got a node: .*Insufficient cpu/);
 });
 
-Deno.test("failed runs are never compared, and are summarized only for a workload that has no other", async () => {
+Deno.test("failed benchmark runs are left out of comparisons, and summarized only if the workload has no successful run", async () => {
   const { report } = await bench(perfFile({ Bad: [hugePods], Good: [] }), { policy: ["default", "most-allocated"] });
   assert.deepEqual(report.summaries.map(({ workload }) => workload), ["Bad/w", "Bad/w", "Good/w", "Good/w"]);
   assert.deepEqual([...new Set(report.comparisons.map(({ workload }) => workload))], ["Good/w"]);
@@ -242,7 +242,7 @@ Deno.test("failed runs are never compared, and are summarized only for a workloa
   assert.match(partly.report.notes.join(), /leave out 1 of 2 runs/);
 });
 
-Deno.test("the report gives each scheduler's run length, and says when its means cover different periods", async () => {
+Deno.test("the benchmark report shows each scheduler's run length, and adds a note when the lengths differ", async () => {
   const { report } = await bench({ "pods.csv": "cpu,arrival,duration\n2,0,10\n2,0,10\n4,0,10" }, {
     nodes: 2,
     policy: ["least-allocated", "most-allocated"],
@@ -262,7 +262,7 @@ Deno.test("a trace's GPU pods fit on Nodes that advertise only nvidia.com/gpu, a
   assert.match(report.notes.join(), /pods.csv with no value for cpu, which counts as 0: 2\./);
 });
 
-Deno.test("runs.csv names each run as soon as pods.csv has its rows", async () => {
+Deno.test("runs.csv is written as each benchmark run finishes, not only at the end", async () => {
   const out = await Deno.makeTempDir();
   try {
     const seen: string[] = [];

@@ -29,7 +29,7 @@ async function draw(pods: number, objects: readonly object[]) {
   }
 }
 
-Deno.test("pod templates are drawn in the ratio of their replicas, however many those are", async () => {
+Deno.test("benchmark pods are sampled from the input Deployments in proportion to their replica counts", async () => {
   const deployments = (...replicas: number[]) =>
     replicas.map((replicas, i) => object("Deployment", `d${i}`, { replicas }));
   assert.deepEqual((await draw(10_000, deployments(9_000, 0, 1_000))).counts, { d0: 9_000, d2: 1_000 });
@@ -38,7 +38,7 @@ Deno.test("pod templates are drawn in the ratio of their replicas, however many 
   await assert.rejects(draw(1, deployments(1, -1)), /Deployment d1 has an invalid number of replicas/);
 });
 
-Deno.test("an owned pod is left out only if the template of an ancestor stands for it", async () => {
+Deno.test("a Pod in the benchmark's manifests is skipped only if one of its owners supplies a pod template", async () => {
   const { counts } = await draw(5, [
     object("Pod", "web-a-1", { owner: "web-a" }),
     object("ReplicaSet", "web-a", { owner: "web" }),
@@ -52,7 +52,7 @@ Deno.test("an owned pod is left out only if the template of an ancestor stands f
   assert.deepEqual(counts, { web: 1, master: 1, worker: 1, driver: 1, executor: 1 });
 });
 
-Deno.test("a DaemonSet weighs as many pods as its status wants, and without a status it is left out with a note", async () => {
+Deno.test("a DaemonSet in the benchmark's manifests is weighted by desiredNumberScheduled, and skipped without a status", async () => {
   const { counts, notes } = await draw(51, [
     object("DaemonSet", "agent", { status: { desiredNumberScheduled: 50 } }),
     object("Pod", "agent-1", { owner: "agent" }),

@@ -19,7 +19,7 @@ function rowsOf({ count, nameAt, podAt, arrivalAt, lifetimeAt }: PodList): unkno
   });
 }
 
-Deno.test("a trace gives the same pods with openb's columns, with its own, as a spreadsheet saves it, and with mapped columns", () => {
+Deno.test("a pod trace CSV parses the same with Alibaba openb columns, native columns, spreadsheet formats or a column map", () => {
   const expected = [["a", 1_500, 2_048, 460, 0, 90_000], ["b", 12_000, 512, 2_000, 1_200_000, Infinity]];
   for (
     const [text, columns] of [
@@ -73,7 +73,7 @@ Deno.test("a trace that csvLine() has written reads back with the same names and
   );
 });
 
-Deno.test("a table of nodes gives each its GPUs, model, zone and other resources, and refuses a repeated name", () => {
+Deno.test("readNodeTable() builds Nodes with GPUs, model, zone and extended resources from CSV, and rejects duplicate names", () => {
   const nodesOf = (text: string) => readNodeTable(text, { file: "n.csv", mapping: {}, onHeader: () => {} });
   const [first, second] = nodesOf("sn,cpu,memory,gpu,model,zone,count,example.com/fpga\nBig One,8,1Gi,2,T4,a,2,3");
   assert.deepEqual([first?.metadata?.name, second?.metadata?.name], ["big-one-1", "big-one-2"]);
@@ -85,7 +85,7 @@ Deno.test("a table of nodes gives each its GPUs, model, zone and other resources
   assert.throws(() => nodesOf("name,cpu\na,1\na,2"), /line 3: there is already a node named a/);
 });
 
-Deno.test("inflated() keeps each pod once, and adds copies up to the wanted share of the GPUs", () => {
+Deno.test("inflated() keeps every pod of a trace, and adds copies until GPU demand reaches the target ratio", () => {
   const list = inflated(read("name,gpu\na,1\nb,0.5\nc,0"), 1.3, { cpu: 0, gpuMilli: 100_000 }, 1);
   const rows = rowsOf(list);
   const asked = rows.reduce((sum, row) => sum + Number(row[3]), 0);
@@ -94,7 +94,7 @@ Deno.test("inflated() keeps each pod once, and adds copies up to the wanted shar
   assert.equal(new Set(rows.map(([name]) => name)).size, rows.length);
 });
 
-Deno.test("the flags of resources and lifetimes take ranges and shares, and refuse what a pod or node cannot have", () => {
+Deno.test("parseAmounts() and parseLifetime() accept fractional GPUs and duration ranges, and reject impossible values", () => {
   assert.deepEqual(parseAmounts("cpu=0.5, gpu=0.25,a.b/c=1", "pod"), {
     cpu: 500,
     gpuMilli: 250,

@@ -17,7 +17,7 @@ Deno.test("CapacityTracker detects a briefly overcommitted node, and a pod that 
   assert.deepEqual(tracker.violations, ["n has too little cpu for c", "c was bound to n and to m"]);
 });
 
-Deno.test("CapacityTracker counts the room that a resized pod or a grown node gives", () => {
+Deno.test("CapacityTracker accounts for pod resizes and node growth when it checks for overcommitted nodes", () => {
   const tracker = new CapacityTracker();
   const on = (name: string, cpu: string) => pod(name, { requests: { cpu }, spec: { nodeName: "n" } });
   const sized = (cpu: string) => ({ metadata: { name: "n" }, status: { capacity: { cpu, pods: "9" } } });

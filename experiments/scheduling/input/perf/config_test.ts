@@ -38,7 +38,7 @@ Deno.test("readPerfConfig() fills in parameters and templates", async () => {
   );
 });
 
-Deno.test("readPerfConfig() skips a workload that cannot run by its name, and keeps the others", async () => {
+Deno.test("readPerfConfig() skips an unsupported scheduler_perf workload with its name and reason, and keeps the others", async () => {
   const { workloads, skipped } = await read(
     testCase("Later", `{ opcode: createGalaxy }, ${measured}`) + testCase("Good", measured) +
       testCase("Idle", "{ opcode: startCollectingMetrics }, { opcode: stopCollectingMetrics }"),
@@ -60,7 +60,7 @@ Deno.test("readPerfConfig() refuses misspelt fields, missing parameters, empty c
   await refused(measured, /No workload matches --labels short/, { labels: ["short"] });
 });
 
-Deno.test("readPerfConfig() takes each test case's smallest workload of a large file, unless labels choose", async () => {
+Deno.test("readPerfConfig() selects only each test case's smallest workload in a large file, unless labels are given", async () => {
   const sizes = [9, 8, 2, 3, 4, 5, 6].map((n) =>
     `{ name: n${n}, params: { n: ${n} }, labels: [${n > 5 ? "performance" : ""}${n === 8 ? ", short" : ""}] }`
   );
@@ -80,7 +80,7 @@ Deno.test("readPerfConfig() passes on the feature gates that take effect, and no
   assert.deepEqual(notes, ["The feature gate SchedulerQueueingHints=false cannot be set here, and has no effect."]);
 });
 
-Deno.test("withPacing() paces only the pods that are measured", async () => {
+Deno.test("withPacing() applies the arrival rate only to pods whose metrics are collected", async () => {
   const pods = ["a", "b"].map((namespace) => `{ opcode: createPods, count: 2, namespace: ${namespace} }`);
   const { workloads } = await read(testCase("A", `{ opcode: startCollectingMetrics, namespaces: [b] }, ${pods}`));
   const lists = workloads.flatMap((each) => podListsOf(withPacing(each, { rate: 2 }, 1)));
@@ -98,7 +98,7 @@ async function readWithTemplate(source: string, operation: (path: string) => str
   }
 }
 
-Deno.test("a quoted template parameter stays text, and a plain one is a number or a boolean", async () => {
+Deno.test("a quoted scheduler_perf template parameter stays a string, and an unquoted one becomes a number or boolean", async () => {
   const params = `{ a: "1.10", b: $b, c: 1.50, d: "1", e: false }`;
   const [pods] = await readWithTemplate(
     `metadata: { name: '{{.a}}-{{.b}}-{{.c}}-{{eq .d "1"}}-{{not .e}}' }`,
@@ -108,7 +108,7 @@ Deno.test("a quoted template parameter stays text, and a plain one is a number o
   assert.equal(pods?.podAt(0).metadata?.name, "1.10-007-1.5-true-true");
 });
 
-Deno.test("a template's field names match in any case, its map keys keep theirs, and an unknown field skips it", async () => {
+Deno.test("a pod template's field names are case-insensitive, its map keys are not, and an unknown field skips the workload", async () => {
   const create = (path: string) => `{ opcode: createPods, count: 1, podTemplatePath: ${path} }`;
   const [pods] = await readWithTemplate(
     "Metadata: { Labels: { Name: A }, ownerReferences: [{ UID: u, name: o, kind: K, apiVersion: v1 }] }",
@@ -120,7 +120,7 @@ Deno.test("a template's field names match in any case, its map keys keep theirs,
   assert.deepEqual(await readWithTemplate("metadata: { name: a, Name: b }", create), []);
 });
 
-Deno.test("the sets of createPodSets share their pods, so that the template is rendered once", async () => {
+Deno.test("createPodSets reuses one pod list for all its namespaces, so that the template is rendered once", async () => {
   const [first, second] = await readWithTemplate(
     "metadata: { name: 'p-{{.Index}}' }",
     (path) =>
@@ -130,7 +130,7 @@ Deno.test("the sets of createPodSets share their pods, so that the template is r
   assert.equal(first, second);
 });
 
-Deno.test("a pattern of node names takes any range, and a malformed one is refused", async () => {
+Deno.test("a scheduler_perf node name glob supports character ranges, and a malformed glob is rejected", async () => {
   const withNodes = (pattern: string) =>
     read(
       testCase(
