@@ -30,11 +30,11 @@ async function requestsTo(batchStatus: number): Promise<string[]> {
   return requests;
 }
 
-Deno.test("a lone write reaches a member at once, and frequent ones in batches", async () => {
+Deno.test("a single write to a member cluster is sent immediately, and frequent writes are sent in batches", async () => {
   deepEqual(await requestsTo(200), ["0: /0", "50: /10,/20", "100: /60,/70", "500: /500"]);
 });
 
-Deno.test("a member that lacks or forbids batches is asked once, and then gets single writes", async () => {
+Deno.test("writes to a member cluster fall back to single requests after its batch endpoint returns 403 or 404", async () => {
   for (const status of [403, 404]) {
     deepEqual(await requestsTo(status), [
       "0: /0",
@@ -48,7 +48,7 @@ Deno.test("a member that lacks or forbids batches is asked once, and then gets s
   }
 });
 
-Deno.test("a write that hangs in a member fails the others of its batch only once", async () => {
+Deno.test("after a batch to a member cluster times out, writes are sent singly so that one hanging write fails no others", async () => {
   const time = new VirtualTime();
   const transport = withBatchedWrites(async (path) => {
     if (path === "/healthy") return new Response();

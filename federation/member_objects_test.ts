@@ -16,7 +16,7 @@ function memberWith(client: object): MemberObjects {
   return new MemberObjects(client as RestClient, "own");
 }
 
-Deno.test("MemberObjects.delete() deletes only the object that was read, and ignores no error but NotFound", async () => {
+Deno.test("MemberObjects.delete() deletes from a member cluster with a UID precondition, and ignores only NotFound", async () => {
   const calls: unknown[] = [];
   await memberWith({ delete: async (...args: unknown[]) => void calls.push(args) }).delete(configMaps, configMap());
   const options = { propagationPolicy: "Background", preconditions: { uid: "seen" } };
@@ -28,7 +28,7 @@ Deno.test("MemberObjects.delete() deletes only the object that was read, and ign
   await assert.rejects(deleteWith(409));
 });
 
-Deno.test("MemberObjects.release() removes the hub's marks from the object that was read", async () => {
+Deno.test("MemberObjects.release() removes the federation's ownership labels and annotation, with a UID precondition", async () => {
   const patches: { metadata: Record<string, Record<string, unknown>> }[] = [];
   const patch = async (_info: unknown, _name: unknown, _type: unknown, body: typeof patches[0]) => patches.push(body);
   await memberWith({ patch }).release(configMaps, configMap());
@@ -37,7 +37,7 @@ Deno.test("MemberObjects.release() removes the hub's marks from the object that 
   assert.equal(annotations?.[templateUidAnnotation], null);
 });
 
-Deno.test("MemberObjects.conflictWith() allows an overwrite only on request, and not while another hub's Lease exists", async () => {
+Deno.test("an existing object in a member cluster is overwritten only on request, and never if another live federation owns it", async () => {
   const member = memberWith({
     get: async (_: ResourceInfo, name: string) =>
       [hubLease("own").name, hubLease("live").name].includes(name) ? {} : Promise.reject(errorFromBody(404, undefined)),

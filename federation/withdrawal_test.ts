@@ -82,21 +82,21 @@ async function withdraw(state: HubState, actions: string[] = []): Promise<string
   return actions;
 }
 
-Deno.test("a copy is deleted when the binding or a watch proves that its template was deleted", async () => {
+Deno.test("an object propagated to a member cluster is deleted there once the deletion of its source object is confirmed", async () => {
   deepEqual(await withdraw({}), ["delete", "drop binding"]);
   deepEqual(await withdraw({ template: { metadata: { uid: "new" } } }), ["delete", "drop binding"]);
   deepEqual(await withdraw({ cached: null, sawDeleted: true }), ["delete"]);
   deepEqual(await withdraw({ namespace: terminating, namespaceBinding: binding("team") }), ["delete", "drop binding"]);
 });
 
-Deno.test("nothing happens to a copy whose template is only missing from the cache, or cannot be read", async () => {
+Deno.test("a propagated object is not deleted if its source object is only missing from the cache, or cannot be read", async () => {
   deepEqual(await withdraw({ template: { metadata: { uid: "old" } } }), []);
   const actions: string[] = [];
   await rejects(withdraw({ template: errorFromBody(503, undefined) }, actions));
   deepEqual(actions, []);
 });
 
-Deno.test("a copy is released when its template or its namespace was orphaned, or its policy preserves it", async () => {
+Deno.test("a propagated object stays in the member cluster, unmanaged, if its source was orphaned or its policy preserves it", async () => {
   const states: HubState[] = [
     { live: binding("old", orphaned) },
     { namespace: { ...terminating, finalizers: ["orphan"] }, sawDeleted: true },
@@ -106,7 +106,7 @@ Deno.test("a copy is released when its template or its namespace was orphaned, o
   for (const state of states) deepEqual(await withdraw(state), ["release", "drop binding"], JSON.stringify(state));
 });
 
-Deno.test("a copy is left untouched when nothing records the user's intent, or the member is another cluster", async () => {
+Deno.test("a propagated object is left untouched if no deletion of its source is recorded, or the member cluster was replaced", async () => {
   const states: HubState[] = [
     { cached: null },
     { cached: binding("old", { finalizers: [] }) },
@@ -117,7 +117,7 @@ Deno.test("a copy is left untouched when nothing records the user's intent, or t
   for (const state of states) deepEqual((await withdraw(state))[0], "forget", JSON.stringify(state));
 });
 
-Deno.test("the binding outlives a failed write of a Work, so that the next attempt decides the same", async () => {
+Deno.test("a failed write while withdrawing a propagated object keeps its ResourceBinding, so that the retry can use it", async () => {
   const actions: string[] = [];
   await rejects(withdraw({ failsWrites: true }, actions));
   deepEqual(actions, []);

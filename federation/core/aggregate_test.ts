@@ -21,18 +21,18 @@ function summed(
   return [status?.["observedGeneration"], status?.["readyReplicas"]];
 }
 
-Deno.test("aggregateStatus() observes a generation once every member has, so that a rollout's progress shows", () => {
+Deno.test("aggregateStatus() advances observedGeneration only after every member cluster has observed the new generation", () => {
   deepEqual(summed([report(2, "Healthy"), report(2, "Unknown")]), [1, 4]);
   deepEqual(summed([report(2, "Healthy"), report(1, "Unhealthy")]), [2, 3]);
   deepEqual(summed([report(2, "Healthy"), report(2, "Healthy")], { isScheduled: false }), [1, 4]);
 });
 
-Deno.test("aggregateStatus() does not let one member's replicas make up for another's", () => {
+Deno.test("aggregateStatus() does not report a rollout as done when one member cluster's surplus hides another's shortfall", () => {
   deepEqual(summed([report(2, "Healthy"), report(0, "Unhealthy")], { isDivided: false }), [1, 2]);
   deepEqual(summed([report(2, "Healthy"), report(0, "Unhealthy"), report(2, "Healthy", 0)]), [1, 4]);
 });
 
-Deno.test("aggregateStatus() sums duplicated replicas, except for Helm", () => {
+Deno.test("aggregateStatus() sums the replicas of a workload duplicated across clusters, except for Helm-managed ones", () => {
   const both = [report(2, "Healthy"), report(2, "Healthy")];
   deepEqual(summed(both, { isDivided: false }), [2, 4]);
   deepEqual(summed(both, { isDivided: false }, { "app.kubernetes.io/managed-by": "Helm" }), [2, 2]);

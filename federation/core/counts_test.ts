@@ -33,7 +33,7 @@ function rendered(template: Template, clusters: TargetCluster[], ...path: string
   });
 }
 
-Deno.test("a divided StatefulSet updates as many pods as its partition allows", () => {
+Deno.test("a StatefulSet split across clusters gets per-cluster partitions that update the same total number of pods", () => {
   fc.assert(
     fc.property(assignments, fc.nat(40), (clusters, partition) => {
       const replicas = sum(clusters.map((each) => each.replicas));
@@ -46,7 +46,7 @@ Deno.test("a divided StatefulSet updates as many pods as its partition allows", 
   );
 });
 
-Deno.test("the whole numbers of a disruption budget add up over the members, and a percentage is unchanged", () => {
+Deno.test("a PodDisruptionBudget split across clusters has counts that sum to the original, and unchanged percentages", () => {
   fc.assert(
     fc.property(
       assignments,
@@ -64,7 +64,7 @@ Deno.test("the whole numbers of a disruption budget add up over the members, and
   );
 });
 
-Deno.test("an autoscaler's bounds add up over the members and are valid in each, or are refused", () => {
+Deno.test("an HPA split across clusters gets valid min and max replicas that sum to the original, or is rejected", () => {
   fc.assert(
     fc.property(assignments, fc.integer({ min: 1, max: 9 }), fc.nat(9), (clusters, minReplicas, range) => {
       const maxReplicas = minReplicas + range;
@@ -79,7 +79,7 @@ Deno.test("an autoscaler's bounds add up over the members and are valid in each,
   );
 });
 
-Deno.test("a budget applies to the workloads whose pods it selects, and an autoscaler to its target", () => {
+Deno.test("appliesTo() matches a PDB to workloads by its pod selector, and an HPA by its scaleTargetRef", () => {
   const set = { ...statefulSet({ template: { metadata: { labels: { app: "db" } } } }), metadata: { name: "db" } };
   for (const name of ["db", "other"]) {
     equal(appliesTo(budget({ selector: { matchLabels: { app: name } } }), set), name === "db");
@@ -88,7 +88,7 @@ Deno.test("a budget applies to the workloads whose pods it selects, and an autos
   ok(!appliesTo(budget({}), set));
 });
 
-Deno.test("start ordinals and a CronJob's counts are refused for several members, and accepted for one", () => {
+Deno.test("a StatefulSet with a start ordinal or a CronJob with completions cannot be split across several clusters", () => {
   const cronJob = { apiVersion: "batch/v1", kind: "CronJob", spec: { jobTemplate: { spec: { completions: 4 } } } };
   const cases = [[statefulSet({ ordinals: { start: 5 } }), 4, /ordinals/], [
     cronJob,

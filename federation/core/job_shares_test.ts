@@ -147,7 +147,7 @@ const specs = fc.record({
   completionMode: fc.constantFrom("NonIndexed", "NonIndexed", "Indexed"),
 });
 
-Deno.test("under random changes, a divided Job's shares add up, no index repeats, and a final status is true", () => {
+Deno.test("a Job split across clusters keeps its total completions and reports a correct final status under random changes", () => {
   const ends = { Complete: 0, Failed: 0, refused: 0 };
   fc.assert(
     fc.property(specs, someNames, steps, (spec, initial, changes) => {
@@ -176,7 +176,7 @@ Deno.test("under random changes, a divided Job's shares add up, no index repeats
   ok(Object.values(ends).every((count) => count > 10), JSON.stringify(ends));
 });
 
-Deno.test("a departed member's remaining Job share moves to a member without one, or the binding reports why not", () => {
+Deno.test("a Job's remaining completions move from a departed cluster to an unused one, or the reason why not is reported", () => {
   const job = new FederatedJob({ completions: 6, parallelism: 2 }, placementOn(["a", "b"]));
   job.endPod("a", "succeeded");
   job.present.delete("a");
@@ -189,7 +189,7 @@ Deno.test("a departed member's remaining Job share moves to a member without one
   deepEqual([job.specIn("c")["completions"], job.has("Complete")], [2, true]);
 });
 
-Deno.test("a Job's shares are recovered from its Works when the binding has no record of them", () => {
+Deno.test("a Job split across clusters still completes exactly if its record of per-cluster completions is lost", () => {
   const job = new FederatedJob({ completions: 6, parallelism: 2 }, placementOn(["a", "b"]));
   job.binding = undefined;
   job.spec["parallelism"] = 1;
@@ -198,7 +198,7 @@ Deno.test("a Job's shares are recovered from its Works when the binding has no r
   deepEqual([job.successes.length, job.has("Complete")], [6, true]);
 });
 
-Deno.test("a running Job changes between Divided and Duplicated only while one member has all of it", () => {
+Deno.test("a running federated Job may switch between Divided and Duplicated placement only while it is in one cluster", () => {
   for (const [from, to] of [["Divided", "Duplicated"], ["Duplicated", "Divided"]] as const) {
     for (const members of [["a"], ["a", "b"]]) {
       const job = new FederatedJob({ completions: 4, parallelism: 2 }, placementOn(members, from));
@@ -210,7 +210,7 @@ Deno.test("a running Job changes between Divided and Duplicated only while one m
   }
 });
 
-Deno.test("an Indexed Job is refused, not divided, and a duplicated Job whose member has left is not Complete", () => {
+Deno.test("an Indexed Job is not split across clusters, and a duplicated Job is not Complete after its cluster has left", () => {
   const indexed = new FederatedJob({ completions: 4, parallelism: 4, completionMode: "Indexed" }, placementOn(names));
   deepEqual([indexed.works.size, /Indexed/.test(indexed.refusal)], [0, true]);
   const duplicated = new FederatedJob({ completions: 1, parallelism: 1 }, placementOn(["a"], "Duplicated"));

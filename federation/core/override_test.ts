@@ -16,7 +16,7 @@ function overridden(overriders: Overriders, image = "nginx"): Template {
   return applyOverrides(pod, [{ kind: "OverridePolicy", metadata: { name: "o" }, spec: { overriders } }], cluster("a"));
 }
 
-Deno.test("applyOverrides() changes one part of an image's name", () => {
+Deno.test("applyOverrides() adds, replaces or removes the registry, repository or tag of a container image", () => {
   const digest = `sha256:${"0".repeat(64)}`;
   const cases: [string, ImageOverrider["component"], ImageOverrider["operator"], string, string][] = [
     ["nginx", "Registry", "replace", "example.com", "example.com/nginx"],
@@ -35,7 +35,7 @@ Deno.test("applyOverrides() changes one part of an image's name", () => {
   }
 });
 
-Deno.test("applyOverrides() edits arguments and labels, and replaces only a label that exists", () => {
+Deno.test("applyOverrides() adds and removes container args and labels, and replace does not create a missing label", () => {
   const pod = overridden({
     argsOverrider: [{ containerName: "main", operator: "remove", value: ["a"] }, {
       containerName: "main",
@@ -53,7 +53,7 @@ Deno.test("applyOverrides() edits arguments and labels, and replaces only a labe
   equal(getPath(pod, "spec", "hostname"), "h");
 });
 
-Deno.test("applyOverrides() names a policy that fails to apply, or that would change the object's identity", () => {
+Deno.test("applyOverrides() throws if an OverridePolicy's patch fails, or would change the kind, name or namespace", () => {
   throws(
     () => overridden({ plaintext: [{ operator: "remove", path: "/spec/none" }] }),
     /OverridePolicy o does not apply/,

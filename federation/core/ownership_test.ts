@@ -5,7 +5,7 @@ import { blocksNamespaceDeletion, isCopyOf } from "./ownership.ts";
 
 const marks = { labels: { [managedLabel]: "true" }, annotations: { [templateUidAnnotation]: "a" } };
 
-Deno.test("the hub may delete an object as its copy only if it has the label and the template's UID", () => {
+Deno.test("isCopyOf() treats an object in a member cluster as propagated only if it has the managed label and source UID", () => {
   const isCopy = (metadata: ObjectMeta) => isCopyOf({ metadata }, { metadata: marks });
   equal(isCopy(marks), true);
   for (const other of [{ labels: {} }, { annotations: {} }, { annotations: { [templateUidAnnotation]: "b" } }]) {
@@ -13,7 +13,7 @@ Deno.test("the hub may delete an object as its copy only if it has the label and
   }
 });
 
-Deno.test("any object blocks a member namespace's deletion, except Kubernetes's defaults and objects with an owner there", () => {
+Deno.test("a namespace in a member cluster is not deleted while it holds objects other than defaults and owned dependents", () => {
   const blocks = (kind: string, metadata: ObjectMeta) =>
     blocksNamespaceDeletion({ apiVersion: "v1", kind, metadata }, "hub", new Set(["/Pod"]));
   const ownedBy = (kind: string) => ({ ownerReferences: [{ apiVersion: "v1", kind, name: "a", uid: "a" }] });

@@ -27,18 +27,18 @@ function members(states: Record<string, Partial<MemberView>>): Pick<PlacementCon
   return { members: Object.entries(states).map(([name, state]) => member(name, state)) };
 }
 
-Deno.test("decidePlacement() duplicates without replicaScheduling, divides with an empty one, and moves nothing to a new member", () => {
+Deno.test("decidePlacement() duplicates a workload to every cluster by default, and does not rebalance a divided one", () => {
   const grown = members({ a: {}, b: {}, c: {}, d: {} });
   deepEqual(shares(story({ replicas: 2 }, grown)), ["a (2), b (2), c (2)", "a (2), b (2), c (2), d (2)"]);
   deepEqual(shares(story({ settings: { placement: divided } }, grown)), ["a (2), b (2), c (2)", "a (2), b (2), c (2)"]);
 });
 
-Deno.test("decidePlacement() spreads single-replica workloads over the members by their salt", () => {
+Deno.test("decidePlacement() spreads different single-replica workloads over different member clusters", () => {
   const first = (salt: number) => shares(story({ settings: { placement: divided }, replicas: 1, salt }))[0];
   deepEqual([0, 1, 2].map(first).sort(), ["a (1)", "b (1)", "c (1)"]);
 });
 
-Deno.test("decidePlacement() takes one member of each zone before a second of any", () => {
+Deno.test("decidePlacement() with a zone spread constraint picks one cluster per zone before a second in any zone", () => {
   const zoned = ["a:1", "b:1", "c:2"].map((each) =>
     member(each[0] ?? "", { cluster: cluster(each[0] ?? "", { zones: [each.slice(2)] }) })
   );
@@ -48,7 +48,7 @@ Deno.test("decidePlacement() takes one member of each zone before a second of an
   ]);
 });
 
-Deno.test("decidePlacement() keeps replicas where they were until their successors are healthy, in a failover and in a failback", () => {
+Deno.test("decidePlacement() keeps old replicas until the new cluster's replicas are healthy, in failover and failback", () => {
   const decisions = story(
     { settings: { placement: divided, failover } },
     members({ a: { ...silent, silentMs: 4_000 }, b: { healthyAt: 2 }, c: { healthyAt: 2 } }),
@@ -67,7 +67,7 @@ Deno.test("decidePlacement() keeps replicas where they were until their successo
   deepEqual(decisions.at(-1)?.assignment, decisions[0]?.assignment);
 });
 
-Deno.test("decidePlacement() reports why replicas stay in an unreachable member", () => {
+Deno.test("decidePlacement() reports the reason when replicas are not failed over from an unreachable member cluster", () => {
   const reason = (more: Partial<PlacementContext>, settings: PropagationSettings = {}) => {
     const [before, after] = story({ settings: { placement: divided, failover, ...settings } }, {
       ...members({ a: silent, b: {}, c: {} }),
@@ -90,7 +90,7 @@ Deno.test("decidePlacement() reports why replicas stay in an unreachable member"
   equal(reason({}, { placement: { ...divided, clusterTolerations } }), "Tolerated");
 });
 
-Deno.test("decidePlacement() with the purge mode Directly scales down before it scales up, unless the member is silent", () => {
+Deno.test("decidePlacement() with purgeMode Directly stops old replicas before starting new ones, unless unreachable", () => {
   const clusterAffinities = ["a", "b"].map((name) => ({ affinityName: name, clusterNames: [name] }));
   const decisions = story(
     { settings: { placement: { clusterAffinities }, failover: { cluster: { purgeMode: "Directly" } } }, replicas: 1 },
@@ -104,7 +104,7 @@ Deno.test("decidePlacement() with the purge mode Directly scales down before it 
   deepEqual(decisions.map(running), ["10", "01", "00", "00", "10"]);
 });
 
-Deno.test("decidePlacement() keeps the last placement when an edited policy cannot be met, and obeys an edit without a quorum", () => {
+Deno.test("decidePlacement() keeps the last placement if an edited policy is unsatisfiable, and obeys a valid edit in an outage", () => {
   const only = (name: string) => ({
     settings: { placement: { ...divided, clusterAffinity: { clusterNames: [name] } } },
   });
@@ -117,7 +117,7 @@ Deno.test("decidePlacement() keeps the last placement when an edited policy cann
   match(decisions[1]?.refusal?.message ?? "", /typo is not a member/);
 });
 
-Deno.test("decidePlacement() never drops a named member, divides exactly, and converges, whatever the members do", () => {
+Deno.test("decidePlacement() converges to the exact replica total under random member cluster failures", () => {
   const state = fc.record({
     isReady: fc.boolean(),
     ms: fc.constantFrom(0, 60_000),

@@ -14,7 +14,7 @@ function policy(
   return { metadata: { name, ...(namespace && { namespace }) }, spec: { resourceSelectors, ...spec } };
 }
 
-Deno.test("selectPolicy() ranks by scope, priority, precision and name", () => {
+Deno.test("selectPolicy() ranks PropagationPolicies by namespace scope, priority, selector specificity and name", () => {
   const ranked = [
     policy("team/z", {}, { priority: 1 }),
     policy("team/y", { name: "s" }),
@@ -26,7 +26,7 @@ Deno.test("selectPolicy() ranks by scope, priority, precision and name", () => {
   for (const [i, best] of ranked.entries()) equal(selectPolicy(template, ranked.slice(i).reverse(), undefined), best);
 });
 
-Deno.test("selectPolicy() leaves a template with its policy, unless a higher one preempts", () => {
+Deno.test("selectPolicy() keeps an object's current PropagationPolicy, unless one of higher priority enables preemption", () => {
   const holder = policy("team/first");
   const binding = { metadata: { annotations: policyAnnotationsOf(holder) } };
   equal(selectPolicy(template, [holder, policy("team/later", {}, { priority: 1 })], binding), holder);
@@ -34,6 +34,6 @@ Deno.test("selectPolicy() leaves a template with its policy, unless a higher one
   equal(selectPolicy(template, [holder, preempting], binding), preempting);
 });
 
-Deno.test("selectPolicy() lets no policy select an object of another namespace", () => {
+Deno.test("selectPolicy() never matches a namespaced PropagationPolicy to an object in another namespace", () => {
   equal(selectPolicy(template, [policy("other/p", { namespace: "team" })], undefined), undefined);
 });

@@ -25,12 +25,12 @@ async function remove({ hasLease = true, failing = "" }, deleted: string[] = [])
   return deleted;
 }
 
-Deno.test("removeImports() deletes this hub's imports, and unlabelled ones only if the hub has no Lease", async () => {
+Deno.test("removeImports() deletes this federation's ServiceImports, and unlabelled ones only if it has no Lease in the cluster", async () => {
   assert.deepEqual(await remove({}), ["own", lease]);
   assert.deepEqual(await remove({ hasLease: false }), ["own", "unlabelled", lease]);
 });
 
-Deno.test("removeImports() keeps the Lease when a deletion fails, so that a retry spares unlabelled imports too", async () => {
+Deno.test("removeImports() keeps the federation's Lease when a deletion fails, so that a retry spares unlabelled ServiceImports", async () => {
   const deleted: string[] = [];
   await assert.rejects(remove({ failing: "own" }, deleted));
   assert.deepEqual(deleted, []);

@@ -75,7 +75,7 @@ function backends(slices: readonly Readonly<EndpointSlice>[]): string[] {
 
 const [a, b, c] = [source("a", "10.1.0.2"), source("b", "10.2.0.2"), source("c", "10.3.0.2")];
 
-Deno.test("mergeExports() merges ports, and the oldest export wins each conflict", () => {
+Deno.test("mergeExports() merges the ports of ServiceExports, and the oldest export wins each conflict", () => {
   const ports = [{ ...http, port: 81 }, dns, { ...http, name: "web" }];
   const younger = source("b", "10.2.0.2", {
     spec: { clusterIP: "None", ports },
@@ -88,7 +88,7 @@ Deno.test("mergeExports() merges ports, and the oldest export wins each conflict
   assert.equal(exportConditions(a.objects, validExports([a, b])).at(-1)?.reason, "NoConflicts");
 });
 
-Deno.test("validExports() leaves out what cannot be imported, and the conditions say why", () => {
+Deno.test("validExports() skips a ServiceExport with a missing or ExternalName Service or bad labels, and reports Valid=False", () => {
   const invalid: Record<string, SourceObjects> = {
     NoService: { ...a.objects, service: undefined },
     InvalidServiceType: { ...a.objects, service: { spec: { type: "ExternalName" } } },
@@ -101,7 +101,7 @@ Deno.test("validExports() leaves out what cannot be imported, and the conditions
   }
 });
 
-Deno.test("planImport() prefers local endpoints port by port, and falls back without a gap", () => {
+Deno.test("planImport() routes each port to local endpoints, and adds remote clusters' endpoints before removing unready ones", () => {
   const state = settle([a, b, c]);
   assert.deepEqual(state.serviceImport?.spec?.ips, ["10.0.0.9"]);
   assert.equal(state.slices.length, 3);
@@ -120,7 +120,7 @@ Deno.test("planImport() prefers local endpoints port by port, and falls back wit
   assert.deepEqual(backends(settle([a, more], state).slices), ["dns 10.2.0.2:8053", "http 10.1.0.2:8080"]);
 });
 
-Deno.test("planImport() sends a port only to clusters that have its number, and names unnamed ports", () => {
+Deno.test("planImport() routes a ServiceImport port only to clusters that export that port number, and names unnamed ports", () => {
   const other = source("c", "10.3.0.2", { spec: { ports: [{ ...http, port: 81 }] } });
   assert.deepEqual(backends(settle([b, other]).slices), ["http 10.2.0.2:8080"]);
   const unnamed = settle([b, source("c", "10.3.0.2", { spec: { ports: [{ port: 81 }] } })]);
@@ -128,7 +128,7 @@ Deno.test("planImport() sends a port only to clusters that have its number, and 
   assert.deepEqual(backends(unnamed.slices), ["http 10.2.0.2:8080", "port-81-tcp 10.3.0.2:8081"]);
 });
 
-Deno.test("planImport() replaces the derived Service when the import turns headless, with all endpoints", () => {
+Deno.test("planImport() recreates a ServiceImport's backing Service as headless, with all clusters' endpoints", () => {
   const spec = { clusterIP: "None" };
   const state = settle([source("a", "10.1.0.2", { spec }), source("b", "10.2.0.2", { spec })], settle([a, b]));
   assert.equal(state.derived?.spec?.clusterIP, "None");
@@ -136,7 +136,7 @@ Deno.test("planImport() replaces the derived Service when the import turns headl
   assert.equal(backends(state.slices).length, 2);
 });
 
-Deno.test("planImport() withdraws a silent member's endpoints, and deletes only when it has left", () => {
+Deno.test("planImport() removes an unreachable cluster's endpoints, and deletes the ServiceImport only once the cluster leaves", () => {
   const state = settle([b]);
   assert.deepEqual(planImport(state, [{ cluster: "b", state: "starting", objects: null }], 0), []);
   for (const objects of [b.objects, null]) {
@@ -148,7 +148,7 @@ Deno.test("planImport() withdraws a silent member's endpoints, and deletes only 
   assert.deepEqual(settle([], state), empty);
 });
 
-Deno.test("planImport() keeps the precedence of a member whose exports are not read yet, and still accepts new exports", () => {
+Deno.test("planImport() keeps an unreachable cluster's ServiceImport settings, and still merges another cluster's new export", () => {
   const younger = source("c", "10.3.0.2", { spec: { ports: [dns], sessionAffinity: "ClientIP" } });
   const { serviceImport, slices } = settle([{ cluster: "b", state: "silent", objects: null }, younger], settle([b]));
   assert.deepEqual(serviceImport?.spec?.ports, [http, dns]);
@@ -169,7 +169,7 @@ Deno.test("planImport() neither changes nor deletes a user's own Service or Serv
   assert.deepEqual(settle([], adopted).serviceImport?.spec, { ...serviceImport.spec, ipFamilies: ["IPv4"] });
 });
 
-Deno.test("planImport() writes nothing that another hub or another implementation serves", () => {
+Deno.test("planImport() does not modify a ServiceImport that another federation or another multi-cluster controller manages", () => {
   const spec = { type: "ClusterSetIP" as const, ports: [http] };
   const theirs: ServiceImport[] = [
     { metadata: { labels: { "app.kubernetes.io/managed-by": "another-mesh" } }, spec },
@@ -182,7 +182,7 @@ Deno.test("planImport() writes nothing that another hub or another implementatio
   }
 });
 
-Deno.test("planImport() labels the imports of ac49c45b while they are exported, and never deletes unlabelled ones", () => {
+Deno.test("planImport() adopts an earlier release's unlabelled ServiceImports while exported, and never deletes unlabelled ones", () => {
   const current = settle([b]);
   const old: ImportTarget = JSON.parse(
     JSON.stringify(current, (key, value) => key === "sauropod.dev/hub" ? undefined : value),
@@ -192,20 +192,20 @@ Deno.test("planImport() labels the imports of ac49c45b while they are exported, 
   assert.deepEqual(settle([], settle([b], old)), empty);
 });
 
-Deno.test("planImport() leaves an import to the policy that has overwritten it", () => {
+Deno.test("planImport() does not modify a ServiceImport that a PropagationPolicy has overwritten", () => {
   const state = settle([b]);
   const metadata = { ...state.serviceImport?.metadata, annotations: { "resourcetemplate.karmada.io/uid": "1" } };
   const serviceImport = { ...state.serviceImport, metadata };
   assert.deepEqual(planImport({ ...state, serviceImport }, [b], 0), []);
 });
 
-Deno.test("planImport() never routes to another member's simulated pods, nor from containers to loopback addresses", () => {
+Deno.test("planImport() omits other clusters' simulated pods, and their loopback endpoints unless this cluster uses loopback", () => {
   const sources = [source("b", "100.64.0.2"), source("c", "127.66.16.2")];
   assert.deepEqual(backends(settle(sources).slices), []);
   assert.deepEqual(backends(settle(sources, { ...empty, isOnLoopback: true }).slices), ["http 127.66.16.2:8080"]);
 });
 
-Deno.test("planLoadBalancer() gives a hub's load balancer the real TCP endpoints of live members", () => {
+Deno.test("planLoadBalancer() backs a federation-wide LoadBalancer with the non-simulated TCP endpoints of reachable clusters", () => {
   const spec = { type: "LoadBalancer", ports: [http, dns] };
   const hub = { namespace: "shop", name: "web", service: { spec }, slices: [] };
   const sources = [source("a", "10.1.0.2", { spec }), source("b", "100.64.0.2"), { ...c, state: "silent" } as const];
@@ -216,7 +216,7 @@ Deno.test("planLoadBalancer() gives a hub's load balancer the real TCP endpoints
   assert.deepEqual(planLoadBalancer(plain, sources).map(({ verb }) => verb), ["delete", "delete"]);
 });
 
-Deno.test("derivedServiceName() is a valid and distinct name for the longest names too", () => {
+Deno.test("derivedServiceName() returns valid and distinct Service names for 63-character ServiceImport names", () => {
   const names = ["a", "b"].map((end) => derivedServiceName("x".repeat(62) + end));
   assert.deepEqual(names.flatMap(dns1035LabelProblems), []);
   assert.notEqual(names[0], names[1]);
