@@ -15,7 +15,7 @@ function setUp() {
   return { steps, now, pass: change("monotonicMs"), step: change("offsetMs"), ageInHours };
 }
 
-Deno.test("rebase() excludes forward and backward clock steps from a timestamp's age", () => {
+Deno.test("rebase() keeps a timestamp's age correct across forward and backward jumps of the wall clock", () => {
   const { steps, now, pass, step, ageInHours } = setUp();
   const early = now() - hourMs;
   step(500);
@@ -28,7 +28,7 @@ Deno.test("rebase() excludes forward and backward clock steps from a timestamp's
   deepEqual(steps.last(), { byMs: -500 * hourMs, agoMs: hourMs });
 });
 
-Deno.test("rebase() keeps an age when the clock reaches the timestamp a second time", () => {
+Deno.test("rebase() keeps a timestamp's age correct when the wall clock is set back and passes that time again", () => {
   const { now, pass, step, ageInHours } = setUp();
   const stamped = now();
   pass(1);
@@ -38,7 +38,7 @@ Deno.test("rebase() keeps an age when the clock reaches the timestamp a second t
   deepEqual([ageInHours("old", stamped), ageInHours("new", stamped)], [4, 1]);
 });
 
-Deno.test("rebase() measures the age of a future timestamp from the first call", () => {
+Deno.test("rebase() treats a timestamp in the future as if it were taken when it was first seen", () => {
   const { now, pass, ageInHours } = setUp();
   const stamped = now() + 100 * hourMs;
   equal(ageInHours("a", stamped), 0);

@@ -28,7 +28,7 @@ Deno.test("a warning that repeats is logged once, and then as counts that add up
   equal(total(), 3 * 720);
 });
 
-Deno.test("a lasting problem logs under 2 kB an hour, however its numbers and names vary", () => {
+Deno.test("a repeating error is deduplicated to under 2 kB of log an hour, even if its numbers and names vary", () => {
   const variants = [
     (attempt: number) => ({
       delayMs: attempt * 1.5,
@@ -47,7 +47,7 @@ Deno.test("a lasting problem logs under 2 kB an hour, however its numbers and na
   }
 });
 
-Deno.test("log deduplication keeps lines about different subjects, alternating states, and debug lines", () => {
+Deno.test("log deduplication does not suppress lines about different objects, alternating states, or debug lines", () => {
   const { log, lines } = testLog();
   for (let i = 0; i < 1_000; i++) log.info("started", { pod: `web-${i}` });
   for (let i = 0; i < 1_000; i++) log.debug("polled");
@@ -58,7 +58,7 @@ Deno.test("log deduplication keeps lines about different subjects, alternating s
   equal(lines.length, 2_010);
 });
 
-Deno.test("a problem that has ended gets its last count, and is logged again when it returns", () => {
+Deno.test("log deduplication writes the final repeat count when a warning stops, and logs it anew when it recurs", () => {
   const { log, clock, records } = testLog();
   for (let i = 0; i < 3; i++) log.warn("no leader");
   clock.ms += logRepeatLimits.quietMs;
@@ -67,7 +67,7 @@ Deno.test("a problem that has ended gets its last count, and is logged again whe
   deepEqual(records().map(({ repeats }) => repeats), [undefined, 2, undefined]);
 });
 
-Deno.test("a log remembers a bounded number of series, and loses no count when it forgets one", () => {
+Deno.test("log deduplication tracks a bounded number of messages, and writes the repeat count of one that it evicts", () => {
   const { log, records } = testLog();
   for (let i = 0; i < 2; i++) log.warn("first");
   for (let i = 0; i < logRepeatLimits.series; i++) log.info("started", { pod: `web-${i}` });

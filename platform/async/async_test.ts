@@ -40,7 +40,7 @@ Deno.test("Mutex runs tasks in order, and a failure reaches only its caller", as
   assert.deepEqual([await second, idle], ["b", true]);
 });
 
-Deno.test("KeyedMutex serialises each key on its own and forgets idle keys", async () => {
+Deno.test("KeyedMutex serializes tasks per key, runs different keys concurrently, and frees idle keys", async () => {
   const [mutex, tasks] = [new KeyedMutex(), manualTasks()];
   const all = Promise.allSettled(["a1", "a2", "b1"].map((name) => mutex.run(name.charAt(0), () => tasks.start(name))));
   await flushMicrotasks();

@@ -30,7 +30,7 @@ Deno.test("pollUntil() checks once more after the deadline, then names what it w
   assert.deepEqual(checks, [0, 40, 80, 120]);
 });
 
-Deno.test("poll() ends with the reason of its signal, or with the exception of the check", async () => {
+Deno.test("poll() rejects with the abort reason of its signal, or with the error that the check throws", async () => {
   const signal = AbortSignal.abort(new Error("stopped"));
   await assert.rejects(poll(virtualTime(), { ...options, signal }, () => true), /stopped/);
   await assert.rejects(poll(virtualTime(), options, () => Promise.reject(new Error("broken"))), /broken/);

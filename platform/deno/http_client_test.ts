@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHttpClient } from "./http_client.ts";
 import { createTestAuthority } from "./test_certificates.ts";
 
-Deno.test("a streamed body breaks off when its signal aborts, also when fetch() has forgotten the signal", async () => {
+Deno.test("the HTTP client fails and cancels a streamed response body on abort, even if fetch() ignores the signal", async () => {
   const before = globalThis.fetch;
   let cancelled = false;
   const silent = new ReadableStream<Uint8Array>({

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createLockTable } from "./lock_table.ts";
 import { until } from "./test_wait.ts";
 
-Deno.test("createLockTable() recognizes a process while it lives, even when stopped, and never by its pid alone", async () => {
+Deno.test("createLockTable() tracks a process's liveness by a file lock, even when stopped, and is not fooled by pid reuse", async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-locks-" });
   const [parent, other] = [createLockTable(() => directory), createLockTable(() => directory)];
   const script = `const { createLockTable } = await import(${JSON.stringify(import.meta.resolve("./lock_table.ts"))});

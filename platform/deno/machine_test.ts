@@ -123,7 +123,7 @@ Deno.test("Frames report a peer that ends inside a frame as an error", async () 
   await listener.close();
 });
 
-Deno.test("Streams.listen with reusePort shares an address under --unstable-net, and throws instead of ending the process without", async () => {
+Deno.test("Streams.listen with reusePort lets two listeners share a port, or throws NetworkError without --unstable-net", async () => {
   const streams = createStreams();
   const first = streams.listen("tcp:127.0.0.1:0", { reusePort: true }, () => {});
   if (typeof Reflect.get(Deno, "listenDatagram") !== "function") return void await rejects(first, NetworkError);

@@ -25,7 +25,7 @@ Deno.test("releaseStartupMemory() runs one GC when the process is idle, and does
   }
 });
 
-Deno.test("startIdleGc() collects every two minutes, except while the process is busy", async () => {
+Deno.test("startIdleGc() runs the garbage collector every two minutes, except while the process is busy", async () => {
   const time = new VirtualTime();
   const before = Reflect.get(globalThis, "gc");
   let [collections, cpuMs, stepMs] = [0, 0, 60_000];

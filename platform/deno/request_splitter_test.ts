@@ -25,7 +25,7 @@ Deno.test("the request splitter finds an upgrade after requests whose bodies loo
   }
 });
 
-Deno.test("the request splitter forwards everything after a request with ambiguous framing", () => {
+Deno.test("the HTTP/1 request splitter stops looking for upgrades after a request with ambiguous framing", () => {
   for (
     const unusual of [
       `${post}Content-Length: 0\r\nContent-Length: 0\r\n\r\n`,

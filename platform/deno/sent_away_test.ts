@@ -46,12 +46,12 @@ async function post(sendsAway: number, onStream: (stream: Http2Stream, on: Http2
 
 const answer = (stream: Http2Stream) => stream.sendHeaders([[":status", "204"]], true);
 
-Deno.test("a write that the server turned away unprocessed is retried, and finally reported as not sent", async () => {
+Deno.test("a POST that the HTTP/2 server refused unprocessed is retried, and finally fails as not sent", async () => {
   equal(await post(2, answer), 204); // fetch alone tries twice
   await rejects(post(Infinity, answer), { notSent: true });
 });
 
-Deno.test("a write that the server received before it went away is not retried", async () => {
+Deno.test("a POST that the server received before it closed the connection fails without a retry", async () => {
   let seen = 0;
   function leave(_: Http2Stream, connection: Http2Connection): void {
     seen++;

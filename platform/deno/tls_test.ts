@@ -65,7 +65,7 @@ for (const http2 of [true, false]) {
     });
   });
 
-  Deno.test(`Http.serve with TLS gives null for no certificate and for one of another CA, over ${version}`, async () => {
+  Deno.test(`Http.serve with TLS reports no peer identity for a missing or untrusted client certificate, over ${version}`, async () => {
     await withServer(whoHandler, async ({ p, authority, listener }) => {
       const other = await (await createTestAuthority("other-ca")).issue("mallory", {
         organizations: ["system:masters"],
@@ -80,7 +80,7 @@ for (const http2 of [true, false]) {
   });
 }
 
-Deno.test("Http.serve with TLS keeps identities apart when connections come and go", async () => {
+Deno.test("Http.serve with TLS attributes each request to the right client certificate under connection churn", async () => {
   await withServer(whoHandler, async ({ p, authority, listener }) => {
     const names = ["a", "b", "c"];
     const identities = await Promise.all(names.map((name) => authority.issue(name)));
@@ -235,7 +235,7 @@ Deno.test("Http.serve with TLS reports a client that disconnects during an uploa
   });
 });
 
-Deno.test("A WebSocket over TLS knows the client certificate and echoes", async () => {
+Deno.test("a WebSocket handler over TLS sees the client certificate's identity, and exchanges messages", async () => {
   await withServer((request, context) => {
     const { response, channel } = context.upgradeWebSocket(request, "v5.channel.k8s.io");
     channel.onMessage = (data) => channel.send(`${context.peer?.commonName}: ${data}`);
@@ -256,7 +256,7 @@ Deno.test("A WebSocket over TLS knows the client certificate and echoes", async 
   });
 });
 
-Deno.test("Frames with TLS give the client's subject, and check the server's name or the one asked for", async () => {
+Deno.test("framed TLS connections expose the client certificate's subject, and verify the server's name", async () => {
   const { frames } = platform().network;
   const authority = await createTestAuthority("store-ca");
   const server = await authority.issue("store-0", { names: ["store.test"] });

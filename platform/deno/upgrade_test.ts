@@ -261,7 +261,7 @@ Deno.test("a connection that has carried requests is upgraded after their respon
   await listener.close();
 });
 
-Deno.test("a server whose own certificate is in the bundle is trusted for its names, and no other server is", async () => {
+Deno.test("a server certificate pinned in the CA bundle is trusted only for its own names, and no other certificate is", async () => {
   const authority = await createTestAuthority("test");
   const issue = () => authority.issue("server", { names: ["hook.test"] });
   const [own, other] = [await issue(), await issue()];

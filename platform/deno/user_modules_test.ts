@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createUserModules } from "./user_modules.ts";
 
-Deno.test("UserModules loads a file's current content, and survives a module that is broken or never finishes", async () => {
+Deno.test("UserModules reloads a changed module file, and rejects a module that throws or loops forever", async () => {
   const path = await Deno.makeTempFile({ prefix: "a b#", suffix: ".ts" });
   const load = (text: string, loadMs?: number) =>
     Deno.writeTextFile(path, text).then(() => createUserModules(loadMs).load(path));

@@ -81,7 +81,7 @@ Deno.test("a one-way cut stops one direction alone; a dial over a cut link waits
   deepEqual(heardByB, ["lost for now"]);
 });
 
-Deno.test("a slow link delays each frame and keeps their order; a lost segment costs 200 ms", async () => {
+Deno.test("an injected network delay keeps frames in order, and injected packet loss adds a 200 ms retransmission", async () => {
   const world = createWorld({ seed: 3 });
   const { faults, client, heardByB } = await connected(world);
   faults.set([{ from: "a", to: "b", ...fine, delayMs: 75, jitterMs: 50 }]);
@@ -192,7 +192,7 @@ Deno.test("a slow disk delays each sync, and a stalled one holds it until the fa
   await world.complete(syncing);
 });
 
-Deno.test("a drifting clock runs fast with its timers, and after healing only its wall clock is set back", async () => {
+Deno.test("an injected clock drift speeds up the clock and timers, and healing resets only the wall clock", async () => {
   const world = createWorld({ seed: 7 });
   const real = world.host("a").platform;
   const faults = new ClockFaults(real);

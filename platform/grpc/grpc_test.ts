@@ -188,7 +188,7 @@ Deno.test("GrpcClient reports `notSent` when it cannot connect", async () => {
   assert.deepEqual([error.code, error.notSent, error.message], [grpcCode.unavailable, true, "refused"]);
 });
 
-Deno.test("encodeGrpcMessage() percent-encodes what is not printable ASCII, and decodeGrpcMessage() takes anything", () => {
+Deno.test("encodeGrpcMessage() percent-encodes non-printable text, and decodeGrpcMessage() leaves malformed escapes as is", () => {
   assert.equal(encodeGrpcMessage("a%b é\n"), "a%25b %C3%A9%0A");
   for (const text of ["etcdserver: no leader", "100 % ü 😀", ""]) {
     assert.equal(decodeGrpcMessage(encodeGrpcMessage(text)), text);

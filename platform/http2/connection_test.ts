@@ -99,7 +99,7 @@ Deno.test("Http2Connection.receive() answers RFC 9113 violations with the right 
   }
 });
 
-Deno.test("Http2Connection.receive() takes what RFC 9113 allows: padding, priority, unknown frames and settings, split blocks", async () => {
+Deno.test("Http2Connection.receive() accepts padding, priority, unknown frames and settings, and split header blocks", async () => {
   let got = 0;
   const client = new RawClient({
     onStream: (stream, fields) => {
@@ -290,7 +290,7 @@ Deno.test("Http2Connection.ended() notifies every open stream", async () => {
   server.close();
 });
 
-Deno.test("Http2Connection.receive() survives any bytes: it never throws, and forgets every stream in the end (seeded)", async () => {
+Deno.test("Http2Connection.receive() never throws on random frames, and leaks no stream after the connection ends", async () => {
   let goAways = 0;
   let opened = 0;
   for (let seed = 0; seed < 400; seed++) {

@@ -54,7 +54,7 @@ async function busyRun(seed: number): Promise<string> {
   return world.traceHash();
 }
 
-Deno.test("World.traceHash is equal for equal seeds, twice over, and differs between seeds", async () => {
+Deno.test("a simulation's trace hash is the same for the same seed, and differs between seeds", async () => {
   using _tripwires = installTripwires();
   const first = await busyRun(11);
   equal(await busyRun(11), first);
@@ -93,7 +93,7 @@ async function afterCrash(seed: number, size: number): Promise<Uint8Array> {
   return await world.complete(host.restart().disk.readFile("f"));
 }
 
-Deno.test("SimHost.crash keeps what was synced and loses, keeps or tears what was not, by sector or prefix", async () => {
+Deno.test("SimHost.crash preserves synced data, and randomly loses, keeps or tears unsynced writes", async () => {
   const size = 512 * 4;
   const outcomes = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
@@ -147,7 +147,7 @@ Deno.test("SimHost.crash with keepDisk loses nothing that was written", async ()
   }
 });
 
-Deno.test("A sync that failed leaves earlier writes undurable, though readers see them and a later sync succeeds", async () => {
+Deno.test("a simulated crash loses writes whose fsync failed, even though a later fsync succeeded", async () => {
   const world = createWorld({ seed: 4 });
   const host = world.host("a");
   const { disk } = host.platform;
@@ -284,7 +284,7 @@ Deno.test("clog() delays traffic until it ends, and a stalled host receives noth
   deepEqual(received, ["1", "2"]);
 });
 
-Deno.test("A crashed process resets its connections; a silent crash only when the machine answers again", async () => {
+Deno.test("a simulated process crash resets its connections at once; after a power loss they reset when the host restarts", async () => {
   const loud = createWorld({ seed: 1 });
   const first = await connect(loud);
   loud.host("b").crash();
@@ -379,7 +379,7 @@ Deno.test("Simulated TLS gives the client's subject, null without a certificate 
   deepEqual(peers, [{ commonName: "peer", organizations: [] }]);
 });
 
-Deno.test("jumpWallClock moves now() and not monotonic(); setClockRate bends both, and timers with them", async () => {
+Deno.test("jumpWallClock() shifts only the simulated wall clock; setClockRate() speeds up both clocks and the timers", async () => {
   const world = createWorld({ seed: 1, epochMs: 1_000_000 });
   const host = world.host("a");
   const { clock, timers } = host.platform;
@@ -394,7 +394,7 @@ Deno.test("jumpWallClock moves now() and not monotonic(); setClockRate bends bot
   deepEqual([clock.now(), clock.monotonic(), firedAt], [950_300, 300, 150]);
 });
 
-Deno.test("Processes of the simulated world run registered functions, and end with 128 + the signal when killed", async () => {
+Deno.test("simulated processes run registered functions, and exit with 128 + the signal number when killed", async () => {
   const world = createWorld({ seed: 1 });
   const host = world.host("a");
   host.programs.set("greet", async ({ options, writeStdout }) => {

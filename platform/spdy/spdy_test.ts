@@ -75,7 +75,7 @@ Deno.test("HeaderEncoder writes one zlib stream of stored blocks, which HeaderDe
   assert.deepEqual(encoded.map((each) => decoder.decode(each)), blocks);
 });
 
-Deno.test("SpdyConnection opens a stream as Go's client does, carries data both ways, and ends each half", async () => {
+Deno.test("SpdyConnection accepts a stream from a Go-style client, carries data both ways, and half-closes each direction", async () => {
   const opened: SpdyStream[] = [];
   const client = new Client((stream) => opened.push(stream) > 0);
   client.open();

@@ -8,7 +8,7 @@ const url = "https://127.0.0.1:1";
 const nextTurn = createNextTurn();
 const peer = { commonName: "a", organizations: [] };
 
-Deno.test("only a component with valid credentials bypasses the network, and only while the server listens", async () => {
+Deno.test("in-process HTTP bypasses the network only for a client with a valid certificate, and only while the server listens", async () => {
   const [own, other] = [await createTestAuthority("ca"), await createTestAuthority("ca")];
   const http = withInProcessHttp({
     serve: async ({ address }) => ({ address, url, close: async () => {} }),
