@@ -50,7 +50,7 @@ function onlyRoute(services: Service[], slices: EndpointSlice[], node = "n1"): R
 const dying: EndpointConditions = { ready: false, serving: true, terminating: true };
 const dead: EndpointConditions = { ready: false, serving: false, terminating: true };
 
-Deno.test("routesOf() joins a service's slices, sorted, each endpoint once", () => {
+Deno.test("routesOf() merges a Service's EndpointSlices into one sorted list of ready endpoints without duplicates", () => {
   const route = onlyRoute([service("web")], [
     slice("web", [["127.9.2.2"], ["127.9.1.1"]]),
     slice("web", [["127.9.1.1", { ready: false }], ["127.9.1.3", { ready: false }]]),
@@ -60,7 +60,7 @@ Deno.test("routesOf() joins a service's slices, sorted, each endpoint once", () 
   assert.deepEqual(route.endpoints.map(endpointKey), ["127.9.1.1:8080", "127.9.2.2:8080"]);
 });
 
-Deno.test("routesOf() falls back on endpoints that serve while they terminate only when none is ready", () => {
+Deno.test("routesOf() falls back to terminating but serving endpoints only when no endpoint is ready", () => {
   const some = onlyRoute([service("web")], [slice("web", [["127.9.1.1", dying], ["127.9.1.2"]])]);
   assert.deepEqual(some.endpoints.map((each) => each.ip), ["127.9.1.2"]);
   const none = onlyRoute([service("web")], [slice("web", [["127.9.1.1", dying], ["127.9.1.2", dead]])]);
@@ -71,7 +71,7 @@ Deno.test("routesOf() falls back on endpoints that serve while they terminate on
   assert.deepEqual(unready.endpoints.map((each) => each.ip), ["127.9.1.1"]);
 });
 
-Deno.test("routesOf() leaves out headless and external services, and picks local endpoints by policy", () => {
+Deno.test("routesOf() omits headless and ExternalName Services, and honours internalTrafficPolicy: Local", () => {
   const table = buildTable(
     [
       service("headless", { clusterIP: "None" }),
@@ -94,7 +94,7 @@ Deno.test("routesOf() leaves out headless and external services, and picks local
   assert.equal(route.endpoints.length, 2);
 });
 
-Deno.test("routesOf() leaves out simulated pods, and addresses that a Service may not take", () => {
+Deno.test("routesOf() omits simulated pods, and externalIPs inside the range that the cluster itself allocates from", () => {
   const web = service("web", { externalIPs: ["127.9.3.1", "192.0.2.2"] });
   web.status = { loadBalancer: { ingress: [{ ip: "127.9.3.2" }, { ip: "192.0.2.3", ipMode: "Proxy" }] } };
   const place = { isSimulated: cidrMatcher(["100.64.0.0/10"]), isGivenOut: cidrMatcher(["127.9.3.0/24"]) };
@@ -174,7 +174,7 @@ Deno.test("hostPortRoutes() routes a host port on the node's address to the pod 
   assert.deepEqual(routes([pod("host", "10.9.1.1", { spec: { ...dns.spec, containers: [], hostNetwork: true } })]), []);
 });
 
-Deno.test("chooseEndpoint() spreads over all endpoints, and never gives one that was tried", () => {
+Deno.test("chooseEndpoint() balances evenly over a Service's endpoints, and skips those already tried", () => {
   const route = onlyRoute([service("web")], [slice("web", [["127.9.1.1"], ["127.9.1.2"], ["127.9.1.3"]])]);
   const random = prng(1);
   const counts = new Map<string, number>();
@@ -197,7 +197,7 @@ Deno.test("chooseEndpoint() spreads over all endpoints, and never gives one that
   assert.equal(chooseEndpoint(last, createAffinityMap(1), 0, 0), null);
 });
 
-Deno.test("chooseEndpoint() keeps a client with its endpoint until the timeout or the endpoint's end", () => {
+Deno.test("chooseEndpoint() with ClientIP affinity returns the same endpoint until the timeout or until it is removed", () => {
   const affine = service("web", {
     sessionAffinity: "ClientIP",
     sessionAffinityConfig: { clientIP: { timeoutSeconds: 10 } },

@@ -18,7 +18,7 @@ function permitsOf(objects: PolicyObjects) {
   return createConnectionFilter(policies, machine, ranges);
 }
 
-Deno.test("createConnectionFilter() agrees with the evaluator on 300 random sets of policies", () => {
+Deno.test("createConnectionFilter() agrees with a reference NetworkPolicy evaluator on 300 random sets of policies", () => {
   const addresses = Array.from({ length: 9 }, (_, i) => `10.9.${1 + i % 2}.${2 + i}`);
   const connections = connectionsAmong([...addresses, "192.0.2.7"]);
   let denied = 0;
@@ -41,7 +41,7 @@ function admits(peer: NetworkPolicyPeer, from: string, ...others: Pod[]): boolea
   return permitsOf({ policies, pods, namespaces: [] })({ from, to: "10.9.1.2", protocol: "TCP", port: 80 });
 }
 
-Deno.test("compilePolicies() applies to an IP the policies of the pod that currently has it", () => {
+Deno.test("compilePolicies() matches a reused pod IP to the pod that now owns it, not to a terminating or finished one", () => {
   const [friends, ip] = [{ podSelector: { matchLabels: { app: "friend" } } }, "10.9.1.3"];
   const leaving = pod(ip, "friend", { metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } });
   assert.ok(admits(friends, ip, leaving));
@@ -51,7 +51,7 @@ Deno.test("compilePolicies() applies to an IP the policies of the pod that curre
   assert.ok(!admits(friends, ip, pod(ip, "friend", { spec: { containers: [], hostNetwork: true } })));
 });
 
-Deno.test("an invalid NetworkPolicy peer matches no pod, so that only the cluster's machines are admitted", () => {
+Deno.test("an invalid NetworkPolicy peer matches no pod, and traffic from the cluster's own hosts stays allowed", () => {
   const unreadable = { podSelector: { matchExpressions: [{ key: "app", operator: "Like" }] } };
   for (
     const peer of [unreadable, ...["::/0", "10.9.1.3/33", "10.9.0.256/8", ""].map((cidr) => ({ ipBlock: { cidr } }))]

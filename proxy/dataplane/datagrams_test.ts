@@ -119,7 +119,7 @@ Deno.test("the UDP data plane sends a client's datagrams to one endpoint, and ot
   for (const { socket } of backends) await socket.close();
 });
 
-Deno.test("the UDP data plane moves a client when its endpoint has gone, and drops what no endpoint can take", async () => {
+Deno.test("the UDP proxy moves a client to another endpoint when its own is removed, and drops datagrams if none is left", async () => {
   const { world, proxies, endpoints, client, ask } = await scene();
   const plane = planeOf(proxies[0].platform);
   await world.complete(plane.apply(table(endpoints)));
@@ -134,7 +134,7 @@ Deno.test("the UDP data plane moves a client when its endpoint has gone, and dro
   await world.complete(plane.stop());
 });
 
-Deno.test("the UDP data plane resends a dead endpoint's unanswered queries to another endpoint, but never a stream", async () => {
+Deno.test("the UDP proxy resends up to two unanswered datagrams to a new endpoint, but not a longer sequence", async () => {
   const { world, proxies, endpoints, client } = await scene();
   const plane = planeOf(proxies[0].platform);
   const dead = { ip: "127.246.1.3", port: 5300, node: "" };
@@ -164,7 +164,7 @@ Deno.test("the UDP data plane forgets a client after the idle time, and not befo
   await world.complete(plane.stop());
 });
 
-Deno.test("one proxy serves an address over UDP; when it dies, another takes over", async () => {
+Deno.test("one proxy at a time serves a UDP Service address, and another takes over when it crashes", async () => {
   const { world, proxies, endpoints, client, ask } = await scene();
   const [first, second] = [planeOf(proxies[0].platform), planeOf(proxies[1].platform)];
   for (const plane of [first, second]) await world.complete(plane.apply(table(endpoints)));

@@ -117,7 +117,7 @@ Deno.test("a routing table update affects only new connections, and an open one 
     await two.listener.close();
   }));
 
-Deno.test("a node port leads to the service, and two proxies share one address", () =>
+Deno.test("the userspace proxy forwards a NodePort to the Service, and two proxies can listen on one ClusterIP", () =>
   withDataplane(async (dataplane) => {
     const one = await backend("127.247.1.1");
     await dataplane.apply(table([one.endpoint], { nodePort: 30_080 }));
@@ -129,7 +129,7 @@ Deno.test("a node port leads to the service, and two proxies share one address",
     await one.listener.close();
   }, "127.247.0.9"));
 
-Deno.test("several proxies keep a client with one endpoint, also when the one that served it has gone", () =>
+Deno.test("ClientIP affinity picks the same endpoint on every proxy, also after one proxy has stopped", () =>
   withDataplane((first) =>
     withDataplane(async (second) => {
       const backends = await Promise.all(["127.247.1.1", "127.247.1.2", "127.247.1.3"].map(backend));

@@ -67,7 +67,7 @@ const fromFriends = {
 
 inOwnNetwork(import.meta.url, () => {
   for (const [i, plane] of (["userspace", "nft"] as const).entries()) {
-    Deno.test(`a DNS query that a pod sends before the API shows the pod is answered afterwards by ${plane}`, async () => {
+    Deno.test(`a DNS query from a pod that the proxy has not yet seen in the API is answered once it has, with ${plane}`, async () => {
       await using world = await World.make(plane, 70 + i);
       const [server, client] = await Promise.all([world.addPod(1, 2), world.addPod(1, 3)]);
       const ip = world.addService([server]);
@@ -80,7 +80,7 @@ inOwnNetwork(import.meta.url, () => {
       assert.equal((await answer).by, server.ip);
     });
 
-    Deno.test(`3 x 3 pods reach each other as the policy evaluator predicts, directly and by Services of ${plane}`, async (t) => {
+    Deno.test(`nine pods reach each other exactly as random NetworkPolicies allow, directly and through ${plane} Services`, async (t) => {
       await using world = await World.make(plane, 64 + i);
       const hosts = await Promise.all(Array.from({ length: 9 }, (_, n) => world.addPod(1 + n % 2, 2 + n)));
       for (const host of hosts) host.serve(8081);
