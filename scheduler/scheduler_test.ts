@@ -10,7 +10,7 @@ import type { SchedulingTiming } from "./types.ts";
 import { setUp, timing } from "./test_cluster.ts";
 import { pod } from "./testing.ts";
 
-Deno.test("startScheduler() binds waiting pods, records Scheduled, and sees only pods that name it", async () => {
+Deno.test("startScheduler() binds pending pods, records a Scheduled Event, and ignores pods with another schedulerName", async () => {
   const { time, start, addNode, addPod, where, eventsOf, metrics, stop } = setUp();
   await addNode("n1");
   await addPod("before", { requests: { cpu: "1" } });
@@ -148,7 +148,7 @@ Deno.test("startScheduler() treats a bind with a lost response as successful onc
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() of a standby is warm: it binds within a retry period after the leader's release", async () => {
+Deno.test("a standby scheduler takes over and binds pods within one retry period after the leader releases its Lease", async () => {
   const { time, start, addNode, addPod, where, binds, stop } = setUp();
   await addNode("n1");
   const a = start("a");
@@ -184,7 +184,7 @@ Deno.test("startScheduler() of a new leader waits for its cache to reach the cur
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() survives a pod deleted and made anew under its name while its bind runs", async () => {
+Deno.test("startScheduler() schedules a pod that was deleted and recreated with the same name while its bind was in flight", async () => {
   const later: { recreate?: (name: string) => void } = {};
   const set = setUp(({ name }, tries) => {
     if (tries > 1) return null;
@@ -203,7 +203,7 @@ Deno.test("startScheduler() survives a pod deleted and made anew under its name 
   await set.stop(scheduler);
 });
 
-Deno.test("startScheduler() skips gated and terminating pods, and honours taints", async () => {
+Deno.test("startScheduler() binds a pod only after its scheduling gate or the node's NoSchedule taint is removed", async () => {
   const { time, start, addNode, addPod, where, api, stop } = setUp();
   const tainted = await addNode("n1", { taints: [{ key: "k", effect: "NoSchedule" }] });
   const scheduler = start();
@@ -221,7 +221,7 @@ Deno.test("startScheduler() skips gated and terminating pods, and honours taints
   await stop(scheduler);
 });
 
-Deno.test("startScheduler().stop() before any answer of the server ends everything it started", async () => {
+Deno.test("stopping a scheduler that never reached the apiserver leaves no timers running", async () => {
   const { time, start, api } = setUp();
   api.intercept = () => new Error("no route");
   const scheduler = start();
@@ -233,7 +233,7 @@ Deno.test("startScheduler().stop() before any answer of the server ends everythi
   assert.equal(time.pending, 0);
 });
 
-Deno.test("a listed scheduler plugin filters, is named as the failure reason, and provides queueing hints", async () => {
+Deno.test("a custom scheduler plugin filters nodes, has its reason shown in the Event, and requeues pods by queueing hints", async () => {
   /** Pods that say so run only on nodes of their colour. */
   const colour: Plugin = {
     name: "Colour",
@@ -261,7 +261,7 @@ Deno.test("a listed scheduler plugin filters, is named as the failure reason, an
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() holds back a pod whose PVC is missing, but not similar pods, in either order", async () => {
+Deno.test("startScheduler() leaves a pod with a missing PVC pending, but still binds an otherwise identical pod", async () => {
   const { time, start, addNode, addPod, where, stop } = setUp();
   await addNode("n1");
   const scheduler = start();
@@ -286,7 +286,7 @@ Deno.test("startScheduler() reports the reason for each of a hundred simultaneou
   await stop(scheduler);
 });
 
-Deno.test("a new scheduling failure reason is recorded however often the old one was", async () => {
+Deno.test("a new FailedScheduling reason gets an Event even after the previous reason was repeated many times", async () => {
   const it = setUp();
   await it.addNode("a");
   const scheduler = it.start();
@@ -299,7 +299,7 @@ Deno.test("a new scheduling failure reason is recorded however often the old one
   await it.stop(scheduler);
 });
 
-Deno.test("startScheduler() reports each pod's stages, whose queue time covers gates and failed attempts", async () => {
+Deno.test("startScheduler() reports each pod's queue, filter, score and bind times; queue time includes gates and retries", async () => {
   const { time, api, start, addNode, addPod, getPod, metrics, stop } = setUp();
   let spentMs = 0;
   function spend<T>(ms: number, result: T): T {
@@ -333,7 +333,7 @@ Deno.test("startScheduler() reports each pod's stages, whose queue time covers g
   await stop(scheduler);
 });
 
-Deno.test("startScheduler() with another Lease waits while one of its own instances holds kube-scheduler", async () => {
+Deno.test("a scheduler with a renamed Lease does not schedule while a sibling replica holds the kube-scheduler Lease", async () => {
   const { api, time, start, addNode, addPod, where, stop } = setUp();
   const renamed = { schedulerName: "other-lease", profiles: [{ schedulerName: "mine" }] };
   const isInstance = (identity: string) => identity.startsWith("own-");

@@ -76,7 +76,7 @@ Deno.test("the scheduler provisions a volume only where its CSI driver has capac
   assert.equal(await it.verdict("second"), "a");
 });
 
-Deno.test("stored volume topologies that are invalid match no node", async () => {
+Deno.test("invalid StorageClass or CSIStorageCapacity topologies already in storage match no node", async () => {
   await using lacking = await withClass({ allowedTopologies: [{ matchLabelExpressions: [{ key: host }] }] });
   assert.match(await lacking.verdict("p"), /didn't find available/);
   await using odd = await withClass({});

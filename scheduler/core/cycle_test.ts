@@ -72,7 +72,7 @@ Deno.test("selectNode() omits the preemption message where upstream would preemp
   );
 });
 
-Deno.test("selectNode() reports a pod pinned by node names as upstream's PreFilter does", () => {
+Deno.test("selectNode() gives kube-scheduler's PreFilter failure messages for a pod whose affinity names specific nodes", () => {
   const pinned = (...names: string[][]): PodOptions => ({
     requests: { cpu: "8" },
     spec: {
@@ -100,7 +100,7 @@ Deno.test("selectNode() reports a pod pinned by node names as upstream's PreFilt
   );
 });
 
-Deno.test("selectNode() counts extended resources beyond the sixteenth by their own names", () => {
+Deno.test("selectNode() names the insufficient extended resource even when a pod lists more than sixteen of them", () => {
   const requests: Record<string, string> = {};
   for (let i = 10; i < 30; i++) requests[`r.io/${i}`] = i === 28 ? "1" : "0";
   const { decide } = world(node("a"), node("b", { allocatable: { "r.io/28": "0" } }));

@@ -22,7 +22,7 @@ function expected({ nominations }: Snapshot, asking: PodInfo, { name, allocatabl
   };
 }
 
-Deno.test("the headroom is current after any change of nodes, pods and nominations", () => {
+Deno.test("a node's cached free capacity equals a recount after random changes of nodes, pods and nominations", () => {
   for (let seed = 1; seed <= 40; seed++) {
     const random = prng(seed);
     const snapshot = new Snapshot();

@@ -93,7 +93,7 @@ Deno.test("SchedulingQueue tries a pod again after five minutes without an event
   assert.deepEqual(popAll(queue, 330_000), ["p"]);
 });
 
-Deno.test("SchedulingQueue does not wake a pod because its status was written", () => {
+Deno.test("SchedulingQueue does not retry an unschedulable pod after a status update, but does after a spec change", () => {
   const queue = new SchedulingQueue(config, rules, 0);
   const p = info("p");
   queue.set(p, 0);
@@ -107,7 +107,7 @@ Deno.test("SchedulingQueue does not wake a pod because its status was written", 
   assert.deepEqual(popAll(queue, 5000), ["p"]);
 });
 
-Deno.test("SchedulingQueue holds a gated pod back until its last gate goes", () => {
+Deno.test("SchedulingQueue holds a pod back until its last scheduling gate is removed", () => {
   const queue = new SchedulingQueue(config, rules, 0);
   const gated = info("g", { spec: { schedulingGates: [{ name: "x" }, { name: "y" }] } });
   queue.set(gated, 0);

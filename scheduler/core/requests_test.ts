@@ -27,7 +27,7 @@ Deno.test("requestOf() defaults missing requests to 100m and 200Mi, for scoring 
   });
 });
 
-Deno.test("requestOf() of an explicit zero is zero for scores too, and asks for nothing", () => {
+Deno.test("requestOf() treats an explicit zero request as zero, without the default that scoring uses for missing ones", () => {
   const request = requestOf(withContainers([{ resources: { requests: { cpu: "0", memory: "0" } } }]));
   assert.deepEqual([request.any, request.nonZeroCpu, request.nonZeroMemory], [false, 0, 0]);
 });
@@ -46,7 +46,7 @@ Deno.test("requestOf() takes the larger of init containers and containers, sidec
   assert.equal(request.memory, 1024 * mebi);
 });
 
-Deno.test("requestOf() rounds each pod up once, however the sum is made", () => {
+Deno.test("requestOf() sums fractional container requests first, and rounds up once per pod", () => {
   const request = requestOf(withContainers([
     { resources: { requests: { memory: "100m", cpu: "1" } } },
     { resources: { requests: { memory: "100m", cpu: "500m" } } },

@@ -5,7 +5,7 @@ import { randomNode, randomPod } from "../testing.ts";
 import { allocatableOf, type PodInfo, podInfo } from "./node_info.ts";
 import { Snapshot } from "./snapshot.ts";
 
-Deno.test("Snapshot's sums equal those recounted from scratch through 5,000 random changes", () => {
+Deno.test("the scheduler Snapshot's per-node totals equal a full recount through 5,000 random changes", () => {
   const random = prng(3);
   const snapshot = new Snapshot();
   const nodes = new Map<string, Node>();
@@ -84,7 +84,7 @@ function compare(
   assert.equal(snapshot.hasBelow(lowest), false);
 }
 
-Deno.test("Snapshot.staticVersion does not move for a heartbeat", () => {
+Deno.test("a Node heartbeat does not invalidate the scheduler Snapshot's cached node data, but cordoning does", () => {
   const random = prng(1);
   const snapshot = new Snapshot();
   const first = randomNode(random, "n");

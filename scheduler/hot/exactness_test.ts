@@ -31,7 +31,7 @@ function randomOptions(random: Prng): EngineOptions {
   };
 }
 
-Deno.test("the kernel's floating-point shortcuts never change a score, on nodes of any size next to every rounding step", () => {
+Deno.test("the WASM scorer's floating-point shortcuts give the same scores as the reference code at rounding boundaries", () => {
   let engine = createScoreEngine(70, 1);
   for (let seed = 1; seed <= seeds * 100; seed++) {
     const random = prng(seed);
@@ -84,7 +84,7 @@ Deno.test("the kernel's floating-point shortcuts never change a score, on nodes 
   }
 });
 
-Deno.test("selectNode() with the kernel equals selectNode() by plugins as a cluster fills: nodes, records, messages, victims", () => {
+Deno.test("selectNode() gives the same nodes, messages and preemption victims with the WASM evaluator as with plugins", () => {
   // A filter that is not compiled keeps preemption from its shortcuts.
   const reference = referenceEvaluator(new Profile([...plugins, { name: "Passes", filter: { reject: () => [] } }]));
   const budget = { spec: { selector: { matchLabels: { app: "app0" } } }, status: { disruptionsAllowed: 1 } };

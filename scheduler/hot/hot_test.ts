@@ -72,12 +72,12 @@ for (
     new Profile([odd, ...plugins, last]),
   ]] as const
 ) {
-  Deno.test(`hotEvaluator in WASM equals evaluation by ${title} in ${seeds * 100} random clusters: reasons, scores, winners`, () => {
+  Deno.test(`the WASM evaluator gives the same reasons, scores and winners as ${title} in ${seeds * 100} random clusters`, () => {
     compare(() => profile);
   });
 }
 
-Deno.test("createFastEvaluator in WASM equals evaluation by plugins under random strategies, weights and versions", () => {
+Deno.test("the WASM evaluator agrees with the scheduler plugins under random scoring strategies, weights and versions", () => {
   compare((random) => {
     const profile = randomProfile(random);
     const fit = profile.scores.find(({ name }) => name === "NodeResourcesFit");
@@ -86,7 +86,7 @@ Deno.test("createFastEvaluator in WASM equals evaluation by plugins under random
   });
 });
 
-Deno.test("scoreForStrategy() compiles exactly the strategies whose weights the kernel can sum", () => {
+Deno.test("scoreForStrategy() uses the WASM fast path only for integer resource weights up to its maximum", () => {
   const compiles = (weight: number) =>
     scoreForStrategy({ type: "MostAllocated", resources: [{ name: "cpu", weight }], shape: [] }).compiles;
   assert.deepEqual([layout.maxStrategyWeight, layout.maxStrategyWeight + 1, 0.5].map(compiles), [
@@ -96,7 +96,7 @@ Deno.test("scoreForStrategy() compiles exactly the strategies whose weights the 
   ]);
 });
 
-Deno.test("createFastEvaluator stays correct with more extended resources than columns, also in one pod", () => {
+Deno.test("the WASM evaluator agrees with the scheduler plugins with 40 extended resources, more than it has columns for", () => {
   const random = prng(3);
   const amounts = (oneIn: number, most: number) =>
     Object.fromEntries(
@@ -172,7 +172,7 @@ Deno.test("createFastEvaluator's incremental rescoring for runs of similar pods 
   }
 });
 
-Deno.test("createFastEvaluator stays correct with more pod signatures than cache slots", () => {
+Deno.test("the WASM evaluator agrees with the scheduler plugins when there are more distinct pod specs than cache slots", () => {
   const random = prng(7);
   const snapshot = new Snapshot();
   for (let i = 0; i < 9; i++) snapshot.setNode(randomNode(random, `n${i}`));
@@ -190,7 +190,7 @@ Deno.test("createFastEvaluator stays correct with more pod signatures than cache
   }
 });
 
-Deno.test("createFastEvaluator grows past its first capacity and keeps the pods' sums", () => {
+Deno.test("the WASM evaluator still agrees with the scheduler plugins as its buffers grow to hold 300 nodes", () => {
   const snapshot = new Snapshot();
   const hot = createFastEvaluator(defaultProfile);
   const reference = referenceEvaluator(defaultProfile);
@@ -204,7 +204,7 @@ Deno.test("createFastEvaluator grows past its first capacity and keeps the pods'
   }
 });
 
-Deno.test("asm/layout.ts, asm/assembly/layout.ts and plugins/shortages.ts agree on every number", async () => {
+Deno.test("the WASM scorer's memory layout constants are identical in its TypeScript and AssemblyScript sources", async () => {
   assert.deepEqual(
     [
       layout.insufficientPodsBit,

@@ -42,7 +42,7 @@ function spread(more: Partial<TopologySpreadConstraint>): Partial<PodSpec> {
   return { topologySpreadConstraints: [{ ...web, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", ...more }] };
 }
 
-Deno.test("PodTopologySpread filters as the API's own examples say, and by the pod's own labels", () => {
+Deno.test("PodTopologySpread filters nodes by maxSkew, minDomains and matchLabelKeys as in the API documentation's examples", () => {
   assert.deepEqual(world([2, 2, 1])(spread({})).fits, ["n2"]);
   assert.deepEqual(world([2, 2, 1])(spread({ maxSkew: 2 })).fits, ["n0", "n1", "n2"]);
   assert.deepEqual(world([2, 2, 2])(spread({ maxSkew: 2, minDomains: 5 })).fits, []);

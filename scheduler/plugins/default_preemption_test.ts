@@ -43,7 +43,7 @@ function victims(
     : decision.remedy.message;
 }
 
-Deno.test("DefaultPreemption reprieves as many victims as possible: first by PDB, then by priority, then by age", () => {
+Deno.test("DefaultPreemption evicts as few pods as possible, sparing PDB-protected, then higher-priority, then older ones", () => {
   assert.equal(victims([[["a", 1, 1], ["b", 2, 2], ["c", 1, 3]]], 2), "b");
   assert.equal(victims([[["old", 2, 1, 5], ["young", 2, 1, 6]]], 2), "young");
   assert.equal(victims([[["a", 2, 1], ["b", 2, 2]]], 2, { guarded: "a" }), "b");

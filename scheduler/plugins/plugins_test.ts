@@ -42,7 +42,7 @@ Deno.test("NodeName rejects every node but the one named", () => {
   ]);
 });
 
-Deno.test("NodeUnschedulable lets only tolerating pods onto a cordoned node, and hints on uncordon", () => {
+Deno.test("NodeUnschedulable admits only tolerating pods to a cordoned node, and requeues pods when it is uncordoned", () => {
   const cordoned = node("a", { unschedulable: true });
   assert.deepEqual(nodeUnschedulable.filter.reject(want(), at(cordoned)), ["node(s) were unschedulable"]);
   const tolerant = want({ tolerations: [{ key: "node.kubernetes.io/unschedulable", operator: "Exists" }] });
@@ -52,7 +52,7 @@ Deno.test("NodeUnschedulable lets only tolerating pods onto a cordoned node, and
   assert.equal(nodeUnschedulable.hint(want(), { kind: "NodeAdd", node: cordoned }), false);
 });
 
-Deno.test("TaintToleration rejects for NoSchedule and NoExecute, counts PreferNoSchedule, hints when a taint goes", () => {
+Deno.test("TaintToleration filters on NoExecute, scores PreferNoSchedule, and requeues pods when a taint is removed", () => {
   const tainted = node("a", {
     taints: [{ key: "k", value: "v", effect: "NoExecute" }, { key: "s", effect: "PreferNoSchedule" }],
   });
@@ -65,7 +65,7 @@ Deno.test("TaintToleration rejects for NoSchedule and NoExecute, counts PreferNo
   assert.equal(taintToleration.hint(want(), { kind: "NodeUpdate", old: tainted, node: tainted }), false);
 });
 
-Deno.test("NodeAffinity: terms are alternatives, requirements of a term all hold, an empty term holds nowhere", () => {
+Deno.test("NodeAffinity ORs its terms, ANDs the requirements within a term, and matches no node for an empty term", () => {
   const small = at(node("a", { labels: { zone: "x", size: "3" } }));
   const passes = (spec: Partial<PodSpec>) => nodeAffinity.filter.reject(want(spec), small).length === 0;
   assert.equal(passes({ nodeSelector: { zone: "x" } }), true);
@@ -85,7 +85,7 @@ Deno.test("NodeAffinity: terms are alternatives, requirements of a term all hold
   assert.equal(passes({ ...required({ matchFields: [byName] }), nodeSelector: { zone: "y" } }), false);
 });
 
-Deno.test("compileAffinity() finds the only names that required terms allow", () => {
+Deno.test("compileAffinity() extracts the set of node names that required matchFields terms restrict a pod to", () => {
   const names = (...terms: NodeSelectorTerm[]) => want(required(...terms)).affinity.nodeNames;
   const field = (...values: string[]) => ({ key: "metadata.name", operator: "In", values });
   assert.deepEqual(names({ matchFields: [field("a")] }, { matchFields: [field("b")] }), new Set(["a", "b"]));
@@ -116,7 +116,7 @@ Deno.test("NodeAffinity's score sums the weights of preferred terms that hold", 
   assert.equal(normalizeScore(1, 3, "least"), 67);
 });
 
-Deno.test("NodePorts: same port and protocol conflict on the same or on any address", () => {
+Deno.test("NodePorts rejects a node where the same host port and protocol is in use on the same or the wildcard IP", () => {
   const porting = (hostIP: string | undefined, protocol: string, name = "q") => {
     const built = pod(name);
     const container = built.spec?.containers[0];
@@ -173,7 +173,7 @@ Deno.test("NodeResourcesFit's queueing hint fires only when the pod would fit, n
   assert.equal(nodeResourcesFit.hint(info, { kind: "AssignedPodDelete", pod: want() }), true);
 });
 
-Deno.test("leastRequested() is int64 arithmetic at any size", () => {
+Deno.test("leastRequested() equals exact int64 arithmetic, even for capacities near 2^53", () => {
   const random = [[1, 3], [2, 3], [0, 7], [8, 7], [4_000_000_000_000_000, 9_007_199_254_740_991]] as const;
   for (const [requested, capacity] of random) {
     const exact = requested > capacity ? 0n : (BigInt(capacity) - BigInt(requested)) * 100n / BigInt(capacity);
@@ -181,7 +181,7 @@ Deno.test("leastRequested() is int64 arithmetic at any size", () => {
   }
 });
 
-Deno.test("LeastAllocated and BalancedAllocation give upstream's numbers", () => {
+Deno.test("LeastAllocated and BalancedAllocation compute the same node scores as kube-scheduler", () => {
   // 4 cores, 8 GiB, empty; the pod takes 1 core and 2 GiB: 75 % of both stay free, the balance stays perfect.
   const empty = at(node("a"));
   const even = want({}, { cpu: "1", memory: "2Gi" });
