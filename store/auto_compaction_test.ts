@@ -19,7 +19,7 @@ function scene(policy: CompactionPolicy) {
   return { world, state, asked, compaction, fail: (on: boolean) => void (failing = on) };
 }
 
-Deno.test("periodic compaction keeps the history of the last period, and at most one step more", async () => {
+Deno.test("periodic compaction retains at least the configured period of history, and at most one sampling interval more", async () => {
   const { world, state, asked, compaction } = scene({ mode: "periodic", keepMs: hourMs });
   compaction.setLeading(true);
   const revisionAt = (ms: number) => 1 + Math.floor(ms / 60_000);

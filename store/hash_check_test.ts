@@ -90,7 +90,7 @@ class Scene {
 
 const put = (key: string, value = "v"): Operation => ({ kind: "put", key: utf8(key), value: utf8(value) });
 
-Deno.test("the hash check names a diverged leader or follower within one period, and nothing is served until the alarm is disarmed", async () => {
+Deno.test("the periodic hash check raises Corrupt for a diverged member, and writes fail until the alarm is disarmed", async () => {
   for (const [seed, which] of [[1, "follower"], [2, "leader"], [3, "follower"]] as const) {
     const scene = new Scene(seed);
     await scene.start();
@@ -113,7 +113,7 @@ Deno.test("the hash check names a diverged leader or follower within one period,
   }
 });
 
-Deno.test("the Corrupt alarm names no member when no majority of hashes agrees", async () => {
+Deno.test("the Corrupt alarm is raised without a member ID when no majority of members has the same hash", async () => {
   const scene = new Scene(4, 2);
   await scene.start();
   await scene.run(put("k"));

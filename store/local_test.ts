@@ -47,7 +47,7 @@ Deno.test("createLocalStore() ends a lease after its TTL unless it is renewed, a
   });
 });
 
-Deno.test("createLocalStore() compacts what is beyond the retention and frees it", async () => {
+Deno.test("createLocalStore() automatically compacts revisions older than the retention, and the database shrinks", async () => {
   await withStore(async (store, world) => {
     for (let i = 0; i < 3_000; i++) await put(store, "k");
     const before = (await store.status()).databaseBytes;
@@ -76,7 +76,7 @@ Deno.test("createLocalStore() delivers a write made right after watch(), at a re
   });
 });
 
-Deno.test("createLocalStore() wakes a congested watch again without another write", async () => {
+Deno.test("createLocalStore() resumes delivery to a watch after backpressure ends, without needing another write", async () => {
   await withStore(async (store, world) => {
     let full = true;
     const seen: number[] = [];

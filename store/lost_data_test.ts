@@ -58,7 +58,7 @@ Deno.test("members that have lost their data refuse to start, so two of them can
   await start("m0", { expectsLog: true });
 });
 
-Deno.test("a member refuses a log that was rolled back, and starts again once the right one is back", async () => {
+Deno.test("a store member refuses to start from an older copy of its Raft log, and starts again with the current one", async () => {
   const { world, disk, start, kill, put, wait } = await startTrio();
   await wait(100);
   await world.complete(copy(disk("m1"), directory, "/old"));
@@ -72,7 +72,7 @@ Deno.test("a member refuses a log that was rolled back, and starts again once th
   await start("m1");
 });
 
-Deno.test("the leader detects a member's rollback that includes the watermark, and the member stays out from then on", async () => {
+Deno.test("the leader detects a member whose whole disk was restored from an old copy, and that member refuses to restart", async () => {
   const { world, running, disk, start, kill, put, wait, follower } = await startTrio();
   await wait(600);
   for (const path of [directory, "/members"]) await world.complete(copy(disk(follower), path, `${path}.old`));
@@ -86,7 +86,7 @@ Deno.test("the leader detects a member's rollback that includes the watermark, a
   await assert.rejects(start(follower), /lacks entries that this member had acknowledged/);
 });
 
-Deno.test("a cluster seeded from a survivor has every acknowledged write, later revisions, and no stale member", async () => {
+Deno.test("a store rebuilt from one surviving member has every acknowledged write, and rejects the old members' data", async () => {
   const { world, store, disk, start, kill, put, wait, running, follower } = await startTrio();
   for (const id of ids) if (id !== follower && running.get(id)?.status().leaderId !== id) kill(id);
   const keys = ["first", ...Array.from({ length: 20 }, (_, i) => `key-${i + 10}`)];

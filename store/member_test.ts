@@ -420,7 +420,7 @@ Deno.test("defragment() frees a member's files and log during writes, and the me
   await trio.stop();
 });
 
-Deno.test("connectStore({ only }) asks that member alone: another never answers for one that is down", async () => {
+Deno.test("a store client pinned to one member fails when that member is down, instead of failing over", async () => {
   const world = createWorld({ seed: 5 });
   const trio = new Trio(world);
   await trio.start();

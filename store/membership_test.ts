@@ -226,7 +226,7 @@ Deno.test("a removed member stops, and does not restart from its old data", asyn
   await crowd.stop();
 });
 
-Deno.test("a member that missed another's addition catches up even when that unknown member is the leader", async () => {
+Deno.test("a Raft member that was down while a new member was added catches up, even if the new member is now the leader", async () => {
   const crowd = new Crowd(7);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);

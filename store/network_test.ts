@@ -102,7 +102,7 @@ Deno.test("no election is held at a round trip of 20 ms and 1 % loss", async () 
   deepEqual(ids.map((id) => machines.status(id).term), [term, term, term]);
 });
 
-Deno.test("a snapshot transfer over 10 Mbit/s does not starve its receiver of the leader's heartbeats", async () => {
+Deno.test("a follower keeps its Raft leader while it receives a snapshot over a 10 Mbit/s link", async () => {
   const machines = new Machines();
   const config = { snapshotEntries: 4 };
   const { leader, follower } = await machines.startAll(config);
@@ -118,7 +118,7 @@ Deno.test("a snapshot transfer over 10 Mbit/s does not starve its receiver of th
   deepEqual(leaders, [leader]);
 });
 
-Deno.test("a peer whose certificate has another name is refused, and is notified once", async () => {
+Deno.test("a Raft peer whose TLS certificate has the wrong name is rejected, and logs the reason once per peer", async () => {
   const machines = new Machines();
   await machines.start("a");
   await machines.start("b");
@@ -176,7 +176,7 @@ Deno.test("a member that dials from a new address gets its replies at that addre
   await machines.agree();
 });
 
-Deno.test("members from before a recovery stop with an explanation, and clients of the new store ignore them", async () => {
+Deno.test("store members left out of a disaster recovery stop with an explanation, and the new store's clients ignore them", async () => {
   const machines = new Machines();
   await machines.startAll();
   const recovered = { clusterId: "second", formerClusterIds: ["first"], dataDirectory: "/new" };

@@ -57,7 +57,7 @@ async function startStore(options: Partial<MemberConfig> = {}) {
   };
 }
 
-Deno.test("history is compacted before it fills the quota, under either policy, and the members stay equal", async () => {
+Deno.test("the store compacts history before it reaches the quota, in both compaction modes, and members' hashes agree", async () => {
   for (const options of [{}, { compaction: { mode: "periodic", keepMs: 3_600_000 } }] as const) {
     const it = await startStore(options);
     for (let i = 0; i < 60; i++) {
@@ -71,7 +71,7 @@ Deno.test("history is compacted before it fills the quota, under either policy, 
   }
 });
 
-Deno.test("a full store keeps its alarm across a restart, and takes writes again after a deletion", async () => {
+Deno.test("a store over its quota keeps the NoSpace alarm across a restart, and accepts writes again after a deletion", async () => {
   const it = await startStore();
   await it.fill((i) => `k${i}`);
   await it.stop();
@@ -84,7 +84,7 @@ Deno.test("a full store keeps its alarm across a restart, and takes writes again
   await it.stop();
 });
 
-Deno.test("the quota's alarm ends after a deletion although the member that raised it is down", async () => {
+Deno.test("the NoSpace alarm clears after a deletion, even if the member that raised it is down", async () => {
   const it = await startStore();
   await it.fill((i) => `k${i}`);
   await it.wait(1_000);
@@ -96,7 +96,7 @@ Deno.test("the quota's alarm ends after a deletion although the member that rais
   await it.stop();
 });
 
-Deno.test("a store that history has filled, as earlier releases left it, recovers at its next start", async () => {
+Deno.test("a store whose quota is filled by uncompacted history accepts writes after a restart with compaction enabled", async () => {
   const it = await startStore({ compaction: { mode: "off" } });
   await it.fill(() => "k");
   await it.stop();
@@ -106,7 +106,7 @@ Deno.test("a store that history has filled, as earlier releases left it, recover
   await it.stop();
 });
 
-Deno.test("without automatic compaction a full store keeps its history until a deletion, and then recovers", async () => {
+Deno.test("with auto-compaction off, a store over its quota stays in NoSpace until a key is deleted, then recovers", async () => {
   const it = await startStore({ compaction: { mode: "off" } });
   await it.put("other");
   await it.fill(() => "k");

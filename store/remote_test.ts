@@ -129,7 +129,7 @@ function recorder(): WatchSink & { readonly calls: string[] } {
   };
 }
 
-Deno.test("connectStore() forwards every store call and every error", async () => {
+Deno.test("the remote store client performs store calls over the network, and receives the server's typed errors", async () => {
   await scene(1, async ({ store, settle }) => {
     const lease = await settle(store.leaseGrant(60));
     assert.ok(lease.id > 0n && lease.ttlSeconds === 60);
@@ -161,7 +161,7 @@ Deno.test("connectStore() forwards every store call and every error", async () =
   });
 });
 
-Deno.test("connectStore() forwards lease TTLs, filters, hashes, alarms and membership changes", async () => {
+Deno.test("the remote store client supports lease TTL queries, range filters, hashes, alarms and membership calls", async () => {
   await scene(1, async ({ store, settle, cluster }) => {
     await settle(store.leaseGrant(60, 5n));
     await settle(write(store, put("k1", "a", { lease: 5n })));
@@ -243,7 +243,7 @@ Deno.test("connectStore() reports a write with a lost response as Unavailable an
   });
 });
 
-Deno.test("connectStore() gives up on a leader that stopped answering once another leads", async () => {
+Deno.test("connectStore() fails a write to a hung leader as Unavailable soon after a new leader is elected", async () => {
   await scene(6, async ({ world, cluster, store, settle, pass }) => {
     await settle(write(store, put("k1", "a")));
     cluster.answers = false;
@@ -355,7 +355,7 @@ Deno.test("connectStore() watches at the leader, at any member while there is no
   });
 });
 
-Deno.test("a watch at a hung leader ends soon after a new one is elected, but continues after a leadership transfer", async () => {
+Deno.test("a watch on a hung store leader closes soon after a new election, but stays open across a leadership transfer", async () => {
   for (const hangs of [true, false]) {
     await scene(12, async ({ cluster, store, pass }) => {
       const sink = recorder();
@@ -372,7 +372,7 @@ Deno.test("a watch at a hung leader ends soon after a new one is elected, but co
   }
 });
 
-Deno.test("a member counts its calls by status, and its watches under etcd's names", () =>
+Deno.test("a store member exports etcd's gRPC metrics for calls by status code, and for started and cancelled watches", () =>
   scene(1, async ({ cluster, store, settle, pass }) => {
     const counted = (series: string) =>
       (cluster.hosts[0]?.platform.metrics.text() ?? "").split("\n").filter((line) => new RegExp(series).test(line))

@@ -120,7 +120,7 @@ Deno.test("a quiescent leader that is cut off from its followers steps down", as
   equal(cluster.members.get(leader)?.status().leaderId, "");
 });
 
-Deno.test("under load one follower persists in batches, and has every write a tick later", async () => {
+Deno.test("under load one Raft follower batches its disk writes, and still catches up within a few ticks", async () => {
   const cluster = await Cluster.start(fast);
   await cluster.write(4, (count) => count > 50);
   cluster.saves.clear();

@@ -52,7 +52,7 @@ async function fails(work: () => Promise<unknown>, code: string, message: RegExp
 }
 
 for (const count of [1, 3, 5]) {
-  Deno.test(`a backup restores into ${count} members: same pairs, a higher revision, older ones compacted`, async () => {
+  Deno.test(`a backup restores into ${count} members with the same keys and values, a higher revision and compacted history`, async () => {
     const world = createWorld({ seed: count });
     const { platform, content, summary, store: old, leaseId } = await world.complete(saved(world));
     const restored = await world.complete(readBackupState(platform.disk, target.path));
@@ -170,7 +170,7 @@ Deno.test("a truncated, damaged or foreign store backup, or an existing target, 
   store.close();
 });
 
-Deno.test("readBackupState() repeatably yields, in parts, the snapshot that the restored state would produce", async () => {
+Deno.test("readBackupState() streams a backup in chunks as a valid store snapshot, with the same bytes on every read", async () => {
   const world = createWorld({ seed: 4 });
   const { platform, store } = await world.complete(saved(world));
   for (let i = 0; i < 8; i++) await put(store, `large-${i}`, "x".repeat(100_000));
@@ -194,7 +194,7 @@ Deno.test("readBackupState() repeatably yields, in parts, the snapshot that the 
   store.close();
 });
 
-Deno.test("seedMember() leaves no snapshot behind of a backup that is damaged between the check and the copy", async () => {
+Deno.test("seedMember() fails with Corrupt and leaves no snapshot if the backup is truncated after it was verified", async () => {
   const world = createWorld({ seed: 5 });
   const { platform, store } = await world.complete(saved(world));
   const { disk } = platform;

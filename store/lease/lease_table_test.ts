@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { LeaseTable } from "./lease_table.ts";
 
-Deno.test("LeaseTable expires nothing until promoted, then after TTL plus extension, earliest first", () => {
+Deno.test("LeaseTable expires leases only after it becomes leader, once TTL plus a grace period has passed, earliest first", () => {
   const table = new LeaseTable();
   table.grant(1n, 10);
   table.grant(2n, 5);
@@ -37,7 +37,7 @@ Deno.test("LeaseTable resets every lease to its full TTL on a leader change, eve
   assert.deepEqual(table.expire(20_100, 10), [1n]);
 });
 
-Deno.test("LeaseTable.attach() moves a key to its newest lease only", () => {
+Deno.test("LeaseTable.attach() detaches a key from its previous lease when it is attached to another", () => {
   const table = new LeaseTable();
   table.grant(1n, 10);
   table.grant(2n, 10);
@@ -69,7 +69,7 @@ Deno.test("LeaseTable.dueCheckpoints() reports the remaining TTL of long, unrene
   assert.deepEqual(table.dueCheckpoints(900_600, 300_000, 1), [{ id: 1n, remainingSeconds: 100 }]);
 });
 
-Deno.test("LeaseTable.promote() starts from the checkpoint where there is one, and from the whole TTL again once it is 0", () => {
+Deno.test("LeaseTable.promote() resumes a lease from its checkpointed remaining TTL, or from the full TTL without one", () => {
   const table = new LeaseTable();
   table.grant(1n, 100);
   table.grant(2n, 100);

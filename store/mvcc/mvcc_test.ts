@@ -123,7 +123,7 @@ Deno.test("Mvcc.apply() runs the failure branch when a comparison does not hold,
   assert.ok(outer.responses[2]?.kind === "range" && outer.responses[2].response.count === 1);
 });
 
-Deno.test("Mvcc.apply() compares a whole range: all its pairs must satisfy, and an empty range never equals a value", () => {
+Deno.test("a transaction's range comparison holds only if every key satisfies it, and fails on values of an empty range", () => {
   const mvcc = filled();
   const all = { key: utf8("p/"), ...underP };
   assert.ok(run(mvcc, [], [{ ...all, op: ">", target: "mod", value: 1 }]).succeeded);
@@ -134,7 +134,7 @@ Deno.test("Mvcc.apply() compares a whole range: all its pairs must satisfy, and 
   assert.ok(!run(mvcc, [], [{ ...none, op: "!=", target: "value", value: utf8("z") }]).succeeded);
 });
 
-Deno.test("Mvcc.apply() refuses a key written twice, wherever in the transaction, before any side effect", () => {
+Deno.test("Mvcc.apply() rejects a transaction that writes a key twice, even in nested transactions, with DuplicateKey", () => {
   const mvcc = filled();
   const both = (success: Operation[], failure: Operation[]): Operation => ({
     kind: "txn",
@@ -165,7 +165,7 @@ Deno.test("Mvcc.apply() refuses too many operations, too many bytes, unknown lea
   assert.equal(refused(mvcc, [put("k", "v", { ignoreValue: true })]).code, "InvalidArgument");
 });
 
-Deno.test("Mvcc compaction: reads below fail with Compacted and the oldest kept revision, current pairs stay", () => {
+Deno.test("after Mvcc compaction, reads of older revisions fail with Compacted, and current keys stay readable", () => {
   const mvcc = filled();
   run(mvcc, [put("q", "2")]);
   run(mvcc, [remove("p/a")]);
@@ -297,7 +297,7 @@ Deno.test("hashKv() does not depend on when compacted versions were freed, and c
   assert.equal(hashes.has(hashKv(mvcc, mvcc.revision)), false, "a compaction changes what is hashed");
 });
 
-Deno.test("Mvcc keeps a recreated key while the versions from before its deletion are still being freed", () => {
+Deno.test("Mvcc compaction does not free a key that was deleted and then recreated while compaction was in progress", () => {
   const mvcc = new Mvcc();
   run(mvcc, [put("k", "1")]);
   for (let i = 0; i < storeLimits.compactionStepEntries; i++) run(mvcc, [put("other", "1")]);

@@ -127,7 +127,7 @@ Deno.test("MvccSnapshot yields the state at its start despite writes, deletes an
   assert.ok(mvcc.history.size < 200, "what was held for the snapshot is freed");
 });
 
-Deno.test("MvccSnapshot throws when it is closed between its parts, and then holds nothing", () => {
+Deno.test("MvccSnapshot throws if it is read after close(), and releases the revisions that it pinned", () => {
   const mvcc = new Mvcc();
   for (let revision = 2; revision <= 6_000; revision++) put(mvcc, `key-${revision}`, value(revision));
   const snapshot = new MvccSnapshot(mvcc);
@@ -139,7 +139,7 @@ Deno.test("MvccSnapshot throws when it is closed between its parts, and then hol
   assert.equal(mvcc.pins, 0);
 });
 
-Deno.test("an overflow file is deleted with its last value, and closeGaps() moves values out of sparse files", () => {
+Deno.test("Mvcc deletes a spill file once it holds no live value, and closeGaps() defragments sparse spill files", () => {
   for (let seed = 1; seed <= 20; seed++) {
     const random = prng(seed);
     const overflow = new TestSpillStore(200_000);
@@ -188,7 +188,7 @@ Deno.test("an overflow file is deleted with its last value, and closeGaps() move
   }
 });
 
-Deno.test("closeGaps() moves no value while disk writes fail, and does not touch a restored store", () => {
+Deno.test("Mvcc defragmentation loses no data when the disk is full, or when a snapshot is restored meanwhile", () => {
   const overflow = new TestSpillStore(2_000);
   const mvcc = new Mvcc(undefined, {
     slabs: new SlabAllocator(),

@@ -104,7 +104,7 @@ Deno.test("decodePeerFrame() returns null for truncated, overlong or random byte
   }
 });
 
-Deno.test("an append frame with the largest command fits a frame, and a peer's queue holds one", () => {
+Deno.test("the peer buffer limit holds the largest Raft append or snapshot window, and is below the frame size limit", () => {
   ok(raftLimits.maxAppendBytes + maxCommandBytes + 4096 < maxPeerBufferedBytes);
   ok(maxPeerBufferedBytes < maxFrameBytes);
   ok(snapshotChunkBytes * snapshotWindowChunks < maxPeerBufferedBytes, "a window of chunks leaves room for messages");
@@ -114,7 +114,7 @@ function chunks(sender: SnapshotSender): Extract<PeerFrame, { kind: "chunk" }>[]
   return sender.next().flatMap((frame) => frame.kind === "chunk" ? [frame] : []);
 }
 
-Deno.test("a snapshot of any size arrives whole through windows of chunks, and is delivered once", () => {
+Deno.test("a Raft snapshot of any size is transferred intact in chunks, with a bounded number in flight", () => {
   for (const size of [0, 1, snapshotChunkBytes, snapshotChunkBytes * 20 + 7]) {
     const data = new Uint8Array(size).map((_, i) => i % 251);
     const point = { index: 9, term: 2 };
@@ -148,7 +148,7 @@ Deno.test("SnapshotReceiver refuses a chunk out of order; SnapshotSender stalls 
   equal(sender.stalled, true);
 });
 
-Deno.test("Transport refuses strangers: a wrong cluster, a wrong addressee, a non-member, or a missing hello", async () => {
+Deno.test("the Raft transport rejects a connection from a wrong cluster or non-member, to a wrong ID, or without a hello", async () => {
   const world = createWorld({ seed: 1 });
   const seen: Message[] = [];
   const events: TransportEvents = {
@@ -201,7 +201,7 @@ Deno.test("Transport refuses strangers: a wrong cluster, a wrong addressee, a no
   await world.complete(transport.close());
 });
 
-Deno.test("Transport accepts a bounded number of unknown members, and replies to them for a limited time", async () => {
+Deno.test("the Raft transport accepts a bounded number of not yet known members, and replies to them for a limited time", async () => {
   const world = createWorld({ seed: 1 });
   const [seen, dialled]: [string[], string[]] = [[], []];
   const events: TransportEvents = {
@@ -245,7 +245,7 @@ Deno.test("Transport accepts a bounded number of unknown members, and replies to
   await world.complete(transport.close());
 });
 
-Deno.test("a peer of version 4 gets only frames that it can decode, and keeps its connection while it is heard", async () => {
+Deno.test("a peer on protocol version 4 is sent only frame types that it knows, and is not redialled while it is alive", async () => {
   const world = createWorld({ seed: 1 });
   const codes: (number | undefined)[] = [];
   await world.complete(
@@ -273,7 +273,7 @@ Deno.test("a peer of version 4 gets only frames that it can decode, and keeps it
   deepEqual(codes, [hello, chunkAck]);
 });
 
-Deno.test("the start and end of Raft quiescence (rest) are sent only to peers that negotiated protocol version 6", async () => {
+Deno.test("Raft quiescence messages are sent only to peers that negotiated protocol version 6", async () => {
   for (const version of [5, 6]) {
     const world = createWorld({ seed: 1 });
     const received: (string | undefined)[] = [];

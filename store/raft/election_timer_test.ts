@@ -6,7 +6,7 @@ function silence(electionTimer: ElectionTimer, ticks: number): void {
   for (let i = 0; i < ticks; i++) electionTimer.tick();
 }
 
-Deno.test("ElectionTimer adapts its timeout to leader silences that ended, ignores one that did not, and decays back", () => {
+Deno.test("ElectionTimer lengthens the election timeout after late heartbeats, up to a bound, and later shortens it again", () => {
   const electionTimer = new ElectionTimer(6);
   equal(electionTimer.limitTicks, 6);
   for (let i = 0; i < 10; i++) {

@@ -87,7 +87,7 @@ Deno.test("tick() campaigns after a timeout drawn from [electionTicks, 1.5 x ele
   deepEqual([...counts.keys()].toSorted((a, b) => a - b), [10, 11, 12, 13, 14]);
 });
 
-Deno.test("a member that has heard no leader since its start asks for pre-votes early, three times", () => {
+Deno.test("a newly started Raft member without a leader uses a shortened election timeout for its first three pre-votes", () => {
   for (let seed = 0; seed < 100; seed++) {
     const raft = single(prng(seed));
     const campaigns: number[] = [];
@@ -167,7 +167,7 @@ Deno.test("propose() is refused beyond the limit of uncommitted entries, and acc
   equal(raft.propose(utf8("123456")).ok, true);
 });
 
-Deno.test("entries that a newer leader replaced before they were saved are not acknowledged to the older one", () => {
+Deno.test("a Raft follower does not acknowledge entries to an old leader if a new leader replaced them before they were saved", () => {
   const raft = single();
   const head = { kind: "append", to: "1", prevIndex: 0, prevTerm: 0, commit: 0 } as const;
   const noop = (index: number, term: number) => ({ index, term, kind: "noop", data: utf8("") } as const);

@@ -84,7 +84,7 @@ Deno.test("propose() on a follower rejects NotLeader without sending anything", 
   }
 });
 
-Deno.test("readIndex() on any member resolves only after it applied what was acknowledged before", async () => {
+Deno.test("readIndex() on any Raft member resolves only after that member has applied all acknowledged writes", async () => {
   const world = createWorld({ seed: 3 });
   const members = await startAll(world);
   for (let i = 1; i <= 20; i++) {
@@ -127,7 +127,7 @@ Deno.test("all members may lose power at once: every acknowledged command is the
   deepEqual(again.machine.items, Array.from({ length: 200 }, (_, i) => `${i}`));
 });
 
-Deno.test("a member that missed more than the log keeps catches up by a snapshot, and restarts from it", async () => {
+Deno.test("a Raft member that is behind the compacted log catches up from a snapshot, and can restart from it", async () => {
   const world = createWorld({ seed: 6 });
   const options = { snapshotEntries: 20 };
   const members = await startAll(world, options);
@@ -186,7 +186,7 @@ Deno.test("a single-member Raft group commits after its own fsync", async () => 
   await world.complete(replica.stop());
 });
 
-Deno.test("members with slow disks tolerate a leader's stall, and those with fast disks elect a new leader", async () => {
+Deno.test("a brief leader stall triggers no election if disks were recently slow, but does if they are fast", async () => {
   for (
     const [syncMs, laterMs, elections] of [[0, 0, 1], [50, 0, 0], [50, 20_000, 1], [120, 20_000, 0], [
       120,

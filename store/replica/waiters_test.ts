@@ -15,7 +15,7 @@ function waiter(term: number) {
   };
 }
 
-Deno.test("ProposalWaiters resolves a proposal by (index, term), and refuses one whose index another entry took", () => {
+Deno.test("ProposalWaiters resolves a Raft proposal by index and term, and rejects one that another term's entry replaced", () => {
   const waiters = new ProposalWaiters<number>();
   const [mine, replaced] = [waiter(2), waiter(2)];
   waiters.add(7, mine.proposal);

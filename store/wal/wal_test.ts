@@ -61,7 +61,7 @@ Deno.test("openStorage() recovers what append() made durable, across segments an
   ok(storage.wal.segmentCount > 3, `${storage.wal.segmentCount} segments`);
 });
 
-Deno.test("a new data directory survives a power loss after the first append: its parents were synced, in 60 crashes", async () => {
+Deno.test("a new WAL directory and its first append survive a power loss, in 60 simulated crashes", async () => {
   for (let seed = 1; seed <= 60; seed++) {
     const world = createWorld({ seed });
     const host = world.host("s1");
@@ -141,7 +141,7 @@ function lastNonZero(host: SimHost, segment: number): number {
   return bytes.findLastIndex((byte) => byte !== 0);
 }
 
-Deno.test("a missing segment, a segment of another member, and snapshots without a log are refused", async () => {
+Deno.test("opening a WAL fails if a segment is missing or belongs to another member", async () => {
   const world = createWorld({ seed: 4 });
   const host = world.host("s1");
   const { wal } = await world.complete(open(host));
@@ -156,7 +156,7 @@ Deno.test("a missing segment, a segment of another member, and snapshots without
   await refused(world, host, /segment 2 is missing/);
 });
 
-Deno.test("a power loss during release() leaves no hole among the segments, in 40 crashes", async () => {
+Deno.test("a power loss while old WAL segments are deleted leaves a contiguous sequence of segments, in 40 crashes", async () => {
   let interrupted = 0;
   for (let seed = 1; seed <= 40; seed++) {
     const world = createWorld({ seed });
@@ -174,7 +174,7 @@ Deno.test("a power loss during release() leaves no hole among the segments, in 4
   ok(interrupted > 10, `${interrupted} crashes came between two removals`);
 });
 
-Deno.test("a snapshot is valid only with its WAL marker, after which older segments and all but two snapshots are deleted", async () => {
+Deno.test("recovery ignores a snapshot without a WAL marker, and WAL segments before a marked snapshot are deleted", async () => {
   const world = createWorld({ seed: 5 });
   const host = world.host("s1");
   let storage = await world.complete(open(host));
@@ -294,7 +294,7 @@ Deno.test("recovery falls back from a damaged newest snapshot to the previous on
   equal(restored.entries.length, 60);
 });
 
-Deno.test("a failed sync fails every later append: what the file holds is unknown (fsyncgate)", async () => {
+Deno.test("after one failed fsync, the WAL rejects every later append (fsyncgate)", async () => {
   const world = createWorld({ seed: 7 });
   const host = world.host("s1");
   const { wal } = await world.complete(open(host));

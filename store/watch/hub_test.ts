@@ -100,7 +100,7 @@ Deno.test("WatchHub closes a watch below the compact revision with Compacted, an
   assert.deepEqual(at.take(), ["created 4", "d:a/1@3 p:a/2@4 to 4"]);
 });
 
-Deno.test("WatchHub keeps a watch across a restore, even if it saw no event for longer than the history covers", () => {
+Deno.test("WatchHub keeps an idle watch open across a snapshot restore, even if its last event is already compacted", () => {
   const { hub, machine } = start();
   const sink = new Recorder();
   hub.watch(underA, sink);
@@ -113,7 +113,7 @@ Deno.test("WatchHub keeps a watch across a restore, even if it saw no event for 
   assert.deepEqual(sink.take(), ["created 1", "p:a/1@7 to 7"]);
 });
 
-Deno.test("WatchHub gives no previous pair at the compact revision itself, whether or not it was freed yet", () => {
+Deno.test("WatchHub omits prevKv for an event at the compaction revision, whether or not the old value was freed yet", () => {
   const { hub, machine, mvcc } = start();
   put(machine, ["a/1", "old"]);
   put(machine, ["a/1", "new"]);
@@ -162,7 +162,7 @@ Deno.test("WatchHub.requestProgress() is answered only after all events were del
   assert.deepEqual(asker.take(), ["created 1", "progress 1", "p:a/1@2 to 2", "progress 2"]);
 });
 
-Deno.test("WatchHub.progressRound() notifies idle watches that requested progress, and returns whether any did", () => {
+Deno.test("WatchHub.progressRound() sends progress notifications only to idle watches that asked for them", () => {
   const { hub, machine } = start();
   assert.equal(hub.progressRound(), false);
   const sink = new Recorder();
@@ -178,7 +178,7 @@ Deno.test("WatchHub.progressRound() notifies idle watches that requested progres
   assert.equal(hub.progressRound(), false);
 });
 
-Deno.test("WatchHub delivers a revision to all watches before one that a watch's sink wrote meanwhile", () => {
+Deno.test("WatchHub delivers revisions in order to every watch, even if one watch's callback writes to the store", () => {
   const { hub, machine } = start();
   let wrote = false;
   const sink = new Recorder();
@@ -212,7 +212,7 @@ Deno.test("WatchHub.cancel() from inside a delivery ends the watch immediately",
   assert.equal(sink.closed, undefined);
 });
 
-Deno.test("WatchHub.sync() cuts a long catch-up at whole revisions and stays within its budget", () => {
+Deno.test("WatchHub.sync() replays a long history in bounded batches, and never splits one revision's events", () => {
   const { hub, machine } = start();
   const many = storeLimits.watchSyncBudgetEntries + 1_000;
   for (let i = 0; i < many; i += 3) put(machine, ["a/1", "1"], ["a/2", "2"], ["a/3", "3"]);
@@ -235,7 +235,7 @@ Deno.test("WatchHub.sync() cuts a long catch-up at whole revisions and stays wit
   assert.deepEqual(revisions, [...revisions].sort((a, b) => a - b));
 });
 
-Deno.test("Groups.match() finds exactly the intervals that contain a key, 3,000 random adds, removes and look-ups", () => {
+Deno.test("IntervalGroups.match() finds exactly the watched key ranges that contain a key, over 3,000 random changes", () => {
   const random = prng(5);
   const groups = new IntervalGroups<number>();
   const held = new Map<number, ReturnType<typeof intervalOf>>();
@@ -313,7 +313,7 @@ function randomWrite(random: Prng, machine: StoreStateMachine): void {
   assert.ok(machine.run({ kind: "txn", request: { compare: [], success, failure: [] } }).ok);
 }
 
-Deno.test("WatchHub: no gap, duplicate or disorder for 40 watches with random stalls, compactions and snapshots, 8 seeds", () => {
+Deno.test("WatchHub delivers every event once and in order to 40 watches under random stalls, compactions and snapshots", () => {
   let compactedCount = 0;
   for (let seed = 1; seed <= 8; seed++) {
     const random = prng(seed);
