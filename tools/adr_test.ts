@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 
-Deno.test("docs/adr/README.md names every decision, by its title; no two have one number", async () => {
+Deno.test("docs/adr/README.md lists every ADR with its title, and no two ADRs share a number", async () => {
   const directory = new URL("../docs/adr/", import.meta.url);
   const index = await Deno.readTextFile(new URL("README.md", directory));
   const numbers = new Set<string>();

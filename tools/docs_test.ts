@@ -52,13 +52,13 @@ Deno.test("every source file that a page names by its whole path exists", () => 
   assert.deepEqual(missing, []);
 });
 
-Deno.test("the pages name the file that `npm pack` makes", () => {
+Deno.test("the docs refer to the npm tarball by the name and version in package.json", () => {
   const { name, version } = JSON.parse(Deno.readTextFileSync(join(root, "package.json")));
   const named = pages.flatMap((page) => Deno.readTextFileSync(page).match(/sauropod-[\d.]+\.tgz/g) ?? []);
   assert.deepEqual([...new Set(named)], [`${name}-${version}.tgz`]);
 });
 
-Deno.test("the manual spells the command one way, and never has npx fetch a package of its name", () => {
+Deno.test("the manual uses `sauropod` rather than `deno task cluster`, and never tells users to run `npx sauropod`", () => {
   const manual = ["docs", "examples"].flatMap(pagesIn).filter((page) => !page.endsWith("/getting-started.md"));
   const matching = (among: string[], pattern: RegExp) =>
     among.filter((page) => pattern.test(Deno.readTextFileSync(page)));

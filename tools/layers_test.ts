@@ -18,7 +18,7 @@ async function withRepository(files: Record<string, string>, use: (root: string)
   }
 }
 
-Deno.test("layers reports file, import and rule of each forbidden edge of a repository, and nothing else", async () => {
+Deno.test("the layering check reports exactly the forbidden imports of a repository, each with its file and rule", async () => {
   const files = {
     "base/heap.ts": "export const heap = 1;",
     "api/meta.ts": `import "../base/heap.ts"; export interface Meta { name: string }`,
@@ -126,7 +126,7 @@ Deno.test("fileCycles() finds files that import each other's types", () => {
   equal(fileCycles([forth, back])[0]?.folders.join(" "), "cluster/model/a.ts cluster/model/b.ts cluster/model/a.ts");
 });
 
-Deno.test("typeCheckCores() fails on an ambient effect in a core and passes pure code", async () => {
+Deno.test("typeCheckCores() rejects setTimeout and Deno APIs in a side-effect-free core/ folder, and accepts pure code", async () => {
   const files = {
     "good/core/a.ts": "export const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);",
     "bad/core/a.ts": "export const later = (): number => setTimeout(() => {}, 1);",

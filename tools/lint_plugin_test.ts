@@ -6,7 +6,7 @@ function found(path: string, source: string): string[] {
   return Deno.lint.runPlugin(plugin, path, source).map(({ id }) => id.replace("sauropod/", ""));
 }
 
-Deno.test("no-ambient-effect reports clocks and randomness in cores and base, and allows similar pure calls", () => {
+Deno.test("the no-ambient-effect lint rule flags Date.now() and Math.random() in pure modules, and allows similar pure calls", () => {
   for (
     const source of ["Date.now()", "new Date()", "Date()", "Math.random()", `Math["random"]()`, "performance.now()"]
   ) {
@@ -57,7 +57,7 @@ Deno.test("no-retired-name reports identifiers, and ignores strings and comments
   deepEqual(found("store/a.ts", 'const word = "Patience"; // Patience'), []);
 });
 
-Deno.test("comment-names-subject reports a comment's first word, and not that of a later line or sentence", () => {
+Deno.test("the comment-names-subject lint rule flags a comment that opens with a word like Of or What, not its later lines", () => {
   for (
     const source of [
       "/** Of the node. */",

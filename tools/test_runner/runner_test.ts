@@ -27,13 +27,13 @@ async function runFiles(
   }
 }
 
-Deno.test("planJobs() puts every test file into one job, and its lists name only paths that have tests", () => {
+Deno.test("planJobs() assigns every test file to exactly one job, and its configured paths all contain tests", () => {
   const files = sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts"));
   assert.deepEqual(planJobs(files, true).flatMap((job) => job.files).sort(), files);
   assert.deepEqual(listedPaths.filter((path) => !files.some((file) => file.startsWith(path))), []);
 });
 
-Deno.test("mayStart() keeps jobs apart that run alone or would share addresses, and fills gaps with CPU-bound ones", () => {
+Deno.test("mayStart() never overlaps exclusive or address-sharing test jobs, and lets CPU-bound jobs run beside others", () => {
   const [a, b, c] = [jobOf("tests/long/a_test.ts"), jobOf("tests/long/b_test.ts"), jobOf("tests/long/c_test.ts")];
   const [alone, simulation] = [jobOf("tests/long/chaos_test.ts"), jobOf("tests/sim/a_test.ts")];
   assert.deepEqual([mayStart(b, [a], 2), mayStart(c, [a, b], 2), mayStart(simulation, [a, b], 2)], [true, false, true]);
