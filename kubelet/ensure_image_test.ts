@@ -23,7 +23,7 @@ async function sources(policy: string, has: readonly string[], broken = ""): Pro
   return [...asked, result.ok ? "ok" : result.failure.reason];
 }
 
-Deno.test("ensureImage() asks control-plane machines before the registry, and workers after it", async () => {
+Deno.test("ensureImage() looks for an image on control-plane machines, then in the registry, then on other workers", async () => {
   const all = ["controlPlanes", "registry", "workers"];
   deepEqual(await sources("IfNotPresent", all), ["controlPlanes", "ok"]);
   deepEqual(await sources("IfNotPresent", ["registry", "workers"]), ["controlPlanes", "registry", "ok"]);
@@ -32,7 +32,7 @@ Deno.test("ensureImage() asks control-plane machines before the registry, and wo
   deepEqual(await sources("Never", []), ["controlPlanes", "workers", "ErrImageNeverPull"]);
 });
 
-Deno.test("ensureImage() with the policy Always asks the machines only after the registry has failed", async () => {
+Deno.test("ensureImage() with pull policy Always fetches from other machines only after the registry has failed", async () => {
   deepEqual(await sources("Always", ["controlPlanes", "registry"]), ["registry", "ok"]);
   deepEqual(await sources("Always", ["controlPlanes", "workers"]), ["registry", "controlPlanes", "ok"]);
   deepEqual(await sources("Always", []), ["registry", "controlPlanes", "workers", "ErrImagePull"]);

@@ -63,7 +63,7 @@ async function withServer(
   }
 }
 
-Deno.test("runProbe() says in Go's words why nobody answers", async () => {
+Deno.test("runProbe() reports timeouts and refused connections with the same error text as the upstream kubelet", async () => {
   const listener = await network.http.serve({ address: "tcp:127.0.0.1:0", handler: () => new Promise(() => {}) });
   const port = Number(new URL(listener.url).port);
   const target = { containerId: "c", spec: { name: "c" }, podIP: "127.0.0.1" };
@@ -79,12 +79,12 @@ Deno.test("runProbe() says in Go's words why nobody answers", async () => {
   );
 });
 
-Deno.test("runProbe() takes any certificate over HTTPS", () =>
+Deno.test("runProbe() does not verify the server's certificate in an HTTPS probe", () =>
   withServer({ tls: true }, () => new Response("ok"), async (probe) => {
     assert.deepEqual(await probe("/healthz"), { ok: true, output: "" });
   }));
 
-Deno.test("runProbe() asks the virtual host that the probe names, as kube-probe", () =>
+Deno.test("runProbe() sends the probe's Host and custom headers, and kube-probe as the default User-Agent", () =>
   withServer({ tls: false }, () => new Response("ok"), async (probe, seen) => {
     const first = await probe("healthz", [{ name: "Host", value: "shop.example" }, { name: "X-One", value: "1" }]);
     assert.deepEqual(first, { ok: true, output: "" });
@@ -95,7 +95,7 @@ Deno.test("runProbe() asks the virtual host that the probe names, as kube-probe"
     assert.equal(seen[0]?.path, "/healthz");
   }));
 
-Deno.test("runProbe() follows redirects on the pod's host, and takes those elsewhere as an answer", () => {
+Deno.test("runProbe() follows up to 10 same-host redirects, and treats a redirect to another host as success", () => {
   const redirect = (location: string) => new Response(null, { status: 302, headers: { location } });
   const answers: Record<string, () => Response> = {
     "/sick": () => redirect("/bad"),
@@ -110,7 +110,7 @@ Deno.test("runProbe() follows redirects on the pod's host, and takes those elsew
   });
 });
 
-Deno.test("runProbe() asks a gRPC server for the health of a service", async () => {
+Deno.test("runProbe() succeeds if a gRPC health check returns SERVING, and fails on NOT_SERVING", async () => {
   const status = (name: string): number => name === "" ? 1 : name === "sick" ? 2 : 3;
   const check: GrpcMethod = {
     kind: "unary",
@@ -129,7 +129,7 @@ Deno.test("runProbe() asks a gRPC server for the health of a service", async () 
   }
 });
 
-Deno.test("runHook() is content with any answer over HTTP, and ends when its container does", async () => {
+Deno.test("runHook() treats even an HTTP 500 as success, and aborts a sleep hook when its container exits", async () => {
   const server = await network.http.serve({
     address: "tcp:127.0.0.1:0",
     handler: () => new Response("no", { status: 500 }),

@@ -16,14 +16,14 @@ function diskWith(pageSizes: readonly string[]): Disk {
   };
 }
 
-Deno.test("readHostFacts() names arm64's huge pages as Kubernetes does", async () => {
+Deno.test("readHostFacts() reports arm64 huge page sizes under Kubernetes resource names such as hugepages-64Ki", async () => {
   const { capacity } = await readHostFacts(diskWith(["64kB", "2048kB", "32768kB", "1048576kB"]), "/");
   const names = Object.keys(capacity).filter((name) => name.startsWith("hugepages-"));
   assert.deepEqual(names, ["hugepages-64Ki", "hugepages-2Mi", "hugepages-32Mi", "hugepages-1Gi"]);
   assert.equal(capacity["hugepages-64Ki"], "128Ki");
 });
 
-Deno.test("readHostFacts() takes the given facts where there is no /proc", async () => {
+Deno.test("readHostFacts() falls back to the supplied CPU count, memory and architecture on a host without /proc", async () => {
   const { capacity, info } = await readHostFacts(diskWith([]), "/", { cpus: 8, memoryBytes: 2 ** 34, isArm: true });
   assert.deepEqual([capacity.cpu, capacity.memory, info.architecture], ["8", "16777216Ki", "arm64"]);
 });

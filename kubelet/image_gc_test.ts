@@ -9,14 +9,14 @@ import type { ImageInfo } from "./runtime/types.ts";
 
 const gibibyte = 2 ** 30;
 
-Deno.test("bytesToFree() begins at the high mark and goes down to the low one", () => {
+Deno.test("image GC starts at the high disk usage threshold, and frees space down to the low threshold", () => {
   const disk = (usedPercent: number) => ({ totalBytes: 100 * gibibyte, freeBytes: (100 - usedPercent) * gibibyte });
   assert.equal(bytesToFree(disk(84), limits.imageGcPolicy), 0);
   assert.equal(bytesToFree(disk(85), limits.imageGcPolicy), 5 * gibibyte);
   assert.equal(bytesToFree(disk(100), limits.imageGcPolicy), 20 * gibibyte);
 });
 
-Deno.test("imageGcOrder() spares what is used, pinned or young, and begins with the longest unused", () => {
+Deno.test("imageGcOrder() skips images that are in use, pinned or too new, and puts the least recently used first", () => {
   const image = (id: string, over = {}) => ({
     id,
     sizeBytes: 1,
@@ -83,7 +83,7 @@ Deno.test("ImageGcManager.reclaim() removes unused images one by one until there
   assert.deepEqual(left(), ["sha256:a"], "what a pod wants stays");
 });
 
-Deno.test("ImageGcManager tells the node's largest images and removes unused ones from a full disk", async () => {
+Deno.test("ImageGcManager reports the node's images largest first, and deletes unused ones when the disk is full", async () => {
   const { world, imageGc, told, warnings, left } = nodeWithImages();
   imageGc.start();
   assert.ok(await world.runUntil(() => left().length < 3, 2 * limits.imageSweepMs));

@@ -1,7 +1,7 @@
 import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
 import { podOf, TestNode } from "./testing.ts";
 
-Deno.test("a pod that was stored past validation keeps no other pod from running, and can be deleted", async () => {
+Deno.test("an invalid pod in storage gets a Warning Event, does not block other pods on the node, and can be deleted", async () => {
   using node = new TestNode();
   const { agent, calls } = node;
   const containers = [{ name: "c", image: "i", resources: { requests: { cpu: "much" } } }];
@@ -23,7 +23,7 @@ Deno.test("a pod that was stored past validation keeps no other pod from running
   deepEqual(deleted.sort(), ["new", "running", "shapeless"]);
 });
 
-Deno.test("an effect that keeps failing is tried again with back-off, and an Event says why", async () => {
+Deno.test("a container runtime call that keeps failing is retried with back-off, and reported in a FailedSync Event", async () => {
   using node = new TestNode();
   const { agent, runtime, calls } = node;
   let tries = 0;
@@ -37,7 +37,7 @@ Deno.test("an effect that keeps failing is tried again with back-off, and an Eve
   match(calls.join("\n"), /FailedSync.*the disk is on fire|the disk is on fire.*FailedSync/);
 });
 
-Deno.test("an evicted pod loses its containers and keeps its status; another failed pod keeps both", async () => {
+Deno.test("an evicted pod's containers are removed but its status is kept; other failed pods keep their containers too", async () => {
   using node = new TestNode();
   const { agent, runtime } = node;
   const containers = ["a", "b"].map((name) => ({ name, image: "i" }));

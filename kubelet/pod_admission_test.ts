@@ -11,7 +11,7 @@ function podOf(name: string, annotations: Record<string, string> = {}): Pod {
   };
 }
 
-Deno.test("admitPod() refuses a pod on a full node, and makes room for a static one", () => {
+Deno.test("admitPod() rejects an ordinary pod on a full node, but preempts another pod to admit a static pod", () => {
   const evicted: string[] = [];
   const receiver = {
     node,

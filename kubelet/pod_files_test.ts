@@ -5,7 +5,7 @@ import { createWorld } from "../platform/sim/mod.ts";
 import { formatResolvConf } from "./core/dns.ts";
 import { createPodFiles } from "./pod_files.ts";
 
-Deno.test("followHostDns() gives running pods the host's new resolver, unless they have edited their file", async () => {
+Deno.test("followHostDns() updates running pods' resolv.conf when the host's changes, unless they have edited their file", async () => {
   const world = createWorld({ seed: 1 });
   const { disk } = world.host("node").platform;
   const files = createPodFiles({ dataDirectory: "/k", clusterDns: ["10.0.0.10"], clusterDomain: "c" }, disk);

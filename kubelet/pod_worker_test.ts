@@ -49,7 +49,7 @@ for (const isRestored of [false, true]) {
   });
 }
 
-Deno.test("a pod that must not restart fails with its sandbox, and runs no init container again", async () => {
+Deno.test("a pod with restartPolicy Never becomes Failed when its sandbox is lost, and reruns no init container", async () => {
   using node = new TestNode();
   node.put(podOf("p", { initContainers, restartPolicy: "Never" }));
   await node.pass(5_000);
@@ -59,7 +59,7 @@ Deno.test("a pod that must not restart fails with its sandbox, and runs no init 
   deepEqual([node.pods.get("p")?.status?.phase, starts], ["Failed", []]);
 });
 
-Deno.test("a simulated container in back-off keeps its restart count when it is restored", async () => {
+Deno.test("a simulated container in crash back-off keeps its restart count across a kubelet restart", async () => {
   using node = new TestNode();
   node.put(podOf("p"));
   for (let kills = 0; kills < 2; kills++) {
@@ -110,7 +110,7 @@ function requesting(cpu: string, more: object = {}): object {
   return { containers: [{ name: "c", image: "stubborn", resources: { requests: { cpu } }, ...more }] };
 }
 
-Deno.test("admission counts no pod that has left the API or was rejected, and no resize that was refused", async () => {
+Deno.test("kubelet admission does not count the resources of deleted or rejected pods, or of a refused resize", async () => {
   using node = new TestNode();
   node.put(podOf("victim", requesting("2")));
   node.put(podOf("resized", requesting("1")));
@@ -146,7 +146,7 @@ Deno.test("a restarted kubelet repeats no startup probe, and keeps a pod ready u
   equal(findCondition(node.pods.get("p") ?? {}, "Ready")?.status, "False");
 });
 
-Deno.test("a resize that needs a restart is in progress until the new instance runs", async () => {
+Deno.test("a resize that requires a container restart reports PodResizeInProgress until the new container runs", async () => {
   using node = new TestNode();
   const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
   node.put(podOf("p", requesting("1", { resizePolicy })));
@@ -167,7 +167,7 @@ Deno.test("a resize that needs a restart is in progress until the new instance r
   equal(eventCount(node, "ResizeCompleted"), 1, "the sandbox's limits follow");
 });
 
-Deno.test("a failed init container fails its pod once the sidecars have stopped, and the others stay waiting", async () => {
+Deno.test("a failed init container fails its pod once the sidecars have stopped, and later containers stay PodInitializing", async () => {
   using node = new TestNode();
   const initContainers = [
     { name: "sidecar", image: "stubborn", restartPolicy: "Always" },

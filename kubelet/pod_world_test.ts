@@ -155,7 +155,7 @@ async function explore(seed: number): Promise<string[]> {
   return violations;
 }
 
-Deno.test("random pods keep the invariants of the pod lifecycle under random faults", async () => {
+Deno.test("the kubelet violates no pod lifecycle invariant for randomly generated pods under random faults", async () => {
   for (let seed = 1; seed <= Number(Deno.env.get("POD_SEEDS") ?? 25); seed++) {
     deepEqual({ seed, violations: await explore(seed) }, { seed, violations: [] });
   }

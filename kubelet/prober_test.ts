@@ -50,6 +50,6 @@ Deno.test("a startup probe that passes early does not shorten the readiness prob
   assert.deepEqual(await readinessProbeTimes(3), [3_000, 13_005]);
 });
 
-Deno.test("a quiet pod's startup probe is retried early, without using up its failure threshold", async () => {
+Deno.test("a pod annotated for quiet startup has its startup probe retried early, without using up failureThreshold", async () => {
   assert.deepEqual(await readinessProbeTimes(0, { [quietStartupAnnotation]: "true" }), [500, 10_505]);
 });

@@ -43,7 +43,7 @@ function podOf(terminationMessagePolicy: string): Pod {
   return { metadata: { uid: "u" }, spec: { containers: [{ name: "c", terminationMessagePolicy }] } };
 }
 
-Deno.test("TerminationMessages takes the end of the container's file, else of its log where the pod wants that, and reads once", async () => {
+Deno.test("a termination message is the tail of the message file, or of the log with FallbackToLogsOnError, and is cached", async () => {
   const world = createWorld({ seed: 1 });
   const { disk, log } = world.host("node").platform;
   let reads = 0;
@@ -71,7 +71,7 @@ Deno.test("TerminationMessages takes the end of the container's file, else of it
   })());
 });
 
-Deno.test("PodFiles writes /etc/hosts in place, for it is mounted, and DNS settings from the node's", async () => {
+Deno.test("PodFiles rewrites the bind-mounted /etc/hosts in place, and appends the node's DNS search domains", async () => {
   const world = createWorld({ seed: 1 });
   const { disk } = world.host("node").platform;
   const files = createPodFiles({ dataDirectory: "/k", clusterDns: ["10.96.0.10"], clusterDomain: "c.l" }, disk);

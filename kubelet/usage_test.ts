@@ -68,7 +68,7 @@ async function withUsage(
   })());
 }
 
-Deno.test("createUsageReporter() sums up what pods use, with the usage of the moment once there are two samples", () =>
+Deno.test("the kubelet's stats summary reports pod usage, and includes usageNanoCores once there are two samples", () =>
   withUsage(async (usage, passed) => {
     await passed(0);
     const first = JSON.stringify(await usage.summary());

@@ -16,7 +16,7 @@ function onPort(hostPort: number, more: { hostIP?: string; protocol?: string } =
   return { spec: { containers: [{ name: "c", ports: [{ containerPort: 80, hostPort, ...more }] }] } };
 }
 
-Deno.test("admit() turns a pod away that the node has no room for, in the kubelet's words", () => {
+Deno.test("admit() rejects a pod that exceeds the node's CPU or pod capacity with OutOfcpu or OutOfpods", () => {
   assert.equal(admit(asking({ cpu: "600m" }), [asking({ cpu: "400m" })], node), null);
   assert.deepEqual(admit(asking({ cpu: "601m" }), [asking({ cpu: "400m" })], node), {
     reason: "OutOfcpu",
@@ -26,14 +26,14 @@ Deno.test("admit() turns a pod away that the node has no room for, in the kubele
   assert.equal(admit(asking({}), three, node)?.reason, "OutOfpods");
 });
 
-Deno.test("admit() counts extended resources that the node has, and lets others pass", () => {
+Deno.test("admit() enforces the node's extended resource capacity, and ignores resources that the node does not advertise", () => {
   assert.equal(admit(asking({ "example.com/foo": "1" }), [asking({ "example.com/foo": "1" })], node), null);
   const refused = admit(asking({ "example.com/foo": "2" }), [asking({ "example.com/foo": "1" })], node);
   assert.equal(refused?.reason, "OutOfexample.com/foo");
   assert.equal(admit(asking({ "example.com/elsewhere": "9" }), [], node), null);
 });
 
-Deno.test("admit() holds a pod that was sent past the scheduler to its node selector and tolerations", () => {
+Deno.test("admit() rejects a pod whose nodeSelector does not match the node, or that does not tolerate a NoExecute taint", () => {
   const selecting = (zone: string): Pod => ({ spec: { containers: [], nodeSelector: { zone } } });
   assert.equal(admit(selecting("a"), [], node), null);
   assert.deepEqual(admit(selecting("b"), [], node), {
@@ -45,7 +45,7 @@ Deno.test("admit() holds a pod that was sent past the scheduler to its node sele
   assert.equal(admit({ spec: { containers: [], tolerations: [{ operator: "Exists" }] } }, [], closed), null);
 });
 
-Deno.test("admit() gives a host port to one pod at a time", () => {
+Deno.test("admit() rejects a pod whose hostPort conflicts with another pod's on the same IP and protocol", () => {
   assert.equal(admit(onPort(80), [onPort(80)], node)?.reason, "NodePorts");
   assert.equal(
     admit(onPort(80, { hostIP: "10.0.0.1" }), [onPort(80, { hostIP: "0.0.0.0" })], node)?.reason,

@@ -16,11 +16,11 @@ function next(before: PodStatus, state: Partial<ComponentState>, restartsBefore:
 
 const first = next({}, { process: { id: "a", startedAtMs: 1_000 } }, null);
 
-Deno.test("componentStatus() does not change while the process is the same", () => {
+Deno.test("a control-plane pod's status is unchanged while the same process keeps running", () => {
   assert.deepEqual(next(first, { process: { id: "a", startedAtMs: 999 } }, 0), first);
 });
 
-Deno.test("componentStatus() shows a crash, and counts every restart since the last look", () => {
+Deno.test("a control-plane pod's status shows CrashLoopBackOff after a crash, and counts restarts between two polls", () => {
   const lastExit = { atMs: 5_000, code: 3 };
   const down = next(first, { problem: "gone", restarts: 1, lastExit }, 0);
   assert.equal(down.conditions?.find(({ type }) => type === "Ready")?.status, "False");
@@ -30,7 +30,7 @@ Deno.test("componentStatus() shows a crash, and counts every restart since the l
   assert.deepEqual([up?.ready, up?.restartCount, up?.lastState?.terminated?.exitCode], [true, 3, 3]);
 });
 
-Deno.test("componentStatus() keeps counting when a new supervisor starts from zero", () => {
+Deno.test("a control-plane pod's restartCount keeps increasing after the supervisor itself restarts", () => {
   const crashed = next(first, { process: { id: "b", startedAtMs: 2_000 }, restarts: 2 }, 0);
   const [restarted] = next(crashed, { process: { id: "c", startedAtMs: 8_000 } }, null).containerStatuses ?? [];
   assert.deepEqual([restarted?.restartCount, restarted?.lastState?.terminated?.reason], [3, "Unknown"]);

@@ -9,7 +9,7 @@ function podOf(spec: Partial<NonNullable<Pod["spec"]>>): Pod {
   return { metadata: { name: "p", namespace: "ns" }, spec: { containers: [], ...spec } };
 }
 
-Deno.test("podDns() asks the cluster's DNS, with the names of the pod's namespace before the node's", () => {
+Deno.test("podDns() for ClusterFirst uses the cluster's nameserver, with the namespace's search domains before the node's", () => {
   const { dns, warnings } = podDns(podOf({}), "p", sources);
   assert.deepEqual(dns, {
     servers: ["10.96.0.10"],
@@ -22,7 +22,7 @@ Deno.test("podDns() asks the cluster's DNS, with the names of the pod's namespac
   assert.deepEqual(podDns(both, "p", sources).dns.servers, ["10.96.0.10"]);
 });
 
-Deno.test("podDns() falls back to the node's DNS, and says so, when the cluster has none", () => {
+Deno.test("podDns() falls back to the node's DNS with a MissingClusterDNS warning when the cluster has no DNS", () => {
   const { dns, warnings } = podDns(podOf({}), "p_ns(u)", { ...sources, clusterServers: [] });
   assert.deepEqual(dns, host);
   assert.deepEqual(warnings, [{
@@ -34,7 +34,7 @@ Deno.test("podDns() falls back to the node's DNS, and says so, when the cluster 
   assert.deepEqual(podDns(podOf({ dnsPolicy: "Default" }), "p", { ...sources, clusterServers: [] }).warnings, []);
 });
 
-Deno.test("podDns() merges dnsConfig: servers and searches once each, options by name", () => {
+Deno.test("podDns() merges a pod's dnsConfig without duplicate nameservers or searches, and overrides options by name", () => {
   const dnsConfig = {
     nameservers: ["10.96.0.10", "1.1.1.1"],
     searches: ["cluster.local", "my.example"],
@@ -51,7 +51,7 @@ Deno.test("podDns() merges dnsConfig: servers and searches once each, options by
   });
 });
 
-Deno.test("podDns() leaves out what resolvers would not read, and says so", () => {
+Deno.test("podDns() truncates to 3 nameservers and 32 search domains, with a DNSConfigForming warning", () => {
   const nameservers = ["1.0.0.1", "1.0.0.2", "1.0.0.3"];
   const searches = Array.from({ length: 40 }, (_, i) => `zone-${i}.example`);
   const { dns, warnings } = podDns(podOf({ dnsConfig: { nameservers, searches } }), "p", sources);
@@ -60,7 +60,7 @@ Deno.test("podDns() leaves out what resolvers would not read, and says so", () =
   assert.deepEqual(warnings.map((each) => each.reason), ["DNSConfigForming", "DNSConfigForming"]);
 });
 
-Deno.test("parseResolvConf() reads what resolvers read", () => {
+Deno.test("parseResolvConf() parses nameservers, options and the last search line, and ignores comments", () => {
   const text = "# a comment\nnameserver 1.1.1.1\nnameserver  ::1 # local\nsearch old\nsearch a.example. b\n" +
     "options ndots:1 rotate\noptions edns0\ndomain ignored\n";
   assert.deepEqual(parseResolvConf(text), {

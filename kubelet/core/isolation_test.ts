@@ -21,7 +21,7 @@ function isolationOf(pod: Pod, at = 0) {
   return containerIsolation(pod, container, node);
 }
 
-Deno.test("containerIsolation() takes the container's own word over the pod's, and the pod's groups", () => {
+Deno.test("containerIsolation() lets the container's securityContext override the pod's, and adds the pod's groups", () => {
   const pod = podOf({
     securityContext: { runAsUser: 1000, runAsGroup: 3000, fsGroup: 2000, supplementalGroups: [4, 5] },
   }, {
@@ -41,7 +41,7 @@ Deno.test("containerIsolation() takes the container's own word over the pod's, a
   assert.equal(isolationOf(podOf({})).allowPrivilegeEscalation, true);
 });
 
-Deno.test("containerIsolation() finds Localhost seccomp profiles below the kubelet's directory, and confines nothing privileged", () => {
+Deno.test("containerIsolation() resolves Localhost seccomp profile paths, and leaves privileged containers unconfined", () => {
   const profile = { type: "Localhost", localhostProfile: "profiles/audit.json" };
   const own = podOf({ securityContext: { seccompProfile: { type: "RuntimeDefault" } } }, {
     securityContext: { seccompProfile: profile },
@@ -59,7 +59,7 @@ Deno.test("containerIsolation() finds Localhost seccomp profiles below the kubel
   assert.throws(() => isolationOf(podOf({ securityContext: { seccompProfile: { type: "Localhost" } } })), RangeError);
 });
 
-Deno.test("containerIsolation() gives cgroup limits, and an OOM score by the request's part of the node's memory", () => {
+Deno.test("containerIsolation() derives cgroup limits from resources, and oom_score_adj from QoS class and memory request", () => {
   const burstable = isolationOf(podOf({}, {
     resources: {
       requests: { cpu: "250m", memory: "1Gi" },
@@ -86,7 +86,7 @@ Deno.test("containerIsolation() gives cgroup limits, and an OOM score by the req
   assert.equal(isolationOf(podOf({}, { resources: { limits, requests: limits } })).oomScoreAdj, -997);
 });
 
-Deno.test("containerIsolation() divides what the pod asks for beyond its containers, and keeps sidecars to the last", () => {
+Deno.test("containerIsolation() splits pod-level memory requests for oom_score_adj, and scores sidecars like app containers", () => {
   const containers = [
     { name: "a", resources: { requests: { memory: "1Gi" } } },
     { name: "b", resources: { requests: { memory: "1Gi" } } },
@@ -99,7 +99,7 @@ Deno.test("containerIsolation() divides what the pod asks for beyond its contain
   assert.equal(containerIsolation(pod, sidecar, node).oomScoreAdj, 750);
 });
 
-Deno.test("sandboxIsolation() bounds the pod only by limits that every container has", () => {
+Deno.test("sandboxIsolation() sets a pod-level CPU or memory limit only if every container has that limit", () => {
   const limits = { cpu: "1", memory: "1Gi" };
   const both = podOf({ containers: [{ name: "a", resources: { limits, requests: limits } }, { name: "b" }] });
   assert.deepEqual(sandboxIsolation(both, noDns, 100).resources, {
@@ -112,7 +112,7 @@ Deno.test("sandboxIsolation() bounds the pod only by limits that every container
   assert.equal(one.qosClass, "Guaranteed");
 });
 
-Deno.test("sandboxIsolation() says which namespaces are shared, and reads sysctls in either spelling", () => {
+Deno.test("sandboxIsolation() maps hostPID, hostUsers and host ports, and accepts sysctl names with dots or slashes", () => {
   const found = sandboxIsolation(
     podOf({
       hostPID: true,
@@ -132,7 +132,7 @@ Deno.test("sandboxIsolation() says which namespaces are shared, and reads sysctl
   assert.deepEqual(found.hostPorts, [{ protocol: "TCP", hostIP: "", hostPort: 8080, containerPort: 80 }]);
 });
 
-Deno.test("runAsNonRootError() says in upstream's words why runAsNonRoot forbids a container", () => {
+Deno.test("runAsNonRootError() returns upstream's error when a runAsNonRoot container has a root or non-numeric user", () => {
   const pod = podOf({ securityContext: { runAsNonRoot: true } });
   const refusal = (user: string | undefined, more: Container["securityContext"] = {}) =>
     runAsNonRootError(pod, { name: "c", securityContext: more }, user);
@@ -148,7 +148,7 @@ Deno.test("runAsNonRootError() says in upstream's words why runAsNonRoot forbids
   assert.equal(refusal("", { runAsNonRoot: false }), null);
 });
 
-Deno.test("podNames() and podHostsFile() name the pod as upstream's hosts file does", () => {
+Deno.test("podNames() and podHostsFile() produce the same hostname, FQDN and /etc/hosts as the upstream kubelet", () => {
   const pod = podOf({ hostname: "web-0", subdomain: "web" });
   const names = podNames(pod, "cluster.local");
   assert.deepEqual(names, { hostname: "web-0", short: "web-0", domain: "web.ns.svc.cluster.local" });

@@ -69,7 +69,7 @@ function conditionOf(result: ReturnType<typeof step>, type: string) {
   return result.status?.conditions?.find((each) => each.type === type);
 }
 
-Deno.test("step() makes a sandbox first, then starts the containers one after the other, and asks for neither twice", () => {
+Deno.test("pod sync creates the sandbox first, then starts containers one at a time, and repeats no action in flight", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({ containers: [{ name: "a", image: "i" }, { name: "b", image: "i" }] });
   const empty = inputOf(pod, [], { observed: { sandboxes: [], containers: [] } });
@@ -95,7 +95,7 @@ Deno.test("step() makes a sandbox first, then starts the containers one after th
   assert.deepEqual(kinds(step(inputOf(pod, []), memory).effects), []);
 });
 
-Deno.test("step() calls a pod Running and Ready when its containers run and their probes agree", () => {
+Deno.test("pod sync reports Running once the containers run, and Ready once their readiness probes pass", () => {
   const memory = createPodWorkerState(start);
   const unready = step(
     inputOf(podOf(), [container()], { probes: { ...noProbes, ready: new Map([["id-c-0", false]]) } }),
@@ -109,7 +109,7 @@ Deno.test("step() calls a pod Running and Ready when its containers run and thei
   assert.equal(ready.status?.containerStatuses?.[0]?.containerID, "process://id-c-0");
 });
 
-Deno.test("step() keeps a condition's transition time while its status stays", () => {
+Deno.test("pod sync keeps a condition's lastTransitionTime while its status is unchanged", () => {
   const pod = podOf({}, {
     status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: "2020-01-01T00:00:00Z" }] },
   });
@@ -118,7 +118,7 @@ Deno.test("step() keeps a condition's transition time while its status stays", (
   assert.equal(conditionOf(result, "ContainersReady")?.lastTransitionTime, "2026-01-01T00:00:00Z");
 });
 
-Deno.test("step() says one transition time for a condition, whatever older one the API still has", () => {
+Deno.test("pod sync reports a stable lastTransitionTime even while the API still has an older status", () => {
   const memory = createPodWorkerState(start);
   const timeSaid = (pod: Pod, now: number) => {
     const { status } = step(inputOf(pod, [container()], { now }), memory);
@@ -137,7 +137,7 @@ Deno.test("step() says one transition time for a condition, whatever older one t
   assert.equal(anew.status?.conditions?.find((each) => each.type === "Ready")?.lastTransitionTime, other);
 });
 
-Deno.test("step() restarts a crashing container at once, then after 10 s, 20 s, 40 s, up to 5 min, and says so", () => {
+Deno.test("pod sync restarts a crashing container at once, then with a back-off that doubles from 10 s to 5 min", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf();
   let now = start;
@@ -162,7 +162,7 @@ Deno.test("step() restarts a crashing container at once, then after 10 s, 20 s, 
   assert.equal(texts[6], "back-off 5m0s restarting failed container=c pod=p_ns(u)");
 });
 
-Deno.test("step() begins the back-off anew after a container ran for ten minutes", () => {
+Deno.test("pod sync resets the crash back-off after a container has run for ten minutes", () => {
   const memory = createPodWorkerState(start);
   memory.crashBackoff.set("c", { delayMs: 160_000, lastUpdateMs: start });
   const now = start + 601_000;
@@ -171,7 +171,7 @@ Deno.test("step() begins the back-off anew after a container ran for ten minutes
   assert.equal(memory.crashBackoff.get("c")?.delayMs, 10_000);
 });
 
-Deno.test("step() says CrashLoopBackOff with the last end as lastState, and one BackOff event a wait", () => {
+Deno.test("pod sync reports CrashLoopBackOff with the last exit in lastState, and emits one BackOff Event per wait", () => {
   const memory = createPodWorkerState(start);
   memory.crashBackoff.set("c", { delayMs: 10_000, lastUpdateMs: start });
   const dead = container({ attempt: 1, state: "exited", exitCode: 137, finishedAtMs: start });
@@ -190,7 +190,7 @@ Deno.test("step() says CrashLoopBackOff with the last end as lastState, and one 
   assert.deepEqual(step(inputOf(podOf(), [dead], { now: start + 2 }), memory).effects, []);
 });
 
-Deno.test("step() runs init containers one after the other, and the others only after them", () => {
+Deno.test("pod sync runs init containers in order, and starts app containers only after they have finished", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({ initContainers: [{ name: "i1", image: "i" }, { name: "i2", image: "i" }] });
   assert.deepEqual(kinds(step(inputOf(pod, []), memory).effects), ["start i1/0"]);
@@ -205,7 +205,7 @@ Deno.test("step() runs init containers one after the other, and the others only 
   assert.deepEqual(kinds(step(inputOf(pod, [done("i1"), done("i2")]), memory).effects), ["start c/0"]);
 });
 
-Deno.test("step() fails a pod whose init container fails for good", () => {
+Deno.test("pod sync marks a pod Failed when an init container fails under restartPolicy Never", () => {
   const pod = podOf({ restartPolicy: "Never", initContainers: [{ name: "i1", image: "i" }] });
   const dead = container({ name: "i1", state: "exited", exitCode: 2, finishedAtMs: start });
   const result = step(inputOf(pod, [dead]), createPodWorkerState(start));
@@ -213,7 +213,7 @@ Deno.test("step() fails a pod whose init container fails for good", () => {
   assert.deepEqual(kinds(result.effects), ["stopSandbox"]);
 });
 
-Deno.test("step() goes on past a sidecar once it has started", () => {
+Deno.test("pod sync starts the next container once a sidecar has passed its startup probe", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({ initContainers: [{ name: "side", image: "i", restartPolicy: "Always" }] });
   const side = container({ name: "side" });
@@ -238,7 +238,7 @@ const served = podOf({
 });
 const ended = { state: "exited", exitCode: 143, finishedAtMs: start } as const;
 
-Deno.test("step() runs all preStop hooks at once, and ends sidecars after the containers, the last first", () => {
+Deno.test("pod sync runs all preStop hooks at once, and stops sidecars after the app containers, in reverse order", () => {
   const memory = createPodWorkerState(start);
   const metadata = { ...served.metadata, deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 5 };
   const pod = podOf(served.spec, { metadata });
@@ -252,7 +252,7 @@ Deno.test("step() runs all preStop hooks at once, and ends sidecars after the co
   assert.deepEqual(ending(step(inputOf(pod, last), memory)), ["s1"]);
 });
 
-Deno.test("step() ends all sidecars once the pod's grace is over, whoever still runs", () => {
+Deno.test("pod sync kills all sidecars when the grace period expires, even if app containers still run", () => {
   const memory = createPodWorkerState(start);
   const metadata = { ...served.metadata, deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 5 };
   const all = [container({ name: "s1" }), container({ name: "s2" }), container()];
@@ -265,7 +265,7 @@ Deno.test("step() ends all sidecars once the pod's grace is over, whoever still 
   ]);
 });
 
-Deno.test("step() ends the sidecars of a pod that has done its work, and calls it Succeeded only then", () => {
+Deno.test("pod sync stops the sidecars of a completed pod, and reports Succeeded only after they have exited", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({ ...served.spec, restartPolicy: "Never" });
   const done = container({ state: "exited", exitCode: 0, finishedAtMs: start });
@@ -276,7 +276,7 @@ Deno.test("step() ends the sidecars of a pod that has done its work, and calls i
   assert.deepEqual([over.status?.phase, kinds(over.effects)], ["Succeeded", ["stopSandbox"]]);
 });
 
-Deno.test("step() kills with the deletion's grace, once, and sooner when told sooner", () => {
+Deno.test("pod sync kills a deleted pod's container once with its grace period, and again if the period is shortened", () => {
   const memory = createPodWorkerState(start);
   const deleted = (grace: number) =>
     podOf({}, {
@@ -294,7 +294,7 @@ Deno.test("step() kills with the deletion's grace, once, and sooner when told so
   assert.equal(sooner?.kind === "killContainer" ? sooner.graceSeconds : null, 2);
 });
 
-Deno.test("step() finishes a deletion when nothing runs and nothing is being started", () => {
+Deno.test("pod sync completes a pod's deletion only when no container is running or being started", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({}, { metadata: { name: "p", namespace: "ns", uid: "u", deletionTimestamp: "x" } });
   const dead = container({ state: "exited", exitCode: 143, finishedAtMs: start });
@@ -309,7 +309,7 @@ Deno.test("step() finishes a deletion when nothing runs and nothing is being sta
   assert.equal(gone.status, null);
 });
 
-Deno.test("step() calls a pod Succeeded or Failed by its restart policy", () => {
+Deno.test("pod sync derives the phase Succeeded, Failed or Running from the exit code and the restartPolicy", () => {
   const phase = (restartPolicy: string, exitCode: number) =>
     step(
       inputOf(podOf({ restartPolicy }), [container({ state: "exited", exitCode, finishedAtMs: start })]),
@@ -322,7 +322,7 @@ Deno.test("step() calls a pod Succeeded or Failed by its restart policy", () => 
   assert.equal(phase("Always", 0), "Running");
 });
 
-Deno.test("step() kills a container whose liveness probe gave up", () => {
+Deno.test("pod sync kills a container whose liveness probe has reached its failure threshold", () => {
   const probes: ProbeResults = { ...noProbes, unhealthy: new Map([["id-c-0", { kind: "liveness", graceSeconds: 7 }]]) };
   const effect = step(inputOf(podOf(), [container()], { probes }), createPodWorkerState(start)).effects[0];
   assert.deepEqual(effect, {
@@ -334,7 +334,7 @@ Deno.test("step() kills a container whose liveness probe gave up", () => {
   });
 });
 
-Deno.test("step() shows ErrImagePull, then ImagePullBackOff until the retry", () => {
+Deno.test("pod sync reports ErrImagePull, then ImagePullBackOff until the pull is retried", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf();
   const waiting = (result: ReturnType<typeof step>) => result.status?.containerStatuses?.[0]?.state?.waiting;
@@ -357,7 +357,7 @@ Deno.test("step() shows ErrImagePull, then ImagePullBackOff until the retry", ()
   assert.equal(memory.startFailures.size, 0);
 });
 
-Deno.test("step() shows RunContainerError with the reason, then CrashLoopBackOff until the retry", () => {
+Deno.test("pod sync reports RunContainerError with its cause, then CrashLoopBackOff until the start is retried", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf();
   const ended = {
@@ -382,7 +382,7 @@ Deno.test("step() shows RunContainerError with the reason, then CrashLoopBackOff
   assert.equal(third.status?.containerStatuses?.[0]?.state?.waiting?.reason, "CrashLoopBackOff");
 });
 
-Deno.test("step() fails a pod past its active deadline", () => {
+Deno.test("pod sync stops a pod past activeDeadlineSeconds, and then marks it Failed with DeadlineExceeded", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({ activeDeadlineSeconds: 10 });
   assert.equal(step(inputOf(pod, [container()]), memory).wakeAtMs, start + 10_000);
@@ -392,7 +392,7 @@ Deno.test("step() fails a pod past its active deadline", () => {
   assert.deepEqual([over.status?.phase, over.status?.reason], ["Failed", "DeadlineExceeded"]);
 });
 
-Deno.test("step() removes instances older than the one before the newest", () => {
+Deno.test("pod sync garbage-collects dead containers, keeping only the current and the previous instance", () => {
   const dead = (attempt: number) => container({ attempt, state: "exited", exitCode: 1, finishedAtMs: start });
   const result = step(
     inputOf(podOf(), [container({ attempt: 3 }), dead(2), dead(1), dead(0)]),
@@ -444,7 +444,7 @@ function simulate(seed: number, pod: Pod, steps: number): { memory: PodWorkerSta
   return { memory, containers };
 }
 
-Deno.test("step() never has two live instances of a container, and keeps but a few old ones, whatever ends when", () => {
+Deno.test("pod sync never runs two instances of a container, and keeps at most three, under random container exits", () => {
   const pod = podOf({ containers: [{ name: "a", image: "i" }, { name: "b", image: "i" }] });
   for (let seed = 1; seed <= 200; seed++) {
     const { containers } = simulate(seed, pod, 60);
@@ -457,7 +457,7 @@ Deno.test("step() never has two live instances of a container, and keeps but a f
   }
 });
 
-Deno.test("step() starts a container for debugging beside what runs, once, and never again", () => {
+Deno.test("pod sync starts an ephemeral container once, and does not restart it after it exits", () => {
   const memory = createPodWorkerState(start);
   const pod = podOf({ ephemeralContainers: [{ name: "debug", image: "busybox" }] });
   assert.deepEqual(kinds(step(inputOf(pod, [container()]), memory).effects), ["start debug/0"]);
@@ -470,7 +470,7 @@ Deno.test("step() starts a container for debugging beside what runs, once, and n
   assert.equal(result.status?.phase, "Running");
 });
 
-Deno.test("step() restarts a container by its own rules, then its own policy, then the pod's", () => {
+Deno.test("pod sync decides a restart by the container's restartPolicyRules, then its restartPolicy, then the pod's", () => {
   const restartPolicyRules = [{ action: "Restart", exitCodes: { operator: "In", values: [42] } }];
   const after = (exitCode: number, own: Partial<Container>, restartPolicy: string) => {
     const pod = podOf({ restartPolicy, containers: [{ name: "c", image: "i", ...own }] });
@@ -485,7 +485,7 @@ Deno.test("step() restarts a container by its own rules, then its own policy, th
   assert.deepEqual(after(0, {}, "Always"), [true, "Running"]);
 });
 
-Deno.test("step() resizes in place, kills where the policy asks for it, and says why a resize waits", () => {
+Deno.test("pod sync resizes a container in place, restarts it if resizePolicy requires, and reports a deferred resize", () => {
   const sized = (cpu: string, memory: string, more: Partial<Container> = {}) =>
     podOf({ containers: [{ name: "c", image: "i", resources: { requests: { cpu, memory } }, ...more }] });
   const memory = createPodWorkerState(start);
@@ -513,7 +513,7 @@ Deno.test("step() resizes in place, kills where the policy asks for it, and says
 });
 
 for (const kubelet of ["one kubelet", "a new kubelet at every step"]) {
-  Deno.test(`RestartAllContainers ends the others and begins with the init containers, once, under ${kubelet}`, () => {
+  Deno.test(`a RestartAllContainers rule stops all containers and reruns the pod from its init containers, under ${kubelet}`, () => {
     const rule = (action: string, operator: string, code: number) => ({
       action,
       exitCodes: { operator, values: [code] },
@@ -561,7 +561,7 @@ for (const kubelet of ["one kubelet", "a new kubelet at every step"]) {
   });
 }
 
-Deno.test("step() says once what of the host a container failed for, also when it is not restarted", () => {
+Deno.test("pod sync emits one Event with the host-side cause of a container's failure, even if it is not restarted", () => {
   const memory = createPodWorkerState(start);
   const failed = container({ state: "exited", exitCode: 1, finishedAtMs: start, cause: "this cluster has one user" });
   const input = inputOf(podOf({ restartPolicy: "Never" }), [failed]);
@@ -569,7 +569,7 @@ Deno.test("step() says once what of the host a container failed for, also when i
   assert.deepEqual([said(), said()], [["Container c failed: this cluster has one user"], []]);
 });
 
-Deno.test("step() stops a container that outlived its sandbox before it makes a new one", () => {
+Deno.test("pod sync kills a container whose sandbox has died before it creates a new sandbox", () => {
   const memory = createPodWorkerState(start);
   const effectsWith = (only: ObservedContainer) => {
     const observed: ObservedPod = { sandboxes: [{ ...sandbox, state: "notReady" }], containers: [only] };
@@ -579,7 +579,7 @@ Deno.test("step() stops a container that outlived its sandbox before it makes a 
   assert.deepEqual(effectsWith(container(ended)), ["runSandbox"]);
 });
 
-Deno.test("step() restarts a container that it stopped for a resize, even if it exits with 0 under OnFailure", () => {
+Deno.test("pod sync restarts a container that it stopped for a resize, even if it exits with 0 under OnFailure", () => {
   const memory = createPodWorkerState(start);
   const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
   const sized = (cpu: string) =>
@@ -589,7 +589,7 @@ Deno.test("step() restarts a container that it stopped for a resize, even if it 
   assert.deepEqual([result.status?.phase, kinds(result.effects)], ["Running", ["resize", "start c/1"]]);
 });
 
-Deno.test("step() ignores the runtime's name for an image, and restarts an instance without specImage only on a change that it sees", () => {
+Deno.test("pod sync restarts a container when its spec's image changes, but not when the runtime reports an image alias", () => {
   for (const recorded of [{}, { specImage: "i" }]) {
     const memory = createPodWorkerState(start);
     const running = [container({ image: "docker.io/library/alias:1", ...recorded })];

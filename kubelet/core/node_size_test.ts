@@ -3,7 +3,7 @@ import { allocatableOf } from "../host_facts.ts";
 import { parseThresholds } from "./eviction/thresholds.ts";
 import { sizedNodeSignals } from "./node_size.ts";
 
-Deno.test("sizedNodeSignals() reports the memory that is left in the node or on the machine, whichever is less", () => {
+Deno.test("sizedNodeSignals() reports the lower of the available memory under the node's limit and on the host", () => {
   const memory = { usageBytes: 900, workingSetBytes: 700, rssBytes: 0, pageFaults: 0, majorPageFaults: 0 };
   const left = (available: number) =>
     sizedNodeSignals(new Map([["memory.available", { available, capacity: 9_000 }]]), { memoryBytes: 1_000 }, {
@@ -16,7 +16,7 @@ Deno.test("sizedNodeSignals() reports the memory that is left in the node or on 
   }]);
 });
 
-Deno.test("allocatableOf() subtracts what is reserved, and a share of the whole capacity", () => {
+Deno.test("allocatableOf() subtracts reserved resources and the eviction threshold from the node's capacity", () => {
   const found = allocatableOf({ cpu: "2", memory: "4Gi" }, parseThresholds("memory.available<25%"), {
     cpuMillis: 500,
     memoryBytes: 2 ** 30,

@@ -16,7 +16,7 @@ function namesOf(pods: readonly Pod[] | null): (string | undefined)[] | null {
 
 const critical = podOf("critical", "1", { priority: 2_000_000_000 });
 
-Deno.test("victimsFor() takes the least that is enough, guaranteed pods last", () => {
+Deno.test("victimsFor() preempts the smallest sufficient set of pods for a critical pod, and Guaranteed pods last", () => {
   const others = [podOf("idle", null), podOf("small", "500m"), podOf("fits", "1"), podOf("large", "1500m")];
   const full = [...others, podOf("safe", "1", { limited: true })];
   assert.deepEqual(namesOf(victimsFor(critical, others, node)), []);
@@ -25,7 +25,7 @@ Deno.test("victimsFor() takes the least that is enough, guaranteed pods last", (
   assert.deepEqual(namesOf(victimsFor(critical, guaranteed, node)), ["a"]);
 });
 
-Deno.test("victimsFor() spares critical pods, and names nobody when all are not enough", () => {
+Deno.test("victimsFor() never preempts critical pods, and returns null if preempting all others frees too little", () => {
   assert.equal(victimsFor(critical, [podOf("x", "4", { priority: 2_000_000_000 })], node), null);
   assert.equal(victimsFor(podOf("p", "5", { priority: 2_000_000_000 }), [podOf("x", "4")], node), null);
 });

@@ -1,7 +1,7 @@
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
 import { createProbe, type ProbeKind, recordProbeResult, shouldEmitFailureEvent } from "./probes.ts";
 
-Deno.test("shouldEmitFailureEvent() holds back only the first half of a quiet pod's startup failures", () => {
+Deno.test("shouldEmitFailureEvent() suppresses early startup probe failure Events only for pods annotated as quiet", () => {
   const events = (kind: ProbeKind, isQuiet: boolean) => {
     const probe = createProbe(kind, { failureThreshold: 6 }, 0);
     return [1, 2, 3, 4].filter(() => {

@@ -12,7 +12,7 @@ function usersFor(image: string, ...places: string[]): string[] {
   return credentialsFor(image, loginsOf(secretOf(auths))).map((each) => each.username);
 }
 
-Deno.test("loginsOf() reads both types of pull secret, and auth before user and password", () => {
+Deno.test("loginsOf() parses dockerconfigjson and dockercfg pull Secrets, and prefers auth over username and password", () => {
   const entry = { username: "u", password: "p", auth: btoa("me:a:b") };
   assert.deepEqual(loginsOf(secretOf({ "https://quay.io/coreos": entry })), [
     { place: "quay.io/coreos", username: "me", password: "a:b" },
@@ -26,13 +26,13 @@ Deno.test("loginsOf() reads both types of pull secret, and auth before user and 
   assert.deepEqual(loginsOf({ type: "kubernetes.io/dockerconfigjson", data: { ".dockerconfigjson": "!" } }), []);
 });
 
-Deno.test("credentialsFor() gives every login whose place the image lies in, the most particular first", () => {
+Deno.test("credentialsFor() returns every pull credential whose registry path matches the image, most specific first", () => {
   const places = ["quay.io", "quay.io/coreos", "gcr.io", "quay.io/other"];
   assert.deepEqual(usersFor("quay.io/coreos/etcd:v3", ...places), ["quay.io/coreos", "quay.io"]);
   assert.deepEqual(usersFor("r.example.com:5000/a", "r.example.com", "r.example.com:5000"), ["r.example.com:5000"]);
 });
 
-Deno.test("credentialsFor() matches host patterns label by label", () => {
+Deno.test("credentialsFor() matches wildcard registry hosts such as *.gcr.io one DNS label at a time", () => {
   assert.deepEqual(usersFor("eu.gcr.io/p/i", "*.gcr.io", "*.io", "e*.gcr.io", "*.*.io"), [
     "e*.gcr.io",
     "*.gcr.io",
@@ -41,14 +41,14 @@ Deno.test("credentialsFor() matches host patterns label by label", () => {
   assert.deepEqual(usersFor("a.b.gcr.io/p/i", "*.gcr.io"), []);
 });
 
-Deno.test("credentialsFor() uses Docker Hub's login for names without a registry", () => {
+Deno.test("credentialsFor() uses the Docker Hub credentials for image names without a registry", () => {
   const hub = "https://index.docker.io/v1/";
   assert.deepEqual(usersFor("nginx", hub), [hub]);
   assert.deepEqual(usersFor("docker.io/me/app:1", hub, "docker.io/me"), ["docker.io/me"]);
   assert.deepEqual(usersFor("quay.io/me/app", hub), []);
 });
 
-Deno.test("loginsOf() and credentialsFor() take any text", () => {
+Deno.test("loginsOf() and credentialsFor() never throw on random pull Secret contents and image names", () => {
   fc.assert(fc.property(fc.dictionary(fc.string(), fc.anything()), fc.string(), (auths, image) => {
     const json = JSON.stringify({ auths }, (_, value) => typeof value === "bigint" ? String(value) : value);
     const data = { ".dockerconfigjson": btoa(unescape(encodeURIComponent(json))) };

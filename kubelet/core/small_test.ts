@@ -11,7 +11,7 @@ import { createProbe, mayRun, recordProbeResult } from "./probes.ts";
 import { resourceFieldText } from "./resources.ts";
 import { statusPatch } from "./status_patch.ts";
 
-Deno.test("parseImage() takes names apart and adds :latest", () => {
+Deno.test("parseImage() splits an image reference into repository, tag and digest, and defaults the tag to latest", () => {
   assert.deepEqual(parseImage("nginx"), { reference: "nginx:latest", repository: "nginx", tag: "latest", digest: "" });
   assert.equal(parseImage("registry.k8s.io/pause:3.10")?.repository, "registry.k8s.io/pause");
   assert.equal(parseImage("localhost:5000/a/b:c")?.repository, "localhost:5000/a/b");
@@ -19,7 +19,7 @@ Deno.test("parseImage() takes names apart and adds :latest", () => {
   for (const bad of ["", "UPPER", "a:b:c", "a b", "-a", "a".repeat(600)]) assert.equal(parseImage(bad), null, bad);
 });
 
-Deno.test("pullPolicyOf() follows the tag unless the pod says otherwise", () => {
+Deno.test("pullPolicyOf() defaults to Always for :latest and IfNotPresent for other tags, unless the pod sets a policy", () => {
   const latest = parseImage("nginx");
   const fixed = parseImage("nginx:1");
   assert.ok(latest !== null && fixed !== null);
@@ -33,12 +33,12 @@ Deno.test("pullPolicyOf() follows the tag unless the pod says otherwise", () => 
   ]);
 });
 
-Deno.test("formatGoDuration() writes durations as Go does", () => {
+Deno.test("formatGoDuration() formats durations like Go's Duration.String(), such as 1m20s", () => {
   const texts = [0, 200, 1500, 10_000, 80_000, 300_000, 3_601_000].map(formatGoDuration);
   assert.deepEqual(texts, ["0s", "200ms", "1.5s", "10s", "1m20s", "5m0s", "1h0m1s"]);
 });
 
-Deno.test("a readiness probe needs its thresholds in a row, in both directions", () => {
+Deno.test("a readiness probe's result changes only after successThreshold or failureThreshold consecutive results", () => {
   const probe = createProbe("readiness", { periodSeconds: 2, failureThreshold: 2, successThreshold: 2 }, 1000);
   assert.equal(probe.nextAtMs, 1000);
   assert.equal(recordProbeResult(probe, true, 1000), false);
@@ -52,7 +52,7 @@ Deno.test("a readiness probe needs its thresholds in a row, in both directions",
   assert.equal(probe.result, false);
 });
 
-Deno.test("a liveness probe waits for the startup probe and gives up at its threshold", () => {
+Deno.test("a liveness probe runs only after the startup probe has passed, and fails at its failureThreshold", () => {
   const live = createProbe("liveness", { failureThreshold: 1, initialDelaySeconds: 5 }, 0);
   assert.equal(live.nextAtMs, 5000);
   assert.equal(mayRun(live, false), false);
@@ -90,7 +90,7 @@ const sources: EnvSources = {
   resource: () => "2",
 };
 
-Deno.test("buildEnv() resolves every kind of source; later ones win and see earlier ones", () => {
+Deno.test("buildEnv() resolves env, envFrom and Service variables, and expands $(VAR) references to earlier ones", () => {
   const result = buildEnv(pod, {
     name: "c",
     envFrom: [{ prefix: "CFG_", configMapRef: { name: "settings" } }],
@@ -116,7 +116,7 @@ Deno.test("buildEnv() resolves every kind of source; later ones win and see earl
   assert.equal(env.HEADLESS_SERVICE_HOST, undefined);
 });
 
-Deno.test("buildEnv() without service links still has the kubernetes service; a missing key is said by name", () => {
+Deno.test("buildEnv() sets KUBERNETES_SERVICE_* even without service links, and names a missing key or Secret in its error", () => {
   const quiet = buildEnv({ ...pod, spec: { containers: [], enableServiceLinks: false } }, { name: "c" }, sources);
   assert.ok(quiet.ok);
   assert.deepEqual([quiet.env.MY_DB_SERVICE_HOST, quiet.env.KUBERNETES_SERVICE_PORT], [undefined, "443"]);
@@ -127,14 +127,14 @@ Deno.test("buildEnv() without service links still has the kubernetes service; a 
   assert.deepEqual(absent, { ok: false, message: 'secret "nope" not found' });
 });
 
-Deno.test("expand() leaves unknown names, single dollars and nesting as they are", () => {
+Deno.test("expand() substitutes $(VAR), and leaves unknown variables, $VAR and nested references unexpanded", () => {
   assert.equal(
     expand("$A $(A) $$(A) $(B) $($(A)) $", { A: "1" }),
     "$A 1 $(A) $(B) $($(A)) $",
   );
 });
 
-Deno.test("resourceFieldText() rounds up and falls back on what the node has", () => {
+Deno.test("resourceFieldText() rounds a resourceFieldRef up to its divisor, and uses node allocatable for an unset limit", () => {
   const container = { name: "c", resources: { limits: { cpu: "1500m" }, requests: { memory: "64Mi" } } };
   assert.equal(resourceFieldText(container, "limits.cpu", "0", {}), "2");
   assert.equal(resourceFieldText(container, "limits.cpu", "1m", {}), "1500");
@@ -143,7 +143,7 @@ Deno.test("resourceFieldText() rounds up and falls back on what the node has", (
   assert.equal(resourceFieldText(container, "limits.gpu", "0", {}), null);
 });
 
-Deno.test("formatLog() and parseLogLine() are each other's inverse, whatever the chunks", () => {
+Deno.test("formatLog() and parseLogLine() round-trip container output, wherever it is split into chunks", () => {
   const text = `one\n${"x".repeat(50)}\n\nlast`;
   for (let cut = 0; cut <= text.length; cut++) {
     const back: Uint8Array[] = [];
@@ -167,7 +167,7 @@ Deno.test("formatLog() and parseLogLine() are each other's inverse, whatever the
   assert.equal(parseLogLine(utf8("nonsense\n")), null);
 });
 
-Deno.test("statusPatch() says only what changed, takes away what is gone, and leaves others' conditions alone", () => {
+Deno.test("statusPatch() includes only changed pod status fields, deletes removed ones, and keeps others' conditions", () => {
   const before = {
     phase: "Pending",
     reason: "Old",
@@ -191,7 +191,7 @@ Deno.test("statusPatch() says only what changed, takes away what is gone, and le
   assert.equal(statusPatch(after, after), null);
 });
 
-Deno.test("createAddressPool() gives each address once, remembers wanted ones, and reuses what is free", () => {
+Deno.test("createAddressPool() allocates each pod IP once, honours a requested IP, and reuses freed ones", () => {
   const pool = createAddressPool("127.9.1.0/29");
   assert.equal(pool.take("127.9.1.4"), "127.9.1.4");
   const rest = [pool.take(), pool.take(), pool.take("127.9.1.4"), pool.take()];
@@ -206,7 +206,7 @@ Deno.test("createAddressPool() gives each address once, remembers wanted ones, a
   }
 });
 
-Deno.test("pressureEvents() names what a node has come to lack, and what it has again", () => {
+Deno.test("pressureEvents() returns a Node Event reason for each pressure condition that was set or cleared", () => {
   assert.deepEqual(pressureEvents([], ["MemoryPressure"]), ["NodeHasInsufficientMemory"]);
   assert.deepEqual(pressureEvents(["DiskPressure", "PIDPressure"], ["PIDPressure"]), ["NodeHasNoDiskPressure"]);
 });

@@ -107,7 +107,7 @@ class Machine {
   }
 }
 
-Deno.test("EvictionManager ends the pod that takes most memory, says so, and stops when there is enough", async () => {
+Deno.test("EvictionManager evicts only the pod that uses the most memory, and reports an Event and MemoryPressure", async () => {
   const machine = new Machine();
   const pods = [podOf("small", 200 * mebi), podOf("hog", 600 * mebi), podOf("critical", 150 * mebi, { priority: 2e9 })];
   await machine.run([machine.manager(pods)], 3);
@@ -120,7 +120,7 @@ Deno.test("EvictionManager ends the pod that takes most memory, says so, and sto
   assert.deepEqual(machine.conditions, [["MemoryPressure"]], "the condition outlasts the shortage");
 });
 
-Deno.test("EvictionManager frees the disk without pods' harm where that is enough", async () => {
+Deno.test("EvictionManager evicts no pod under DiskPressure if node-level reclaim frees enough space", async () => {
   const machine = new Machine();
   machine.diskFree = 5 * mebi;
   machine.reclaimable = 10 * mebi;
@@ -129,7 +129,7 @@ Deno.test("EvictionManager frees the disk without pods' harm where that is enoug
   assert.deepEqual(machine.conditions, [["DiskPressure"], []]);
 });
 
-Deno.test("EvictionManager never ends critical pods, nor any where nobody counts what they use", async () => {
+Deno.test("EvictionManager never evicts critical pods, and evicts nothing when pod usage statistics are unavailable", async () => {
   const critical = new Machine();
   await critical.run([critical.manager([podOf("critical", 950 * mebi, { priority: 2e9 })])], 2);
   assert.deepEqual(critical.evicted(), []);
@@ -139,14 +139,14 @@ Deno.test("EvictionManager never ends critical pods, nor any where nobody counts
   assert.deepEqual(blind.conditions, [["MemoryPressure"]]);
 });
 
-Deno.test("several kubelets of one machine end one pod where one is enough", async () => {
+Deno.test("several kubelets that share one machine's memory evict only one pod in total when that frees enough", async () => {
   const machine = new Machine();
   const managers = ["a", "b", "c", "d"].map((name) => machine.manager([podOf(name, 235 * mebi)]));
   await machine.run(managers, 4);
   assert.equal(machine.evicted().length, 1, machine.evicted().join());
 });
 
-Deno.test("EvictionManager ends a pod that outgrows its limit of the disk, though the node has enough", async () => {
+Deno.test("EvictionManager evicts a pod that exceeds its emptyDir sizeLimit, even without DiskPressure", async () => {
   const machine = new Machine();
   const pods = [
     podOf("modest", 0),
@@ -159,7 +159,7 @@ Deno.test("EvictionManager ends a pod that outgrows its limit of the disk, thoug
   assert.deepEqual(machine.conditions, []);
 });
 
-Deno.test("EvictionManager notices a disk that fills up within a second, not at its next full look", async () => {
+Deno.test("EvictionManager evicts a pod within a second of the disk filling up, without waiting for its regular interval", async () => {
   const machine = new Machine();
   const manager = machine.manager([podOf("writer", mebi, { diskBytes: 45 * mebi })]);
   await machine.world.complete((async () => {

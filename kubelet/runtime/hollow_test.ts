@@ -19,7 +19,7 @@ registerRuntimeContractTests("hollow", async () => ({
   cleanUp: async () => {},
 }));
 
-Deno.test("HollowRuntime.restore() brings back a running pod at its address, with its restart count", async () => {
+Deno.test("the simulated runtime restores a running pod from its status, with the same IP and restart count", async () => {
   const runtime = make();
   runtime.restore({
     metadata: { uid: "u1", name: "a", namespace: "default" },
@@ -44,7 +44,7 @@ Deno.test("HollowRuntime.restore() brings back a running pod at its address, wit
   await runtime.stop();
 });
 
-Deno.test("HollowRuntime ends containers that are there to do something, and has no image with the tag 404", async () => {
+Deno.test("the simulated runtime exits a container with its configured code, and fails to pull an image tagged 404", async () => {
   const runtime = make();
   const ended = Promise.withResolvers<void>();
   runtime.onChange = () => ended.resolve();

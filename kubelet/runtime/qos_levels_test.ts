@@ -3,7 +3,7 @@ import type { Cgroup, CgroupResources, Cgroups } from "../../containers/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { QosCgroups } from "./qos_levels.ts";
 
-Deno.test("QosCgroups weighs the burstable cgroup by what its pods asked for, and the best-effort one least", async () => {
+Deno.test("QosCgroups sets the Burstable cgroup's CPU weight to the sum of its pods' requests, and BestEffort's to the minimum", async () => {
   const written: [path: string, resources: CgroupResources][] = [];
   const open = (path: string) => ({
     update: async (resources: CgroupResources) => void written.push([path, resources]),

@@ -24,7 +24,7 @@ function podThatAnswers(answer: string): ByteConnection {
   };
 }
 
-Deno.test("forwardOverChannels() ends the WebSocket when the pod has hung up, though the client says no more", async () => {
+Deno.test("port-forward closes the WebSocket when the pod closes its connection, even if the client is idle", async () => {
   const client = new TestWebSocketClient();
   const target = { name: "p", uid: "u", ip: "127.0.0.1", dial: () => Promise.resolve(podThatAnswers("hello")) };
   const done = forwardOverChannels(new ServerWebSocket(client.connection), [8080], false, target);

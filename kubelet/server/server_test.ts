@@ -143,7 +143,7 @@ async function withPod(
 
 const sleep = ["sleep", "1000"];
 
-Deno.test("the kubelet's server lets everyone ask for its health and only the apiserver for the rest", () =>
+Deno.test("the kubelet serves /healthz to anyone, and answers 401 or 403 on other paths unless the caller is the apiserver", () =>
   withPod(sleep, async ({ ask }) => {
     assert.equal((await ask("/healthz", null)).status, 200);
     for (const path of ["/pods", "/metrics", "/containerLogs/default/web/main", "/exec/default/web/main"]) {
@@ -155,7 +155,7 @@ Deno.test("the kubelet's server lets everyone ask for its health and only the ap
     assert.equal((await ask("/containerLogs/default/%E0%A4%A/main")).status, 404);
   }));
 
-Deno.test("the kubelet's server gives its metrics to the apiserver, and to whoever may get nodes/metrics", () =>
+Deno.test("the kubelet serves /metrics to the apiserver, and to users who are authorized to get nodes/metrics", () =>
   withPod(sleep, async ({ ask, asked }) => {
     assert.equal((await ask("/metrics")).status, 200);
     assert.deepEqual(asked, [], "the apiserver has asked on its own");
@@ -165,7 +165,7 @@ Deno.test("the kubelet's server gives its metrics to the apiserver, and to whoev
     assert.equal((await ask("/pods", null, bearer)).status, 401, "and for nothing else");
   }));
 
-Deno.test("containerLogs chooses lines by tail, time, bytes, and dates them when asked", () =>
+Deno.test("containerLogs honours tailLines, sinceTime, sinceSeconds, limitBytes and timestamps", () =>
   withPod(["sh", "-c", "for i in 1 2 3 4 5; do echo line $i; done"], async ({ ask, setStatus }) => {
     const logs = async (query: string) => await (await ask(`/containerLogs/default/web/main?${query}`)).text();
     assert.equal(await logs("follow=true"), "line 1\nline 2\nline 3\nline 4\nline 5\n");
@@ -187,13 +187,13 @@ Deno.test("containerLogs chooses lines by tail, time, bytes, and dates them when
     assert.match(await (await ask("/containerLogs/default/web/absent")).text(), /is terminated/);
   }));
 
-Deno.test("containerLogs dates a long line once, though the log has it in parts", () =>
+Deno.test("containerLogs prefixes one timestamp to a long line that is stored as several partial records", () =>
   withPod(["sh", "-c", "printf '%040000d\\nnext\\n' 0"], async ({ ask }) => {
     const text = await (await ask("/containerLogs/default/web/main?follow=true&timestamps=true")).text();
     assert.ok(/^\S+Z 0{40000}\n\S+Z next\n$/.test(text));
   }));
 
-Deno.test("containerLogs?follow has the last words of a container that is removed as soon as it ends", () =>
+Deno.test("containerLogs?follow delivers the final output of a container that is removed right after it exits", () =>
   withPod(
     ["sh", "-c", "trap 'echo goodbye; exit' TERM; echo hello; sleep 600 & wait"],
     async ({ ask, runtime, id }) => {
@@ -209,7 +209,7 @@ Deno.test("containerLogs?follow has the last words of a container that is remove
     },
   ));
 
-Deno.test("containerLogs?follow shows lines as they come and stops when the reader goes", () =>
+Deno.test("containerLogs?follow streams new lines as they are written, until the client disconnects", () =>
   withPod([
     "sh",
     "-c",
@@ -229,7 +229,7 @@ Deno.test("containerLogs?follow shows lines as they come and stops when the read
     await reader.cancel();
   }));
 
-Deno.test("containerLogs?follow ends in order when its pod is removed", () =>
+Deno.test("containerLogs?follow ends the response cleanly when the pod is removed", () =>
   withPod(["sh", "-c", "echo first; exec sleep 1000"], async ({ ask, runtime, id }) => {
     const body = (await ask("/containerLogs/default/web/main?follow=true")).body;
     assert.ok(body !== null);
@@ -240,7 +240,7 @@ Deno.test("containerLogs?follow ends in order when its pod is removed", () =>
     assert.equal((await reader.read()).done, true);
   }));
 
-Deno.test("exec carries stdin, both outputs and the exit code", () =>
+Deno.test("exec streams stdin, stdout and stderr, and returns the command's exit code", () =>
   withPod(sleep, async ({ open }) => {
     const command = ["sh", "-c", "cat; echo err >&2; exit 7"].map((word) => `command=${encodeURIComponent(word)}`);
     const client = await open(`/exec/default/web/main?stdin=true&stdout=true&stderr=true&${command.join("&")}`);
@@ -255,7 +255,7 @@ Deno.test("exec carries stdin, both outputs and the exit code", () =>
     assert.deepEqual(status.details.causes, [{ reason: "ExitCode", message: "7" }]);
   }));
 
-Deno.test("exec says Success, and says why a command cannot be started", () =>
+Deno.test("exec returns a Success status for exit code 0, and an error message for a command that is not found", () =>
   withPod(sleep, async ({ open, ask }) => {
     const good = await open("/exec/default/web/main?stdout=true&command=true");
     await good.closed.promise;
@@ -266,7 +266,7 @@ Deno.test("exec says Success, and says why a command cannot be started", () =>
     assert.equal((await ask("/exec/default/web/main?command=true")).status, 400);
   }));
 
-Deno.test("exec with a terminal has one, of the client's size", () =>
+Deno.test("exec with tty=true gives the command a terminal of the client's window size", () =>
   withPod(sleep, async ({ open }) => {
     const command = ["sh", "-c", "test -t 0 && stty size"].map((word) => `command=${encodeURIComponent(word)}`);
     const client = await open(`/exec/default/web/main?stdin=true&stdout=true&tty=true&${command.join("&")}`);
@@ -276,7 +276,7 @@ Deno.test("exec with a terminal has one, of the client's size", () =>
     assert.equal(JSON.parse(client.text(3)).status, "Success");
   }));
 
-Deno.test("exec ends its command when the client goes away", () =>
+Deno.test("exec kills its command when the client disconnects", () =>
   withPod(sleep, async ({ open }) => {
     const command = ["sh", "-c", "echo $$; exec sleep 1000"].map((word) => `command=${encodeURIComponent(word)}`);
     const client = await open(`/exec/default/web/main?stdout=true&${command.join("&")}`);
@@ -287,7 +287,7 @@ Deno.test("exec ends its command when the client goes away", () =>
     await until(async () => !await alive());
   }));
 
-Deno.test("attach shows what a container says from now on, and gives it what the client types", () =>
+Deno.test("attach streams only the container's new output, and forwards the client's input to its stdin", () =>
   withPod(["sh", "-c", "echo before; while read line; do echo got $line; done"], async ({ open, runtime, id }) => {
     await until(async () => {
       await runtime.flushLog(id);

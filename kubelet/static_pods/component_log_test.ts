@@ -11,7 +11,7 @@ function record(second: number, component: string): string {
   return `{"time":"${new Date(second * 1000).toISOString()}","level":"info","component":"${component}","msg":"é"}\n`;
 }
 
-Deno.test("componentLogSource() has one process's records of one component, with the crash that follows them", async () => {
+Deno.test("a control-plane pod's log has only that component's lines from one process run, plus its crash output", async () => {
   const path = await Deno.makeTempFile();
   const read = (fromMs: number, untilMs: number, options = all) => {
     const source = componentLogSource({ path, components: ["a"] }, { fromMs, untilMs, isRunning: () => false }, disk);

@@ -37,7 +37,7 @@ function utf16(text: string, order: "le" | "be", isMarked: boolean): Uint8Array 
   return bytes;
 }
 
-Deno.test("parseStaticPod() makes of a manifest the pod that its node runs, with upstream's annotations and defaults", () => {
+Deno.test("parseStaticPod() adds the node name suffix, upstream's config annotations and API defaults to a manifest", () => {
   const { metadata, spec, status } = read(yaml);
   assert.equal(metadata?.name, "web-worker-1");
   assert.equal(metadata?.namespace, "default");
@@ -53,7 +53,7 @@ Deno.test("parseStaticPod() makes of a manifest the pod that its node runs, with
   assert.equal(status?.phase, "Pending");
 });
 
-Deno.test("parseStaticPod() reads JSON and YAML in every spelling and encoding as the same pod", () => {
+Deno.test("parseStaticPod() returns the same pod UID for JSON and YAML, with a BOM, CRLF or UTF-16", () => {
   const uid = read(JSON.stringify(json)).metadata?.uid;
   const texts = [
     JSON.stringify(json, null, "\t"),
@@ -73,7 +73,7 @@ Deno.test("parseStaticPod() reads JSON and YAML in every spelling and encoding a
   }
 });
 
-Deno.test("parseStaticPod() gives another uid to another content, file or node, and to nothing else", () => {
+Deno.test("parseStaticPod() changes the pod's UID with its content, file path or node, but not with comments or the time", () => {
   const uid = read(yaml).metadata?.uid;
   assert.equal(read(yaml, { now: 0 }).metadata?.uid, uid);
   assert.equal(read(`# a comment\n${yaml}`).metadata?.uid, uid);
@@ -81,7 +81,7 @@ Deno.test("parseStaticPod() gives another uid to another content, file or node, 
   assert.equal(new Set([uid, ...others.map(({ metadata }) => metadata?.uid)]).size, 4);
 });
 
-Deno.test("parseStaticPod() says what is wrong with a manifest", () => {
+Deno.test("parseStaticPod() rejects a malformed manifest, or one that references API objects, with a specific message", () => {
   const withSpec = (spec: object) => JSON.stringify({ ...json, spec: { ...json.spec, ...spec } });
   const cases: readonly [text: string, message: RegExp][] = [
     ["a: [", /^couldn't parse as pod\(yaml: line 1: .*\), please check config file$/],
@@ -102,7 +102,7 @@ Deno.test("parseStaticPod() says what is wrong with a manifest", () => {
   }
 });
 
-Deno.test("parseStaticPod() takes any bytes: it gives a pod or says why not", () => {
+Deno.test("parseStaticPod() returns a pod or throws ManifestError for random bytes", () => {
   const anything = fc.oneof(
     fc.uint8Array({ maxLength: 64 }),
     fc.json().map(utf8),
@@ -120,7 +120,7 @@ Deno.test("parseStaticPod() takes any bytes: it gives a pod or says why not", ()
   );
 });
 
-Deno.test("withoutDuplicates() keeps the first file of two with one pod", () => {
+Deno.test("withoutDuplicates() keeps the first of two static pod manifests with the same pod name, and reports the second", () => {
   const [first, second] = ["/a", "/b"].map((path) => ({ path, pod: read(yaml, { path }) }));
   assert.ok(first !== undefined && second !== undefined);
   const { pods, refused } = withoutDuplicates([first, second]);

@@ -8,7 +8,7 @@ import { resolveSubPath } from "./sub_path.ts";
 import { readingClient } from "./testing.ts";
 import { createVolumes } from "./volumes.ts";
 
-Deno.test("createNodeRoot() follows no link that a pod or a backup has left in the root", async () => {
+Deno.test("createNodeRoot() does not write through symlinks that were planted in the node's root directory", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
   const outside = `${directory}/outside`;
   try {
@@ -29,7 +29,7 @@ Deno.test("createNodeRoot() follows no link that a pod or a backup has left in t
   }
 });
 
-Deno.test("a link in a node's mount resolves in the node, and the kubelet creates nothing in a read-only one", async () => {
+Deno.test("a symlink in a host directory mounted into a node resolves inside the node, and read-only mounts stay unwritten", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
   const [disk, host] = [createDisk(), `${directory}/host`];
   try {
@@ -75,7 +75,7 @@ Deno.test("a link in a node's mount resolves in the node, and the kubelet create
   }
 });
 
-Deno.test("a PersistentVolume stays in the node when a link leads out of a mount", async () => {
+Deno.test("a PersistentVolume path resolves inside the node's root even if a symlink points out of a mounted host directory", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
   const [disk, host, nodePath] = [createDisk(), `${directory}/host`, `${directory}/also-on-the-host`];
   try {
@@ -103,7 +103,7 @@ Deno.test("a PersistentVolume stays in the node when a link leads out of a mount
   }
 });
 
-Deno.test("links that a pod plants in the node's root, or after a path was resolved, reach no file of the host", async () => {
+Deno.test("symlinks that a pod plants in the node's root cannot redirect hostPath, subPath or fsGroup to host files", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
   const [disk, host, outside] = [createDisk(), `${directory}/host`, `${directory}/outside`];
   try {

@@ -30,10 +30,10 @@ async function withSwap(inspected: string, work: (disk: Disk, volume: string) =>
   }
 }
 
-Deno.test("a subPath is never made outside its volume", () =>
+Deno.test("a subPath directory is not created outside its volume when a parent is swapped for a symlink in a race", () =>
   withSwap("a/new", (disk, volume) => resolveSubPath(disk, volume, "a/new")));
 
-Deno.test("fsGroup never changes a file outside the volume", async () => {
+Deno.test("fsGroup changes no file outside the volume when a directory is swapped for a symlink in a race", async () => {
   const gid = Deno.uid() === 0 ? 2000 : Deno.gid() ?? 0;
   for (const inspected of ["a", "a/b"]) {
     await withSwap(inspected, (disk, volume) => applyFsGroup(disk, volume, gid, { readOnly: false }));

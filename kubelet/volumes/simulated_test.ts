@@ -6,7 +6,7 @@ import type { VolumeContext } from "./types.ts";
 
 const context: VolumeContext = { podIP: "", hostIP: "", nodeName: "n", allocatable: {} };
 
-Deno.test("simulated volumes wait for what they are made of, but for optional and automatic sources", async () => {
+Deno.test("a simulated pod's volume setup fails on a missing Secret, ConfigMap or PVC, except optional and token volumes", async () => {
   const objects: Record<string, unknown> = {};
   const volumes = createSimulatedVolumes(readingClient(objects));
   const setUp = (volume: Omit<Volume, "name">, name = "v") => {

@@ -4,7 +4,7 @@ import type { DiskSpace } from "../../platform/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { VolumeMetrics } from "./volume_metrics.ts";
 
-Deno.test("VolumeMetrics asks a file system that hangs only once, shows the others, and forgets a pod", async () => {
+Deno.test("VolumeMetrics skips a hung file system without calling it again, reports the others, and drops a removed pod", async () => {
   const world = createWorld({ seed: 1 });
   const { platform } = world.host("node");
   const asked: string[] = [];

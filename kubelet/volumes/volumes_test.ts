@@ -62,7 +62,7 @@ async function withVolumes(
   );
 }
 
-Deno.test("a ConfigMap's files have the modes that the volume and its items ask for", () =>
+Deno.test("a ConfigMap volume's files get the permissions of defaultMode and of each item's mode", () =>
   withVolumes(
     {
       "configmaps/c": { data: { "run.sh": "echo", plain: "x" }, binaryData: { bin: "AAE=" } },
@@ -85,7 +85,7 @@ Deno.test("a ConfigMap's files have the modes that the volume and its items ask 
     },
   ));
 
-Deno.test("a changed ConfigMap is swapped in whole, and an unchanged one is left alone", () => {
+Deno.test("a ConfigMap volume is updated atomically through its ..data symlink, and not rewritten if unchanged", () => {
   const objects: Record<string, unknown> = { "configmaps/c": { data: { a: "1", b: "1" } } };
   return withVolumes(objects, { inMemory: false }, async ({ setUp, disk, text, volumes, passed }) => {
     const pod = podOf([{ name: "v", configMap: { name: "c" } }]);
@@ -105,7 +105,7 @@ Deno.test("a changed ConfigMap is swapped in whole, and an unchanged one is left
   });
 });
 
-Deno.test("recent() has the volumes for containers that start at once, unless a file shows the pod's address", () =>
+Deno.test("recent() reuses a pod's just-prepared volumes, unless a downward API file contains the pod's IP", () =>
   withVolumes({ "configmaps/c": { data: { a: "1" } } }, { inMemory: false }, async ({ setUp, volumes, passed }) => {
     const pod = podOf([{ name: "v", configMap: { name: "c" } }]);
     const items = [{ path: "ip", fieldRef: { fieldPath: "status.podIP" } }];
@@ -120,7 +120,7 @@ Deno.test("recent() has the volumes for containers that start at once, unless a 
     assert.equal(volumes.recent(pod), null);
   }));
 
-Deno.test("what an earlier kubelet wrote as plain files becomes links to the same content", () =>
+Deno.test("plain ConfigMap files written by an earlier kubelet release are converted to symlinks into ..data", () =>
   withVolumes({ "configmaps/c": { data: { a: "1" } } }, { inMemory: false }, async ({ setUp, disk, text }) => {
     await disk.mkdir(`${root}/v`);
     await disk.writeFileAtomic(`${root}/v/a`, utf8("old"));
@@ -129,7 +129,7 @@ Deno.test("what an earlier kubelet wrote as plain files becomes links to the sam
     assert.equal(await text(`${root}/v/a`), "1");
   }));
 
-Deno.test("a missing object or key fails by name unless it is optional", () =>
+Deno.test("volume setup fails with the name of a missing ConfigMap, Secret or key, unless it is optional", () =>
   withVolumes({ "secrets/s": { data: { k: "dg==" } } }, { inMemory: false }, async ({ setUp, disk }) => {
     const failing = (volume: Omit<Volume, "name">) => assert.rejects(setUp(podOf([{ name: "v", ...volume }])), Error);
     await assert.rejects(setUp(podOf([{ name: "v", configMap: { name: "none" } }])), {
@@ -143,7 +143,7 @@ Deno.test("a missing object or key fails by name unless it is optional", () =>
     assert.deepEqual(await disk.list(`${root}/v/..data`), []);
   }));
 
-Deno.test("fsGroup gets volumes: emptyDir to write, Secrets to read, tokens though they are private", () =>
+Deno.test("fsGroup makes an emptyDir group-writable, and Secret and token files group-readable", () =>
   withVolumes({ "secrets/s": { data: { k: "dg==" } } }, { inMemory: false }, async ({ setUp, disk, mode }) => {
     const serviceAccountToken = { path: "token", expirationSeconds: 3600 };
     await setUp(podOf([
@@ -158,7 +158,7 @@ Deno.test("fsGroup gets volumes: emptyDir to write, Secrets to read, tokens thou
     assert.deepEqual([token?.mode.toString(8), token?.uid, token?.gid], ["640", 1000, 2000]);
   }));
 
-Deno.test("emptyDir is everyone's, is made once, and keeps what containers made of it", () =>
+Deno.test("an emptyDir is created once with mode 777, and later setups keep a container's changes to it", () =>
   withVolumes({}, { inMemory: false }, async ({ setUp, disk, mode, volumes }) => {
     const pod = podOf([{ name: "e", emptyDir: {} }]);
     await setUp(pod);
@@ -177,7 +177,7 @@ Deno.test("emptyDir is everyone's, is made once, and keeps what containers made 
     assert.deepEqual(await disk.list(`${root}/e`), ["data"]);
   }));
 
-Deno.test("volumes in memory are mounted once, as large as limits allow, and gone before the directory is removed", () =>
+Deno.test("memory-backed volumes are mounted once, sized by their limits, and unmounted before their directory is removed", () =>
   withVolumes({ "secrets/s": { data: { k: "dg==" } } }, { inMemory: true }, async (fixture) => {
     const { setUp, mounts, volumes, disk } = fixture;
     const pod = podOf([
@@ -196,7 +196,7 @@ Deno.test("volumes in memory are mounted once, as large as limits allow, and gon
     await volumes.tearDown("u");
   }));
 
-Deno.test("hostPath is checked by its type, and made only where that says so", () =>
+Deno.test("a hostPath volume is checked against its type, and created only for the OrCreate types", () =>
   withVolumes({}, { inMemory: false }, async ({ setUp, disk, mode }) => {
     await disk.mkdir("/data");
     const at = (path: string, type?: string) =>
@@ -219,7 +219,7 @@ Deno.test("hostPath is checked by its type, and made only where that says so", (
     assert.equal((await disk.inspect("/data/untyped"))?.kind, "directory");
   }));
 
-Deno.test("subPath() makes what is missing, follows links within the volume, and none that lead out", () =>
+Deno.test("subPath() creates missing directories, follows symlinks within the volume, and rejects those that leave it", () =>
   withVolumes({ "configmaps/c": { data: { a: "1" } } }, { inMemory: false }, async ({ setUp, volumes, disk, mode }) => {
     await setUp(podOf([{ name: "e", emptyDir: {} }, { name: "c", configMap: { name: "c" } }]));
     assert.equal(await volumes.subPath(`${root}/e`, "logs/web"), `${root}/e/logs/web`);
@@ -237,7 +237,7 @@ Deno.test("subPath() makes what is missing, follows links within the volume, and
     await assert.rejects(volumes.subPath(`${root}/e`, "/x"), /must not be an absolute path/);
   }));
 
-Deno.test("a claim gives the local or host path that it is bound to, and its group", () => {
+Deno.test("a bound PVC is mounted from its PersistentVolume's path, and gets the pod's fsGroup", () => {
   const volume = { metadata: { name: "pv" }, spec: { claimRef: { uid: "c1" }, local: { path: "/disks/1" } } };
   const objects: Record<string, unknown> = {
     "persistentvolumeclaims/data": {
@@ -268,7 +268,7 @@ Deno.test("a claim gives the local or host path that it is bound to, and its gro
   });
 });
 
-Deno.test("the volumes of a pod that an earlier kubelet started are due at once, and one that fails holds up no other", () =>
+Deno.test("a running pod's volumes are refreshed right after a kubelet restart, and one failing volume blocks no other", () =>
   withVolumes({}, { inMemory: false }, async ({ volumes, setUp, text }) => {
     const pod = podOf([{ name: "gone", configMap: { name: "gone" } }, {
       name: "api",
@@ -280,7 +280,7 @@ Deno.test("the volumes of a pod that an earlier kubelet started are due at once,
     assert.equal(await text(`${root}/api/token`), "token");
   }));
 
-Deno.test("volumes are due at once when their pod gets another annotation", () =>
+Deno.test("a downward API volume needs an immediate refresh when its pod's annotations change", () =>
   withVolumes({}, { inMemory: false }, async ({ volumes, setUp }) => {
     const pod = podOf([{ name: "own", downwardAPI: {} }]);
     await setUp(pod);
@@ -290,7 +290,7 @@ Deno.test("volumes are due at once when their pod gets another annotation", () =
     ]);
   }));
 
-Deno.test("a hostPath of /var/log, or of its pods and containers, is the worker's own; other logs are the host's", () =>
+Deno.test("hostPath /var/log, /var/log/pods and /var/log/containers map to per-node directories; other paths to the host", () =>
   withVolumes({}, { inMemory: false }, async ({ setUp }) => {
     const paths = ["/var/log", "/var/log/pods/", "/var/log/containers", "/var/log/journal", "/var/log/podsy"];
     const found = await setUp(podOf(paths.map((path, index) => ({ name: `v${index}`, hostPath: { path } }))));
@@ -313,7 +313,7 @@ Deno.test("an emptyDir becomes a shared mount when a container asks for propagat
     assert.deepEqual(shared, [`${root}/a`]);
   }));
 
-Deno.test("a local volume is mounted from this cluster's directory, never from the one that its path names, and is never recreated", () => {
+Deno.test("a provisioned local volume is mounted from this cluster's directory whatever its PV's path, and is never recreated", () => {
   const objects = {
     "persistentvolumeclaims/data": { metadata: { uid: "c1" }, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
     "persistentvolumes/pv": {

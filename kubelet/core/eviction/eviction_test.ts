@@ -30,7 +30,7 @@ function asking(memory: string): Partial<Container> {
   return { resources: { requests: { memory } } };
 }
 
-Deno.test("parseThresholds() reads amounts and percentages, turns off at 0%, and says what is wrong", () => {
+Deno.test("parseThresholds() parses eviction thresholds as quantities or percentages, drops 0%, and explains invalid ones", () => {
   assert.equal(parseThresholds(defaultThresholds).length, 5);
   assert.deepEqual(parseThresholds("memory.available<1Gi, nodefs.available<7.5%,pid.available<0%"), [
     { signal: "memory.available", amount: 2 ** 30, isShare: false },
@@ -47,7 +47,7 @@ Deno.test("parseThresholds() reads amounts and percentages, turns off at 0%, and
   for (const [text, message] of wrong) assert.throws(() => parseThresholds(text), message, text);
 });
 
-Deno.test("thresholdsMet() puts memory first and takes what nobody observed for enough", () => {
+Deno.test("thresholdsMet() returns the crossed eviction thresholds with memory first, and ignores unobserved signals", () => {
   const thresholds = parseThresholds("nodefs.available<10%,memory.available<100Mi,pid.available<10");
   const met = thresholdsMet(
     thresholds,
@@ -60,7 +60,7 @@ Deno.test("thresholdsMet() puts memory first and takes what nobody observed for 
   assert.deepEqual(thresholdsMet(thresholds, observed({ "nodefs.available": { available: 10, capacity: 100 } })), []);
 });
 
-Deno.test("pressuresOf() keeps a condition for the transition period after it was last observed", () => {
+Deno.test("pressuresOf() keeps MemoryPressure set for the transition period after the threshold was last crossed", () => {
   const met = parseThresholds("memory.available<1Mi");
   const seen = new Map<Pressure, number>();
   assert.deepEqual(pressuresOf(met, seen, 1000, 300), ["MemoryPressure"]);
@@ -68,7 +68,7 @@ Deno.test("pressuresOf() keeps a condition for the transition period after it wa
   assert.deepEqual(pressuresOf([], seen, 1300, 300), []);
 });
 
-Deno.test("rankForEviction() takes who exceeds its requests, then by priority, then by how much", () => {
+Deno.test("rankForEviction() orders pods by whether they exceed their requests, then by priority, then by the excess", () => {
   const usage = (memoryBytes: number): PodUsage => ({ memoryBytes, containers: [] });
   const candidates = [
     { pod: podOf("within", asking("100Mi")), usage: usage(90 * mebi) },
@@ -93,7 +93,7 @@ Deno.test("evictionMessage() names the threshold and the containers that exceede
   assert.match(evictionMessage(podOf("p"), usage, "memory", met, observations), /was using 300Mi, request is 0, has/);
 });
 
-Deno.test("pressureRejection() refuses best-effort pods for memory, all for the disk, critical ones never", () => {
+Deno.test("pressureRejection() rejects BestEffort pods under MemoryPressure, all under DiskPressure, but never critical pods", () => {
   const [plain, asks] = [podOf("p"), podOf("p", asking("1Mi"))];
   const critical = podOf("p", {}, { priority: 2_000_000_000 });
   const refused = { reason: "Evicted", message: "The node had condition: [MemoryPressure]. " };
@@ -108,7 +108,7 @@ Deno.test("pressureRejection() refuses best-effort pods for memory, all for the 
   for (const pressures of [[], ["DiskPressure"]] as const) assert.equal(pressureRejection(critical, pressures), null);
 });
 
-Deno.test("storageEvictionMessage() holds volumes, pods and containers to their limits, in upstream's words", () => {
+Deno.test("storageEvictionMessage() returns upstream's message when an emptyDir, pod or container exceeds its storage limit", () => {
   const limits = { "ephemeral-storage": "1Mi" };
   const pod = podOf("p", { resources: { limits } }, {
     containers: [{ name: "c", resources: { limits } }, { name: "d", resources: { limits } }],

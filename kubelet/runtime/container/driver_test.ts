@@ -93,7 +93,7 @@ inOwnNetwork(import.meta.url, () => {
     return { ...await make(directory), ...under };
   });
 
-  Deno.test("a container's log is in the worker's /var/log while it exists; what it writes to /etc counts", async () => {
+  Deno.test("a container's log is linked in the node's /var/log until it is removed, and writes to /etc count as its storage", async () => {
     const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
     await makeBusyboxRoot(`${directory}/busybox`);
     const { runtime, cleanUp } = await make(directory);
@@ -125,7 +125,7 @@ inOwnNetwork(import.meta.url, () => {
     }
   });
 
-  Deno.test("a volume is mounted where the image's link leads, also when nothing is there", async () => {
+  Deno.test("a volume whose mount path goes through a dangling symlink in the image is mounted at the link's target", async () => {
     const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
     await makeBusyboxRoot(`${directory}/busybox`);
     await Deno.symlink("/run/missing", `${directory}/busybox/link`);
@@ -150,7 +150,7 @@ inOwnNetwork(import.meta.url, () => {
     }
   });
 
-  Deno.test("a pod has the address that plug-ins gave it, and a new sandbox once they find a fault", async () => {
+  Deno.test("a pod gets its IP from the CNI plug-ins, and its sandbox becomes not ready when CNI CHECK fails", async () => {
     const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
     const connected = new Set<string>();
     let fault: string | null = null;

@@ -4,7 +4,7 @@ import { createWorld } from "../../../platform/sim/mod.ts";
 import type { ResolvedImage } from "./images.ts";
 import { diagnoseSingleUidFailure, identityIdMapping, podUserMapping } from "./id_ranges.ts";
 
-Deno.test("identityIdMapping() splits the ids of a pod where the kernel's ranges end, and needs all of them", () => {
+Deno.test("identityIdMapping() splits a pod's UID mapping at the parent namespace's ranges, and throws below 65,536 IDs", () => {
   const map = "         0       1000          1\n         1     100000      65536\n";
   deepEqual(identityIdMapping(map), [[0, 0, 1], [1, 1, 65_535]]);
   deepEqual(identityIdMapping(`0 1000 1\n1 100000 1000\n1001 500000 70000\n`), [[0, 0, 1], [1, 1, 1000], [
@@ -16,13 +16,13 @@ Deno.test("identityIdMapping() splits the ids of a pod where the kernel's ranges
   throws(() => identityIdMapping("0 1000 1\n1 100000 1000\n"), /needs 65,536 users/);
 });
 
-Deno.test("podUserMapping() gives pods of root's clusters ids that no other has", async () => {
+Deno.test("podUserMapping() gives each user-namespaced pod of a rootful cluster its own range of 65,536 host UIDs", async () => {
   const disk = { readFile: () => Promise.reject(new Error("nothing is read")) };
   const firstOf = async (ip: string) => (await podUserMapping(ip, "machine", disk)).uids[0]?.[1];
   deepEqual([await firstOf("10.64.1.2"), await firstOf("10.64.1.3")], [258 * 65_536, 259 * 65_536]);
 });
 
-Deno.test("diagnoseSingleUidFailure() knows gosu by the image, and setpriv and apt by the container's output", async () => {
+Deno.test("diagnoseSingleUidFailure() explains gosu, setpriv and apt failures in a rootless cluster that has only one UID", async () => {
   const world = createWorld({ seed: 1 });
   const { disk } = world.host("node").platform;
   const image = (...lower: string[]) => ({ root: { kind: "layers", lower } }) as unknown as ResolvedImage;

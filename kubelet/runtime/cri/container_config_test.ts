@@ -4,7 +4,7 @@ import { containerConfig, sandboxConfig } from "../contract.ts";
 import { toCriContainerConfig } from "./container_config.ts";
 import { signals } from "./messages.ts";
 
-Deno.test("toCriContainerConfig() gives CRI's number for a stop signal, real-time ones too", () => {
+Deno.test("toCriContainerConfig() maps a stop signal's name to the CRI enum value, including real-time signals", () => {
   const numbers = ["SIGTERM", "SIGRTMIN+3", "SIGRTMAX-1"].map((stopSignal) => {
     const container = { name: "c", lifecycle: { stopSignal } };
     const node = { seccompDirectory: "", memoryBytes: 1 };

@@ -6,7 +6,7 @@ import { skipIf } from "../../../platform/deno/test_tools.ts";
 import { containerdMissing, inOwnNamespaces } from "./testing.ts";
 
 Deno.test(
-  skipIf(containerdMissing(), "the cri runtime keeps the contract, on a containerd of its own"),
+  skipIf(containerdMissing(), "the CRI runtime passes the shared runtime contract tests against a private containerd"),
   async () => {
     const directory = await Deno.makeTempDir({ prefix: "cri-" });
     // Cgroups are the whole machine's, and another checkout may run this test at the same time.

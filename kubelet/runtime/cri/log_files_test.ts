@@ -17,7 +17,7 @@ async function withLog(body: (directory: string, write: (text: string) => Promis
   }
 }
 
-Deno.test("LogFiles reads whole lines, and goes on through a file that was put aside", async () => {
+Deno.test("LogFiles returns only complete lines, and continues reading across a log rotation", async () => {
   await withLog(async (directory, write) => {
     const logs = new LogFiles(place(directory), createDisk());
     assert.equal((await logs.read(null)).bytes.length, 0, "nothing is written yet");
@@ -44,7 +44,7 @@ Deno.test("LogFiles reads whole lines, and goes on through a file that was put a
   });
 });
 
-Deno.test("LogFiles keeps as many files as upstream, and removes its own alone", async () => {
+Deno.test("LogFiles keeps upstream's maximum number of rotated logs, and remove() spares other containers' logs", async () => {
   await withLog(async (directory, write) => {
     const logs = new LogFiles(place(directory), createDisk());
     for (let i = 0; i < maxLogFiles + 2; i++) {
@@ -58,7 +58,7 @@ Deno.test("LogFiles keeps as many files as upstream, and removes its own alone",
   });
 });
 
-Deno.test("exitCodeOf() reads the Status that ends a command, and takes nothing else for success", () => {
+Deno.test("exitCodeOf() parses the exit code from an exec's Status, and never returns 0 for a corrupted failure", () => {
   const status = (code: string) =>
     `{"status":"Failure","reason":"NonZeroExitCode","details":{"causes":[{"reason":"ExitCode","message":"${code}"}]}}`;
   assert.equal(exitCodeOf(utf8(`{"status":"Success"}`)), 0);

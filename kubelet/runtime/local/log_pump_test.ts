@@ -37,7 +37,7 @@ async function textOf(pump: LogPump): Promise<string> {
   return text;
 }
 
-Deno.test("LogPump holds an unfinished line back until it ends, unless somebody may be waiting for it", () =>
+Deno.test("LogPump buffers a partial output line until its newline, except for an interactive container", () =>
   withDirectory(async (directory) => {
     const pump = pumpOf(directory);
     await pump.open();
@@ -56,7 +56,7 @@ Deno.test("LogPump holds an unfinished line back until it ends, unless somebody 
     await eager.stop();
   }));
 
-Deno.test("LogPump goes on where an earlier one stopped, without a line lost or doubled", () =>
+Deno.test("LogPump resumes copying container output after a restart, without losing or duplicating a line", () =>
   withDirectory(async (directory) => {
     let expected = "";
     for (let life = 0; life < 5; life++) {
@@ -77,7 +77,7 @@ Deno.test("LogPump goes on where an earlier one stopped, without a line lost or 
     assert.equal(await textOf(last), expected);
   }));
 
-Deno.test("LogPump empties a large output file while the container holds still, and begins a new log file", () =>
+Deno.test("LogPump pauses the container to truncate its oversized output file, and rotates the log without losing lines", () =>
   withDirectory(async (directory) => {
     const calls: string[] = [];
     const pump = pumpOf(directory, calls);

@@ -68,7 +68,7 @@ async function exited(runtime: LocalRuntime, id: string) {
   }
 }
 
-Deno.test("the process runtime keeps a program's exit code, output and termination message", () =>
+Deno.test("the process runtime records a program's exit code, output and termination message", () =>
   withRuntime(async (runtime) => {
     const script = 'echo out; echo err >&2; printf tail; echo why >"$SAUROPOD_ROOT/dev/termination-log"; exit 3';
     const id = await started(runtime, ["sh", "-c", script], { GREETING: "hello" });
@@ -81,7 +81,7 @@ Deno.test("the process runtime keeps a program's exit code, output and terminati
     assert.match(log, /^\S+Z stdout P tail$/m);
   }));
 
-Deno.test("the process runtime: startContainer() bears programs that end before their start is written down", () =>
+Deno.test("the process runtime reports the exit code of a program that exits before its start is recorded", () =>
   withRuntime(async (runtime) => {
     for (let i = 0; i < 40; i++) {
       const id = await started(runtime, ["true"]);
@@ -96,7 +96,7 @@ Deno.test("the process runtime reports 137 for a program that was killed", () =>
     assert.equal((await exited(runtime, id))?.exitCode, 137);
   }));
 
-Deno.test("the process runtime: stopContainer() kills what ignores SIGTERM when the grace is over", () =>
+Deno.test("the process runtime kills a program that ignores SIGTERM when the grace period expires", () =>
   withRuntime(async (runtime) => {
     const id = await started(runtime, ["sh", "-c", 'trap "" TERM; echo ready; sleep 1000 & wait; sleep 1000']);
     await logged(runtime, id, /ready/);
@@ -104,7 +104,7 @@ Deno.test("the process runtime: stopContainer() kills what ignores SIGTERM when 
     assert.equal((await exited(runtime, id))?.exitCode, 137);
   }));
 
-Deno.test("the process runtime: startContainer() says which program is missing", () =>
+Deno.test('the process runtime fails to start a missing program with "executable file not found in $PATH"', () =>
   withRuntime(async (runtime) => {
     const sandbox = await runtime.runPodSandbox(sandboxConfig());
     const id = await runtime.createContainer(sandbox.id, containerConfig(under, { command: ["no-such-program"] }));
@@ -116,7 +116,7 @@ Deno.test("the process runtime: startContainer() says which program is missing",
     assert.deepEqual([container?.state, container?.reason, container?.exitCode], ["exited", "StartError", 128]);
   }));
 
-Deno.test("the process runtime refuses images that it does not have, and says what to use", () =>
+Deno.test("the process runtime fails to pull an image that is not built in, and suggests another runtime", () =>
   withRuntime(async (runtime) => {
     assert.equal(await runtime.imageStatus("nginx"), null);
     await assert.rejects(
@@ -147,7 +147,7 @@ Deno.test("the process runtime: exec() runs in the container's directory and env
     assert.equal(await session.exitCode, 4);
   }));
 
-Deno.test("the process runtime links volumes into the container's root, and refuses to leave it", () =>
+Deno.test("the process runtime symlinks volumes into the container's root, and rejects a mount path outside it", () =>
   withRuntime(async (runtime, directory) => {
     await Deno.mkdir(`${directory}/volume`);
     await Deno.writeTextFile(`${directory}/volume/key`, "value");
@@ -167,7 +167,7 @@ Deno.test("the process runtime links volumes into the container's root, and refu
     await assert.rejects(runtime.startContainer(bad), /invalid mount path/);
   }));
 
-Deno.test("the process runtime: start() adopts containers that outlived their kubelet, and learns how they end", async () => {
+Deno.test("the process runtime adopts running containers after a kubelet restart, and reports their exit codes", async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
   const first = make(directory);
   await first.start();
@@ -198,7 +198,7 @@ Deno.test("the process runtime: start() adopts containers that outlived their ku
   await Deno.remove(directory, { recursive: true });
 });
 
-Deno.test("the process runtime adopts no sandbox that markSandboxesLost() has marked", () =>
+Deno.test("the process runtime reports a sandbox as not ready after a restart if it was marked as lost", () =>
   withRuntime(async (runtime, directory) => {
     await runtime.runPodSandbox(sandboxConfig());
     await markSandboxesLost(createDenoPlatform({ component: "test" }).disk, directory);
@@ -208,7 +208,7 @@ Deno.test("the process runtime adopts no sandbox that markSandboxesLost() has ma
     await next.stop();
   }));
 
-Deno.test("the process runtime: removePodSandbox() also ends a process that left its container's group", () =>
+Deno.test("the process runtime: removePodSandbox() also kills a process that left its process group with setsid", () =>
   withRuntime(async (runtime) => {
     const id = await started(runtime, [
       "sh",
@@ -222,7 +222,7 @@ Deno.test("the process runtime: removePodSandbox() also ends a process that left
     assert.ok(state === "gone" || state === "Z" || state === "X", String(state));
   }));
 
-Deno.test("the echo image answers on its pod's address and ends on SIGTERM with 0", () =>
+Deno.test("the built-in echo image serves HTTP on its pod's IP, and exits with 0 on SIGTERM", () =>
   withRuntime(async (runtime) => {
     const sandbox = await runtime.runPodSandbox(sandboxConfig());
     const id = await runtime.createContainer(sandbox.id, {
@@ -243,7 +243,7 @@ Deno.test("the echo image answers on its pod's address and ends on SIGTERM with 
     assert.equal((await exited(runtime, id))?.exitCode, 0);
   }));
 
-Deno.test("the process runtime: stats() counts the processor time of a container's children, and nobody else's", () =>
+Deno.test("the process runtime: stats() counts the CPU time of a container's child processes for that container only", () =>
   withRuntime(async (runtime) => {
     const sandbox = await runtime.runPodSandbox(sandboxConfig());
     const start = async (name: string, command: string[]) => {

@@ -5,7 +5,7 @@ import { createWorld } from "../../../platform/sim/mod.ts";
 import { pluginPollMs } from "../../limits.ts";
 import { PluginRegistry } from "./plugins.ts";
 
-Deno.test("Plugins tells a registrar and the user why a driver is refused, and follows one that comes, restarts and goes", async () => {
+Deno.test("CSI plugin registration reports why a driver is rejected, and tracks a driver that registers, restarts and leaves", async () => {
   const world = createWorld({ seed: 1 });
   const { platform } = world.host("node");
   const socket = "/k/plugins_registry/reg.sock";
