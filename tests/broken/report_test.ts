@@ -11,7 +11,7 @@ function judge(at: (minute: number) => Partial<Sample>): string[] {
   return failuresOf([{ fault: "f", processes: ratesOf(samples), writesMs: 100, recoveredMs: 100 }]);
 }
 
-Deno.test("soak:broken fails on steady growth and on restarts, but not on saw-teeth, a peak or the store's history", () => {
+Deno.test("the soak test's leak check fails on steady growth or restarts, but not on GC saw-teeth, a peak or stored history", () => {
   deepEqual(judge((minute) => ({ liveBytes: 20e6 + minute * 1e5 })), ["f, p of c: 6.0 MB of memory an hour, over 5"]);
   deepEqual(judge((minute) => ({ logBytes: minute * 500 })), ["f, p of c: 30.0 kB of log an hour, over 20"]);
   deepEqual(judge((minute) => ({ pid: minute < 9 ? 1 : 2 })), ["f, p of c: 1.0 restarts, over 0"]);

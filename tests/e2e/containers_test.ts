@@ -76,7 +76,7 @@ async function links(): Promise<string> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("containers run from images, are reached, limited, adopted and restarted, and are cleaned up", async (t) => {
+  Deno.test("on a live cluster, containers start from images, are reachable, obey limits, restart, and are cleaned up by down", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const before = await links();
     const archive = await makeImage(test.home);

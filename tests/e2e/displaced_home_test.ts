@@ -4,7 +4,7 @@ import { processesUnder, run, succeeded, TestHome } from "./harness.ts";
 const mainPath = new URL("../../cluster/main.ts", import.meta.url).pathname;
 const small = ["--all-in-one", "--workers", "1", "--runtime", "hollow", "--addons", "none"];
 
-Deno.test("cluster: down ends a cluster whose home was deleted, and spares its namesake in another home", async () => {
+Deno.test("cluster: down stops a cluster whose directory was deleted, and spares its namesake in another home directory", async () => {
   await using test = await TestHome.make();
   await using other = await TestHome.make();
   await Promise.all([test.clusterOk("up", ...small), other.clusterOk("up", ...small)]);
@@ -62,7 +62,7 @@ Deno.test("cluster: a copy of a home does not touch the original, and a moved on
   await Deno.stat(`${copy}2/default/cluster.json`);
 });
 
-Deno.test("cluster: a cluster is still found without its run directory, and in a home that was moved and then deleted", async (t) => {
+Deno.test("cluster: status finds a running cluster without its run/ directory, and down stops one whose files were deleted", async (t) => {
   await using test = await TestHome.make();
   await test.clusterOk("up", ...small);
   await t.step("a running cluster is found after its run/ directory was deleted", async () => {

@@ -72,7 +72,7 @@ Deno.test("the etcd and kube-apiserver stand-ins start with the arguments that e
   });
 });
 
-Deno.test("envtest's cleanup mode only collects garbage and deletes namespaces", withChild, async () => {
+Deno.test("envtest's cleanup mode runs only the garbage collector and namespace controller", withChild, async () => {
   await using test = await TestHome.make();
   await using cluster = await Cluster.envtest({ mode: "cleanup" });
   const { client } = cluster;
@@ -93,7 +93,7 @@ Deno.test("envtest's cleanup mode only collects garbage and deletes namespaces",
   await assert.rejects(Deno.stat(cluster.kubeconfig));
 });
 
-Deno.test("envtest's full mode schedules pods, which follow their annotations", withChild, async () => {
+Deno.test("envtest's full mode simulates pods whose readiness and exit follow annotations", withChild, async () => {
   await using test = await TestHome.make();
   await using cluster = await Cluster.envtest({ mode: "full" });
   const { client } = cluster;
@@ -126,7 +126,7 @@ Deno.test("envtest's full mode schedules pods, which follow their annotations", 
   assert.match(await (await client.raw("/api/v1/namespaces/default/pods/plain/log")).text(), /simulated container/);
 });
 
-Deno.test("up runs without nodes, and only the controllers that it is given", async () => {
+Deno.test("`up --workers 0 --controllers deployment` starts a cluster with no nodes and only the Deployment controller", async () => {
   await using test = await TestHome.make();
   await test.clusterOk("up", "--all-in-one", "--control-planes", "1", "--workers", "0", "--controllers", "deployment");
   await test.ok("create", "deployment", "web", "--image=any");

@@ -57,7 +57,7 @@ async function startMachine(): Promise<Machine> {
   };
 }
 
-Deno.test(skipIf(reasonToSkip, "a control plane needs only 127.0.0.1 and ports"), async (t) => {
+Deno.test(skipIf(reasonToSkip, "a cluster runs where 127.0.0.1 is the only loopback address (macOS)"), async (t) => {
   await using machine = await startMachine();
   const directory = `${machine.home}/clusters/default`;
   const cluster = async (...args: string[]) => succeeded(await machine.cluster(...args));

@@ -94,7 +94,7 @@ Deno.test("a Deployment counts revisions beyond the precision of a double", asyn
   assert.equal((await world.rolledOut("web")).metadata?.annotations?.[revision], "3546343826724305833");
 });
 
-Deno.test("controllers write nothing while nothing changes, but for the leader's Lease", async () => {
+Deno.test("idle controllers make no API writes except renewing the leader's Lease", async () => {
   await using world = await World.begin();
   await world.addNode("n1");
   await world.client.create<Service>(services, {
@@ -258,7 +258,7 @@ Deno.test("a Service's EndpointSlice follows readiness, deletion and named ports
   assert.deepEqual(await slice(), []);
 });
 
-Deno.test("a deleted namespace keeps its objects for a moment, so that kubectl delete -f finds them", async () => {
+Deno.test("the namespace controller waits briefly before it empties a deleted namespace, so kubectl delete -f gets no 404", async () => {
   await using world = await World.begin({}, {}, { namespaceDelayMs: 2_000 });
   const { client } = world;
   await client.create<Namespace>(namespaces, { metadata: { name: "team" } });
@@ -269,7 +269,7 @@ Deno.test("a deleted namespace keeps its objects for a moment, so that kubectl d
   await world.until(() => client.get(namespaces, "team").then(() => false, () => true), "the namespace is gone");
 });
 
-Deno.test("every namespace gets its ServiceAccount and CA; a deleted one is emptied, then gone", async () => {
+Deno.test("a new namespace gets its default ServiceAccount and root CA ConfigMap; a deleted one is emptied, then removed", async () => {
   await using world = await World.begin();
   const { client } = world;
   await world.addNode("n1");

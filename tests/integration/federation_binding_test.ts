@@ -9,7 +9,7 @@ import { silentLog, testRandom } from "../../client/testing.ts";
 import * as federation from "../../federation/mod.ts";
 import { inProcess } from "./in_process.ts";
 
-Deno.test("a federation binding created after its template was orphaned gets no Work", async () => {
+Deno.test("federation does not propagate an object that was deleted with the orphan policy before its ResourceBinding existed", async () => {
   await Promise.all([loadParser(), loadRegexEngine()]);
   await using server = await start();
   const { time } = server;

@@ -24,7 +24,7 @@ async function conditionOf(world: World, info: r.ResourceInfo, name: string, typ
   );
 }
 
-Deno.test("an HPA scales to zero and back, and leaves alone a zero that a user has set", async () => {
+Deno.test("an HPA scales to zero and back, but does not scale up a Deployment that a user scaled to zero", async () => {
   await using world = await begin();
   const { client } = world;
   await world.addNode("n");
@@ -100,7 +100,7 @@ Deno.test("a bound PVC reports whether an unfinished pod references it", async (
   assert.equal(await reason(), "NoPodsUsingPVC");
 });
 
-Deno.test("a DeviceTaintRule counts the pods of its devices in a dry run, and evicts them with NoExecute", async () => {
+Deno.test("a DeviceTaintRule reports how many pods it would evict, and evicts them once its effect is NoExecute", async () => {
   await using world = await begin();
   const { client } = world;
   await world.addNode("n");
@@ -137,7 +137,7 @@ Deno.test("a DeviceTaintRule counts the pods of its devices in a dry run, and ev
   assert.deepEqual([(await progress("hot"))?.reason, await evicted()], ["Completed", [true, false]]);
 });
 
-Deno.test("trust bundles are published and storage is migrated through the v1 APIs", async () => {
+Deno.test("ClusterTrustBundles are published and a StorageVersionMigration succeeds through the v1 APIs", async () => {
   await using world = await begin();
   const resource = { group: "", resource: "configmaps" };
   await world.client.create(r.storageVersionMigrationsV1, { metadata: { name: "m" }, spec: { resource } });

@@ -20,7 +20,7 @@ async function send(server: TestServer, method: string, at: string, body?: strin
   return text;
 }
 
-Deno.test("a pod keeps int64's largest value through a patch, our client's update, protobuf and its deletion", async () => {
+Deno.test("a pod field set to the maximum int64 stays exact through patch, update, protobuf and delete", async () => {
   await using server = await start({ config: { admissionPlugins: { disable: ["ServiceAccount"] } } });
   const spec = { nodeName: "n", terminationGracePeriodSeconds: int64Max, containers: [{ name: "c", image: "i" }] };
   const exact = new RegExp(`"terminationGracePeriodSeconds":${int64Max}\\b`);
@@ -34,7 +34,7 @@ Deno.test("a pod keeps int64's largest value through a patch, our client's updat
   match(await send(server, "DELETE", `${path}/a`), new RegExp(`"deletionGracePeriodSeconds":${int64Max}\\b`));
 });
 
-Deno.test("a CRD takes 64-bit bounds and defaults below `items`, and applying it again changes nothing", async () => {
+Deno.test("a CRD schema keeps 64-bit bounds and defaults exact, and reapplying it does not change its generation", async () => {
   await using server = await start();
   const item = { type: "integer", maximum: 9223372036854775000n, default: 2n ** 53n + 1n, enum: [2n ** 53n + 1n] };
   const properties = {

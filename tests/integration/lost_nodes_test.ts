@@ -5,7 +5,7 @@ import { isPodActive } from "../../api/pods.ts";
 import { deployments, nodes, pods } from "../../api/resources.ts";
 import { web, World } from "./controllers_world.ts";
 
-Deno.test("a zone that loses most of its nodes keeps their pods, but for a node that is declared out of service", async () => {
+Deno.test("pods are not evicted when most nodes of a zone fail, except from a node with the out-of-service taint", async () => {
   await using world = await World.begin();
   for (const name of ["n1", "n2", "n3", "n4", "n5"]) await world.addNode(name);
   await world.client.create(deployments, web(5));
@@ -23,7 +23,7 @@ Deno.test("a zone that loses most of its nodes keeps their pods, but for a node 
   assert.deepEqual(await placed(), before.filter((name) => name !== "n1"));
 });
 
-Deno.test("a silent node whose kubelet runs keeps its pods, for upstream's grace period or until the kubelet stops", async () => {
+Deno.test("pods on a node without heartbeats are not evicted while its kubelet process runs, up to upstream's grace period", async () => {
   await using world = await World.begin();
   for (const name of ["n1", "n2", "n3", "n4", "n5"]) await world.addNode(name);
   await world.client.create(deployments, web(5));

@@ -34,7 +34,7 @@ async function readyAddresses(cluster: RestClient, service: string): Promise<str
     .flatMap(({ addresses }) => addresses).sort();
 }
 
-Deno.test("ServiceExports become ServiceImports in every member, survive an outage and a failover, and leave with their member", async (t) => {
+Deno.test("ServiceExports become ServiceImports in every member cluster, survive a failover, and go when their cluster leaves", async (t) => {
   await using hubServer = await start();
   const { time } = hubServer;
   await using east = await start({ time, seed: 2 });

@@ -196,7 +196,7 @@ Deno.test("malformed mutating policies are rejected, and their expressions can c
   assert.deepEqual([other.code, other.body.data], [201, undefined]);
 });
 
-Deno.test("a policy can change the target and the preconditions of a Binding", async () => {
+Deno.test("a MutatingAdmissionPolicy can change a pod Binding's target node and remove its UID precondition", async () => {
   await using server = await start();
   await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
   await server.post(pods, { metadata: { name: "p" }, spec: { containers: [{ name: "main", image: "m" }] } });

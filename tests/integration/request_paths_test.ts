@@ -146,7 +146,7 @@ async function runScenario(path: RequestPath) {
   return { results, storeBytes, posts, requestCount: httpRequests.length };
 }
 
-Deno.test("ordinary, batched and streamed requests give the same objects, managedFields, Events, errors and audit records", async () => {
+Deno.test("API writes give the same objects, errors and audit records whether sent singly, batched, multiplexed or in-process", async () => {
   const ordinary = await runScenario("ordinary");
   const { refusals, pods, audit } = ordinary.results;
   match(refusals[0] ?? "", /denied request: system:kube-scheduler/);

@@ -52,7 +52,7 @@ function runningUid(world: World): Promise<string | undefined> {
   );
 }
 
-Deno.test("a static pod runs without an API, is mirrored once there is one, and follows its file", () =>
+Deno.test("a static pod runs without an apiserver, gets a mirror pod once one is up, and follows changes to its manifest", () =>
   withWorld(async (world) => {
     const api = { isThere: false };
     const directory = `${world.directory}/manifests`;

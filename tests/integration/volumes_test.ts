@@ -57,7 +57,7 @@ Deno.test("a PVC gets a volume of the default class, is protected while a pod us
   assert.equal(world.volumes.size, 0, "and so are the data");
 });
 
-Deno.test("a local volume is made and deleted on its pod's machine, which may be slow, or down for a while", async () => {
+Deno.test("a local volume is provisioned and deleted on its pod's machine, even if that machine is slow or briefly down", async () => {
   await using world = await World.begin();
   const { client, server: { time } } = world;
   for (const name of ["n1", "away"]) await world.addNode(name);
@@ -97,12 +97,12 @@ Deno.test("a local volume is made and deleted on its pod's machine, which may be
   assert.deepEqual([done, world.volumes.size, await volumes()], [["make", "remove"], 0, []]);
 });
 
-Deno.test("a kubelet cannot make another directory the path of a local volume", async () => {
+Deno.test("the local volume provisioner rejects a kubelet's reply that gives an unrelated path such as /etc", async () => {
   const fetch = () => Promise.resolve(Response.json({ result: "/etc" }));
   await assert.rejects(connectLocalVolumes("https://away", { fetch }, createTimers()).make("pvc-1"), /not the path/);
 });
 
-Deno.test("delayVolumeBinding() finishes a call that ended after it had deleted the class", async () => {
+Deno.test("delayVolumeBinding() recreates the StorageClass as WaitForFirstConsumer after a crash between delete and create", async () => {
   await using world = await World.begin();
   const { client } = world;
   const fields = { provisioner: localProvisioner, reclaimPolicy: "Retain" };

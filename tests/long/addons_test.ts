@@ -48,7 +48,7 @@ async function curl(...args: string[]): Promise<string> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("add-ons are enabled and disabled on a running cluster, route requests and measure pods", async (t) => {
+  Deno.test("the ingress and metrics add-ons can be enabled on a running cluster, work, and are removed when disabled", async (t) => {
     await using test = await TestHome.make();
     async function cluster(line: string): Promise<string> {
       const ran = await test.cluster(line.split(" "), { timeoutMs: 150_000 });

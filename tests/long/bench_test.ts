@@ -90,7 +90,7 @@ Deno.test({
   },
 });
 
-Deno.test("bench account measures every process of a cluster and of the baseline", async () => {
+Deno.test("`bench account` reports the per-process cost of a write and of a pod, beside a minimal baseline", async () => {
   const ran = await bench(
     ...["account", "--only", "write,pod,floor-pod", "--rate", "20", "--seconds", "1", "--control-planes", "1"],
     ...["--nodes", "5", "--warm-up", "5", "-o", "json"],
@@ -115,7 +115,7 @@ Deno.test("bench failover loses no acknowledged write when the store's leader is
   assert.equal(result.lostAcknowledgedWrites, 0);
 });
 
-Deno.test("bench refuses what cannot be measured before it starts anything", async () => {
+Deno.test("bench exits with 2 for invalid flags, or for more pods than the nodes can hold", async () => {
   const full = await bench("scheduling", "--nodes", "1", "--pods", "100");
   assert.equal(full.code, 2);
   assert.match(full.stderr, /do not fit on 1 nodes: each holds 40/);

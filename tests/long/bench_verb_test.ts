@@ -15,7 +15,7 @@ async function podsIn(directory: string): Promise<Record<string, string>[]> {
   return rows.map((cells) => Object.fromEntries(head.map((name, i) => [name, cells[i] ?? ""])));
 }
 
-Deno.test("bench places a trace with a gang alike live and in virtual time, gives each pod's stages, and leaves no cluster", async () => {
+Deno.test("bench places a trace's pods on the same nodes live and simulated, reports per-stage latencies, and cleans up", async () => {
   await using test = await TestHome.make();
   const pods = Array.from({ length: 12 }, (_, i) => `p${i},${1 + i % 3},${i % 2},${400 * i},${i < 10 ? "" : "gang"}`);
   await Deno.writeTextFile(`${test.home}/pods.csv`, ["name,cpu,gpu,arrival_ms,group", ...pods].join("\n"));

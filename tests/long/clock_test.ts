@@ -4,7 +4,7 @@ import { succeeded, TestHome } from "../e2e/harness.ts";
 import { faketimeEnv, noFaketime } from "./faketime.ts";
 
 Deno.test(
-  skipIf(noFaketime, "cluster: status reports a step of the clock, and TLS outlasts one of months"),
+  skipIf(noFaketime, "cluster: status reports a clock that was set back 200 days, and TLS connections still work"),
   async () => {
     await using test = await TestHome.make();
     const file = `${test.home}/clock`;

@@ -5,7 +5,7 @@ import { interrupt, scenarios } from "../commands/interruptions.ts";
 import { TestHome } from "../e2e/harness.ts";
 
 /** A slice of `deno task soak:commands`. */
-Deno.test("cluster: no refused or killed command loses anything", async (t) => {
+Deno.test("cluster: CLI commands with invalid arguments change nothing, and killed commands can be completed afterwards", async (t) => {
   await using test = await TestHome.make();
   await populate(test);
 

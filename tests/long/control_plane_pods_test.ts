@@ -36,7 +36,7 @@ spec:
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test(skipIf(requires("curl"), "pods see the control plane as they do in kind"), async (t) => {
+  Deno.test(skipIf(requires("curl"), "the control plane appears as kube-system pods, as in kind"), async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "" });
     const shape = ["--control-planes", "1", "--workers", "1", "--runtime", "container", "--addons", "storage"];
     const up = await test.cluster(["up", ...shape, "--wait", "120s"], { timeoutMs: 180_000 });

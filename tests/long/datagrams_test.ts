@@ -53,7 +53,7 @@ async function askUdp(host: string, text: string): Promise<string> {
   }
 }
 
-Deno.test("datagrams reach every pod behind a UDP port, also after every proxy was killed", async () => {
+Deno.test("UDP datagrams reach every pod of a Service, also after each proxy is killed in turn", async () => {
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--control-planes", "1", "--wait", "90s"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);

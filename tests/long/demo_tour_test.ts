@@ -3,7 +3,7 @@ import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
 import { chromium, inBrowser, servePage } from "./browser.ts";
 
-const title = "the demo's whole tour runs in a browser, whose numbers are those of the API and the recording";
+const title = "the whole demo tour runs in a browser, and the page's numbers match the API and the recorded requests";
 
 Deno.test(skipIf(chromium === null ? requires("chromium") : null, title), async () => {
   await using test = await TestHome.make({ SAUROPOD_RUNTIME: "auto" });

@@ -10,7 +10,7 @@ const kinds = { Deployment: "apps/v1", StatefulSet: "apps/v1", Job: "batch/v1", 
 /** With two members, and two replicas of each of the chart's two workloads. */
 const podsByScheduling = { Divided: 4, Duplicated: 8 };
 
-Deno.test("helm --wait on a hub returns once the members have run the hook and rolled out", async (t) => {
+Deno.test("helm --wait against a federation returns once the member clusters have run the hook and finished the rollout", async (t) => {
   const helms = { helm3: await fetchedTool(olderHelmTool), helm4: await fetchedTool(helmTool) };
   await using test = await TestHome.make({ SAUROPOD_RUNTIME: "hollow" });
   await test.clusterOk("federation", "up", "--members", "2");

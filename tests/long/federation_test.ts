@@ -203,7 +203,7 @@ Deno.test("federation commands create, restart and delete only the federation's 
   });
 });
 
-Deno.test("federation commands identify their own clusters by identity, not by name", async (t) => {
+Deno.test("federation commands do not mistake a user's cluster for a deleted member cluster of the same name", async (t) => {
   await using test = await TestHome.make(simulated);
   const federationOk = (...args: string[]) => test.clusterOk("federation", ...args);
   const kubeconfigOf = (name: string) => `${test.home}/clusters/${name}/kubeconfig`;
@@ -230,7 +230,7 @@ Deno.test("federation commands identify their own clusters by identity, not by n
 });
 
 Deno.test(
-  skipIf(upstreamMissing(), "federation: kube-apiserver joins, gets objects, keeps its own, and leaves"),
+  skipIf(upstreamMissing(), "a real kube-apiserver joins a federation, receives objects, keeps its own, and leaves"),
   async () => {
     await using upstream = await startUpstream();
     await using test = await TestHome.make(simulated);

@@ -14,7 +14,7 @@ EOF`);
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  const name = "join falls back to VXLAN where pods' addresses are dropped, and status notices when that fails too";
+  const name = "joining a machine falls back to VXLAN if pod IPs are dropped, and status reports if that fails too";
   Deno.test(skipIf(requires("nft", "iptables"), name), async () => {
     await using network = await makeNetwork();
     const [a, b] = [await network.add("filtered-a"), await network.add("filtered-b")];

@@ -78,7 +78,7 @@ async function pidsOf(podUid: string): Promise<number[]> {
   return found;
 }
 
-Deno.test("the guestbook runs, its frontends share the requests, and losing one fails at most 1 % of them, then none", async (t) => {
+Deno.test("the guestbook example balances requests over its frontends, and losing one frontend fails at most 1 % of them", async (t) => {
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--control-planes", "1", "--wait", "90s"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);

@@ -29,7 +29,7 @@ CMD httpd -f -p $PORT -h /app
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("an image is built of a Dockerfile with two stages, runs in a pod, and is read by other tools", async (t) => {
+  Deno.test("`image build` builds a two-stage Dockerfile into an image that runs in a pod, and that skopeo and umoci read", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const [root, context] = [`${test.home}/base`, `${test.home}/app`];
     await makeBusyboxRoot(`${root}/root`);

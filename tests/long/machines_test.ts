@@ -3,7 +3,7 @@ import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { makeNetwork, readySince, Writer } from "../machines/network.ts";
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("a cluster grows to three machines, loses the first without losing a write, and goes on without it", async () => {
+  Deno.test("a cluster grows to three machines, loses no write when the first is powered off, and can then remove it", async () => {
     await using network = await makeNetwork();
     const [a, b, c] = [await network.add("a"), await network.add("b"), await network.add("c")];
     await a.up("--control-planes", "1", "--workers", "1", "--addons", "none", "--encrypt-secrets");

@@ -85,7 +85,7 @@ Deno.test("cluster commands preserve the files and objects that the manual promi
   });
 });
 
-Deno.test("a restore whose pods are not Ready again exits with 3, and keeps the cluster and its logs", async () => {
+Deno.test("a restore whose pods do not become Ready exits with 3, and keeps the cluster and its logs", async () => {
   await using test = await TestHome.make();
   const [backup, needed, log] = [
     `${test.home}/backup`,

@@ -43,7 +43,7 @@ async function refusal(test: TestHome): Promise<string> {
   return stderr;
 }
 
-Deno.test("two members of a cluster of 45ffbc4 that lost their data bootstrap no new store, and recover keeps the rest", async () => {
+Deno.test("an old (45ffbc4) cluster with two of three store members wiped refuses to start, and `recover` restores its data", async () => {
   await using test = await TestHome.make();
   const directory = await madeBy(test, "45ffbc4");
   const data = `${directory}/data`;
@@ -68,7 +68,7 @@ Deno.test("two members of a cluster of 45ffbc4 that lost their data bootstrap no
   await test.until("the others serve", async () => (await test.kubectl(["get", "configmap", "newer"])).code === 0);
 });
 
-Deno.test("a member of a cluster of 9da5d0b is rolled back after its first start, and all are replaced in turn", async () => {
+Deno.test("an old (9da5d0b) cluster detects a store member restored from a stale copy, and its members can all be replaced", async () => {
   await using test = await TestHome.make();
   const directory = await madeBy(test, "9da5d0b");
   succeeded(await run("cp", ["-a", `${directory}/data/store-1`, `${test.home}/backup`]));

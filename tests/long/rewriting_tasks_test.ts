@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { root, run, succeeded } from "../e2e/harness.ts";
 import { rewritingTasks } from "../tasks/forms.ts";
 
-Deno.test("the tasks that rewrite files leave a copy of the repository as it is", async (t) => {
+Deno.test("tasks that generate or format files change nothing in a clean copy of the repository", async (t) => {
   const cwd = await Deno.makeTempDir({ prefix: "sauropod-tasks-" });
   try {
     const copy =

@@ -132,7 +132,7 @@ async function loseWorkers(test: TestHome, { mode, ok }: Awaited<ReturnType<type
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("Services, names and policies of two clusters side by side", async (t) => {
+  Deno.test("Services, DNS and NetworkPolicies work in two clusters on one host, with the nftables and userspace proxies", async (t) => {
     await using test = await TestHome.make();
     const [nft, userspace] = [await upCluster(test, "nft"), await upCluster(test, "userspace")];
     const inBoth = (use: (cluster: typeof nft) => Promise<unknown>) => () => Promise.all([nft, userspace].map(use));

@@ -104,7 +104,7 @@ spec:
       volumeMounts: [{ name: data, mountPath: /data }]
 `;
 
-Deno.test("a copy from a snapshot gets empty volumes of its own, and a second restore reuses no revision", async () => {
+Deno.test("a cluster cloned from a snapshot gets its own empty volumes, and a second restore reuses no resourceVersion", async () => {
   await using test = await TestHome.make();
   const [file, shape] = [`${test.home}/monday.snap`, [
     "--control-planes",
@@ -132,7 +132,7 @@ Deno.test("a copy from a snapshot gets empty volumes of its own, and a second re
   }
 });
 
-Deno.test("a volume, a snapshot and a backup of ac49c45b are read intact, also in another home", async () => {
+Deno.test("a volume, snapshot and backup from an earlier release (ac49c45b) restore intact, also in another data directory", async () => {
   await using test = await TestHome.make();
   await using other = await TestHome.make();
   const [snapshot, backup] = [`${test.home}/old.snap`, `${test.home}/old.backup`];

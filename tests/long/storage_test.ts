@@ -21,7 +21,7 @@ async function loadImage(test: TestHome): Promise<void> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("volumes are made, copied, moved, grown and removed", async (t) => {
+  Deno.test("local and CSI volumes are provisioned, cloned, moved between nodes, expanded and deleted on a live cluster", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await loadImage(test);
     await test.clusterOk(

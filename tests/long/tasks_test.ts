@@ -6,7 +6,7 @@ import { smallestForms } from "../tasks/forms.ts";
 for (const [task, form] of Object.entries(smallestForms)) {
   const { args = [], env, prints, exitCodes = [0], needsRoot, programs = [] } = form;
   const obstacle = needsRoot && Deno.uid() !== 0 ? "this test runs as root" : requires(...programs);
-  Deno.test(skipIf(obstacle, `deno task ${task} works in its smallest form`), async () => {
+  Deno.test(skipIf(obstacle, `deno task ${task} passes a minimal smoke run`), async () => {
     const home = await Deno.makeTempDir({ prefix: "sauropod-tasks-" });
     await using cleanUp = new AsyncDisposableStack();
     cleanUp.defer(() => Deno.remove(home, { recursive: true }));

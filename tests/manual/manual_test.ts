@@ -19,12 +19,12 @@ Deno.test("the README and versions.md state the versions of Kubernetes that the 
   }
 });
 
-Deno.test("openings.ts names every page of the manual once", () => {
+Deno.test("every page of the manual is listed exactly once in openings.ts, the index of how each page is tested", () => {
   const named = [tutorials, runOnTutorialCluster, runByTutorial, Object.keys(runWithOtherArguments), lists].flat();
   assert.deepEqual(named.toSorted(), pageNames());
 });
 
-Deno.test("every page of the manual but the lists shows a command after a short introduction", () => {
+Deno.test("every page of the manual, except reference lists, shows a command after a short introduction", () => {
   const late = pageNames().filter((name) => !lists.includes(name)).filter((name) => {
     const introduction = /^([^]*?)^```(?:console|ts)$/m.exec(readPage(name))?.[1];
     return introduction === undefined || introduction.trim().split(/\s+/).length > introductionWordsMax;
@@ -32,7 +32,7 @@ Deno.test("every page of the manual but the lists shows a command after a short 
   assert.deepEqual(late, []);
 });
 
-Deno.test("the test that openings.ts names for a page still has that page's first command", () => {
+Deno.test("the first command of each manual page is still run by the test that openings.ts lists for it", () => {
   const inTutorials = tutorials.flatMap(consoleBlocks).flat().map(({ command }) => command);
   assert.deepEqual(
     runByTutorial.filter((name) => !inTutorials.includes(consoleBlocks(name)[0]?.[0]?.command ?? "")),

@@ -3,7 +3,7 @@ import { clusterOptions, duration } from "../../cluster/options/mod.ts";
 import { coveringRows, type Row } from "./covering.ts";
 import { clusterFactors, isValidRow } from "./rows.ts";
 
-Deno.test("coveringRows() covers every pair that a valid row has, with few rows and no invalid one", async () => {
+Deno.test("coveringRows() generates few valid rows that cover every feasible pair of option values", async () => {
   const factors = Object.fromEntries([..."abcde"].map((name) => [name, [0, 1, 2]]));
   const isValid = ({ a, b, c, d }: Row<number>) => !(a === 1 && b === 2) && (c !== 2 || d === 1);
   const pairsIn = (rows: readonly Row<number>[]) =>

@@ -39,27 +39,27 @@ export const promises: Readonly<Record<string, string>> = {
     the store's former content, once the new one is complete => tests/commands/interruptions.ts => snapshot restore --replace
     if that fails, only what it has restored => tests/long/backup_test.ts => a restore whose cluster does not start is rolled back
     a cluster that the backup was not taken of, without --replace => tests/long/backup_test.ts => is replaced only with --replace
-    any other file of that name => cluster/operations/backup/save_test.ts => refuses another file
+    any other file of that name => cluster/operations/backup/save_test.ts => refuses to overwrite a non-backup file
     other files in their directory => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     any other unit => tests/long/promises_test.ts => service uninstall leaves a unit
     every cluster that kind create cluster did not make => tests/long/kind_test.ts => and no other
-    every other cluster, whatever its name => cluster/directory/federation_names_test.ts => a cluster is a federation's only if
-    nothing on disk => tests/long/recovery_test.ts => all are replaced in turn
+    every other cluster, whatever its name => cluster/directory/federation_names_test.ts => only if the cluster's spec names the federation
+    nothing on disk => tests/long/recovery_test.ts => its members can all be replaced
     the names given, if all exist => tests/long/promises_test.ts => image rm removes nothing unless
-    layers of running containers => containers/images/store_test.ts => none that is young, held or in use
+    layers of running containers => containers/images/store_test.ts => spares recent ones and those in use
     a file of that name, once the new one is complete => cluster/system/user_file_test.ts => keeps the former content
     it refuses a name that is taken => tests/long/promises_test.ts => snapshot save touches no file beside its own
     that Sauropod did not write => cluster/host/kubeconfig/kubeconfig_file_test.ts => neither replaced nor removed
     replaces only its own scripts => tests/e2e/envtest_test.ts => real binaries is left alone
     No image loses its last name to a restore => tests/long/backup_test.ts => keeps an image whose name it takes
     No removal descends into a mounted file system => platform/deno/disk_test.ts => does not descend into a mounted volume
-    mean the cluster default => cli/chosen_cluster_test.ts => do not guess the cluster
+    mean the cluster default => cli/chosen_cluster_test.ts => instead of picking the only existing cluster
     one of them finishes it => tests/long/commands_test.ts => is finished by repeating it or by start
     go ahead after 10 s => tests/long/promises_test.ts => down goes ahead beside a command that hangs
     the next command removes it after 3 s => cluster/host/kubeconfig/lock_test.ts => withKubeconfigLock
-    a command reserves its addresses for the whole machine => cluster/host/network/slices_test.ts => a cluster of another home is about to use
+    a command reserves its addresses for the whole machine => cluster/host/network/slices_test.ts => a cluster in another SAUROPOD_HOME has reserved
     Every wait of the CLI has a deadline => tests/long/supervision_test.ts => cannot hang the CLI
-    a busy or suspended machine restarts nothing => cluster/host/supervisor/watchdog_test.ts => a busy machine gives it longer
+    a busy or suspended machine restarts nothing => cluster/host/supervisor/watchdog_test.ts => measures a busy loop in CPU time
     waits for a disk | 4 s | never => cluster/host/supervisor/watchdog_test.ts => never kills it
     says paused | never => cluster/host/supervisor/watchdog_test.ts => unless it is paused on purpose
     it gets Kubernetes's own 50 s instead => tests/busy/busy_machine.ts => makes no node NotReady
@@ -68,13 +68,13 @@ export const promises: Readonly<Record<string, string>> = {
   `,
   "recovery.md": `
     A member refuses to start when its log is missing => store/lost_data_test.ts => lost their data refuse to start
-    Putting the right directory back is always enough => store/lost_data_test.ts => starts again once the right one is back
-    If one of them is interrupted, repeat it => tests/long/recovery_test.ts => recover keeps the rest
-    The old data stay in => tests/long/recovery_test.ts => all are replaced in turn
-    The whole log is used => store/lost_data_test.ts => has every acknowledged write, later revisions
-    a member started on one is refused => tests/long/recovery_test.ts => recover keeps the rest
-    refuses where member replace would suffice => tests/long/recovery_test.ts => all are replaced in turn
-    stops the member permanently => store/lost_data_test.ts => the member stays out from then on
+    Putting the right directory back is always enough => store/lost_data_test.ts => starts again with the current one
+    If one of them is interrupted, repeat it => tests/long/recovery_test.ts => recover restores its data
+    The old data stay in => tests/long/recovery_test.ts => its members can all be replaced
+    The whole log is used => store/lost_data_test.ts => one surviving member has every acknowledged write
+    a member started on one is refused => tests/long/recovery_test.ts => recover restores its data
+    refuses where member replace would suffice => tests/long/recovery_test.ts => its members can all be replaced
+    stops the member permanently => store/lost_data_test.ts => that member refuses to restart
   `,
   "backup-and-upgrade.md": `
     has mode 0600 => tests/long/promises_test.ts => other users can read neither
@@ -82,35 +82,35 @@ export const promises: Readonly<Record<string, string>> = {
     such a cluster is refused => cluster/operations/backup/save_test.ts => an external etcd
     as of one moment => tests/long/backup_test.ts => copies a busy volume as of one moment
     also if the command is killed => tests/long/backup_test.ts => leaves no pod paused
-    even through mmap => cluster/operations/backup/archive_test.ts => as one through mmap
+    even through mmap => cluster/operations/backup/archive_test.ts => as through mmap
     the third such copy fails => tests/long/promises_test.ts => a save fails while a file keeps changing
-    are holes again after a restore => cluster/operations/backup/archive_test.ts => gives back a volume's odd files
-    a symbolic link is an error => cluster/operations/backup/archive_test.ts => a symbolic link outside the volumes
+    are holes again after a restore => cluster/operations/backup/archive_test.ts => preserves a volume's links, FIFOs and sparse files
+    a symbolic link is an error => cluster/operations/backup/archive_test.ts => a symlink among the cluster's files outside the volumes
     checks the whole file first => cluster/operations/backup/archive_test.ts => cut, changed or extended anywhere
     it exits with 3 and the cluster stays => tests/long/promises_test.ts => exits with 3, and keeps the cluster
     it goes back to the former one => tests/long/backup_test.ts => a restore whose cluster does not start is rolled back
     is refused while another cluster has them => tests/long/backup_test.ts => addresses that are in use are refused
-    drops a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
-    removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
+    drops a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the API's virtual IP
+    removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the current backup schedule
     There is no schedule until you set one => tests/long/promises_test.ts => no backup schedule until one is set
     is reported in the same way => cluster/operations/control/backup_schedule_test.ts => a scheduled backup that hangs
-    kills it at once => cluster/operations/control/backup_schedule_test.ts => turning the schedule off kills a running save
-    gets a new token => cluster/operations/backup/objects_test.ts => removes the tokens of keys that the cluster does not trust
-    cannot read, is refused => cluster/operations/backup/objects_test.ts => fails on any value that no key decrypts
+    kills it at once => cluster/operations/control/backup_schedule_test.ts => disabling scheduled backups kills a running backup
+    gets a new token => cluster/operations/backup/objects_test.ts => token Secrets signed by an untrusted key
+    cannot read, is refused => cluster/operations/backup/objects_test.ts => fails on an undecryptable value
     Renamed files are kept => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     down keeps the directory => tests/long/promises_test.ts => keeps images and scheduled backups
     Every earlier watch gets 410 => tests/long/snapshot_test.ts => old revisions answer 410
-    even one served by an earlier restore of the same file => tests/long/snapshot_test.ts => a second restore reuses no revision
-    never in the saved one's => tests/long/snapshot_test.ts => gets empty volumes of its own
-    So is a PersistentVolume of your own => cluster/operations/backup/objects_test.ts => leads into the saved cluster's volumes
-    Every version opens what any released version stored => tests/long/recovery_test.ts => a cluster of 45ffbc4
+    even one served by an earlier restore of the same file => tests/long/snapshot_test.ts => a second restore reuses no resourceVersion
+    never in the saved one's => tests/long/snapshot_test.ts => gets its own empty volumes
+    So is a PersistentVolume of your own => cluster/operations/backup/objects_test.ts => rewrites PersistentVolume paths
+    Every version opens what any released version stored => tests/long/recovery_test.ts => an old (45ffbc4) cluster
     the leader of each kind last => cluster/operations/reshape/upgrade_test.ts => leaders last
     Pods keep running => tests/long/ordinary_user_test.ts => an upgrade leaves containers running
     no write fails for HTTP/2 clients => tests/long/long_life_test.ts => upgrade from
-    would refuse stay usable => tests/long/bad_objects_test.ts => harm only themselves
+    would refuse stay usable => tests/long/bad_objects_test.ts => a healthy workload still rolls out
   `,
   "several-machines.md": `
-    any one of them may lose power => tests/long/machines_test.ts => loses the first without losing a write
+    any one of them may lose power => tests/long/machines_test.ts => loses no write when the first is powered off
     Settings come from the cluster => tests/machines/soak.ts => settings reach the other machine
     join compares versions => tests/machines/soak.ts => another version
     clocks within a minute => tests/machines/soak.ts => a clock that is off
@@ -120,9 +120,9 @@ export const promises: Readonly<Record<string, string>> = {
     other sources are blocked => tests/long/pod_network_test.ts => from other machines too
     Only that token can read the Secret, which is deleted with it => tests/machines/soak.ts => deleting a token deletes its keys, and settings reach the other machine
     members come and go with machines => tests/long/machines_test.ts => come and go with its machines
-    The second machine does not vote => cluster/operations/machines/membership_plan_test.ts => planMembership() makes the second machine a learner, and gives each of three machines one voter
+    The second machine does not vote => cluster/operations/machines/membership_plan_test.ts => adds a Raft learner on a second machine
     A failed join is rolled back => tests/machines/soak.ts => refusals and killed joins change nothing
-    is dropped by the cluster after twice its --wait => cluster/operations/machines/membership_plan_test.ts => drops it at its deadline
+    is dropped by the cluster after twice its --wait => cluster/operations/machines/membership_plan_test.ts => removes it when the join times out
     up refuses an address outside the subnet => tests/machines/soak.ts => it is refused where unusable
     join refuses it as the server => tests/machines/soak.ts => is the cluster's virtual IP
     refuses to break the quorum => tests/long/machines_test.ts => the store would have no quorum
@@ -132,32 +132,32 @@ export const promises: Readonly<Record<string, string>> = {
     renew their own certificates => tests/machines/soak.ts => renew their certificates in turn
     It refuses while another machine answers => tests/machines/soak.ts => still runs, and may have newer data
     stops its components and containers, and keeps its data => tests/long/machines_test.ts => no longer belongs to cluster
-    which hold no keys => cluster/operations/machines/machines_test.ts => only the fields that are listed as settings
-    cannot pose as a control plane => apiserver/tests/auth_test.ts => may not pass its Node off
-    take over another machine's pod range or volumes => cluster/operations/machines/node_origins_test.ts => claims another machine's range
+    which hold no keys => cluster/operations/machines/machines_test.ts => shares only allow-listed cluster settings
+    cannot pose as a control plane => apiserver/tests/auth_test.ts => mark its Node as remote
+    take over another machine's pod range or volumes => cluster/operations/machines/node_origins_test.ts => claims another machine's pod CIDR
   `,
   "store.md": `
-    itself once there is room => store/quota_test.ts => takes writes again after a deletion
-    only 10 s after a deletion => store/quota_test.ts => keeps its history until a deletion
+    itself once there is room => store/quota_test.ts => accepts writes again after a deletion
+    only 10 s after a deletion => store/quota_test.ts => stays in NoSpace until a key is deleted
   `,
   "security.md": `
     all that they signed are refused => tests/e2e/key_rotation_test.ts => drop the old ones only when asked
     no symbolic link in either leads => tests/e2e/isolation_steps.ts => no mount leads out
     each refuse all others => tests/e2e/isolation_steps.ts => can do no more there than under runc
     also to RUN in builds => containers/build/run_test.ts => restricts its devices
-    CPU, memory, processes | its limits => tests/e2e/containers_test.ts => are reached, limited
-    watched, and evicted => kubelet/eviction/eviction_manager_test.ts => outgrows its limit of the disk
+    CPU, memory, processes | its limits => tests/e2e/containers_test.ts => are reachable, obey limits
+    watched, and evicted => kubelet/eviction/eviction_manager_test.ts => exceeds its emptyDir sizeLimit
     cannot read the cluster's directory => tests/long/promises_test.ts => other users can read neither
-    The API, the kubelets => kubelet/server/server_test.ts => only the apiserver for the rest
+    The API, the kubelets => kubelet/server/server_test.ts => unless the caller is the apiserver
     etcd's port need credentials => tests/long/etcd_test.ts => nobody without its certificate
-    The dashboard and => addons/dashboard/server_test.ts => other origins get nothing
-    the registry refuse foreign => containers/registry/registry_test.ts => refuses other hosts' names
-    the store's connections, which use mutual TLS => store/peer/peer_test.ts => refuses strangers
+    The dashboard and => addons/dashboard/server_test.ts => answers 403 to other origins
+    the registry refuse foreign => containers/registry/registry_test.ts => 403 to a non-loopback Host
+    the store's connections, which use mutual TLS => store/peer/peer_test.ts => rejects a connection from a wrong cluster
     read keys or other Secrets => tests/machines/soak.ts => a worker's token
     change another Node => apiserver/tests/auth_test.ts => a kubelet reads its own Node
     take another machine's pod range => apiserver/tests/auth_test.ts => or a pod range
-    stop the routes between other machines => cluster/operations/machines/machines_test.ts => would harm the other machines
-    only health and version allow anonymous requests => apiserver/tests/token_test.ts => anonymous requests come to the configured paths alone
+    stop the routes between other machines => cluster/operations/machines/machines_test.ts => adds no route to a Node with an invalid or reserved address
+    only health and version allow anonymous requests => apiserver/tests/token_test.ts => anonymous requests are allowed only on the configured paths
     encrypted values as they are => apiserver/tests/encryption_test.ts => without a word of plain text
     approved automatically where RBAC grants => tests/integration/certificates_test.ts => a bootstrap token's kubelet CSR is auto-approved where RBAC allows it, and other CSRs stay pending
     are exempt whatever is stored => apiserver/tests/flow_control_test.ts => exempt whatever flow control is stored

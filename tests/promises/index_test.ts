@@ -6,7 +6,7 @@ function wordsOf(path: string): string {
 }
 
 for (const [page, lines] of Object.entries(promises)) {
-  Deno.test(`each listed promise of ${page} is still made, and its test still exists`, () => {
+  Deno.test(`each guarantee indexed for docs/${page} still appears in that page, and the test that checks it still exists`, () => {
     const manual = wordsOf(`docs/${page}`);
     const stale = lines.trim().split("\n").filter((line) => {
       const [promise = "", file = "", test = ""] = line.trim().split(" => ");

@@ -65,7 +65,7 @@ Deno.test("SimCluster.client serves concurrent calls and watches, and fails on a
   await rejects(startSimCluster({ seed: 1, controlPlanes: 2 }), RangeError);
 });
 
-Deno.test("SimChaos.kill() finds leaders, and a restarted machine serves again", async () => {
+Deno.test("SimChaos.kill() kills the current store, scheduler or controller-manager leader, and a restart makes it ready again", async () => {
   await using cluster = await startSimCluster({ seed: 5 });
   const { chaos } = cluster;
   for (const kind of ["store", "scheduler", "controller-manager"] as const) {

@@ -19,7 +19,7 @@ function secondsAfterFault({ runs: [run] }: ExperimentReport, name: string): num
   return (at(name) - at("fault")) / 1_000;
 }
 
-Deno.test("a lost node's pods fail until it is NotReady, and wait lasts until they are replaced", async () => {
+Deno.test("requests to a killed node's pods fail until it is NotReady, and a wait step lasts until the pods are replaced", async () => {
   const fields = {
     cluster: { ...small, timers: { profile: "upstream", podEviction: "30s" } },
     traffic: [{ service: "hello" }],
@@ -35,13 +35,13 @@ Deno.test("a lost node's pods fail until it is NotReady, and wait lasts until th
   assert.deepEqual((await run(fields)).runs, report.runs);
 });
 
-Deno.test("with upstream timers, the only node is NotReady after one grace period", async () => {
+Deno.test("with Kubernetes's default timers, a paused single node becomes NotReady within one grace period", async () => {
   const cluster = { controlPlanes: 1, workers: 1, timers: "upstream" };
   const report = await run({ cluster, steps: [{ pause: "worker-1", for: "1m" }] });
   assert.ok(secondsAfterFault(report, "NotReady") < 56);
 });
 
-Deno.test("a pod that is cut off fails until the fault ends, and a step that cannot finish is red", async () => {
+Deno.test("requests to a partitioned pod fail until the fault ends, and a wait step that times out fails the experiment", async () => {
   const report = await run({
     cluster: small,
     traffic: [{ service: "hello" }],
@@ -58,7 +58,7 @@ Deno.test("a pod that is cut off fails until the fault ends, and a step that can
   assert.equal(report.green, false);
 });
 
-Deno.test("with upstream timers, a killed scheduler's Lease must expire, and a killed store leader's timeout pass", async () => {
+Deno.test("with Kubernetes's default timers, failover waits for the scheduler's Lease expiry and the Raft election timeout", async () => {
   const { runs: [result], green } = await run({
     cluster: { workers: 1, timers: "upstream" },
     traffic: [{ lease: "kube-scheduler", namespace: "kube-system" }, { api: "10rps", timeout: "5s" }],
@@ -87,7 +87,7 @@ async function findingsIn(path: string): Promise<string[]> {
   return findings.map(({ object, cause }) => `${object}: ${cause}`).sort();
 }
 
-Deno.test("the survey names each planted weakness, and none of the sound workload beside them", async () => {
+Deno.test("the resilience survey reports each planted weakness, such as a missing probe, and nothing for a sound workload", async () => {
   assert.deepEqual(await findingsIn(new URL("testdata/weak_application.yaml", import.meta.url).pathname), [
     "deployment/no-hook: no preStop",
     "deployment/no-probe: no readiness probe",
@@ -99,7 +99,7 @@ Deno.test("the survey names each planted weakness, and none of the sound workloa
   ]);
 });
 
-Deno.test("traffic with keepAlive reaches every pod, and an Ingress leads modelled requests to its Service", async () => {
+Deno.test("simulated keep-alive traffic and Ingress traffic are spread over all of a Service's pods", async () => {
   const { runs: [result], green } = await run({
     cluster: { ...small, manifests: ["hello.yaml", "../tests/sim/testdata/hello_ingress.yaml"] },
     traffic: [{ service: "hello", keepAlive: true }, { ingress: "hello" }],

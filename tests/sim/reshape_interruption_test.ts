@@ -79,27 +79,27 @@ async function killAtEachStep(...changes: readonly (readonly [Change, number, nu
 
 const add: Change = (context) => addMember(context, { learner: false, waitMs: context.waitMs });
 
-Deno.test("a killed addition or removal of a worker is finished by repeating it", () =>
+Deno.test("adding or removing a worker, killed at any step, completes when the command is repeated", () =>
   killAtEachStep(
     [(context) => scaleWorkers(context, 2, { force: false }), 1, 2],
     [(context) => scaleWorkers(context, 1, { force: false }), 1, 1],
   ));
 
-Deno.test("a killed scaling of control planes is finished by repeating it, and the next member add adds one", () =>
+Deno.test("scaling the control planes, killed at any step, completes when repeated, and a later member add adds one member", () =>
   killAtEachStep(
     [(context) => scaleControlPlanes(context, 3), 3, 1],
     [add, 4, 1],
     [(context) => scaleControlPlanes(context, 1), 1, 1],
   ));
 
-Deno.test("a killed addition or removal of a member is finished by repeating it", () => {
+Deno.test("adding or removing a store member, killed at any step, completes when the command is repeated", () => {
   // If the spec no longer has the member, the command finishes the change first, and then reports the unknown name.
   const remove: Change = (context) =>
     removeMember(context, "store-0").catch((error) => assert.equal(error.cause?.code, "MemberNotFound"));
   return killAtEachStep([add, 2, 1], [remove, 1, 1]);
 });
 
-Deno.test("a killed replacement of a member is finished by repeating it", () =>
+Deno.test("replacing a store member, killed at any step, completes when the command is repeated", () =>
   killAtEachStep([(context) => replaceMember(context, "store-0", context.waitMs), 1, 1]));
 
 Deno.test("a killed upgrade of the Kubernetes version is finished by repeating it", () =>

@@ -25,7 +25,7 @@ async function podsOf({ client }: SimCluster): Promise<(Pod & KubeObject)[]> {
 
 const imageOf = (pod: Pod) => `${pod.metadata?.name} ${pod.spec?.containers[0]?.image}`;
 
-Deno.test("a simulated cluster rolls a StatefulSet out though its controllers die, and makes no second web-0 of a lost one", async () => {
+Deno.test("a StatefulSet rollout survives a controller-manager crash, and a pod on a lost node is not duplicated", async () => {
   for (const seed of [1, 2]) {
     await using cluster = await startSimCluster({ seed });
     const { chaos, client } = cluster;

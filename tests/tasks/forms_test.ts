@@ -28,7 +28,7 @@ function tasksThatCiMisses(tasks: Readonly<Record<string, Task>>): string[] {
   return [...definitions].flatMap(([name, task]) => started.has(name) || isCovered(task) ? [] : [name]);
 }
 
-Deno.test("CI runs every task of deno.json, or starts its smallest form", () => {
+Deno.test("CI runs every task of deno.json, either in full or as a minimal smoke run", () => {
   assert.deepEqual(tasksThatCiMisses(config.tasks), [], "give each a smallest form in tests/tasks/forms.ts");
   const added = { ...config.tasks, new: "deno run new.ts", group: { dependencies: ["lint", "new"] } };
   assert.deepEqual(tasksThatCiMisses(added), ["new", "group"]);

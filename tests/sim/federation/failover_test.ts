@@ -14,7 +14,7 @@ import { deployment } from "../cluster_story.ts";
 import { runFederationSeed } from "./run.ts";
 import { divided, FederationWorld, namespace, selecting } from "./world.ts";
 
-Deno.test("a hub and three members keep their invariants under crashes and partitions, deterministically", async () => {
+Deno.test("a federation of three clusters violates no invariant under crashes and partitions, deterministically per seed", async () => {
   deepEqual(await runFederationSeed(5), await runFederationSeed(5));
 });
 

@@ -20,7 +20,7 @@ function on(...clusterNames: string[]) {
   return { clusterAffinity: { clusterNames } };
 }
 
-Deno.test("a federation keeps the promises of its manual", async (t) => {
+Deno.test("a simulated federation behaves as its manual documents, and rejects unsupported Karmada fields", async (t) => {
   await using world = await FederationWorld.start({ seed: 4, members: 2, isNodeless: true });
   const { hub } = world;
   const versions = (name: string) =>

@@ -56,7 +56,7 @@ function on(...clusterNames: string[]) {
 }
 
 /** One federation serves all steps: starting it is most of the cost. Each step has objects of its own. */
-Deno.test("a hub propagates objects to its members", async (t) => {
+Deno.test("a federation's control plane propagates, divides, overrides and deletes objects in its member clusters", async (t) => {
   await using world = await FederationWorld.start({ seed: 1, members: 2 });
   const { hub } = world;
   const first = world.member("member1");

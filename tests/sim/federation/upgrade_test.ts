@@ -14,7 +14,7 @@ const { clusters, clusterResourceBindings, propagationPolicies, resourceBindings
 const templateKinds = [namespaces, configMaps, persistentVolumeClaims, deployments];
 const kinds = [clusters, ...templateKinds, propagationPolicies, resourceBindings, clusterResourceBindings, works];
 
-Deno.test("a hub takes over the federation of ac49c45b, deletes nothing of it, and goes on managing it", async () => {
+Deno.test("a federation stored by an earlier release (ac49c45b) is still managed after an upgrade, and loses no object", async () => {
   const lines = (await Deno.readTextFile(fixture)).trim().split("\n");
   await using world = await FederationWorld.start({ seed: 5, members: 2, isNodeless: true });
   const { hub, names } = world;

@@ -9,7 +9,7 @@ Deno.test("no object vanishes from a member unrequested while users delete, orph
 });
 
 for (const { name, plant, seed, symptom } of plantedFaults) {
-  Deno.test(`the federation user simulation detects a hub that ${name}`, async () => {
+  Deno.test(`the federation simulation's checks detect a planted bug: a control plane that ${name}`, async () => {
     using _fault = plant();
     // The later seeds are there for a change of the code that shifts the timing.
     await rejects(async () => {

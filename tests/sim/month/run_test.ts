@@ -3,7 +3,7 @@ import { runMonth } from "./run.ts";
 
 const dayMs = 86_400_000;
 
-Deno.test("tokens, certificates, CronJobs, deadlines and back-offs outlast steps of the clock by hours and months", async () => {
+Deno.test("tokens, certificates, CronJobs, deadlines and back-offs stay correct when the clock jumps by hours or months", async () => {
   const report = await runMonth({
     seed: 1,
     controlPlanes: 1,
