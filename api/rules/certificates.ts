@@ -145,7 +145,7 @@ export function checkSignerName(name: string, path: string): FieldError[] {
 }
 
 interface StatusPermissions {
-  /** Whether the Approved and Denied conditions may be added. */
+  /** Whether the Approved and Denied conditions may be added or changed. */
   readonly verdicts: boolean;
   readonly certificate: boolean;
 }
@@ -166,9 +166,9 @@ function checkStatus(
     const refuse = (verb: string) =>
       errors.push(forbidden("status.conditions", `updates may not ${verb} a condition of type ${quote(type)}`));
     if (newOfType.length < oldOfType.length) refuse("remove");
-    else if (newOfType.length > oldOfType.length) {
-      if (approvalConditions.includes(type) && !may.verdicts) refuse("add");
-    } else if (!equalJson(newOfType, oldOfType)) refuse("modify");
+    else if (approvalConditions.includes(type) && !may.verdicts && !equalJson(newOfType, oldOfType)) {
+      refuse(newOfType.length > oldOfType.length ? "add" : "modify");
+    }
   }
   const certificate = next.status?.certificate ?? "";
   const oldCertificate = old.status?.certificate ?? "";

@@ -298,12 +298,15 @@ Deno.test("approving and signing CSRs are authorized per signer, and decisions a
     (await server.patch(`${requests}/r/approval`, { status: { conditions: [] } })).body.message,
     /updates may not remove a condition of type "Approved"/,
   );
+  const reworded = { status: { conditions: [{ ...done.body.status.conditions[0], reason: "Better" }] } };
+  assert.match((await server.patch(`${requests}/r/status`, reworded)).body.message, /may not modify a condition/);
   const denied = { status: { conditions: [...done.body.status.conditions, { type: "Denied", status: "True" }] } };
   assert.match((await server.patch(`${requests}/r/approval`, denied)).body.message, /mutually exclusive/);
   assert.match(
     (await server.patch(`${requests}/r/status`, { status: { conditions: denied.status.conditions } })).body.message,
     /updates may not add a condition of type "Denied"/,
   );
+  assert.equal((await server.patch(`${requests}/r/approval`, reworded)).code, 200);
   assert.equal((await server.patch(`${requests}/r/status`, issued)).code, 200);
   const other = { status: { certificate: btoa("other") } };
   assert.match(
