@@ -12,6 +12,7 @@ export interface Reply {
 export interface CallOptions {
   readonly contentType?: string;
   readonly accept?: string;
+  readonly impersonate?: string;
 }
 
 export interface Events {
@@ -42,6 +43,7 @@ export interface SendInit {
   readonly method: string;
   readonly headers: Record<string, string>;
   readonly body?: Uint8Array<ArrayBuffer>;
+  readonly redirect?: "manual";
 }
 
 /** @param send sends one request to some apiserver */
@@ -50,9 +52,10 @@ export function apiOver(send: (path: string, init: SendInit) => Promise<Response
     async call(method, path, body, options = {}) {
       const headers: Record<string, string> = { accept: options.accept ?? "application/json" };
       if (body !== undefined) headers["content-type"] = options.contentType ?? "application/json";
+      if (options.impersonate !== undefined) headers["impersonate-user"] = options.impersonate;
       const text = typeof body === "string" ? body : JSON.stringify(body);
       const encoded = body === undefined ? {} : { body: new TextEncoder().encode(text) };
-      const response = await send(path, { method, headers, ...encoded });
+      const response = await send(path, { method, headers, redirect: "manual", ...encoded });
       const answer = await response.text();
       return { code: response.status, headers: response.headers, body: parsed(answer) };
     },

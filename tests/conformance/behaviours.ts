@@ -125,7 +125,7 @@ export const behaviours: readonly (readonly [name: string, check: string])[] = [
   ],
   [
     "[sig-api-machinery] CustomResourceDefinition resources [Privileged:ClusterAdmin] Simple CustomResourceDefinition listing custom resource definition objects works",
-    "definition lifecycle",
+    "definitions listed",
   ],
   [
     "[sig-api-machinery] CustomResourceDefinition resources [Privileged:ClusterAdmin] custom resource defaulting for requests and from storage works",
@@ -489,16 +489,16 @@ export const behaviours: readonly (readonly [name: string, check: string])[] = [
   ["[sig-network] IngressClass API should support creating IngressClass API operations", "ingressclasses"],
   ["[sig-network] ServiceCIDR and IPAddress API should support IPAddress API operations", "ip addresses"],
   ["[sig-network] ServiceCIDR and IPAddress API should support ServiceCIDR API operations", "servicecidrs"],
-  ["[sig-network] Services should complete a service status lifecycle", "services/status"],
-  ["[sig-network] Services should delete a collection of services", "services collection"],
+  ["[sig-network] Services should complete a service status lifecycle", "services"],
+  ["[sig-network] Services should delete a collection of services", "services"],
   ["[sig-network] Services should find a service from listing all namespaces", "services of all namespaces"],
   ["[sig-node] ConfigMap should fail to create ConfigMap with empty key", "configmaps empty key"],
   ["[sig-node] ConfigMap should run through a ConfigMap lifecycle", "configmaps"],
   ["[sig-node] ConfigMap should update ConfigMap successfully [NodeConformance]", "configmaps"],
   ["[sig-node] Lease lease API should be available", "leases"],
   ["[sig-node] Node Lifecycle should run through the lifecycle of a node", "node lifecycle"],
-  ["[sig-node] PodTemplates should delete a collection of pod templates", "podtemplates replace"],
-  ["[sig-node] PodTemplates should replace a pod template", "podtemplates replace"],
+  ["[sig-node] PodTemplates should delete a collection of pod templates", "podtemplates"],
+  ["[sig-node] PodTemplates should replace a pod template", "podtemplates"],
   ["[sig-node] PodTemplates should run the lifecycle of PodTemplates", "podtemplates"],
   [
     "[sig-node] Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful delete",
@@ -554,7 +554,7 @@ export const behaviours: readonly (readonly [name: string, check: string])[] = [
   ["[sig-storage] StorageClasses CSI Conformance should run through the lifecycle of a StorageClass", "storageclasses"],
   [
     "[sig-storage] VolumeAttachment Conformance should apply changes to a volumeattachment status",
-    "volumeattachments/status",
+    "volumeattachments",
   ],
   [
     "[sig-storage] VolumeAttachment Conformance should run through the lifecycle of a VolumeAttachment",
@@ -949,4 +949,130 @@ export const behaviours: readonly (readonly [name: string, check: string])[] = [
     "[sig-node] Variable Expansion should verify that a failing subpath expansion can be modified during the lifecycle of a container",
     "failing subpath expansion can be modified",
   ],
+  [
+    "[sig-cli] Kubectl client Guestbook application should create and stop a working application",
+    "Guestbook application",
+  ],
+  ["[sig-network] DNS should support configurable pod DNS nameservers", "configurable pod DNS nameservers"],
+  [
+    "[sig-network] HostPort validates that there is no conflict between pods with same hostPort but different hostIP and protocol",
+    "same hostPort but different hostIP and protocol",
+  ],
+  [
+    "[sig-network] Networking Granular Checks: Pods should function for intra-pod communication: udp",
+    "intra-pod communication: udp",
+  ],
+  [
+    "[sig-network] Networking Granular Checks: Pods should function for node-pod communication: udp",
+    "node-pod communication: udp",
+  ],
+  [
+    "[sig-network] Proxy version v1 A set of valid responses are returned for both pod and service Proxy",
+    "pod and service Proxy",
+  ],
+  [
+    "[sig-network] Proxy version v1 A set of valid responses are returned for both pod and service ProxyWithPath",
+    "pod and service ProxyWithPath",
+  ],
+  ["[sig-network] Proxy version v1 should proxy through a service and a pod", "proxy through a service and a pod"],
+  ["[sig-network] Service endpoints latency should not be very high", "endpoints latency"],
+  [
+    "[sig-network] Services should serve endpoints on same port and different protocols",
+    "same port and different protocols",
+  ],
+  ["[sig-node] ImageVolume should succeed with pod and pull policy of Always", "image volume"],
+  ["[sig-node] KubeletManagedEtcHosts should test kubelet managed /etc/hosts file", "kubelet managed /etc/hosts"],
+  [
+    "[sig-node] Pod InPlace Resize Container burstable pods - extended 6 containers - various operations performed (including adding limits and requests)",
+    "resize of six containers",
+  ],
+  [
+    "[sig-node] Pod InPlace Resize Container burstable pods - extended resize with equivalents",
+    "resize with equivalents",
+  ],
+  [
+    "[sig-node] Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase cpu & mem on c1, c2, decrease cpu & mem on c3 - net increase",
+    "resize with a net increase",
+  ],
+  [
+    "[sig-node] Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase cpu & mem on c1, decrease cpu & mem on c2, c3 - net decrease",
+    "resize with a net decrease",
+  ],
+  [
+    "[sig-node] Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase: CPU (c1,c3), memory (c2, c3) ; decrease: CPU (c2)",
+    "resize in both directions",
+  ],
+  ["[sig-node] Pod InPlace Resize Container resize pod via the replace endpoint", "resize by replacing"],
+  ["[sig-node] Pods should support remote command execution over websockets", "execution over websockets"],
+  [
+    "[sig-node] Pods should support retrieving logs from the container over websockets",
+    "logs from the container over websockets",
+  ],
+  ["[sig-node] PreStop should call prestop when killing a pod", "prestop exec hook"],
+  [
+    "[sig-node] Probing container should *not* be restarted with a GRPC liveness probe",
+    "*not* be restarted with a GRPC",
+  ],
+  ["[sig-node] Probing container should be restarted with a GRPC liveness probe", "should be restarted with a GRPC"],
+  [
+    "[sig-api-machinery] StorageVersionMigration CRUD Tests storagemigration.k8s.io/v1 StorageVersionMigration",
+    "storageversionmigrations",
+  ],
+  [
+    "[sig-auth] PodCertificateRequest API should support PodCertificateRequest API operations",
+    "podcertificaterequests",
+  ],
+  [
+    "[sig-auth] Projected PodCertificate MaxExpirationSeconds validations should issue certificate with default life time (24h) when MaxExpirationSeconds is not set",
+    "certificate of a day",
+  ],
+  [
+    "[sig-auth] Projected PodCertificate MaxExpirationSeconds validations should issue certificate with specified duration (1h) when MaxExpirationSeconds is set",
+    "certificate of an hour",
+  ],
+  [
+    "[sig-auth] Projected PodCertificate MaxExpirationSeconds validations should reject pod creation when MaxExpirationSeconds exceeds maximum (91d)",
+    "certificate lifetime too long",
+  ],
+  [
+    "[sig-auth] Projected PodCertificate MaxExpirationSeconds validations should reject pod creation when MaxExpirationSeconds is less than minimum (1h)",
+    "certificate lifetime too short",
+  ],
+  [
+    "[sig-auth] Projected PodCertificate should allow server and client pods to establish an mTLS connection",
+    "mutual TLS between pods",
+  ],
+  [
+    "[sig-auth] Projected PodCertificate should honor UserAnnotations for SPIFFE URI path",
+    "certificate with annotations",
+  ],
+  ["[sig-auth] CRUD Tests certificates.k8s.io/v1 ClusterTrustBundles", "clustertrustbundles"],
+  ["[sig-auth] should be able to mount a big number (>100) of CTBs", "many bundles"],
+  ["[sig-auth] should be able to mount a single ClusterTrustBundle by name", "bundle by name"],
+  ["[sig-auth] should be able to specify multiple CTB volumes", "several bundle volumes"],
+  [
+    "[sig-auth] should be capable to mount multiple trust bundles by signer+labels can combine all signer CTBs with an empty label selector",
+    "bundles by empty selector",
+  ],
+  [
+    "[sig-auth] should be capable to mount multiple trust bundles by signer+labels can combine multiple CTBs with signer name and label selector",
+    "bundles by label",
+  ],
+  [
+    "[sig-auth] should be capable to mount multiple trust bundles by signer+labels should start if only signer name and explicit label selector matches nothing + optional=true",
+    "optional bundles of no label",
+  ],
+  [
+    "[sig-auth] should be capable to mount multiple trust bundles by signer+labels should start if only signer name and nil label selector + optional=true",
+    "optional bundles of no selector",
+  ],
+  [
+    "[sig-auth] should prevent a pod from starting if: sets optional=false and no trust bundle matches query",
+    "required bundles of no label",
+  ],
+  [
+    "[sig-auth] should prevent a pod from starting if: sets optional=false and the configured CTB does not exist",
+    "required bundle is missing",
+  ],
+  ["[sig-node] CRUD Tests resource.k8s.io/v1 DeviceTaintRule", "devicetaintrules"],
 ];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { silentLog, start, testRandom, type TestServer, VirtualTime } from "../../apiserver/testing.ts";
+import { silentLog, start, testRandom, type TestServer, type VirtualTime } from "../../apiserver/testing.ts";
 import { createRestClient } from "../../client/mod.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
@@ -12,6 +12,7 @@ import { kubectlChecks } from "./checks/kubectl.ts";
 import { timedWebhookChecks } from "./checks/webhooks.ts";
 import type { Environment } from "./helpers.ts";
 import { report, runCatalogue, selectChecks } from "./run.ts";
+import { runningClock } from "./running_clock.ts";
 
 /** These checks need nodes, kubectl or the wall clock, so only `deno task conformance` runs them. */
 const live: ReadonlySet<string> = new Set([
@@ -23,29 +24,20 @@ const live: ReadonlySet<string> = new Set([
 ]);
 
 Deno.test("the conformance catalogue passes against an in-process apiserver and controller manager", async () => {
-  const time = new VirtualTime();
-  // Watches flush and controllers wait on this clock.
-  let running = true;
-  const pump = (async () => {
-    for (; running; await new Promise((resolve) => setTimeout(resolve, 0))) await time.advance(20);
-  })();
+  await using clock = runningClock();
+  const { time } = clock;
+  await using server = await start({ time, postHttps });
+  const manager = startControllers(server, time);
+  await manager.ready;
   try {
-    await using server = await start({ time, postHttps });
-    const manager = startControllers(server, time);
-    await manager.ready;
-    try {
-      const keys = selectChecks().filter((key) => !live.has(key));
-      const outcomes = await runCatalogue(apiOver(inProcess(server)), around(server), keys);
-      const lines: string[] = [];
-      report(outcomes, (line) => lines.push(line));
-      assert.deepEqual(outcomes.filter((it) => it.state === "failed"), [], lines.at(-1) ?? "");
-      assert.ok(outcomes.filter((it) => it.state === "passed").length > 130, lines.at(-1) ?? "");
-    } finally {
-      await manager.stop();
-    }
+    const keys = selectChecks("1.36").filter((key) => !live.has(key));
+    const outcomes = await runCatalogue(apiOver(inProcess(server)), around(server), keys);
+    const lines: string[] = [];
+    report("1.36", outcomes, (line) => lines.push(line));
+    assert.deepEqual(outcomes.filter((it) => it.state === "failed"), [], lines.at(-1) ?? "");
+    assert.ok(outcomes.filter((it) => it.state === "passed").length > 170, lines.at(-1) ?? "");
   } finally {
-    running = false;
-    await pump;
+    await manager.stop();
   }
 });
 

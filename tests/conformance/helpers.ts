@@ -2,13 +2,19 @@ import assert from "node:assert/strict";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Api, Kubectl, Loose } from "./api.ts";
 import { eventually } from "./eventually.ts";
-import { good, infoOf, merge, pathIn } from "./lifecycle.ts";
+import { good, infoOf, merge, pathIn, update } from "./lifecycle.ts";
 
 /** The tools that a check may use besides the API. */
 export interface Environment {
   readonly kubectl: Kubectl;
   /** Takes away the store's history up to now, as time does by itself. */
   compact(): Promise<void>;
+  /** Returns a WebSocket's messages once it has closed. Only the cluster with real containers offers this. */
+  readWebSocket?(path: string, protocol: string): Promise<Uint8Array[]>;
+  /** An image that only the cluster's registry has, with `/data/file`. Only the cluster with real containers has one. */
+  readonly registryImage?: string;
+  /** Gets a line when a check ends. */
+  progress?(line: string): void;
 }
 
 /** Throws where the cluster does not do what the behaviour asks. `namespace` is the check's own. */
@@ -39,16 +45,6 @@ export async function patch(api: Api, path: string, body: Loose): Promise<Loose>
   return good(await api.call("PATCH", path, body, merge), 200, `patch ${path}`);
 }
 
-/** Reads, changes and replaces an object, again after a conflict with a controller. */
-export function update(api: Api, path: string, change: (object: Loose) => unknown): Promise<Loose> {
-  return eventually(`an update of ${path}`, async () => {
-    const object = await read(api, path);
-    change(object);
-    const reply = await api.call("PUT", path, object);
-    return reply.code !== 409 && good(reply, 200, `update ${path}`);
-  });
-}
-
 /** Waits until the object satisfies `holds`, and returns it. A failure shows its last status. */
 export async function waitFor(api: Api, path: string, holds: (object: Loose) => unknown): Promise<Loose> {
   let object: Loose;
@@ -61,7 +57,7 @@ export function conditionOf(object: Loose, type: string): Loose {
   return object.status?.conditions?.find((each: Loose) => each.type === type);
 }
 
-export { eventually };
+export { eventually, update };
 
 export async function gone(api: Api, path: string): Promise<void> {
   await eventually(`${path} goes`, async () => (await api.call("GET", path)).code === 404);

@@ -3,6 +3,7 @@ import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.
 import { kindOf } from "../../api/kinds/mod.ts";
 import type { Api, Loose, Reply } from "./api.ts";
 import { eventually } from "./eventually.ts";
+import { contentEdits, type Edits, statusEdits } from "./lifecycle_edits.ts";
 
 export function good(reply: Reply, code: number, what: string): Loose {
   assert.equal(reply.code, code, `${what}: ${JSON.stringify(reply.body).slice(0, 500)}`);
@@ -22,8 +23,8 @@ export function pathIn(info: ResourceInfo, namespace: string, name = ""): string
 }
 
 /** The least object of a kind. @param name its own unless the kind prescribes one @param label the check's namespace */
-export function sample(info: ResourceInfo, name: string, label: string): Loose {
-  const { metadata, ...rest } = kindOf(info).example;
+export function sample(info: ResourceInfo, name: string, label: string, example: Loose = kindOf(info).example): Loose {
+  const { metadata, ...rest } = example;
   // An Event is about something in its own namespace.
   if (info.resource === "events") Object.assign(rest, { involvedObject: { namespace: label } });
   return structuredClone({
@@ -47,12 +48,42 @@ async function event(events: { next(): Promise<Loose> }, type: string, name: str
   }
 }
 
-/** Runs the suite's API operations on a kind. `not` leaves out those that the kind does not allow. */
+/** Reads, changes and replaces an object, again after a conflict with a controller. */
+export function update(api: Api, path: string, change: (object: Loose) => unknown): Promise<Loose> {
+  return eventually(`an update of ${path}`, async () => {
+    const object = good(await api.call("GET", path), 200, `get ${path}`);
+    change(object);
+    const reply = await api.call("PUT", path, object);
+    return reply.code !== 409 && good(reply, 200, `update ${path}`);
+  });
+}
+
+/**
+ * Patches and then updates an object or its subresource, and asserts that each change was stored. It asserts that by the
+ * new resourceVersion rather than by reading, because a controller may undo a change of the status at once.
+ */
+export async function edit(api: Api, path: string, [patch, fields]: Edits): Promise<void> {
+  const before = good(await api.call("GET", path), 200, `get ${path}`);
+  const patched = good(await api.call("PATCH", path, patch, merge), 200, `patch ${path}`);
+  assert.partialDeepStrictEqual(patched, patch);
+  assert.notEqual(patched.metadata.resourceVersion, before.metadata.resourceVersion, `the patch of ${path} is lost`);
+  let read = "";
+  const updated = await update(api, path, (object) => {
+    read = object.metadata.resourceVersion;
+    for (const [key, value] of Object.entries<Loose>(fields)) {
+      object[key] = value?.constructor === Object ? { ...object[key], ...value } : value;
+    }
+  });
+  assert.partialDeepStrictEqual(updated, fields);
+  assert.notEqual(updated.metadata.resourceVersion, read, `the update of ${path} is lost`);
+}
+
+/** Runs the suite's API operations on a kind. @param example the content of its objects */
 export async function lifecycle(
   api: Api,
   namespace: string,
   info: ResourceInfo,
-  not: { readonly update?: boolean } = {},
+  example: Loose = kindOf(info).example,
 ): Promise<void> {
   await discovered(api, info);
   const label = namespace;
@@ -63,19 +94,20 @@ export async function lifecycle(
   const from = before.metadata.resourceVersion;
   const events = await api.watch(`${selected}&watch=true&resourceVersion=${from}&timeoutSeconds=60`);
   try {
-    const object = sample(info, name, label);
+    const object = sample(info, name, label, example);
     const path = pathIn(info, namespace, object.metadata.name);
     const made = good(await api.call("POST", collection, object), 201, "create");
     assert.deepEqual(good(await api.call("GET", path), 200, "get").metadata.uid, made.metadata.uid);
-    assert.equal(good(await api.call("GET", selected), 200, "list by label").items.length, 1);
     await event(events, "ADDED", object.metadata.name);
-    const patched = good(await api.call("PATCH", path, { metadata: { annotations: { p: "1" } } }, merge), 200, "patch");
-    assert.equal(patched.metadata.annotations.p, "1");
-    if (not.update !== true) {
-      patched.metadata.annotations.u = "1";
-      const updated = good(await api.call("PUT", path, patched), 200, "update");
-      assert.equal(updated.metadata.annotations.u, "1");
-      assert.equal((await api.call("PUT", path, patched)).code, 409, "an update of an old version");
+    const [patch = {}, fields = {}] = contentEdits[info.resource] ?? [];
+    const metadata = { annotations: { p: "1", u: "1" } };
+    await edit(api, path, [{ ...patch, metadata: { annotations: { p: "1" } } }, { ...fields, metadata }]);
+    assert.equal((await api.call("PUT", path, made)).code, 409, "an update of an old version");
+    const everywhere = `${pathIn({ ...info, namespaced: false }, "")}?labelSelector=conformance=${label}`;
+    for (const list of [selected, everywhere]) {
+      const { items } = good(await api.call("GET", list), 200, "list by label");
+      assert.equal(items.length, 1, list);
+      assert.partialDeepStrictEqual(items[0], { ...fields, metadata });
     }
     const config = {
       apiVersion: object.apiVersion,
@@ -90,13 +122,13 @@ export async function lifecycle(
     good(await api.call("DELETE", path, options), 200, "delete");
     await event(events, "DELETED", object.metadata.name);
     assert.equal((await api.call("GET", path)).code, 404, "get of the deleted");
-    await collected(api, namespace, info, label);
+    await collected(api, namespace, info, example);
   } finally {
     await events.close();
   }
 }
 
-async function discovered(api: Api, info: ResourceInfo): Promise<void> {
+export async function discovered(api: Api, info: ResourceInfo): Promise<void> {
   const version = apiVersionOf(info);
   if (info.group !== "") {
     const { groups } = good(await api.call("GET", "/apis"), 200, "/apis");
@@ -111,45 +143,33 @@ async function discovered(api: Api, info: ResourceInfo): Promise<void> {
   for (const verb of ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"]) {
     assert.ok(found?.verbs.includes(verb), `${info.resource} has ${verb}`);
   }
-  if (info.subresources.includes("status")) {
-    assert.ok(list.resources.some((it: Loose) => it.name === `${info.resource}/status`));
+  for (const name of info.subresources.map((it) => `${info.resource}/${it}`)) {
+    assert.ok(list.resources.some((it: Loose) => it.name === name), `${name} is discovered`);
   }
 }
 
-const withoutConditions = new Set(["cronjobs", "ingresses", "resourceclaims", "resourcequotas", "volumeattachments"]);
-
+/** Reads, patches and updates the status of the object at `path`. */
 export async function status(api: Api, path: string, info: ResourceInfo): Promise<void> {
-  good(await api.call("GET", `${path}/status`), 200, "get status");
   const lastTransitionTime = "2026-01-01T00:00:00Z";
-  const condition = { type: "StatusPatched", status: "True", reason: "E2E", message: "m", lastTransitionTime };
-  const annotated = { metadata: { annotations: { s: "1" } }, status: { conditions: [condition] } };
-  const patched = good(await api.call("PATCH", `${path}/status`, annotated, merge), 200, "patch status");
-  const has = (object: Loose, type: string) => object.status?.conditions?.some((it: Loose) => it.type === type);
-  if (!has(patched, "StatusPatched")) {
-    return assert.ok(withoutConditions.has(info.resource), `${info.kind} lost a condition`);
-  }
-  const updated = await updateStatus(api, path, { ...condition, type: "StatusUpdated" }, patched);
-  assert.ok(has(good(updated, 200, `update status of ${info.kind}`), "StatusUpdated"));
+  const [first, second] = statusEdits[info.resource] ?? ["StatusPatched", "StatusUpdated"].map((type) => ({
+    conditions: [{ type, status: "True", reason: "E2E", message: "m", lastTransitionTime }],
+  }));
+  await edit(api, `${path}/status`, [{ status: first }, { status: second }]);
 }
 
-/** As the suite does: a controller may write in between, and a conflict means to read and try again. */
-async function updateStatus(api: Api, path: string, condition: Loose, read: Loose): Promise<Reply> {
-  let current = read;
-  for (let attempt = 1;; attempt++) {
-    current.status.conditions = [condition];
-    const answer = await api.call("PUT", `${path}/status`, current);
-    if (answer.code !== 409 || attempt === 5) return answer;
-    current = good(await api.call("GET", `${path}/status`), 200, "read again after a conflict");
-  }
-}
-
-async function collected(api: Api, namespace: string, info: ResourceInfo, label: string): Promise<void> {
+async function collected(api: Api, namespace: string, info: ResourceInfo, example: Loose): Promise<void> {
   const collection = pathIn(info, namespace);
-  const selected = `${collection}?labelSelector=conformance=${label}`;
+  const selected = `${collection}?labelSelector=conformance=${namespace}`;
   // Kinds whose name is prescribed have one object at most.
-  const fixed = (kindOf(info).example["metadata"] as Loose)?.name !== undefined;
+  const fixed = example.metadata?.name !== undefined;
   for (const suffix of fixed ? [""] : ["-a", "-b", "-c"]) {
-    const object = sample(info, `many-${namespace}${suffix}`, label);
+    const object = sample(info, `many-${namespace}${suffix}`, namespace, example);
+    good(await api.call("POST", collection, object), 201, "create");
+  }
+  const spared = pathIn(info, namespace, `spared-${namespace}`);
+  if (!fixed) {
+    const object = sample(info, `spared-${namespace}`, namespace, example);
+    object.metadata.labels = {};
     good(await api.call("POST", collection, object), 201, "create");
   }
   assert.equal(good(await api.call("GET", selected), 200, "list").items.length, fixed ? 1 : 3);
@@ -161,4 +181,8 @@ async function collected(api: Api, namespace: string, info: ResourceInfo, label:
   const left = async (): Promise<Loose[]> => good(await api.call("GET", selected), 200, "list").items;
   for (const { metadata } of await left()) assert.ok(metadata.finalizers?.length > 0, `nothing holds ${metadata.name}`);
   await eventually("finalizers go", async () => (await left()).length === 0);
+  if (fixed) return;
+  const { metadata } = good(await api.call("GET", spared), 200, "the object that the selector spares");
+  assert.equal(metadata.deletionTimestamp, undefined);
+  good(await api.call("DELETE", spared), 200, "delete");
 }

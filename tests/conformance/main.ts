@@ -1,7 +1,8 @@
 /**
- * `deno task conformance [--only TEXT] [--containers]` runs the catalogue on two clusters of its own, one after the other.
- * The first has three of each control-plane component and two hollow nodes; `--containers` skips it. The second has two
- * workers with real containers, and needs root and busybox. The exit code is 1 if a check fails, or if none runs.
+ * `deno task conformance [--only TEXT] [--containers] [--kubernetes-version 1.37]` runs the catalogue on two clusters of its
+ * own, at the same time. TEXT is part of a name, or several parts separated by `|`.
+ * The first cluster has three of each control-plane component and two hollow nodes; `--containers` skips it. The second has two
+ * workers with real containers, and needs busybox, and root or user namespaces. The exit code is 1 if a check fails, or if none runs.
  */
 import { utf8 } from "../../base/bytes.ts";
 import { stringify } from "yaml";
@@ -10,12 +11,24 @@ import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { cliFlags, findKubectl } from "../e2e/harness.ts";
 import { type Api, apiOver } from "./api.ts";
+import { catalogue, catalogueVersions } from "./catalogue.ts";
 import { containerChecks } from "./checks.ts";
 import { connect } from "./connect.ts";
 import { containerObstacle, runWithContainers } from "./container_cluster.ts";
 import { kubectlAt } from "./kubectl.ts";
 import { type CheckResult, report, runCatalogue, selectChecks } from "./run.ts";
 
+function option(flag: string): string | undefined {
+  return Deno.args.includes(flag) ? Deno.args[Deno.args.indexOf(flag) + 1] ?? "" : undefined;
+}
+
+function refuse(message: string): never {
+  console.error(message);
+  Deno.exit(2);
+}
+
+const version = catalogueVersions.find((it) => it === (option("--kubernetes-version") ?? catalogueVersions[0])) ??
+  refuse(`--kubernetes-version must be ${catalogueVersions.join(" or ")}`);
 const name = `conformance-${Deno.pid}`;
 /** The user's own file stays as it is. */
 const scratch = await Deno.makeTempDir({ prefix: "sauropod-conformance-" });
@@ -66,37 +79,37 @@ async function runWithHollowNodes(keys: readonly string[]): Promise<CheckResult[
   try {
     // Without a pod network, the Endpoints of the API are the apiservers' own addresses, for any user.
     const shape = ["--control-planes", "3", "--workers", "0", "--hollow-nodes", "2", "--runtime", "hollow"];
-    await cluster("up", "--name", name, ...shape);
+    await cluster("up", "--name", name, "--kubernetes-version", version, "--timers=upstream", "--wait=150s", ...shape);
     const { api, servers, close } = await access();
-    console.log(`Kubernetes 1.36, ${servers.length} apiservers over TLS: ${servers.join(" ")}`);
+    console.log(`Kubernetes ${version}, ${servers.length} apiservers over TLS: ${servers.join(" ")}`);
     const kubectl = kubectlAt(
       await findKubectl(),
       `${dataDirectory(name)}/${clusterPaths.kubeconfig}`,
       `${scratch}/cache`,
     );
-    return await runCatalogue(api, { kubectl, compact }, keys).finally(close);
+    return await runCatalogue(api, { kubectl, compact, progress: console.log }, keys).finally(close);
   } finally {
     await cluster("down", "--name", name);
   }
 }
 
-const at = Deno.args.indexOf("--only");
-const keys = selectChecks(at < 0 ? "" : Deno.args[at + 1] ?? "");
-const { real = [], hollow = [] } = Object.groupBy(keys, (key) => key in containerChecks ? "real" : "hollow");
-const outcomes: CheckResult[] = [];
-try {
-  if (hollow.length > 0 && !Deno.args.includes("--containers")) outcomes.push(...await runWithHollowNodes(hollow));
-  if (real.length > 0) {
-    const obstacle = containerObstacle();
-    console.log(
-      `${obstacle === null ? "Running" : "Skipping"} the checks with real containers${
-        obstacle === null ? "" : `: ${obstacle}`
-      }`,
-    );
-    if (obstacle === null) outcomes.push(...await runWithContainers(real));
-  }
-} finally {
-  report(outcomes, console.log);
-  await Deno.remove(scratch, { recursive: true });
+async function runWithContainersIfPossible(keys: readonly string[], volumeNames: string[]): Promise<CheckResult[]> {
+  const obstacle = await containerObstacle();
+  if (obstacle === null) return await runWithContainers(version, keys, volumeNames);
+  console.log(`Skipping the checks with real containers: ${obstacle}`);
+  return [];
 }
+
+const only = new RegExp((option("--only") ?? "").split("|").map(RegExp.escape).join("|"));
+const keys = selectChecks(version, only);
+const volumeNames = catalogue(version).filter((it) => it.kind === "volume" && only.test(it.name)).map((it) => it.name);
+const { real = [], hollow = [] } = Object.groupBy(keys, (key) => key in containerChecks ? "real" : "hollow");
+const runs = await Promise.allSettled([
+  hollow.length > 0 && !Deno.args.includes("--containers") ? runWithHollowNodes(hollow) : [],
+  real.length + volumeNames.length > 0 ? runWithContainersIfPossible(real, volumeNames) : [],
+]);
+const outcomes = runs.flatMap((it) => it.status === "fulfilled" ? it.value : []);
+report(version, outcomes, console.log);
+await Deno.remove(scratch, { recursive: true });
+for (const it of runs) if (it.status === "rejected") throw it.reason;
 Deno.exit(outcomes.length > 0 && outcomes.every((it) => it.state === "passed") ? 0 : 1);

@@ -1,7 +1,7 @@
 import { errorMessage } from "../../base/errors.ts";
 import type { Api } from "./api.ts";
 import { behaviours } from "./behaviours.ts";
-import { catalogue, catalogueVersion, withoutTags } from "./catalogue.ts";
+import { catalogue, type CatalogueVersion, withoutTags } from "./catalogue.ts";
 import { checks } from "./checks.ts";
 import { type Check, type Environment, eventually } from "./helpers.ts";
 import { good } from "./lifecycle.ts";
@@ -14,9 +14,12 @@ export interface CheckResult {
   readonly why: string;
 }
 
-/** Returns the keys of the checks for the tests whose names contain `only`. */
-export function selectChecks(only = ""): string[] {
-  return [...new Set(behaviours.filter(([name]) => name.includes(only)).map(([, key]) => key))];
+/** Returns the keys of the checks for the tests whose names match `only`. */
+export function selectChecks(version: CatalogueVersion, only = /^/): string[] {
+  const names = new Set(catalogue(version).map(({ name }) => name));
+  return [
+    ...new Set(behaviours.filter(([name]) => only.test(name) && names.has(withoutTags(name))).map(([, key]) => key)),
+  ];
 }
 
 /** Runs the checks with these keys, each in a namespace of its own, and returns a result for each test that they cover. */
@@ -31,7 +34,10 @@ export async function runCatalogue(
   await Promise.all(Array.from({ length: concurrency }, async () => {
     for (const [index, key] of queue) {
       const check = checks[key];
+      const startedAt = performance.now();
       const why = check === undefined ? `there is no check "${key}"` : await runOne(api, around, key, check, index + 1);
+      const seconds = Math.round((performance.now() - startedAt) / 1000);
+      around.progress?.(`${index + 1}/${keys.length} ${key} (${seconds} s): ${why.split("\n")[0] || "ok"}`);
       for (const [name] of behaviours.filter((each) => each[1] === key)) {
         outcomes.push({ name: withoutTags(name), state: why === "" ? "passed" : "failed", why });
       }
@@ -64,16 +70,22 @@ async function makeNamespace(api: Api, name: string): Promise<void> {
 }
 
 /** Prints what is not checked and what failed, each with its reason, and then the counts out of the whole list. */
-export function report(outcomes: readonly CheckResult[], print: (line: string) => void): void {
-  const entries = catalogue();
+export function report(
+  version: CatalogueVersion,
+  outcomes: readonly CheckResult[],
+  print: (line: string) => void,
+): void {
+  const entries = catalogue(version);
   for (const it of entries) if (it.kind === "unchecked") print(`NOT CHECKED ${it.name} (${it.reason})`);
   const failed = outcomes.filter((it) => it.state === "failed");
   for (const it of failed) print(`FAILED ${it.name}\n       ${it.why.split("\n").join("\n       ")}`);
-  const count = (kind: string) => entries.filter((it) => it.kind === kind).length;
-  print(`\nThese are Sauropod's own checks for the tests of Kubernetes ${catalogueVersion}, and no certification.`);
+  const unchecked = entries.filter((it) => it.kind === "unchecked").length;
+  print(`\nThese are Sauropod's own checks for the tests of Kubernetes ${version}, and no certification.`);
   print(
-    `${entries.length} tests: ${outcomes.length} checked in this run, ${count("check") - outcomes.length} skipped, ` +
-      `${count("volume")} left to test:long, ${count("unchecked")} not checked`,
+    `${entries.length} tests: ${outcomes.length} checked in this run, ${
+      entries.length - unchecked - outcomes.length
+    } skipped, ` +
+      `${unchecked} not checked`,
   );
   print(`${outcomes.length - failed.length} passed, ${failed.length} failed`);
 }

@@ -1,6 +1,7 @@
 /**
  * The conformance behaviours of [sig-storage] that need a running container, by their published names. Each is some
- * volumes, a script and what it prints. tests/long/storage/volume_catalogue.ts runs many of them in one pod.
+ * volumes, a script and what it prints. `volume_pods.ts` runs many of them in one pod, for
+ * `deno task conformance` and for the storage test.
  */
 export interface VolumeBehaviour {
   readonly name: string;

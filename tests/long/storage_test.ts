@@ -9,8 +9,8 @@ import { TestHome } from "../e2e/harness.ts";
 import { MountingDriver } from "./storage/mounting_driver.ts";
 import { outsidePrograms, useOutsideDriver, useSnapshotSidecar } from "./storage/outside_driver.ts";
 import { restartAll, useCertificate } from "./storage/pods.ts";
-import { claim, from, image, object, pod, snapshot, User } from "./storage/user.ts";
-import { checkVolumeBehaviours } from "./storage/volume_catalogue.ts";
+import { claim, from, image, object, pod, snapshot, User } from "../e2e/storage_user.ts";
+import { checkVolumeBehaviours } from "../conformance/volume_pods.ts";
 
 async function loadImage(test: TestHome): Promise<void> {
   await makeBusyboxRoot(`${test.home}/root`);

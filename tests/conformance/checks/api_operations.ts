@@ -1,37 +1,19 @@
 import assert from "node:assert/strict";
+import { deviceTaintRules, storageVersionMigrationsV1 } from "../../../api/resources.ts";
 import type { Api, Loose } from "../api.ts";
-import { changes } from "../definitions.ts";
-import { type Check, core, create, eventually, pod, update } from "../helpers.ts";
-import { good, infoOf, lifecycle, merge, pathIn, sample, status } from "../lifecycle.ts";
+import { changes, define, definitions, undefine } from "../definitions.ts";
+import { type Check, core, create, eventually, gone, items, pod, read, update } from "../helpers.ts";
+import { discovered, edit, good, infoOf, lifecycle, merge, pathIn, sample, status } from "../lifecycle.ts";
 
 /** `resource` or `resource.group`: the API operations of one kind. */
-function operations(resource: string, not: { readonly update?: boolean } = {}): Check {
-  return (api, namespace) => lifecycle(api, namespace, infoOf(resource), not);
+function operations(resource: string): Check {
+  return (api, namespace) => lifecycle(api, namespace, infoOf(resource));
 }
 
 const configMaps = infoOf("configmaps");
 
 async function configMap(api: Api, namespace: string, name: string, more: Loose = {}): Promise<Loose> {
   return await create(api, namespace, configMaps, { metadata: { name, labels: { w: "1" } }, ...more });
-}
-
-/** Patches a status with the first fields, and updates it with the second. */
-async function writeStatusFields(api: Api, path: string, fields: readonly Loose[]): Promise<void> {
-  const patched = good(await api.call("PATCH", `${path}/status`, { status: fields[0] }, merge), 200, "patch status");
-  assert.partialDeepStrictEqual(patched.status, fields[0]);
-  const updated = await update(api, `${path}/status`, (object) => Object.assign(object.status, fields[1]));
-  assert.partialDeepStrictEqual(updated.status, fields[1]);
-}
-
-/** @param fields a patch and then an update, for a status that has no conditions */
-async function statusOf(api: Api, namespace: string, resource: string, fields: readonly Loose[] = []): Promise<void> {
-  const info = infoOf(resource);
-  const object = sample(info, `status-${namespace}`, namespace);
-  await create(api, namespace, info, object);
-  const path = pathIn(info, namespace, object.metadata.name);
-  if (fields.length === 0) await status(api, path, info);
-  else await writeStatusFields(api, path, fields);
-  good(await api.call("DELETE", path, { gracePeriodSeconds: 0 }), 200, "delete");
 }
 
 async function immutable(api: Api, namespace: string, resource: string): Promise<void> {
@@ -42,6 +24,8 @@ async function immutable(api: Api, namespace: string, resource: string): Promise
   good(await api.call("PATCH", path, { immutable: true }, merge), 200, "make immutable");
   assert.equal((await api.call("PATCH", path, { data: { a: "Yw==" } }, merge)).code, 422);
   assert.equal((await api.call("PATCH", path, { immutable: false }, merge)).code, 422);
+  const labelled = await update(api, path, ({ metadata }) => metadata.labels = { changed: "true" });
+  assert.deepEqual([labelled.metadata.labels, labelled.data], [{ changed: "true" }, { a: "Yg==" }]);
   good(await api.call("DELETE", path), 200, "delete");
 }
 
@@ -51,18 +35,6 @@ async function emptyKey(api: Api, namespace: string, resource: string): Promise<
   assert.equal(refused.code, 422);
 }
 
-/** Created under several labels in several steps, deleted by label. */
-async function replaceAndCollect(api: Api, namespace: string, resource: string): Promise<void> {
-  const info = infoOf(resource);
-  const object = await create(api, namespace, info, sample(info, "one", namespace));
-  object.metadata.annotations = { updated: "true" };
-  good(await api.call("PUT", pathIn(info, namespace, "one"), object), 200, "replace");
-  await create(api, namespace, info, sample(info, "two", namespace));
-  const selected = `${pathIn(info, namespace)}?labelSelector=conformance=${namespace}`;
-  good(await api.call("DELETE", selected, { gracePeriodSeconds: 0 }), 200, "delete collection");
-  assert.deepEqual(good(await api.call("GET", selected), 200, "list").items, []);
-}
-
 export const apiChecks: Readonly<Record<string, Check>> = {
   flowschemas: operations("flowschemas"),
   prioritylevels: operations("prioritylevelconfigurations"),
@@ -70,7 +42,6 @@ export const apiChecks: Readonly<Record<string, Check>> = {
   policyBindings: operations("validatingadmissionpolicybindings"),
   mutatingPolicies: operations("mutatingadmissionpolicies"),
   mutatingPolicyBindings: operations("mutatingadmissionpolicybindings"),
-  controllerrevisions: operations("controllerrevisions"),
   cronjobs: operations("cronjobs"),
   disruptionbudgets: operations("poddisruptionbudgets"),
   leases: operations("leases"),
@@ -85,7 +56,6 @@ export const apiChecks: Readonly<Record<string, Check>> = {
   resourceclaimtemplates: operations("resourceclaimtemplates"),
   resourceslices: operations("resourceslices"),
   limitranges: operations("limitranges"),
-  priorityclasses: operations("priorityclasses"),
   csidrivers: operations("csidrivers"),
   csinodes: operations("csinodes"),
   csistoragecapacities: operations("csistoragecapacities"),
@@ -95,29 +65,54 @@ export const apiChecks: Readonly<Record<string, Check>> = {
   events: operations("events"),
   configmaps: operations("configmaps"),
   secrets: operations("secrets"),
-  signingrequests: operations("certificatesigningrequests"),
   quotas: operations("resourcequotas"),
-  "volumeattachments/status": (api, namespace) =>
-    statusOf(api, namespace, "volumeattachments", [{ attached: true }, { attached: false }]),
-  "resourcequotas/status": (api, namespace) =>
-    statusOf(api, namespace, "resourcequotas", [{ hard: { cpu: "1" } }, { hard: { cpu: "2" } }]),
-  "services/status": (api, namespace) => statusOf(api, namespace, "services"),
+  devicetaintrules: (api, namespace) =>
+    lifecycle(api, namespace, deviceTaintRules, { spec: { taint: { key: "example.com/k", effect: "NoSchedule" } } }),
+  storageversionmigrations: (api, namespace) =>
+    lifecycle(api, namespace, storageVersionMigrationsV1, {
+      spec: { resource: { group: "example.com", resource: "none" } },
+    }),
+  services: operations("services"),
+  serviceaccounts: operations("serviceaccounts"),
   "configmaps immutable": (api, namespace) => immutable(api, namespace, "configmaps"),
   "secrets immutable": (api, namespace) => immutable(api, namespace, "secrets"),
   "configmaps empty key": (api, namespace) => emptyKey(api, namespace, "configmaps"),
   "secrets empty key": (api, namespace) => emptyKey(api, namespace, "secrets"),
-  "podtemplates replace": (api, namespace) => replaceAndCollect(api, namespace, "podtemplates"),
-  "services collection": (api, namespace) => replaceAndCollect(api, namespace, "services"),
-  "serviceaccounts": (api, namespace) => replaceAndCollect(api, namespace, "serviceaccounts"),
 
   async "webhooks discovered"(api) {
-    const list = good(await api.call("GET", "/apis/admissionregistration.k8s.io/v1"), 200, "discovery");
-    const names = list.resources.map((it: Loose) => it.name);
-    assert.ok(names.includes("mutatingwebhookconfigurations") && names.includes("validatingwebhookconfigurations"));
+    for (const kind of ["mutating", "validating"]) await discovered(api, infoOf(`${kind}webhookconfigurations`));
   },
-  async "definitions discovered"(api) {
-    const list = good(await api.call("GET", "/apis/apiextensions.k8s.io/v1"), 200, "discovery");
-    assert.ok(list.resources.some((it: Loose) => it.name === "customresourcedefinitions"));
+  "definitions discovered": (api) => discovered(api, infoOf("customresourcedefinitions")),
+  async signingrequests(api, namespace) {
+    const info = infoOf("certificatesigningrequests");
+    await lifecycle(api, namespace, info);
+    await create(api, "", info, sample(info, namespace, namespace));
+    const path = pathIn(info, "", namespace);
+    const approved = (reason: string) => ({ status: { conditions: [{ type: "Approved", status: "True", reason }] } });
+    await edit(api, `${path}/approval`, [approved("Patched"), approved("Updated")]);
+    assert.partialDeepStrictEqual(await read(api, path), approved("Updated"));
+    good(await api.call("DELETE", path), 200, "delete");
+  },
+  async priorityclasses(api, namespace) {
+    const info = infoOf("priorityclasses");
+    await lifecycle(api, namespace, info);
+    const made = await create(api, "", info, sample(info, namespace, namespace));
+    const path = pathIn(info, "", namespace);
+    good(await api.call("PATCH", path, { value: 1 }, merge), 422, "a patch of the value");
+    good(await api.call("PUT", path, { ...made, value: 1 }), 422, "an update of the value");
+    good(await api.call("DELETE", path), 200, "delete");
+  },
+  async "resourcequotas/status"(api, namespace) {
+    const info = infoOf("resourcequotas");
+    const { spec } = await create(api, namespace, info, { metadata: { name: "q" }, spec: { hard: { cpu: "1" } } });
+    const path = pathIn(info, namespace, "q");
+    await status(api, path, info);
+    assert.deepEqual((await read(api, path)).spec, spec);
+    good(await api.call("PATCH", path, { spec: { hard: { cpu: "2" } } }, merge), 200, "patch");
+    await eventually(
+      "the status follows the spec",
+      async () => (await read(api, `${path}/status`)).status.hard.cpu === "2",
+    );
   },
   async "mutating match conditions"(api, namespace) {
     await matchConditions(api, namespace, "mutatingwebhookconfigurations");
@@ -145,7 +140,8 @@ export const apiChecks: Readonly<Record<string, Check>> = {
       const versions = group.versions.map((it: Loose) => it.groupVersion);
       assert.ok(versions.includes(group.preferredVersion.groupVersion));
       for (const version of versions) {
-        const { resources } = good(await api.call("GET", `/apis/${version}`), 200, version);
+        const { resources, groupVersion } = good(await api.call("GET", `/apis/${version}`), 200, version);
+        assert.equal(groupVersion, version);
         assert.ok(resources.length > 0, version);
       }
     }
@@ -182,6 +178,7 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     assert.equal(good(await api.call("PUT", path, object), 200, "update").metadata.labels.updated, "1");
   },
   async "namespace status"(api, namespace) {
+    assert.equal((await read(api, `${core(namespace)}/status`)).status.phase, "Active");
     await status(api, `/api/v1/namespaces/${namespace}`, infoOf("namespaces"));
   },
   async "namespace finalizer"(api, namespace) {
@@ -308,7 +305,7 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     const watches = await Promise.all(Array.from({ length: 6 }, open));
     for (let i = 0; i < 10; i++) await configMap(api, namespace, `m-${i}`);
     const stories = await Promise.all(watches.map((it) => changes(it, 10)));
-    for (const story of stories) assert.deepEqual(story, stories[0]);
+    for (const story of stories) assert.deepEqual(story, Array.from({ length: 10 }, (_, i) => `ADDED m-${i}`));
     for (const it of watches) await it.close();
   },
   async "token review"(api, namespace) {
@@ -331,14 +328,31 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     assert.equal(updated.automountServiceAccountToken, false);
   },
   async "subject reviews"(api, namespace) {
-    const resourceAttributes = { namespace, verb: "list", resource: "configmaps", version: "v1" };
+    const user = `system:serviceaccount:${namespace}:default`;
+    const spec = { user, resourceAttributes: { namespace, verb: "list", resource: "configmaps", version: "v1" } };
     const root = "/apis/authorization.k8s.io/v1";
-    const spec = { user: `system:serviceaccount:${namespace}:default`, resourceAttributes };
-    const review = good(await api.call("POST", `${root}/subjectaccessreviews`, { spec }), 201, "review");
-    assert.equal(review.status.allowed, false);
-    const local = `${root}/namespaces/${namespace}/localsubjectaccessreviews`;
-    const inside = { metadata: { namespace }, spec };
-    assert.equal(good(await api.call("POST", local, inside), 201, "local review").status.allowed, false);
+    const agreeOn = (allowed: boolean) =>
+      eventually(`both reviews and the request itself say ${allowed}`, async () => {
+        const reviews = [
+          await api.call("POST", `${root}/subjectaccessreviews`, { spec }),
+          await api.call("POST", `${root}/namespaces/${namespace}/localsubjectaccessreviews`, {
+            metadata: { namespace },
+            spec,
+          }),
+        ];
+        const { code } = await api.call("GET", pathIn(configMaps, namespace), undefined, { impersonate: user });
+        return code === (allowed ? 200 : 403) &&
+          reviews.every((it) => good(it, 201, "review").status.allowed === allowed);
+      });
+    await agreeOn(false);
+    const rules = [{ apiGroups: [""], resources: ["configmaps"], verbs: ["list"] }];
+    await create(api, namespace, infoOf("roles"), { metadata: { name: "r" }, rules });
+    await create(api, namespace, infoOf("rolebindings"), {
+      metadata: { name: "r" },
+      roleRef: { kind: "Role", name: "r" },
+      subjects: [{ kind: "User", name: user }],
+    });
+    await agreeOn(true);
   },
   async "kubernetes service"(api) {
     const service = good(await api.call("GET", "/api/v1/namespaces/default/services/kubernetes"), 200, "service");
@@ -358,30 +372,21 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     await create(api, namespace, infoOf("services"), { metadata: { name: "s" }, spec: { ports: [{ port: 80 }] } });
     const { items } = good(await api.call("GET", "/api/v1/services"), 200, "list");
     assert.ok(items.some((it: Loose) => it.metadata.namespace === namespace && it.metadata.name === "s"));
+    assert.partialDeepStrictEqual(items, [{ metadata: { namespace: "default", name: "kubernetes" } }]);
   },
-  async "ip addresses"(api) {
-    good(await api.call("GET", "/apis/networking.k8s.io/v1/ipaddresses"), 200, "list");
-    const info = infoOf("ipaddresses");
-    const object = sample(info, "10.255.255.254", "ip");
-    object.metadata.name = "10.255.255.254";
-    await create(api, "", info, object);
-    const path = pathIn(info, "", "10.255.255.254");
-    good(await api.call("PATCH", path, { metadata: { annotations: { p: "1" } } }, merge), 200, "patch");
-    const updated = await update(api, path, ({ metadata }) => metadata.annotations.u = "1");
-    assert.deepEqual(updated.metadata.annotations, { p: "1", u: "1" });
-    good(await api.call("DELETE", path), 200, "delete");
-  },
-  servicecidrs: operations("servicecidrs", { update: true }),
+  "ip addresses": (api, namespace) =>
+    lifecycle(api, namespace, infoOf("ipaddresses"), {
+      metadata: { name: "192.0.2.9" },
+      spec: { parentRef: { resource: "services", namespace, name: "s" } },
+    }),
+  servicecidrs: operations("servicecidrs"),
   async "node lifecycle"(api, namespace) {
     const info = infoOf("nodes");
     const name = `fake-${namespace}`;
-    const made = await create(api, "", info, {
-      metadata: { name, labels: { fake: "1" } },
-      spec: { unschedulable: true },
-    });
-    made.metadata.labels.fake = "2";
+    await create(api, "", info, { metadata: { name }, spec: { unschedulable: true } });
     const path = pathIn(info, "", name);
-    good(await api.call("PATCH", path, { metadata: { labels: { p: "1" } } }, merge), 200, "patch");
+    await edit(api, path, [{ metadata: { labels: { fake: "1" } } }, { metadata: { labels: { fake: "2" } } }]);
+    assert.deepEqual((await items(api, "", "nodes", "?labelSelector=fake=2")).map((it) => it.metadata.name), [name]);
     const condition = { type: "Ready", status: "True", reason: "R", message: "", lastTransitionTime: null };
     const patched = await api.call("PATCH", `${path}/status`, { status: { conditions: [condition] } }, merge);
     assert.equal(good(patched, 200, "status").status.conditions.length, 1);
@@ -390,9 +395,17 @@ export const apiChecks: Readonly<Record<string, Check>> = {
   },
   async "pods collection"(api, namespace) {
     const info = infoOf("pods");
-    for (const name of ["a", "b", "c"]) await create(api, namespace, info, pod(name));
-    good(await api.call("DELETE", pathIn(info, namespace), { gracePeriodSeconds: 0 }), 200, "delete collection");
-    assert.deepEqual(good(await api.call("GET", pathIn(info, namespace)), 200, "list").items, []);
+    for (const name of ["a", "b", "spared"]) {
+      await create(api, namespace, info, { ...pod(name), metadata: { name, labels: { name } } });
+    }
+    const selector = "?labelSelector=name!=spared";
+    assert.equal((await items(api, namespace, "pods", selector)).length, 2);
+    good(
+      await api.call("DELETE", pathIn(info, namespace) + selector, { gracePeriodSeconds: 0 }),
+      200,
+      "delete collection",
+    );
+    assert.deepEqual((await items(api, namespace, "pods")).map((it) => it.metadata.name), ["spared"]);
   },
   async "pod status"(api, namespace) {
     const info = infoOf("pods");
@@ -447,38 +460,58 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     for (const name of ["foo-", "bar.."]) assert.ok(refused.body.message.includes(`Invalid value: "${name}"`));
   },
   async "limit range defaults"(api, namespace) {
-    const limits = [{ type: "Container", default: { cpu: "500m" }, defaultRequest: { cpu: "100m" } }];
-    await create(api, namespace, infoOf("limitranges"), { metadata: { name: "l" }, spec: { limits } });
-    for (let i = 0; i < 50; i++) {
-      const { body } = await api.call("POST", `${pathIn(infoOf("pods"), namespace)}?dryRun=All`, pod("p"));
-      const resources = body.spec?.containers[0].resources ?? {};
-      // The plugin reads a watch cache, which may be a moment behind.
-      if (resources.limits?.cpu === "500m" && resources.requests?.cpu === "100m") return;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    assert.fail("the defaults of the LimitRange were not applied");
+    const limit = { type: "Container", default: { cpu: "500m" }, defaultRequest: { cpu: "100m" }, max: { cpu: "1" } };
+    const info = infoOf("limitranges");
+    const setMinimum = (cpu: string) => ({ limits: [{ ...limit, min: { cpu } }] });
+    await create(api, namespace, info, { metadata: { name: "l" }, spec: setMinimum("50m") });
+    // The plug-in reads a watch cache, which may be a moment behind.
+    const yields = (resources: Loose, wanted: string) =>
+      eventually(`${JSON.stringify(resources)} gives ${wanted}`, async () => {
+        const object = pod("p", { containers: [{ name: "c", image: "i", resources }] });
+        const { code, body } = await api.call("POST", `${core(namespace)}/pods?dryRun=All`, object);
+        const { requests, limits } = body.spec?.containers[0].resources ?? {};
+        return wanted === (code === 201 ? `${requests?.cpu} ${limits?.cpu}` : String(code));
+      });
+    await yields({}, "100m 500m");
+    await yields({ requests: { cpu: "200m" } }, "200m 500m");
+    await yields({ limits: { cpu: "300m" } }, "300m 300m");
+    await yields({ requests: { cpu: "10m" } }, "403");
+    await yields({ limits: { cpu: "2" } }, "403");
+    await update(api, pathIn(info, namespace, "l"), (it) => it.spec = setMinimum("9m"));
+    await yields({ requests: { cpu: "10m" } }, "10m 500m");
   },
   async "csi volumes of pods"(api, namespace) {
     const volumes = [{ name: "v", csi: { driver: "inline.example.com" } }];
     const info = infoOf("pods");
     const made = await create(api, namespace, info, pod("p", { volumes }));
     assert.equal(made.spec.volumes[0].csi.driver, "inline.example.com");
+    assert.deepEqual((await items(api, namespace, "pods"))[0].spec.volumes, made.spec.volumes);
     const label = { metadata: { labels: { a: "b" } } };
     good(await api.call("PATCH", pathIn(info, namespace, "p"), label, merge), 200, "patch");
     good(await api.call("DELETE", pathIn(info, namespace, "p"), { gracePeriodSeconds: 0 }), 200, "delete");
   },
   async "volumes and claims"(api, namespace) {
     for (const resource of ["persistentvolumes", "persistentvolumeclaims"]) {
-      const info = infoOf(resource);
-      const name = `life-${namespace}`;
-      await create(api, namespace, info, sample(info, name, namespace));
-      const path = pathIn(info, namespace, name);
-      good(await api.call("PATCH", path, { metadata: { labels: { x: "1" } } }, merge), 200, "patch");
-      if (info.namespaced) await status(api, path, info);
-      else await writeStatusFields(api, path, [{ message: "patched" }, { message: "updated" }]);
-      good(await api.call("PATCH", path, { metadata: { finalizers: null } }, merge), 200, "patch");
-      good(await api.call("DELETE", path), 200, "delete");
+      await lifecycle(api, namespace, infoOf(resource));
     }
+  },
+  async "definitions listed"(api, namespace) {
+    const defineOne = (stem: string) => define(api, `${namespace}.example.com`, stem, [{ name: "v1", storage: true }]);
+    const labelled = [await defineOne("bar"), await defineOne("foo")].map(({ name }) => name);
+    const spared = await defineOne("spared");
+    for (const name of labelled) {
+      good(
+        await api.call("PATCH", `${definitions}/${name}`, { metadata: { labels: { l: namespace } } }, merge),
+        200,
+        "label",
+      );
+    }
+    const selected = `${definitions}?labelSelector=l=${namespace}`;
+    assert.deepEqual((await read(api, selected)).items.map((it: Loose) => it.metadata.name), labelled);
+    good(await api.call("DELETE", selected), 200, "delete the collection");
+    for (const name of labelled) await gone(api, `${definitions}/${name}`);
+    assert.equal((await read(api, `${definitions}/${spared.name}`)).metadata.deletionTimestamp, undefined);
+    await undefine(api, spared);
   },
   async "definition lifecycle"(api) {
     const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -502,10 +535,7 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     const patched = good(await api.call("PATCH", statusPath, { status: { conditions } }, merge), 200, "patch status");
     assert.partialDeepStrictEqual(patched.status.conditions, conditions);
     good(await api.call("DELETE", `${path}/${name}`), 200, "delete");
-    for (let i = 0; (await api.call("GET", `${path}/${name}`)).code !== 404; i++) {
-      assert.ok(i < 100, "the definition goes");
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
+    await gone(api, `${path}/${name}`);
   },
   async "two nodes"(api) {
     const { items } = good(await api.call("GET", "/api/v1/nodes"), 200, "nodes");

@@ -170,6 +170,35 @@ export const containerConfigChecks: Readonly<Record<string, Check>> = {
     ({ metadata, status }) => `${status.podIP} own.sub.${metadata.namespace}.svc.cluster.local own`,
     { hostname: "own", subdomain: "sub" },
   ),
+  async "kubelet managed /etc/hosts"(api, namespace) {
+    const volumes = [{ name: "v", hostPath: { path: "/etc/hosts", type: "File" } }];
+    const firstLine = async (mountPath: string, script: string, hostNetwork = false) =>
+      (await runOnce(api, namespace, shell(script, { volumeMounts: [{ name: "v", mountPath }] }), {
+        volumes,
+        hostNetwork,
+      })).output;
+    const managed = "# Kubernetes-managed hosts file.";
+    const original = await firstLine("/original", "head -1 /original");
+    assert.equal(await firstLine("/original", "head -1 /etc/hosts"), managed);
+    assert.equal(await firstLine("/etc/hosts", "head -1 /etc/hosts"), original);
+    const onHost = await firstLine("/original", "head -2 /etc/hosts", true);
+    assert.ok(!onHost.startsWith(managed) && onHost.includes(original), onHost);
+  },
+  "configurable pod DNS nameservers": prints(
+    shell("sort /etc/resolv.conf"),
+    "nameserver 192.0.2.53 search own.example",
+    {
+      dnsPolicy: "None",
+      dnsConfig: { nameservers: ["192.0.2.53"], searches: ["own.example"] },
+    },
+  ),
+  async "image volume"(api, namespace, { registryImage }) {
+    const volumes = [{ name: "v", image: { reference: registryImage, pullPolicy: "Always" } }];
+    const container = shell("cat /v/data/file; touch /v/new 2>&1 | grep -o Read-only", {
+      volumeMounts: [{ name: "v", mountPath: "/v" }],
+    });
+    assert.equal((await runOnce(api, namespace, container, { volumes })).output, "pulled Read-only");
+  },
   async "mount an API token into pods"(api, namespace, around) {
     await reviewsToken(`${tokenDirectory}/token`, undefined, {})(api, namespace, around);
     const { data } = await read(api, `/api/v1/namespaces/${namespace}/configmaps/kube-root-ca.crt`);

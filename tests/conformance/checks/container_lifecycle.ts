@@ -1,6 +1,7 @@
 /** Init containers, exits, hooks, probes and ephemeral containers, with real processes. */
 import assert from "node:assert/strict";
 import { isPodReady } from "../../../api/pods.ts";
+import { runAgent } from "../agent.ts";
 import type { Api, Loose } from "../api.ts";
 import { get, hasEnded, idle, logs, runServer, server, shell } from "../containers.ts";
 import { type Check, conditionOf, core, create, eventually, gone, items, patch, read, waitFor } from "../helpers.ts";
@@ -68,6 +69,7 @@ function callsHook(hook: "postStart" | "preStop", kind: "exec" | "httpGet"): Che
       good(await api.call("DELETE", path), 200, "delete");
     }
     await logs(api, serverPath, "url:/healthz");
+    if (hook === "preStop") await gone(api, path);
   };
 }
 
@@ -178,6 +180,21 @@ export const containerLifecycleChecks: Readonly<Record<string, Check>> = {
   "*not* be restarted with a tcp": staysAlive({ tcpSocket: { port: 8080 } }),
   "should be restarted with a /healthz": isRestarted(healthz, 1),
   "should be restarted with a exec": isRestarted(catHealth, 1),
+  async "*not* be restarted with a GRPC"(api, namespace) {
+    // The first probe comes late enough for a busy machine to have started the server.
+    const container = { livenessProbe: { ...quickly, initialDelaySeconds: 10, grpc: { port: 5000 } } };
+    const { path } = await runAgent(api, namespace, "p", { listen: ["grpc:5000"], container });
+    await logs(api, path, "health checked");
+    await observeProbes();
+    assert.partialDeepStrictEqual(first(await read(api, path)), { restartCount: 0, ready: true });
+  },
+  async "should be restarted with a GRPC"(api, namespace) {
+    const container = { livenessProbe: { ...quickly, initialDelaySeconds: 10, grpc: { port: 5001 } } };
+    const { path } = await runAgent(api, namespace, "p", { listen: ["grpc:5000"], container });
+    await waitFor(api, path, (pod) => first(pod).restartCount === 1);
+    const events = await items(api, namespace, "events", "?fieldSelector=reason=Unhealthy");
+    assert.ok(events.some(({ message }) => /^Liveness probe failed.*:5001/.test(message)), JSON.stringify(events));
+  },
   "monotonically increasing": isRestarted(healthz, 3),
   async "not be ready before initial delay"(api, namespace) {
     const readinessProbe = { ...healthz, initialDelaySeconds: 6, periodSeconds: 1 };

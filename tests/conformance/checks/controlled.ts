@@ -1,8 +1,8 @@
 /** Services, disruption budgets and the pods behind them, as their controllers keep them. */
 import assert from "node:assert/strict";
 import type { Api, Loose } from "../api.ts";
-import { type Check, count, create, eventually, gone, items, pod } from "../helpers.ts";
-import { good, infoOf, merge, pathIn } from "../lifecycle.ts";
+import { type Check, count, create, eventually, gone, items, pod, waitFor } from "../helpers.ts";
+import { edit, good, infoOf, merge, pathIn } from "../lifecycle.ts";
 
 const services = infoOf("services");
 const endpoints = infoOf("endpoints");
@@ -114,60 +114,11 @@ export const controlledChecks: Readonly<Record<string, Check>> = {
   },
   async "budget status written"(api, namespace) {
     const path = `${pathIn(budgets, namespace, "foo")}/status`;
-    const disruptedPods = async () => good(await api.call("GET", path), 200, "status").status.disruptedPods ?? {};
-    const before = await countedBudget(api, namespace);
-    const now = before.metadata.creationTimestamp;
-    const updated = structuredClone(before);
-    updated.status.disruptedPods = { a: now };
-    assert.deepEqual(Object.keys(good(await api.call("PUT", path, updated), 200, "update").status.disruptedPods), [
-      "a",
-    ]);
-    // The pod that is not there is dropped by the controller; until then it shows.
-    const patch = { status: { disruptedPods: { b: now } } };
-    const patched = good(await api.call("PATCH", path, patch, merge), 200, "patch").status.disruptedPods;
-    assert.ok(Object.keys(patched).includes("b"));
-    await eventually("the controller has counted again", async () => Object.keys(await disruptedPods()).length <= 2);
-  },
-  async "pod generation counts changes"(api, namespace) {
-    const image = "registry.k8s.io/pause:3.10";
-    const resources = { requests: { cpu: "100m" }, limits: { cpu: "100m" } };
-    const made = await create(
-      api,
-      namespace,
-      pods,
-      pod("p", {
-        initContainers: [{ name: "init", image }],
-        containers: [{ name: "c", image, resources }],
-      }),
-    );
-    assert.equal(made.metadata.generation, 1);
-    const path = pathIn(pods, namespace, "p");
-    let expected = 1;
-    const change = async (what: string, bumps: boolean, edit: (pod: Loose) => void, subresource = "") => {
-      const body = good(await api.call("GET", path), 200, "get");
-      edit(body);
-      const reply = await api.call("PUT", `${path}${subresource}`, body);
-      if (bumps) expected++;
-      assert.equal(good(reply, 200, what).metadata.generation, expected, what);
-    };
-    await change("an empty update", false, () => {});
-    await change("a toleration", true, ({ spec }) => (spec.tolerations ??= []).push({ key: "k", operator: "Exists" }));
-    await change("the active deadline", true, ({ spec }) => spec.activeDeadlineSeconds = 1_000_000);
-    await change("a container's image", true, ({ spec }) => spec.containers[0].image = "registry.k8s.io/pause:3.9");
-    await change("an init container's image", true, ({ spec }) => spec.initContainers[0].image = `${image}.2`);
-    await change("metadata", false, ({ metadata }) => metadata.labels = { changed: "true" });
-    await change("a resize", true, ({ spec }) => {
-      spec.containers[0].resources = { requests: { cpu: "200m" }, limits: { cpu: "200m" } };
-    }, "/resize");
-    await change("an ephemeral container", true, ({ spec }) => {
-      spec.ephemeralContainers = [{
-        name: "debugger",
-        image,
-        terminationMessagePolicy: "File",
-        imagePullPolicy: "Always",
-      }];
-    }, "/ephemeralcontainers");
-    await change("status", false, ({ status }) => status.message = "m", "/status");
+    const { creationTimestamp: now } = (await countedBudget(api, namespace)).metadata;
+    const disrupted = (name: string) => ({ status: { disruptedPods: { [name]: now } } });
+    await edit(api, path, [disrupted("a"), disrupted("b")]);
+    good(await api.call("DELETE", pathIn(pods, namespace, "b"), { gracePeriodSeconds: 0 }), 200, "delete");
+    await waitFor(api, path, ({ status }) => status.disruptedPods?.b === undefined);
   },
 };
 

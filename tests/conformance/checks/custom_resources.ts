@@ -158,6 +158,16 @@ export const customResourceChecks: Readonly<Record<string, Check>> = {
     assert.deepEqual([last.a, last.b], ["A", "B"]);
     const list = good(await api.call("GET", collection), 200, "list");
     assert.deepEqual(list.items.map((it: Loose) => [it.a, it.b]), [["A", "B"], ["A", "B"]]);
+    // A default that was stored outlives its removal from the schema, and one that was only read does not.
+    good(
+      await api.call("PATCH", `${definitions}/${noxu.name}`, [{ op: "remove", path }], { contentType }),
+      200,
+      "remove",
+    );
+    await everywhere("only the later object keeps b", async () => {
+      const { items } = good(await api.call("GET", collection), 200, "list");
+      return items.map((it: Loose) => `${it.metadata.name}=${it.b}`).join() === "bar=B,foo=undefined";
+    });
     await undefine(api, noxu);
   },
   async "unknown fields without a schema"(api, namespace) {

@@ -90,6 +90,24 @@ export const podChecks: Readonly<Record<string, Check>> = {
     good(await api.call("DELETE", `${core(namespace)}/pods?labelSelector=app=new`), 200, "delete");
     await gone(api, path);
   },
+  async "pod generation counts changes"(api, namespace) {
+    const path = await runPod(api, namespace, "p", { initContainers: [{ name: "init", image: "web:a" }] });
+    const changes: [generation: number, subresource: string, change: (pod: Loose) => unknown][] = [
+      [1, "", () => {}],
+      [2, "", ({ spec }) => (spec.tolerations ??= []).push({ key: "k", operator: "Exists" })],
+      [3, "", ({ spec }) => spec.activeDeadlineSeconds = 1_000_000],
+      [4, "", ({ spec }) => spec.containers[0].image = "web:b"],
+      [5, "", ({ spec }) => spec.initContainers[0].image = "web:b"],
+      [5, "", ({ metadata }) => metadata.labels = { changed: "true" }],
+      [5, "", ({ metadata }) => metadata.generation = 100],
+      [6, "/ephemeralcontainers", ({ spec }) => spec.ephemeralContainers = [{ name: "debugger", image: "web:a" }]],
+      [6, "/status", ({ status }) => status.message = "m"],
+    ];
+    for (const [generation, subresource, change] of changes) {
+      assert.equal((await update(api, path + subresource, change)).metadata.generation, generation, String(change));
+      await waitFor(api, path, ({ status }) => status.observedGeneration === generation);
+    }
+  },
   async "500 podspec updates"(api, namespace) {
     const path = await runPod(api, namespace, "p", { activeDeadlineSeconds: 5000 });
     for (let i = 1; i < 500; i++) await patch(api, path, { spec: { activeDeadlineSeconds: 5000 - i } });
@@ -98,6 +116,22 @@ export const podChecks: Readonly<Record<string, Check>> = {
       path,
       ({ metadata, status }) => metadata.generation === 500 && status.observedGeneration === 500,
     );
+  },
+  async "endpoints latency"(api, namespace) {
+    await runPod(api, namespace, "p");
+    const tookMs = await Promise.all(Array.from({ length: 15 }, async (_, i) => {
+      const startedAt = performance.now();
+      const spec = { selector: { app: "p" }, ports: [{ port: 80 }] };
+      await create(api, namespace, infoOf("services"), { metadata: { name: `s-${i}` }, spec });
+      await eventually(`the endpoints of s-${i}`, async () => {
+        const { body } = await api.call("GET", `${core(namespace)}/endpoints/s-${i}`);
+        return body.subsets?.[0]?.addresses?.length === 1;
+      });
+      return performance.now() - startedAt;
+    }));
+    // These are upstream's limits for the median and the slowest.
+    const [median = Infinity, slowest = Infinity] = [7, 14].map((rank) => tookMs.toSorted((a, b) => a - b)[rank]);
+    assert.ok(median < 20_000 && slowest < 50_000, String(tookMs));
   },
   async "endpoints of matching pods"(api, namespace) {
     const ports = [{ name: "web", port: 80, targetPort: "named" }];

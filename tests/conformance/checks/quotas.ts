@@ -68,12 +68,16 @@ async function scoped(
   namespace: string,
   [inside, outside]: readonly [string, string],
   [first, second]: readonly [Loose, Loose],
+  alsoCounted: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  await makeQuota(api, namespace, "inside", { pods: "5" }, [inside]);
-  await makeQuota(api, namespace, "outside", { pods: "5" }, [outside]);
+  const amounts = Object.entries({ pods: "1", ...alsoCounted });
+  const all = (amountOf: (ofOnePod: string) => string) =>
+    Object.fromEntries(amounts.map(([key, it]) => [key, amountOf(it)]));
+  await makeQuota(api, namespace, "inside", all(() => "1G"), [inside]);
+  await makeQuota(api, namespace, "outside", all(() => "1G"), [outside]);
   const both = async (a: string, b: string) => {
-    await used(api, namespace, "inside", { pods: a });
-    await used(api, namespace, "outside", { pods: b });
+    await used(api, namespace, "inside", all((it) => a === "0" ? a : it));
+    await used(api, namespace, "outside", all((it) => b === "0" ? b : it));
   };
   await both("0", "0");
   await create(api, namespace, pods, first);
@@ -174,6 +178,9 @@ export const quotaChecks: Readonly<Record<string, Check>> = {
   },
   async "quota of terminating"(api, namespace) {
     const ends = sized("terminating-pod", "500m", "200Mi", { activeDeadlineSeconds: 3600 });
-    await scoped(api, namespace, ["Terminating", "NotTerminating"], [ends, sized("test-pod", "500m", "200Mi")]);
+    await scoped(api, namespace, ["Terminating", "NotTerminating"], [ends, sized("test-pod", "500m", "200Mi")], {
+      "requests.cpu": "500m",
+      "limits.memory": "200Mi",
+    });
   },
 };

@@ -1,7 +1,7 @@
 /** Controllers of workloads whose pods run, on the two hollow nodes of a live cluster. */
 import assert from "node:assert/strict";
 import type { Loose } from "../api.ts";
-import { type Check, count, eventually, gone } from "../helpers.ts";
+import { type Check, count, eventually, gone, update, waitFor } from "../helpers.ts";
 import { template, withWorkload } from "../workload.ts";
 
 const to = (tag: string) => ({ template: template(tag) });
@@ -67,6 +67,16 @@ export const rolloutChecks: Readonly<Record<string, Check>> = {
   }),
   "statefulset in order": withWorkload("statefulsets", { replicas: 0 }, async (it) => {
     assert.equal(await it.change({ replicas: 3 }, "a a a", nameOf), "+w-0 +w-1 +w-2");
+    const { path } = await it.firstPod();
+    const setImage = (tag: string) => update(it.api, path, ({ spec }) => spec.containers[0].image = `web:${tag}`);
+    await setImage("404");
+    await waitFor(it.api, it.path, ({ status }) => status.readyReplicas === 2);
+    await it.patch({ spec: { replicas: 1 } });
+    await waitFor(it.api, it.path, ({ metadata, status }) => status.observedGeneration === metadata.generation);
+    await it.runs("404 a a");
+    await it.patch({ spec: { replicas: 3 } });
+    await setImage("a");
+    await it.runs("a a a");
     assert.equal(await it.change({ replicas: 0 }, "", nameOf), "-w-2 -w-1 -w-0");
     await it.change({ replicas: 3, ...to("404") }, "404");
     await eventually("the unready pod is counted", async () => (await it.read()).status.updatedReplicas === 1);
@@ -91,8 +101,15 @@ export const rolloutChecks: Readonly<Record<string, Check>> = {
   }),
   "statefulset rolls back": withWorkload("statefulsets", { replicas: 2 }, async (it) => {
     await it.runs("a a");
+    const first = (await waitFor(it.api, it.path, ({ status }) => status.currentRevision)).status.currentRevision;
     for (const tag of ["b", "a"]) {
       assert.equal(await it.change(to(tag), `${tag} ${tag}`, nameOf), "-w-1 +w-1 -w-0 +w-0");
+      await waitFor(
+        it.api,
+        it.path,
+        ({ status }) =>
+          status.currentRevision === status.updateRevision && (status.currentRevision === first) === (tag === "a"),
+      );
     }
     await count(it.api, it.namespace, "controllerrevisions", 2);
   }),

@@ -137,8 +137,12 @@ function listed(kind: WebhookKind): Check {
     await register(api, namespace, kind, service, [
       webhookOn(namespace, "listed", service.client(path), onConfigMaps),
     ], labels);
+    for (const name of [`${namespace}-a`, `${namespace}-b`]) {
+      const webhooks = [webhookOn(namespace, "listed", service.client(path), onConfigMaps)];
+      good(await api.call("POST", configurationPath(kind), { metadata: { name, labels }, webhooks }), 201, "register");
+    }
     const selected = `${configurationPath(kind)}?labelSelector=e2e-list=${namespace}`;
-    assert.equal(good(await api.call("GET", selected), 200, "list").items.length, 1);
+    assert.equal(good(await api.call("GET", selected), 200, "list").items.length, 3);
     const asked = async () => isAsked(await tryMap(api, namespace, object("disallowed")));
     assert.ok(await asked());
     good(await api.call("DELETE", selected), 200, "delete the collection");
@@ -166,6 +170,7 @@ export const webhookChecks: Readonly<Record<string, Check>> = {
     const current = good(await api.call("GET", path), 200, "get");
     refused(await api.call("PUT", path, { ...current, ...bad }), words);
     refused(await api.call("PATCH", path, bad, merge), words);
+    good(await tryMap(api, "default", badMap("disallowed")), 201, "a namespace that the webhook does not select");
     await unregister(api, "validating", name);
   }),
   "webhook denies attaching": withService(async (api, namespace, service) => {

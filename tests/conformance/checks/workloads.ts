@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Api, Loose } from "../api.ts";
 import { type Check, core, count, create, eventually, items, pod } from "../helpers.ts";
-import { good, infoOf, merge, pathIn } from "../lifecycle.ts";
+import { good, infoOf, lifecycle, merge, pathIn } from "../lifecycle.ts";
 
 const labels = { app: "w" };
 const indexed = { completionMode: "Indexed", completions: 3, parallelism: 3 };
@@ -15,11 +15,27 @@ export const workloadChecks: Readonly<Record<string, Check>> = {
   "statefulset scale": scales("statefulsets", { podManagementPolicy: "Parallel" }),
   "replicaset adoption": adopts("replicasets"),
   "replicationcontroller adoption": adopts("replicationcontrollers"),
+  async controllerrevisions(api, namespace) {
+    const info = infoOf("controllerrevisions");
+    await lifecycle(api, namespace, info);
+    await makeWorkload(api, namespace, "daemonsets");
+    const revisionsAre = (wanted: string) =>
+      eventually(`the revisions ${wanted}`, async () => {
+        const found = await items(api, namespace, "controllerrevisions", "?labelSelector=app=w");
+        return found.map(({ revision }) => revision).sort().join() === wanted;
+      });
+    await revisionsAre("1");
+    const patch = { spec: { template: { spec: { terminationGracePeriodSeconds: 1 } } } };
+    good(await api.call("PATCH", pathIn(infoOf("daemonsets"), namespace, "w"), patch, merge), 200, "patch");
+    await revisionsAre("1,2");
+  },
   "job indexes": jobEnds(indexed, [0, 0, 0], "Complete CompletionsReached", { completedIndexes: "0-2" }),
   "job fails by exit code": jobEnds({ ...indexed, podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes }] } }, [
     42,
   ], "Failed PodFailurePolicy"),
-  "job limit per index": jobEnds({ ...indexed, backoffLimitPerIndex: 0 }, [0, 1, 0], "Failed FailedIndexes", {
+  "job limit per index": jobEnds({ ...indexed, backoffLimitPerIndex: 1 }, [0, 1, 0], "Failed FailedIndexes", {
+    failed: 2,
+    succeeded: 2,
     completedIndexes: "0,2",
     failedIndexes: "1",
   }),
@@ -92,27 +108,43 @@ function adopts(resource: string): Check {
   };
 }
 
+/** Checks how a pod learns its index, and ends it with the exit code of that index. */
+async function endPod(
+  api: Api,
+  { metadata, spec, status: { phase } }: Loose,
+  exitCodes: readonly number[],
+): Promise<void> {
+  const index = metadata.annotations["batch.kubernetes.io/job-completion-index"];
+  assert.equal(spec.hostname, `w-${index}`);
+  const { valueFrom } = spec.containers[0].env.find(({ name }: Loose) => name === "JOB_COMPLETION_INDEX");
+  assert.match(valueFrom.fieldRef.fieldPath, /job-completion-index/);
+  const exitCode = exitCodes[index];
+  if (exitCode === undefined || phase !== "Pending") return;
+  const status = {
+    phase: exitCode === 0 ? "Succeeded" : "Failed",
+    containerStatuses: [{ name: "c", state: { terminated: { exitCode } } }],
+  };
+  good(
+    await api.call("PATCH", `${core(metadata.namespace)}/pods/${metadata.name}/status`, { status }, merge),
+    200,
+    "end",
+  );
+}
+
 /** @param exitCodes by index; pods beyond them never end @param end the last condition's type and reason */
 function jobEnds(spec: Loose, exitCodes: readonly number[], end: string, counts: Loose = {}): Check {
   return async (api, namespace) => {
     const template = { spec: pod("", { restartPolicy: "Never" }).spec };
     await create(api, namespace, infoOf("jobs"), { metadata: { name: "w" }, spec: { ...spec, template } });
     await count(api, namespace, "pods", 3);
-    for (const { metadata, spec } of await items(api, namespace, "pods")) {
-      const index = metadata.annotations["batch.kubernetes.io/job-completion-index"];
-      assert.equal(spec.hostname, `w-${index}`);
-      const exitCode = exitCodes[index];
-      if (exitCode === undefined) continue;
-      const status = {
-        phase: exitCode === 0 ? "Succeeded" : "Failed",
-        containerStatuses: [{ name: "c", state: { terminated: { exitCode } } }],
-      };
-      good(await api.call("PATCH", `${core(namespace)}/pods/${metadata.name}/status`, { status }, merge), 200, "end");
-    }
     const status = await eventually(end, async () => {
+      for (const each of await items(api, namespace, "pods")) await endPod(api, each, exitCodes);
       const [{ status }] = await items(api, namespace, "jobs");
       return status.conditions?.some(({ type, reason }: Loose) => `${type} ${reason}` === end) && status;
     });
+    const [type, reason] = end.split(" ");
+    const interim = type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget";
+    assert.partialDeepStrictEqual(status.conditions, [{ type: interim, status: "True", reason }]);
     assert.deepEqual(status, { ...status, ...counts });
   };
 }

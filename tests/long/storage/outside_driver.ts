@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { csiMetadataKeys } from "../../../api/csi.ts";
 import { run } from "../../e2e/harness.ts";
-import { claim, from, image, object, patient, pod, snapshot, type User } from "./user.ts";
+import { claim, from, image, object, patient, pod, snapshot, type User } from "../../e2e/storage_user.ts";
 
 const driver = "io.kubernetes.storage.mock";
 

@@ -1,6 +1,6 @@
 /** These tests cover the other features that need volumes and real containers. */
 import assert from "node:assert/strict";
-import { image, object, pod, type User } from "./user.ts";
+import { image, object, pod, type User } from "../../e2e/storage_user.ts";
 
 export async function useCertificate(user: User): Promise<void> {
   const { test } = user;

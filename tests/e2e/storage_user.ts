@@ -1,5 +1,5 @@
-import { snapshotGroup } from "../../../api/snapshots.ts";
-import type { TestHome } from "../../e2e/harness.ts";
+import { snapshotGroup } from "../../api/snapshots.ts";
+import type { TestHome } from "./harness.ts";
 
 export const image = "shop/tools:1";
 /** Pods are to outlast their kubelet, however long a busy machine takes to start the next. */

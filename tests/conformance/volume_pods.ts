@@ -1,13 +1,8 @@
 import assert from "node:assert/strict";
-import { equalJson } from "../../../api/json_value.ts";
-import { parseInteger } from "../../../api/quantity.ts";
-import {
-  resources,
-  securityContexts,
-  type VolumeBehaviour,
-  volumeBehaviours,
-} from "../../conformance/volume_behaviours.ts";
-import { image, object, patient, type User } from "./user.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { parseInteger } from "../../api/quantity.ts";
+import { resources, securityContexts, type VolumeBehaviour, volumeBehaviours } from "./volume_behaviours.ts";
+import { image, object, patient, type User } from "../e2e/storage_user.ts";
 
 type Numbered = VolumeBehaviour & { readonly id: number };
 
@@ -44,8 +39,15 @@ async function observe(user: User, all: readonly Numbered[]): Promise<Record<str
   return seen;
 }
 
-/** Checks every behaviour and makes the changes. @return waits for them to show, which takes the kubelet a minute */
-export async function checkVolumeBehaviours(user: User): Promise<() => Promise<void>> {
+/**
+ * Checks every behaviour and makes the changes.
+ * @param compare gets the outputs by name, before and after the changes
+ * @return waits for the changes to show, which takes the kubelet a minute
+ */
+export async function checkVolumeBehaviours(
+  user: User,
+  compare: (seen: Record<string, string>, wanted: Record<string, string | undefined>) => void = assert.deepEqual,
+): Promise<() => Promise<void>> {
   const { test } = user;
   const { cpu, memory } = JSON.parse(await user.field(`node/${nodeName}`, ".status.allocatable"));
   const all = volumeBehaviours({ cpu: parseInteger(cpu), memory: parseInteger(memory) }).map((each, id) => ({
@@ -62,7 +64,7 @@ export async function checkVolumeBehaviours(user: User): Promise<() => Promise<v
   for (const { pod, id, beside } of all) {
     if (beside !== undefined) await user.sh(pod, `cd /v/${id}; ${beside}`, "other");
   }
-  assert.deepEqual(await observe(user, all), Object.fromEntries(all.map(({ name, prints }) => [name, prints])));
+  compare(await observe(user, all), Object.fromEntries(all.map(({ name, prints }) => [name, prints])));
   await user.apply(...dataOf("changed", "new"), ...dataOf("created", "new"));
   await test.ok("delete", "configmap,secret", "deleted");
   for (const verb of ["label", "annotate"]) await test.ok(verb, "pod", "relabelled", "key=new", "--overwrite");
@@ -72,6 +74,6 @@ export async function checkVolumeBehaviours(user: User): Promise<() => Promise<v
     for (let tries = 0; tries < 90 && !equalJson(await observe(user, changing), wanted); tries++) {
       await new Promise((resolve) => setTimeout(resolve, 2_000));
     }
-    assert.deepEqual(await observe(user, changing), wanted);
+    compare(await observe(user, changing), wanted);
   };
 }
