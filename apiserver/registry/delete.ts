@@ -7,13 +7,19 @@ import { limits } from "../limits.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
 import { sideWritesForRemoval } from "./allocations.ts";
 import type { ReadDeps, WriteContext, WriteResult } from "./context.ts";
-import { type DeleteOptions, deletionStep, podGraceSeconds, policyDefaultingToOrphan } from "./deletion.ts";
+import {
+  type DeleteOptions,
+  deletionStep,
+  isReadyForRemoval,
+  podGraceSeconds,
+  policyDefaultingToOrphan,
+} from "./deletion.ts";
 import { list, type Page } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
 import { mismatchText, unmetPrecondition } from "./preconditions.ts";
 import type { Selection } from "./selection.ts";
 import type { Strategy } from "./strategy.ts";
-import { modifyWithRetry, type WriteIntent } from "./write.ts";
+import { type Modification, modifyWithRetry, type WriteIntent } from "./write.ts";
 import type { WriteDeps } from "./writing.ts";
 
 export type DeleteResult =
@@ -54,7 +60,8 @@ export async function removeAdmitted(
 ): Promise<DeleteResult> {
   warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
-  const writeResult = await modifyWithRetry(registry, context, {
+  let isMarked = false;
+  let writeResult = await modifyWithRetry(registry, context, {
     strategy,
     namespace,
     name,
@@ -65,14 +72,42 @@ export async function removeAdmitted(
         ? nextForNamespace(registry, object, options)
         : nextFor(registry, strategy, object, options);
       removed = next.kind === "remove" ? object : null;
-      return next;
+      isMarked = next.kind === "remove" && !context.dryRun && isMarkedBeforeRemoval(strategy, object);
+      return isMarked && next.kind === "remove" ? { kind: "mark", object: next.object } : next;
     },
   });
+  if (isMarked) writeResult = await removeMarked(registry, context, { strategy, namespace, name }) ?? writeResult;
   if (removed === null || strategy.returnsDeleted) {
     return { kind: "object", written: writeResult, isGone: removed !== null };
   }
   const uid = (removed as KubeObject).metadata?.uid ?? "";
   return { kind: "status", status: deletedStatus(strategy.info, name, uid) };
+}
+
+/**
+ * Removes a pod after a write has set its grace period to 0. As upstream, these are two writes, so that watchers see the
+ * grace period, also in the DELETED event. Returns null if another request has removed the pod in between.
+ */
+async function removeMarked(
+  registry: WriteDeps,
+  context: WriteContext,
+  target: Omit<Modification, "next">,
+): Promise<WriteResult | null> {
+  return await modifyWithRetry(registry, context, {
+    ...target,
+    next({ object }) {
+      if (object === null || !isReadyForRemoval(object)) throw notFound(pods, target.name);
+      return { kind: "remove", object };
+    },
+  }).catch((error) => isNotFound(error) ? null : Promise.reject(error));
+}
+
+function isMarkedBeforeRemoval({ info }: Strategy, { metadata }: KubeObject): boolean {
+  return info === pods && metadata?.deletionGracePeriodSeconds !== 0;
+}
+
+function isNotFound(error: unknown): boolean {
+  return error instanceof ApiError && error.reason === "NotFound";
 }
 
 function warnOfOrphans({ warnings }: WriteContext, { orphans }: Strategy, options: DeleteOptions): void {
@@ -89,7 +124,7 @@ function nextFor(registry: WriteDeps, strategy: Strategy, object: KubeObject, op
   const step = deletionStep(object, options, grace, registry.clock.now());
   switch (step.kind) {
     case "remove": {
-      const last = strategy.info === pods ? removedPod(object, registry.clock.now()) : object;
+      const last = isMarkedBeforeRemoval(strategy, object) ? removedPod(object, registry.clock.now()) : object;
       return { kind: "remove", object: last, side: sideWritesForRemoval(strategy, object) };
     }
     case "mark":
@@ -115,9 +150,10 @@ function nextForNamespace(registry: WriteDeps, object: KubeObject, options: Dele
   return { kind: "put", object: Object.assign({}, marked, { status }) };
 }
 
-/** Returns the pod with deletion fields set, as upstream responds even for an immediate delete. */
+/** Returns the pod as an immediate deletion leaves it. The deletion has replaced the finalizers that it may have had. */
 function removedPod(pod: KubeObject, now: number): KubeObject {
   const meta = { ...pod.metadata, deletionTimestamp: formatTime(now), deletionGracePeriodSeconds: 0 };
+  delete meta.finalizers;
   if (pod.metadata?.deletionTimestamp === undefined && meta.generation !== undefined) meta.generation++;
   return { ...pod, metadata: meta };
 }
@@ -157,7 +193,7 @@ export async function removeCollection(
     );
     for (const outcome of outcomes) {
       if (outcome.status === "fulfilled") objects.push(outcome.value);
-      else if (!(outcome.reason instanceof ApiError) || outcome.reason.reason !== "NotFound") throw outcome.reason;
+      else if (!isNotFound(outcome.reason)) throw outcome.reason;
     }
   }
   return { ...page, objects };

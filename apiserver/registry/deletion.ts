@@ -60,7 +60,7 @@ export function deletionStep(
 ): DeletionStep {
   const meta: ObjectMeta = { ...object.metadata };
   const finalizers = deletionFinalizers(meta.finalizers ?? [], options.propagationPolicy);
-  if (meta.deletionTimestamp !== undefined) return repeatedDeleteStep(object, meta, finalizers, options, graceSeconds);
+  if (meta.deletionTimestamp !== undefined) return repeatedDeleteStep(object, meta, finalizers, options);
   if (graceSeconds === 0 && finalizers.length === 0) return { kind: "remove" };
   meta.deletionTimestamp = formatTime(now + durationMs(graceSeconds));
   meta.deletionGracePeriodSeconds = graceSeconds;
@@ -71,17 +71,18 @@ export function deletionStep(
   return { kind: "mark", object: { ...object, metadata: meta } };
 }
 
-/** Handles a DELETE of a terminating object, which can shorten the grace period or change finalizers. */
+/** Handles a DELETE of a terminating object, which can change finalizers only if it shortens the grace period or has none. */
 function repeatedDeleteStep(
   object: KubeObject,
   meta: ObjectMeta,
   finalizers: readonly string[],
   options: DeleteOptions,
-  graceSeconds: number,
 ): DeletionStep {
   const before = meta.deletionGracePeriodSeconds ?? 0;
-  const shortensGrace = before > 0 && graceSeconds < before &&
-    (options.gracePeriodSeconds !== undefined || graceSeconds === 0);
+  const asked = options.gracePeriodSeconds ?? before;
+  const graceSeconds = asked < 0 ? 1 : asked;
+  const shortensGrace = graceSeconds < before;
+  if (before > 0 && !shortensGrace) return { kind: "pending" };
   const after = shortensGrace ? graceSeconds : before;
   if (after === 0 && finalizers.length === 0) return { kind: "remove" };
   const changed = finalizers.join() !== (meta.finalizers ?? []).join();

@@ -28,6 +28,8 @@ export interface CurrentState {
 
 export type WriteIntent =
   | { readonly kind: "put"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
+  /** Stores an object that is ready for removal, which `put` would remove. */
+  | { readonly kind: "mark"; readonly object: KubeObject; readonly side?: undefined }
   | { readonly kind: "remove"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
   | { readonly kind: "keep" };
 
@@ -187,7 +189,7 @@ async function tryWrite(
   }
   const { object } = next;
   const sideWrites = next.side ?? [];
-  const remove = next.kind === "remove" || isReadyForRemoval(object);
+  const remove = next.kind === "remove" || (next.kind === "put" && isReadyForRemoval(object));
   const isUnchanged = current.outdated !== true && current.object !== null && equalJson(object, current.object);
   if (!remove && sideWrites.length === 0 && isUnchanged && !registry.store.isStale(key)) {
     return { kind: "written", written: writtenResult(strategy, object, current.revision) };

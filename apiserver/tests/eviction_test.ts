@@ -163,3 +163,27 @@ Deno.test("eviction in a terminating namespace is 403 with cause NamespaceTermin
     verbs: ["create"],
   });
 });
+
+Deno.test("a watcher sees a pod that is deleted by force marked with a grace of 0, and then deleted", async () => {
+  await using server = await withAccount();
+  await runningPod(server, "p");
+  const watch = await server.watch(`${pods}?watch=true`);
+  await watch.next();
+  await server.delete(`${pods}/p`, { gracePeriodSeconds: 0 });
+  for (const wanted of ["MODIFIED", "DELETED"]) {
+    const { type, object: { metadata } } = await watch.next();
+    assert.deepEqual([type, metadata.deletionGracePeriodSeconds, "deletionTimestamp" in metadata], [wanted, 0, true]);
+  }
+  await watch.cancel();
+});
+
+Deno.test("deleting a pod again within its grace period changes nothing, unless it asks for a shorter one", async () => {
+  await using server = await withAccount();
+  await runningPod(server, "p");
+  await server.delete(`${pods}/p`);
+  const before = (await server.patch(`${pods}/p/status`, { status: { phase: "Failed" } })).body;
+  await server.delete(`${pods}/p`, { propagationPolicy: "Foreground" });
+  assert.deepEqual((await server.get(`${pods}/p`)).body, before);
+  const { metadata } = (await server.delete(`${pods}/p`, { propagationPolicy: "Orphan", gracePeriodSeconds: 5 })).body;
+  assert.deepEqual([metadata.deletionGracePeriodSeconds, metadata.finalizers], [5, ["orphan"]]);
+});

@@ -312,7 +312,7 @@ Deno.test("a pod watch with a spec.nodeName selector gets ADDED when a pod is bo
   assert.deepEqual(await mine.names(1), ["ADDED p"]);
   assert.deepEqual(await unbound.names(4), ["ADDED p", "DELETED p", "ADDED q", "DELETED q"]);
   await server.delete(`${pods}/p`, { gracePeriodSeconds: 0 });
-  assert.deepEqual(await mine.names(1), ["DELETED p"]);
+  assert.deepEqual(await mine.names(2), ["MODIFIED p", "DELETED p"]);
   await mine.cancel();
   await unbound.cancel();
 });
