@@ -18,13 +18,18 @@ export function streamOverWebSocket(exchange: Exchange, response: Response, fram
   const { context: { upgradeBytes }, request: { headers } } = exchange;
   const isUpgradeRequested = headers.get("upgrade")?.toLowerCase() === "websocket" && upgradeBytes !== undefined;
   if (!isUpgradeRequested || !response.ok) return response;
+  const refusal = (message: string) => {
+    void response.body?.cancel();
+    return badRequest(message);
+  };
+  if (!headers.has("sec-websocket-key")) throw refusal("missing Sec-WebSocket-Key");
+  if ((headers.get("sec-websocket-version") ?? "13") !== "13") throw refusal("missing or bad WebSocket Version");
   const clientProtocols = offeredProtocols(headers).filter((name) => name !== "");
   const protocol = framing === "lines"
     ? clientProtocols[0]
     : clientProtocols.find((name) => byteProtocols.includes(name));
   if (protocol === undefined && clientProtocols.length > 0) {
-    void response.body?.cancel();
-    throw badRequest(`requested protocols are not supported: client supports [${clientProtocols.join(" ")}]`);
+    throw refusal(`requested protocols are not supported: client supports [${clientProtocols.join(" ")}]`);
   }
   const { response: switched, connection } = upgradeBytes(acceptHeaders(headers, protocol));
   void pipeToSocket(response.body, new ServerWebSocket(connection), framing, protocol === "base64.binary.k8s.io");

@@ -25,8 +25,9 @@ export async function handleProxy(
   request: ResourceRequest,
 ): Promise<Response> {
   const { method, headers } = exchange.request;
+  const isUpgrade = headers.has("upgrade");
   // Redirect to add a trailing slash, so that relative links resolve under the proxy path.
-  if (request.tail === "" && (method === "GET" || method === "HEAD")) {
+  if (request.tail === "" && !isUpgrade && (method === "GET" || method === "HEAD")) {
     const location = `${exchange.url.pathname}/${exchange.url.search}`;
     return new Response(null, { status: 301, headers: { location } });
   }
@@ -34,9 +35,14 @@ export async function handleProxy(
   const path = request.tail === "" ? "/" : request.tail;
   const url = `${backend.base}${path}${exchange.url.search}`;
   const prefix = exchange.url.pathname.slice(0, exchange.url.pathname.length - request.tail.length);
-  const outgoingHeaders = requestHeaders(exchange, prefix);
-  if (headers.has("upgrade") && canProxyUpgrade(exchange, backend.client)) {
-    return await proxyUpgrade(registry, exchange, backend.client, url, { more: outgoingHeaders });
+  const outgoingHeaders = requestHeaders(exchange, prefix + path);
+  if (isUpgrade && canProxyUpgrade(exchange, backend.client)) {
+    const extensions = headers.get("sec-websocket-extensions");
+    if (extensions !== null) outgoingHeaders.set("sec-websocket-extensions", extensions);
+    return await proxyUpgrade(registry, exchange, backend.client, url, {
+      more: outgoingHeaders,
+      relay: responseHeaders,
+    });
   }
   const slot = reserveLongRunningSlot(registry);
   try {
@@ -56,26 +62,36 @@ export async function handleProxy(
   }
 }
 
-function requestHeaders({ request, context, url }: Exchange, prefix: string): Headers {
+function requestHeaders({ request, context, url }: Exchange, path: string): Headers {
   const headers = new Headers();
+  const hopByHop = (request.headers.get("connection") ?? "").toLowerCase().split(/\s*,\s*/);
   for (const [name, value] of request.headers) {
     if (
-      !strippedHeaders.has(name) && !name.startsWith("impersonate-") && !name.startsWith("x-remote-") &&
+      !strippedHeaders.has(name) && !hopByHop.includes(name) && !name.startsWith("impersonate-") &&
+      !name.startsWith("x-remote-") &&
       !name.startsWith("sec-websocket-")
     ) {
       headers.append(name, value);
     }
   }
-  headers.set("x-forwarded-for", context.remoteAddress);
+  headers.append("x-forwarded-for", context.remoteAddress);
   headers.set("x-forwarded-host", request.headers.get("host") ?? url.host);
   headers.set("x-forwarded-proto", "https");
-  headers.set("x-forwarded-uri", prefix + url.pathname.slice(prefix.length));
+  headers.set("x-forwarded-uri", path);
   return headers;
 }
 
+/** Returns the backend's headers for the client. A backend must not open the apiserver's origin to other sites. */
+function responseHeaders(received: Headers): Headers {
+  return new Headers(
+    [...received].filter(([name]) => !strippedHeaders.has(name) && !name.startsWith("access-control-allow-")),
+  );
+}
+
 function relayResponse(answer: Response, backend: Backend, proxy: ProxyLocation, ended: () => void): Response {
-  const headers = new Headers();
-  for (const [name, value] of answer.headers) if (!strippedHeaders.has(name)) headers.append(name, value);
+  const headers = responseHeaders(answer.headers);
+  const caching = headers.get("cache-control");
+  if (caching !== null) headers.set("cache-control", `no-cache, private, ${caching}`);
   if (!backend.keepsEncoding) headers.delete("content-encoding");
   const location = headers.get("location");
   if (location !== null) headers.set("location", rewriteUrl(location, proxy));

@@ -47,11 +47,14 @@ export async function findBackend(
   request: ResourceRequest,
 ): Promise<Backend> {
   const target = parseTarget(request.name, request.info.singular);
-  if (request.info === nodes) return await nodeBackend(registry, deps, target);
+  let at: string;
+  if (request.info === nodes) {
+    const { address } = await findKubelet(registry, target.name);
+    at = target.port === "" ? address : address.replace(/:\d+$/, `:${numberOf(target.port)}`);
+    // Only the kubelet's own port gets the apiserver's credentials.
+    if (at === address) return { base: `https://${at}`, client: kubeletClient(deps) };
+  } else at = await (request.info === pods ? podAddress : serviceAddress)(registry, request.namespace, target);
   if (deps.backends === undefined) throw unavailable("this apiserver has no connection to pods");
-  const at = request.info === pods
-    ? await podAddress(registry, request.namespace, target)
-    : await serviceAddress(registry, request.namespace, target);
   const base = `${target.scheme}://${at}`;
   if (target.scheme === "http") return { base, client: deps.backends };
   return { base, client: unverifiedClient(deps), keepsEncoding: true };
@@ -77,12 +80,6 @@ function unverifiedClient({ callHttps, upgradeHttps }: ServerDeps): Backend["cli
 
 function unavailable(message: string): ApiError {
   return new ApiError(failure("ServiceUnavailable", message));
-}
-
-async function nodeBackend(registry: ServiceLookup, deps: ServerDeps, { name, port }: Target): Promise<Backend> {
-  const { address: at } = await findKubelet(registry, name);
-  const base = port === "" ? `https://${at}` : `https://${at.replace(/:\d+$/, `:${numberOf(port)}`)}`;
-  return { base, client: kubeletClient(deps) };
 }
 
 function numberOf(port: string): number {
@@ -121,7 +118,11 @@ async function serviceAddress(registry: ServiceLookup, namespace: string, { name
   const found = port === ""
     ? declared.length === 1 ? declared[0] : undefined
     : declared.find((each) => each["name"] === port || String(each["port"]) === port);
-  if (found === undefined) throw unavailable(`no service port ${JSON.stringify(port)} found for service "${name}"`);
+  if (found === undefined && /^\d+$/.test(port)) {
+    throw unavailable(`no service port ${port} found for service "${name}"`);
+  }
+  const noEndpoints = () => unavailable(`no endpoints available for service "${name}${port === "" ? "" : `:${port}`}"`);
+  if (found === undefined) throw noEndpoints();
   const portName = text(found["name"]);
   const addresses: string[] = [];
   for (const slice of registry.strategy(endpointSlices).cache.list(namespace)) {
@@ -129,7 +130,7 @@ async function serviceAddress(registry: ServiceLookup, namespace: string, { name
     addresses.push(...readyAddresses(registry, parseCached(slice), portName));
   }
   const chosen = addresses[registry.random.int(Math.max(1, addresses.length))];
-  if (chosen === undefined) throw unavailable(`no endpoints available for service "${name}"`);
+  if (chosen === undefined) throw noEndpoints();
   return chosen;
 }
 

@@ -30,11 +30,18 @@ function pickHeaders(headers: Headers, names: readonly string[]): Headers {
   return picked;
 }
 
+interface UpgradeOptions {
+  /** Extra headers for the backend. */
+  readonly more?: Headers;
+  /** The streams to open over SPDY if the backend rejects the WebSocket subprotocol. */
+  readonly translate?: readonly StreamType[];
+  /** Selects further headers of the backend for the client. With it, a rejection is relayed rather than made a Status. */
+  readonly relay?: (headers: Headers) => Headers;
+}
+
 /**
  * Forwards an upgrade request (SPDY or WebSocket) to a backend and splices the two connections. The backend is
  * contacted first, so that its rejection can be returned as an HTTP error.
- * @param options.more extra headers for the backend
- * @param options.translate the streams to open over SPDY if the backend rejects the WebSocket subprotocol
  * @throws ApiError
  */
 export async function proxyUpgrade(
@@ -42,7 +49,7 @@ export async function proxyUpgrade(
   exchange: Exchange,
   client: Pick<HttpClient, "upgrade">,
   url: string,
-  { more = new Headers(), translate }: { readonly more?: Headers; readonly translate?: readonly StreamType[] } = {},
+  { more = new Headers(), translate, relay }: UpgradeOptions = {},
 ): Promise<Response> {
   const { upgradeBytes } = exchange.context;
   if (upgradeBytes === undefined || client.upgrade === undefined) {
@@ -59,15 +66,26 @@ export async function proxyUpgrade(
     if (streams !== undefined) {
       upgraded = await requestUpgrade(registry, client, url, "POST", new Headers(spdyHandshake));
     }
+    const relayed = relay?.(upgraded.headers) ??
+      pickHeaders(upgraded.headers, upgraded.status === 403 ? ["content-type"] : []);
     if (upgraded.connection === null) {
-      throw await kubeletFailure(new Response(upgraded.text, { status: Math.max(200, upgraded.status) }));
+      const status = Math.max(200, upgraded.status);
+      const rejection = new Response([204, 205, 304].includes(status) ? null : upgraded.text, {
+        status,
+        headers: relayed,
+      });
+      // A kubelet's 403 is relayed too, since it is about the client's subprotocols.
+      if (relay === undefined && status !== 403) throw await kubeletFailure(rejection);
+      slot.release();
+      return rejection;
     }
     if (streams !== undefined) {
       const { response, connection } = upgradeBytes(acceptHeaders(exchange.request.headers, "v5.channel.k8s.io"));
       void bridgeWebSocketToSpdy(new ServerWebSocket(connection), upgraded.connection, streams).finally(slot.release);
       return response;
     }
-    const { response, connection } = upgradeBytes(pickHeaders(upgraded.headers, returnedHeaders));
+    for (const [name, value] of pickHeaders(upgraded.headers, returnedHeaders)) relayed.set(name, value);
+    const { response, connection } = upgradeBytes(relayed);
     const options = { bufferBytes: limits.spliceBytes, until: "either" } as const;
     void splice(connection, upgraded.connection, options).finally(slot.release);
     return response;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { HttpsCall } from "../../platform/mod.ts";
+import type { HttpClient, HttpsCall } from "../../platform/mod.ts";
 import { rewriteHtml, rewriteUrl } from "../subresources/proxy_links.ts";
-import { start } from "../testing.ts";
+import { start, type TestServer } from "../testing.ts";
 
 const location = { prefix: "/p/proxy", backendHost: "pod:80", host: "api:6443" };
 
@@ -42,4 +42,45 @@ Deno.test("pods/proxy skips TLS verification of the pod, and rewrites links only
     true,
     undefined,
   ]);
+});
+
+/** Starts a server with a node, whose other ports only `backends` reaches. */
+async function withNode(backends: Partial<HttpClient>): Promise<TestServer> {
+  const unused = () => Promise.reject(new Error("this client is not expected"));
+  const client = { fetch: unused, webSocket: unused, close() {} };
+  const server = await start({ kubelets: client, backends: { ...client, ...backends } });
+  const addresses = [{ type: "InternalIP", address: "127.0.0.9" }];
+  const status = { addresses, daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } };
+  await server.post("/api/v1/nodes", { metadata: { name: "n" }, status });
+  return server;
+}
+
+Deno.test("nodes/proxy reaches another port by HTTP, and drops hop-by-hop and CORS headers", async () => {
+  await using server = await withNode({
+    async fetch(url, init) {
+      const seen = new Headers(init?.headers);
+      const headers = { "access-control-allow-origin": "*", "cache-control": "max-age=5" };
+      return Response.json([url, seen.get("x-own"), seen.get("x-forwarded-for")], { headers });
+    },
+  });
+  const { body, headers } = await server.get("/api/v1/nodes/n:9100/proxy/metrics", {
+    headers: { connection: "X-Own", "x-own": "a", "x-forwarded-for": "192.0.2.1" },
+  });
+  assert.deepEqual(body, ["http://127.0.0.9:9100/metrics", null, "192.0.2.1, 127.0.0.1"]);
+  assert.equal(headers.get("access-control-allow-origin"), null);
+  assert.equal(headers.get("cache-control"), "no-cache, private, max-age=5");
+});
+
+Deno.test("the proxy forwards an upgrade without a redirect, and relays the backend's refusal", async () => {
+  await using server = await withNode({
+    async upgrade(_, { headers }) {
+      const text = `no ${new Headers(headers).get("sec-websocket-extensions")}`;
+      return { status: 401, headers: new Headers({ "www-authenticate": "Basic" }), connection: null, text };
+    },
+  });
+  const { code, body, headers } = await server.get("/api/v1/nodes/n:9100/proxy", {
+    headers: { connection: "Upgrade", upgrade: "websocket", "sec-websocket-extensions": "permessage-deflate" },
+    upgradeBytes: () => assert.fail("the backend has refused"),
+  });
+  assert.deepEqual([code, body, headers.get("www-authenticate")], [401, "no permessage-deflate", "Basic"]);
 });

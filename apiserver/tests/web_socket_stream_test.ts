@@ -65,3 +65,14 @@ Deno.test("a pod log over a WebSocket is sent as bytes, or as base64 on request"
   assert.equal(atob(fromUtf8((await base64.client.next())?.data ?? new Uint8Array())), "one\ntwo\n");
   assert.equal((await open(server, log, "chat")).answer.status, 400);
 });
+
+Deno.test("a watch refuses a WebSocket handshake without a key, or of another version", async () => {
+  await using server = await start();
+  for (const more of [{}, { "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==", "sec-websocket-version": "12" }]) {
+    const { code } = await server.get(`${maps}?watch=true`, {
+      headers: { upgrade: "websocket", connection: "Upgrade", ...more },
+      upgradeBytes: () => assert.fail("the handshake is invalid"),
+    });
+    assert.equal(code, 400);
+  }
+});
