@@ -1,6 +1,6 @@
 import { findCondition } from "../../api/conditions.ts";
 import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/types.ts";
-import { isPodActive, isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
+import { isPodActive, isPodReady, tolerates } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import { type Action, type Decision, eventsFor, makeDecision, minDelay, type PendingEvent } from "./action.ts";
@@ -192,7 +192,7 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
   const actions: Action[] = [];
   let requeueAfterMs: number | undefined;
   for (const pod of all) {
-    if (pod.metadata?.deletionTimestamp !== undefined || isPodTerminal(pod)) continue;
+    if (pod.metadata?.deletionTimestamp !== undefined) continue;
     const remainingMs = Math.min(
       ...taints.map((taint) =>
         toleratedMs(taint, pod.spec?.tolerations ?? [], timers) - (taintedForMs.get(taintText(taint)) ?? 0)

@@ -114,8 +114,8 @@ Deno.test("reconcileNode() evicts after podEvictionMs without a toleration, afte
   assert.deepEqual(deleted(after(500).actions), []);
   assert.equal(after(500).requeueAfterMs, 500);
   assert.deepEqual(deleted(after(1000).actions), ["short"]);
-  assert.deepEqual(deleted(after(2000).actions), ["plain", "short"]);
-  assert.deepEqual(deleted(after(300_000).actions), ["plain", "short", "long"]);
+  assert.deepEqual(deleted(after(2000).actions), ["plain", "short", "finished"]);
+  assert.deepEqual(deleted(after(300_000).actions), ["plain", "short", "long", "finished"]);
   assert.deepEqual(deleted(reconcile({ ...view, taintedForMs: taintedFor(9e9), evictionHeld: true }).actions), []);
 });
 
