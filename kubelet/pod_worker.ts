@@ -1,6 +1,6 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Pod, PodStatus } from "../api/gen/types.ts";
-import { allContainers, isPodTerminal, isStaticPod } from "../api/pods.ts";
+import { allContainers, isPodTerminal, isStaticPod, podCondition } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { nextDelayMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
@@ -9,7 +9,7 @@ import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { minimumGraceSeconds, recordStartFailure, recordStartSuccess, step } from "./core/lifecycle.ts";
 import { currentSandbox, latestInstance } from "./core/containers.ts";
-import { recordResizeResult, resizeMessage, withAllocatedResources } from "./core/resize.ts";
+import { recordResizeResult, recoverAllocated, resizeMessage, withAllocatedResources } from "./core/resize.ts";
 import {
   createPodWorkerState,
   type Effect,
@@ -116,8 +116,12 @@ export class PodWorker {
    */
   get admitted(): Readonly<Pod> | null {
     if (this.#isRejected || isPodTerminal(this.#pod) || (this.#isDeleted && !isStaticPod(this.#pod))) return null;
-    if (this.#state.resize.pending === null) return this.#pod;
-    return withAllocatedResources(this.#pod, this.#state);
+    if (this.#state.resize.pending !== null) return withAllocatedResources(this.#pod, this.#state);
+    if (this.#state.allocated.size > 0 || podCondition(this.#pod, "PodResizePending") === undefined) return this.#pod;
+    // Before its first step, a restarted kubelet knows only from the status that a resize was not granted.
+    const recovered = createPodWorkerState(0);
+    recoverAllocated(this.#pod, recovered);
+    return withAllocatedResources(this.#pod, recovered);
   }
 
   /** Rejects the pod at admission, which makes it Failed. */

@@ -235,3 +235,15 @@ for (const isRestored of [false, true]) {
     deepEqual([starts, instanceOf(node, "c")], [["c/1"], ["Running", "i:2", 1, true]]);
   });
 }
+
+Deno.test("a restarted kubelet admits a new pod beside one whose resize is infeasible", async () => {
+  using node = new TestNode();
+  const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });
+  node.put(podOf("resized", requesting("1")));
+  await node.pass(1_000);
+  node.put(podOf("resized", requesting("9"), { status: node.pods.get("resized")?.status }));
+  await node.pass(1_000);
+  node.restartKubelet(() => node.pods.set("new", podOf("new", requesting("3"))));
+  await node.pass(1_000);
+  deepEqual(await node.running("new"), ["c"]);
+});
