@@ -7,10 +7,11 @@ import { defaultFeatures } from "../api/versions/mod.ts";
 import type { RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { createWorld } from "../platform/sim/mod.ts";
+import type { EvictionConfig } from "./eviction/eviction_manager.ts";
 import type { HandlerDeps } from "./handlers.ts";
 import { podHandlers, timingsOf } from "./kubelet.ts";
 import { kubeletMetrics } from "./metrics.ts";
-import { NodeAgent, type NodeAgentConfig, type PodObject } from "./node_agent.ts";
+import { NodeAgent, type NodeAgentConfig, type NodeAgentDeps, type PodObject } from "./node_agent.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import type { RuntimeContainer } from "./runtime/types.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
@@ -21,7 +22,7 @@ export function podOf(name: string, spec: object = {}, more: object = {}): PodOb
 }
 
 /** A hollow runtime that reports its starts, and whose containers of the image `stubborn` ignore SIGTERM. */
-class TestRuntime extends HollowRuntime {
+export class TestRuntime extends HollowRuntime {
   onStart: (container: RuntimeContainer, others: readonly RuntimeContainer[]) => void = () => {};
   readonly #platform: Platform;
 
@@ -44,7 +45,7 @@ class TestRuntime extends HollowRuntime {
   }
 }
 
-const capacity = { cpu: "4", memory: "4Gi", pods: "110" };
+const capacity = { cpu: "4", memory: "4Gi", "ephemeral-storage": "1Gi", pods: "110" };
 const config: NodeAgentConfig = {
   features: defaultFeatures,
   node: {
@@ -63,6 +64,32 @@ const config: NodeAgentConfig = {
   seccompDirectory: "",
   eviction: null,
 };
+
+interface TestAgentParts extends Pick<NodeAgentDeps, "client" | "runtime" | "metrics"> {
+  /** Decides the outcome of a TCP probe. */
+  readonly accepts: (port: number) => boolean;
+  readonly eviction?: EvictionConfig;
+  readonly observe?: NodeAgentDeps["observe"];
+}
+
+/** Returns the agent of a node that is called `node` and has four CPUs. */
+export function createTestAgent(platform: Platform, { accepts, eviction, ...parts }: TestAgentParts): NodeAgent {
+  const dial = async (address: string) => {
+    if (!accepts(Number(address.split(":").at(-1)))) throw new Error("connection refused");
+    return { close() {} };
+  };
+  return new NodeAgent({ ...config, eviction: eviction ?? null }, {
+    ...platform,
+    // TCP probes and sleep hooks use no other handler.
+    handlers: { timers: platform.timers, streams: { dial } } as unknown as HandlerDeps,
+    volumes: createSimulatedVolumes(parts.client),
+    files: null,
+    observe: () => Promise.resolve(new Map()),
+    space: null,
+    services: () => [],
+    ...parts,
+  });
+}
 
 export class TestNode {
   readonly #world = createWorld({ seed: 1 });
@@ -134,28 +161,14 @@ export class TestNode {
       const [{ name }, , { status }] = rest as [{ name: string }, string, { status: PodStatus }];
       return this.#patchStatus(name, status);
     };
-    // The agent uses no other verb, and TCP probes and sleep hooks no other handler.
+    // The agent uses no other verb.
     const client = {
       create: record("create"),
       patch: record("patch"),
       delete: record("delete"),
     } as unknown as RestClient;
-    const dial = async (address: string) => {
-      if (!this.accepts(Number(address.split(":").at(-1)))) throw new Error("connection refused");
-      return { close() {} };
-    };
-    return new NodeAgent(config, {
-      ...platform,
-      client,
-      metrics: this.#metrics,
-      runtime,
-      handlers: { timers: platform.timers, streams: { dial } } as unknown as HandlerDeps,
-      volumes: createSimulatedVolumes(client),
-      files: null,
-      observe: () => Promise.resolve(new Map()),
-      space: null,
-      services: () => [],
-    });
+    const accepts = (port: number) => this.accepts(port);
+    return createTestAgent(platform, { client, runtime, metrics: this.#metrics, accepts });
   }
 
   #patchStatus(name: string, patch: PodStatus): PodObject {

@@ -2,7 +2,8 @@
  * `deno task sim --cluster --seeds N [--from S]` runs N seeds of the whole cluster, `--controllers` of the controllers under
  * faults, `--bad-objects` of a cluster that holds invalid objects, `--cluster --operations` of one that is scaled, joined and
  * upgraded, `--cluster --machines` of one that loses whole machines, `--cluster --federation` of a hub and three members;
- * `--cluster --federation --users` of one whose users delete, orphan and edit at random; `--seed S` runs one with its log.
+ * `--cluster --federation --users` of one whose users delete, orphan and edit at random; `--pods` of the pods of one
+ * node under faults; `--seed S` runs one with its log.
  */
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
@@ -10,6 +11,7 @@ import { runFederationSeed } from "./federation/run.ts";
 import { runUsersSeed } from "./federation/users_run.ts";
 import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
+import { PodsFailure, runPodsSeed } from "./pods/run.ts";
 import { ControllersFailure, runControllersSeed } from "./controllers/run.ts";
 
 interface Arguments {
@@ -24,9 +26,10 @@ function parse(args: readonly string[]): Arguments {
   for (let i = 0; i < args.length; i++) {
     const [name = "", inline] = (args[i] ?? "").split("=");
     if (
-      ["--cluster", "--controllers", "--bad-objects", "--operations", "--machines", "--federation", "--users"].includes(
-        name,
-      )
+      ["--cluster", "--controllers", "--bad-objects", "--operations", "--machines", "--federation", "--users", "--pods"]
+        .includes(
+          name,
+        )
     ) {
       continue;
     }
@@ -39,6 +42,8 @@ function parse(args: readonly string[]): Arguments {
   return {
     run: args.includes("--controllers")
       ? runControllersSeed
+      : args.includes("--pods")
+      ? runPodsSeed
       : args.includes("--bad-objects")
       ? runBadObjectsSeed
       : args.includes("--operations")
@@ -57,7 +62,7 @@ function parse(args: readonly string[]): Arguments {
 }
 
 function isFailure(error: unknown): error is Error {
-  return [ClusterFailure, ControllersFailure, BadObjectsFailure].some((type) => error instanceof type);
+  return [ClusterFailure, ControllersFailure, BadObjectsFailure, PodsFailure].some((type) => error instanceof type);
 }
 
 async function runOne({ run }: Arguments, seed: number): Promise<number> {

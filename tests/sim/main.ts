@@ -85,7 +85,9 @@ async function runMany({ seeds, from, mutant, report: asked }: Arguments): Promi
 if (import.meta.main && Deno.args.includes("--mutants")) {
   const { printMutants } = await import("./mutant_table.ts");
   Deno.exitCode = await printMutants();
-} else if (import.meta.main && ["--cluster", "--controllers", "--bad-objects"].some((it) => Deno.args.includes(it))) {
+} else if (
+  import.meta.main && ["--cluster", "--controllers", "--bad-objects", "--pods"].some((it) => Deno.args.includes(it))
+) {
   const { runClusterSimulator } = await import("./cluster_main.ts");
   Deno.exitCode = await runClusterSimulator(Deno.args);
 } else if (import.meta.main) {

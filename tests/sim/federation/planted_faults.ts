@@ -2,20 +2,7 @@
 import { DeletionIntents } from "../../../federation/deletion_intent.ts";
 import { Inventory } from "../../../federation/inventory.ts";
 import { MemberObjects } from "../../../federation/member_objects.ts";
-
-interface PlantedFault {
-  readonly name: string;
-  readonly symptom: RegExp;
-  /** It catches the fault today. */
-  readonly seed: number;
-  plant(): Disposable;
-}
-
-function replace<T, K extends keyof T>(prototype: T, method: K, wrong: T[K]): Disposable {
-  const right = prototype[method];
-  prototype[method] = wrong;
-  return { [Symbol.dispose]: () => void (prototype[method] = right) };
-}
+import { type PlantedFault, replace } from "../planted_fault.ts";
 
 export const plantedFaults: readonly PlantedFault[] = [
   {

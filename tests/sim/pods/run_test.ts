@@ -1,0 +1,25 @@
+import { deepStrictEqual as deepEqual, rejects } from "node:assert/strict";
+import { plantedFaults } from "./planted_faults.ts";
+import { runPodsSeed } from "./run.ts";
+
+Deno.test("random pods keep the invariants of the pod lifecycle under every kind of fault", async () => {
+  const met = new Set<string>();
+  for (let seed = 1; seed <= 10; seed++) {
+    for (const fault of Object.keys((await runPodsSeed(seed)).faults)) met.add(fault);
+  }
+  deepEqual([...met].sort(), [
+    ...["crash", "deletion", "eviction within a budget", "eviction without a budget", "failing probes", "full disk"],
+    ...["kubelet restart", "loss of power", "refused eviction", "resize", "taint"],
+  ]);
+});
+
+Deno.test("a seed of the pod world replays the same changes", async () => {
+  deepEqual(await runPodsSeed(1), await runPodsSeed(1));
+});
+
+for (const { name, symptom, seed, plant } of plantedFaults) {
+  Deno.test(`the pod world detects a kubelet that ${name}`, async () => {
+    using _ = plant();
+    await rejects(runPodsSeed(seed), symptom);
+  });
+}
