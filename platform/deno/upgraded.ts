@@ -103,6 +103,8 @@ export class SocketByteConnection implements ByteConnection {
   }
 
   write(bytes: Uint8Array): Promise<void> {
+    // A TLS socket never reports the end of an empty write.
+    if (bytes.length === 0) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const failed = (error: Error) => reject(new NetworkError(`Cannot write: ${error.message}`, { cause: error }));
       if (this.#socket.destroyed) return failed(new Error("the connection is closed"));
