@@ -111,7 +111,10 @@ export class Faults {
   }
 
   #grace(): { gracePeriodSeconds?: number } {
-    return this.#pick({}, ...[0, 0, 3, 3, 20, 200].map((gracePeriodSeconds) => ({ gracePeriodSeconds })));
+    return this.#pick<{ gracePeriodSeconds?: number }>(
+      {},
+      ...[0, 0, 3, 3, 20, 200].map((gracePeriodSeconds) => ({ gracePeriodSeconds })),
+    );
   }
 
   async #delete(_: PodObject, name: string): Promise<string> {
