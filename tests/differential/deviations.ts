@@ -3,6 +3,7 @@ import { objectDeviations } from "./objects/deviations.ts";
 import { requestDeviations } from "./requests/deviations.ts";
 import type { KnownDifference } from "./known_difference.ts";
 import { earlierDeviations } from "./earlier_deviations.ts";
+import { connectionDeviations } from "./connections/deviations.ts";
 import { conversionDeviations } from "./conversions/deviations.ts";
 
 /**
@@ -25,8 +26,14 @@ export const deviations: readonly KnownDifference[] = [
       ),
     reason: "While a namespace waits for its pods, NamespaceContentRemaining says so.",
   },
+  {
+    cases: /^lost nodes: a node that is not ready is lost/,
+    detail: /^(Pod\/patient-a1\.status\.conditions|Event Pod\/patient-a1 Warning NodeNotReady)/,
+    reason: "The pods of a lost node become unready, also if the node was not ready before.",
+  },
   ...objectDeviations,
   ...definitionDeviations,
   ...conversionDeviations,
+  ...connectionDeviations,
   ...earlierDeviations,
 ];

@@ -9,7 +9,10 @@ export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
   definitions: async () => (await import("./definitions/suite.ts")).definitionsSuite,
   conversions: async () => (await import("./conversions/suite.ts")).conversionsSuite,
   configured: async () => (await import("./configured.ts")).configuredSuite,
+  deletions: async () => (await import("./deletions.ts")).deletionsSuite,
+  connections: async () => (await import("./connections/mod.ts")).connectionsSuite,
   controllers: async () => (await import("./controllers/mod.ts")).compareControllers,
+  "lost-nodes": async () => (await import("./controllers/lost_nodes.ts")).compareLostNodes,
 };
 
 /** Yields each suite's results as it ends. */

@@ -1,5 +1,5 @@
 import { parseWithBigints, stringifyWithBigints } from "../../api/codec/json.ts";
-import { type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
+import { type ApiServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
@@ -50,7 +50,7 @@ export async function startKubernetes(
 }
 
 /** In this process, over TLS, on a store in memory. */
-export async function startSauropod(target: Target, config: Partial<ServerConfig> = {}): Promise<Server> {
+export async function startSauropod(target: Target, config: Partial<ApiServerConfig> = {}): Promise<Server> {
   await using stack = new AsyncDisposableStack();
   const directory = stack.adopt(
     await Deno.makeTempDir({ prefix: "differential-" }),

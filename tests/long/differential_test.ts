@@ -6,7 +6,8 @@ import { laterGates, type Target } from "../differential/target.ts";
 import { run, succeeded } from "../e2e/harness.ts";
 import { upstreamMissing } from "./upstream.ts";
 
-const all = Object.keys(suites);
+/** The scenarios of lost nodes wait for half a minute, and need a machine that is not busy. */
+const all = Object.keys(suites).filter((name) => name !== "lost-nodes");
 
 /** The controllers' scenarios take the longest, so they run only at the two ends of the range. */
 const runs: readonly [title: string, target: Target, suites: readonly string[]][] = [

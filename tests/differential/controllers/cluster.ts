@@ -21,17 +21,21 @@ export interface Cluster {
 }
 
 const platform = cliPlatform();
-/** Nodes send no heartbeats and the leader has no rival, so that neither is lost on a busy machine. */
+/** The leader has no rival, and by default nodes need no heartbeats, so that neither is lost on a busy machine. */
 const hourMs = 3_600_000;
 
-export async function startTheirCluster(target: Target, stack: AsyncDisposableStack): Promise<Cluster> {
+export async function startTheirCluster(
+  target: Target,
+  stack: AsyncDisposableStack,
+  nodeGraceMs = hourMs,
+): Promise<Cluster> {
   // With the gate of device taints, kube-scheduler waits for a list of their rules.
   const flags = target.featureGates.includes("DRADeviceTaints")
     ? ["--runtime-config=resource.k8s.io/v1alpha3=true"]
     : [];
   const server = stack.use(await startKubernetes(target, flags));
   server.upstream.startControllerManager([
-    ...["--node-monitor-grace-period=1h", "--node-startup-grace-period=1h", "--node-monitor-period=1s"],
+    ...[`--node-monitor-grace-period=${nodeGraceMs}ms`, "--node-startup-grace-period=1h", "--node-monitor-period=1s"],
     ...["--node-eviction-rate=100", "--pvclaimbinder-sync-period=2s", "--horizontal-pod-autoscaler-sync-period=2s"],
   ]);
   await server.upstream.startScheduler({ podMaxBackoffSeconds: 1 });
@@ -43,6 +47,7 @@ export async function startOurCluster(
   server: Server,
   features: Features,
   stack: AsyncDisposableStack,
+  nodeGraceMs = hourMs,
 ): Promise<Cluster & { audit: WriteAudit }> {
   const audit = new WriteAudit();
   const transport = audit.wrap(connect(server, stack));
@@ -55,7 +60,8 @@ export async function startOurCluster(
     timers: {
       ...election,
       nodeMonitorPeriodMs: 1_000,
-      nodeMonitorGraceMs: hourMs,
+      nodeMonitorGraceMs: nodeGraceMs,
+      nodeEvictionIntervalMs: 10,
       podEvictionMs: 300_000,
       autoscalerPeriodMs: 2_000,
     },

@@ -24,6 +24,7 @@ const unordered = new Set([
   "endpoints",
   "ports",
   "reservedFor",
+  "taints",
 ]);
 /** Keys whose base64 values each cluster makes for itself. */
 const credentials = new Set(["ca.crt", "token"]);
