@@ -24,8 +24,10 @@ export function sendHeartbeats({ client, observer }: Cluster): AsyncDisposable {
   }
   async function run(): Promise<void> {
     while (!isStopped) {
-      const { items } = await client.list(nodes);
-      await Promise.all(items.map(({ metadata }) => renew(metadata?.name ?? "")));
+      // A round that fails is a missed heartbeat, which the scenarios show if it matters.
+      await client.list(nodes)
+        .then(({ items }) => Promise.all(items.map(({ metadata }) => renew(metadata?.name ?? ""))))
+        .catch((error) => console.error(`A round of heartbeats has failed: ${error}`));
       await new Promise((resolve) => setTimeout(resolve, periodMs));
     }
   }

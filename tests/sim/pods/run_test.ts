@@ -2,7 +2,7 @@ import { deepStrictEqual as deepEqual, rejects } from "node:assert/strict";
 import { plantedFaults } from "./planted_faults.ts";
 import { runPodsSeed } from "./run.ts";
 
-Deno.test("random pods keep the invariants of the pod lifecycle under every kind of fault", async () => {
+Deno.test("the kubelet violates no pod lifecycle invariant for random pods under every kind of fault", async () => {
   const met = new Set<string>();
   for (let seed = 1; seed <= 10; seed++) {
     for (const fault of Object.keys((await runPodsSeed(seed)).faults)) met.add(fault);
