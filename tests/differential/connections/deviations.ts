@@ -8,7 +8,7 @@ export const connectionDeviations: readonly KnownDifference[] = [
       "The HTTP client of a proxied request sets Host and defaults of its own; X-Forwarded-Host has the client's.",
   },
   {
-    cases: /^proxy upgrades/,
+    cases: /^(proxy upgrades|WebSocket handshakes)/,
     detail: /^(content\.headers\.x-forwarded-uri|headers\.cache-control): absent /,
     reason: "A proxied upgrade gets X-Forwarded-Uri, and its refusal Cache-Control, as other proxied requests do.",
   },
