@@ -2,8 +2,9 @@
  * A server for the pods of checks that need more than busybox has: UDP, TLS, gRPC and every HTTP method. It runs from a
  * ConfigMap, so it imports nothing of the project. Each argument is PROTOCOL:PORT, and every reply starts with $POD_NAME.
  */
+import { Buffer } from "node:buffer";
 import { createSocket } from "node:dgram";
-import { createServer, type ServerHttp2Stream } from "node:http2";
+import { createServer } from "node:net";
 import * as tls from "node:tls";
 
 const name = Deno.env.get("POD_NAME") ?? "";
@@ -60,15 +61,51 @@ async function respond({ url, method }: Request, port: number): Promise<Response
   return new Response(`${name} ${port} ${method} ${pathname}`);
 }
 
-/** Answers every gRPC call with a HealthCheckResponse whose status is SERVING. */
+const frameType = { data: 0, headers: 1, settings: 4 };
+const frameFlag = { endStream: 1, ack: 1, endHeaders: 4 };
+
+function frame(type: number, flags: number, stream: number, payload: readonly number[] = []): Uint8Array {
+  return Uint8Array.of(0, 0, payload.length, type, flags, 0, 0, 0, stream, ...payload);
+}
+
+/** Encodes header fields as HPACK literals (RFC 7541, section 6.2.2). */
+function headerBlock(...namesAndValues: string[]): number[] {
+  return namesAndValues.flatMap((
+    text,
+    i,
+  ) => [...i % 2 === 0 ? [0] : [], text.length, ...new TextEncoder().encode(text)]);
+}
+
+/**
+ * Answers the first gRPC call of each connection with a HealthCheckResponse whose status is SERVING. It writes the frames
+ * itself, because `node:http2` of Deno 2.9 aborts the process when a client's GOAWAY closely follows a response.
+ */
 function serveHealth(port: number): void {
-  createServer().on("stream", (stream: ServerHttp2Stream) => {
-    stream.on("error", console.error).resume();
-    stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
-    stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
-    stream.end(Uint8Array.of(0, 0, 0, 0, 2, 0x08, 1));
-    console.log("health checked");
-  }).on("sessionError", console.error).listen(port, hostname);
+  const prefaceBytes = 24;
+  createServer((socket) => {
+    let received = Buffer.alloc(0);
+    let at = prefaceBytes;
+    socket.write(frame(frameType.settings, 0, 0));
+    socket.on("error", console.error).on("data", (chunk: Buffer) => {
+      received = Buffer.concat([received, chunk]);
+      for (; at + 9 <= received.length; at += 9 + received.readUIntBE(at, 3)) {
+        const [type, flags = 0] = received.subarray(at + 3);
+        if (type === frameType.settings && flags === 0) socket.write(frame(type, frameFlag.ack, 0));
+        if (type !== frameType.data || (flags & frameFlag.endStream) === 0) continue;
+        socket.write(Buffer.concat([
+          frame(
+            frameType.headers,
+            frameFlag.endHeaders,
+            1,
+            headerBlock(":status", "200", "content-type", "application/grpc"),
+          ),
+          frame(frameType.data, 0, 1, [0, 0, 0, 0, 2, 0x08, 1]),
+          frame(frameType.headers, frameFlag.endHeaders | frameFlag.endStream, 1, headerBlock("grpc-status", "0")),
+        ]));
+        console.log("health checked");
+      }
+    });
+  }).listen(port, hostname);
 }
 
 function serveUdp(port: number): void {
