@@ -1,85 +1,11 @@
+import { must } from "../../base/assert.ts";
+import { type SystemCall, systemCallNumber } from "./table.ts";
+
+export type { SystemCall };
+
 /** The supported CPU architectures, named as by `uname -m`. */
 export type CpuArchitecture = "x86_64" | "aarch64";
 
-/** The system calls that lists are made of. The kernel's tables: arch/x86/entry/syscalls/syscall_64.tbl, asm-generic/unistd.h. */
-const numbers = {
-  accept4: { x86_64: 288, aarch64: 242 },
-  bind: { x86_64: 49, aarch64: 200 },
-  bpf: { x86_64: 321, aarch64: 280 },
-  capset: { x86_64: 126, aarch64: 91 },
-  chdir: { x86_64: 80, aarch64: 49 },
-  chroot: { x86_64: 161, aarch64: 51 },
-  clone: { x86_64: 56, aarch64: 220 },
-  close: { x86_64: 3, aarch64: 57 },
-  close_range: { x86_64: 436, aarch64: 436 },
-  dup3: { x86_64: 292, aarch64: 24 },
-  execve: { x86_64: 59, aarch64: 221 },
-  execveat: { x86_64: 322, aarch64: 281 },
-  exit: { x86_64: 60, aarch64: 93 },
-  exit_group: { x86_64: 231, aarch64: 94 },
-  faccessat: { x86_64: 269, aarch64: 48 },
-  fchdir: { x86_64: 81, aarch64: 50 },
-  fchmodat: { x86_64: 268, aarch64: 53 },
-  fchown: { x86_64: 93, aarch64: 55 },
-  fchownat: { x86_64: 260, aarch64: 54 },
-  fcntl: { x86_64: 72, aarch64: 25 },
-  futex: { x86_64: 202, aarch64: 98 },
-  getpid: { x86_64: 39, aarch64: 172 },
-  getppid: { x86_64: 110, aarch64: 173 },
-  getsockopt: { x86_64: 55, aarch64: 209 },
-  ioctl: { x86_64: 16, aarch64: 29 },
-  keyctl: { x86_64: 250, aarch64: 219 },
-  kill: { x86_64: 62, aarch64: 129 },
-  listen: { x86_64: 50, aarch64: 201 },
-  lseek: { x86_64: 8, aarch64: 62 },
-  memfd_create: { x86_64: 319, aarch64: 279 },
-  mkdirat: { x86_64: 258, aarch64: 34 },
-  mknodat: { x86_64: 259, aarch64: 33 },
-  mmap: { x86_64: 9, aarch64: 222 },
-  mount: { x86_64: 165, aarch64: 40 },
-  mount_setattr: { x86_64: 442, aarch64: 442 },
-  move_mount: { x86_64: 429, aarch64: 429 },
-  open_tree: { x86_64: 428, aarch64: 428 },
-  openat: { x86_64: 257, aarch64: 56 },
-  openat2: { x86_64: 437, aarch64: 437 },
-  pidfd_getfd: { x86_64: 438, aarch64: 438 },
-  pidfd_open: { x86_64: 434, aarch64: 434 },
-  pipe2: { x86_64: 293, aarch64: 59 },
-  pivot_root: { x86_64: 155, aarch64: 41 },
-  ppoll: { x86_64: 271, aarch64: 73 },
-  prctl: { x86_64: 157, aarch64: 167 },
-  pread64: { x86_64: 17, aarch64: 67 },
-  prlimit64: { x86_64: 302, aarch64: 261 },
-  pwrite64: { x86_64: 18, aarch64: 68 },
-  read: { x86_64: 0, aarch64: 63 },
-  recvfrom: { x86_64: 45, aarch64: 207 },
-  recvmsg: { x86_64: 47, aarch64: 212 },
-  rt_sigaction: { x86_64: 13, aarch64: 134 },
-  sendmsg: { x86_64: 46, aarch64: 211 },
-  connect: { x86_64: 42, aarch64: 203 },
-  sendto: { x86_64: 44, aarch64: 206 },
-  setgroups: { x86_64: 116, aarch64: 159 },
-  sethostname: { x86_64: 170, aarch64: 161 },
-  setns: { x86_64: 308, aarch64: 268 },
-  setresgid: { x86_64: 119, aarch64: 149 },
-  setresuid: { x86_64: 117, aarch64: 147 },
-  setsid: { x86_64: 112, aarch64: 157 },
-  setsockopt: { x86_64: 54, aarch64: 208 },
-  shutdown: { x86_64: 48, aarch64: 210 },
-  socket: { x86_64: 41, aarch64: 198 },
-  socketpair: { x86_64: 53, aarch64: 199 },
-  symlinkat: { x86_64: 266, aarch64: 36 },
-  umask: { x86_64: 95, aarch64: 166 },
-  umount2: { x86_64: 166, aarch64: 39 },
-  unlinkat: { x86_64: 263, aarch64: 35 },
-  unshare: { x86_64: 272, aarch64: 97 },
-  wait4: { x86_64: 61, aarch64: 260 },
-  write: { x86_64: 1, aarch64: 64 },
-  writev: { x86_64: 20, aarch64: 66 },
-} as const;
-
-export type SystemCall = keyof typeof numbers;
-
 export function syscallNumber(name: SystemCall, processor: CpuArchitecture): number {
-  return numbers[name][processor];
+  return must(systemCallNumber(name, processor), "both processors have every SystemCall");
 }

@@ -6,7 +6,7 @@ import {
   type SeccompProfile,
 } from "./profile.ts";
 import { resolveSyscallRanges, type SeccompContext, type SyscallDecision, type SyscallRange } from "./resolve.ts";
-import type { Abi } from "./system_calls.ts";
+import type { Abi } from "../../syscalls/table.ts";
 
 /** A classic BPF instruction. Jump offsets are relative to the next instruction. */
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, k: number];

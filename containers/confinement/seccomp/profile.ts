@@ -1,4 +1,4 @@
-import type { Abi } from "./system_calls.ts";
+import type { Abi } from "../../syscalls/table.ts";
 
 /** The kernel's SECCOMP_RET_* actions. A filter returns one of them, with data in the low 16 bits. */
 export const seccompActions = {

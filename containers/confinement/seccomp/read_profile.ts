@@ -10,7 +10,7 @@ import {
   type SeccompRule,
   type SeccompScope,
 } from "./profile.ts";
-import type { Abi } from "./system_calls.ts";
+import type { Abi } from "../../syscalls/table.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -6,7 +6,7 @@ import {
   type SeccompRule,
   type SeccompScope,
 } from "./profile.ts";
-import { type Abi, systemCallNumber } from "./system_calls.ts";
+import { type Abi, systemCallNumber } from "../../syscalls/table.ts";
 
 export interface SeccompContext {
   readonly processor: "x86_64" | "aarch64";

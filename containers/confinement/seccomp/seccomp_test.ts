@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { createDisk } from "../../../platform/deno/disk.ts";
 import { compileSeccomp, readSeccompProfile, runtimeDefault, SeccompError, seccompFilter } from "./mod.ts";
 import { enosysAction, epermAction, seccompActions, type SeccompCondition, type SeccompProfile } from "./profile.ts";
-import { type Abi, systemCallNames, systemCallNumber } from "./system_calls.ts";
+import { type Abi, systemCallNames, systemCallNumber } from "../../syscalls/table.ts";
 import { runFilter } from "./testing.ts";
 
 const architectures = { x86_64: 0xc000_003e, i386: 0x4000_0003, aarch64: 0xc000_00b7, arm: 0x4000_0028 } as const;

@@ -110,6 +110,16 @@ vfork=58,,190,190 vhangup=153,58,111,111 vm86=,,166, vm86old=,,113, vmsplice=278
 wait4=61,260,114,114 waitid=247,95,284,280 waitpid=,,7, write=1,64,4,4 writev=20,66,146,146
 `;
 
+type Split<Text, By extends string, Found = never> = Text extends `${infer Head}${By}${infer Rest}`
+  ? Split<Rest, By, Found | Head>
+  : Found | Text;
+type NameIfPortable<Entry> = Entry extends `${infer Name}=${infer Numbers}`
+  ? Numbers extends `${number}` | `${number},${number},${string}` ? Name : never
+  : never;
+
+/** The system calls that both x86_64 and aarch64 have. */
+export type SystemCall = NameIfPortable<Split<Split<typeof table, "\n">, " ">>;
+
 const numbers: ReadonlyMap<string, readonly string[]> = new Map(
   table.trim().split(/\s+/).map((entry) => {
     const [name = "", list = ""] = entry.split("=");
