@@ -1,8 +1,9 @@
 /**
  * The parsed value of each option of `options.ts`, which checks that the two agree. They are written out, because the
- * package's declarations are made file by file, without type inference.
+ * package's declarations are made file by file, without type inference. Those that the spec stores as they are come
+ * from `StoredOptions`.
  */
-import type { AddOn, TimerProfile, WorkerRuntime } from "../model/mod.ts";
+import type { AddOn, StoredOptions, TimerProfile, WorkerRuntime } from "../model/mod.ts";
 
 type Each<Name extends string, Value> = { readonly [Key in Name]?: Value | undefined };
 
@@ -12,29 +13,19 @@ export type StoreOptionName =
   | "quotaBackendBytes"
   | "corruptCheckTime";
 
-type Switch = "allInOne" | "allocateNodeCidrs" | "isolateNodes" | "leaseCheckpoints" | "encryptSecrets";
-
-/** Sizes are bytes, CPUs are millicores, and durations are milliseconds. */
+/** Durations are milliseconds. */
 type Amount =
   | "controlPlanes"
   | "workers"
   | "maxWorkers"
   | "minWorkers"
-  | "zones"
   | "hollowNodes"
-  | "nodeCpus"
-  | "nodeMemory"
-  | "nodePods"
   | "port"
   | "registry"
   | "traceSampling"
   | "eventTtl";
 
 type List =
-  | "timerOverrides"
-  | "nodeResources"
-  | "tlsSan"
-  | "controllers"
   | "featureGates"
   | "enableAdmissionPlugins"
   | "disableAdmissionPlugins";
@@ -48,9 +39,6 @@ type Text =
   | "cniBinDir"
   | "podCidr"
   | "serviceCidr"
-  | "listen"
-  | "virtualIp"
-  | "evictionHard"
   | "store"
   | "storeCacert"
   | "storeCert"
@@ -64,7 +52,8 @@ type Text =
   | `oidc${"IssuerUrl" | "ClientId" | "CaFile" | "UsernameClaim" | "UsernamePrefix" | "GroupsClaim" | "GroupsPrefix"}`;
 
 export type OptionValues =
-  & Each<Switch, boolean>
+  & { readonly [Name in keyof StoredOptions]?: StoredOptions[Name] | undefined }
+  & Each<"encryptSecrets", boolean>
   & Each<Amount, number>
   & Each<List, readonly string[]>
   & Each<Text, string>
@@ -72,6 +61,5 @@ export type OptionValues =
     readonly runtime?: "auto" | WorkerRuntime | undefined;
     readonly timers?: TimerProfile | undefined;
     readonly proxyMode?: "auto" | "nft" | "userspace" | undefined;
-    readonly scheduler?: "built-in" | "none" | undefined;
     readonly addons?: readonly (AddOn | "none")[] | undefined;
   };

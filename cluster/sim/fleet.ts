@@ -11,7 +11,7 @@ import {
   sharedSpec,
   workerNumberOf,
 } from "../operations/machines/mod.ts";
-import { apiServerPort, type ClusterSpec } from "../model/mod.ts";
+import { apiServerPort, type ClusterSpec, type StoredOptions } from "../model/mod.ts";
 import { applySpecChange, type ReconfigureContext, replaceComponents } from "../operations/reshape/mod.ts";
 import { callTimeoutMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
@@ -19,9 +19,9 @@ import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 
 export interface SimMachineSetOptions
   extends
-    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions">,
-    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "leaseCheckpoints">,
-    Pick<ClusterSpec, "zones" | "timerOverrides" | "scheduler"> {
+    StoredOptions,
+    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions">,
+    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;
