@@ -106,20 +106,14 @@ export function startApplicationTraffic(
     { send },
     platform,
   );
-  return {
-    name: traffic.name,
-    takeRows: () => log.rows.splice(0),
-    get count() {
-      return log.rows.length;
-    },
-    troubleSince: (atMs) => log.troubleSince(atMs),
+  return log.asSource(traffic.name, {
     async stop() {
       loop.cancel();
       await Promise.all(inFlight);
       client?.close();
     },
     finish: async () => ({ requests: log.rows }),
-  };
+  });
 }
 
 /** Returns the port of the Service that the traffic ends at, or why there is none. */

@@ -36,13 +36,7 @@ export async function startRegisterTraffic(
     users.clients,
     platform,
   );
-  return {
-    name: traffic.name,
-    takeRows: () => log.rows.splice(0),
-    get count() {
-      return log.rows.length;
-    },
-    troubleSince: (atMs) => log.troubleSince(atMs),
+  return log.asSource(traffic.name, {
     stop: () => load.stop(),
     async finish() {
       try {
@@ -54,5 +48,5 @@ export async function startRegisterTraffic(
         await users.close();
       }
     },
-  };
+  });
 }

@@ -1,4 +1,5 @@
 import type { RequestRow } from "../recording/rows.ts";
+import type { TrafficSource } from "./traffic_source.ts";
 
 /** Collects the rows of one traffic. */
 export class RequestLog {
@@ -13,7 +14,21 @@ export class RequestLog {
     else if (endedAtMs >= this.#lastFailure.endedAtMs) this.#lastFailure = { endedAtMs, error: row.error };
   }
 
-  troubleSince(atMs: number): string | null {
+  /** Returns the source that reports these rows. */
+  asSource(name: string, ending: Pick<TrafficSource, "stop" | "finish">): TrafficSource {
+    const { rows } = this;
+    return {
+      name,
+      takeRows: () => rows.splice(0),
+      get count() {
+        return rows.length;
+      },
+      troubleSince: (atMs) => this.#troubleSince(atMs),
+      ...ending,
+    };
+  }
+
+  #troubleSince(atMs: number): string | null {
     if (this.#lastFailure.endedAtMs >= atMs) return this.#lastFailure.error;
     return this.#lastSuccessAtMs >= atMs ? null : "no response";
   }
