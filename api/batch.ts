@@ -1,6 +1,6 @@
 import { shortLivedPool } from "../base/byte_pool.ts";
 import { fromUtf8 } from "../base/bytes.ts";
-import { isRecord } from "../base/json.ts";
+import { isRecord, text } from "../base/json.ts";
 
 /**
  * The batch endpoint. Its request and response bodies are sequences of parts: a JSON header line with a byte length,
@@ -44,10 +44,10 @@ export function encodeBatchRequests(requests: readonly BatchRequest[]): Uint8Arr
 /** @throws BatchError */
 export function decodeBatchRequests(bytes: Uint8Array): BatchRequest[] {
   return decode(bytes).map(({ head, body }) => ({
-    method: textOf(head["method"]),
-    path: textOf(head["path"]),
-    contentType: textOf(head["contentType"]),
-    accept: textOf(head["accept"]),
+    method: text(head["method"]),
+    path: text(head["path"]),
+    contentType: text(head["contentType"]),
+    accept: text(head["accept"]),
     body,
   }));
 }
@@ -65,8 +65,8 @@ export function decodeBatchResponses(bytes: Uint8Array): BatchResponse[] {
     }
     return {
       status,
-      contentType: textOf(head["contentType"]),
-      retryAfter: textOf(head["retryAfter"]),
+      contentType: text(head["contentType"]),
+      retryAfter: text(head["retryAfter"]),
       warnings: Array.isArray(warnings) ? warnings.filter((each) => typeof each === "string") : [],
       body: shortLivedPool.copy(body),
     };
@@ -107,17 +107,13 @@ function decode(bytes: Uint8Array): Part[] {
   return parts;
 }
 
-function headOf(text: string): Head {
+function headOf(json: string): Head {
   let head: unknown;
   try {
-    head = JSON.parse(text);
+    head = JSON.parse(json);
   } catch (error) {
     throw new BatchError("A head is not JSON", { cause: error });
   }
   if (!isRecord(head)) throw new BatchError("A head is no object");
   return head as Head;
-}
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }

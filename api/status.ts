@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { type FieldError, joinFieldErrors } from "./field_errors.ts";
 import { quote } from "./go_text.ts";
 
@@ -250,7 +251,7 @@ export function tooManyRequests(message: string, retryAfterSeconds: number, caus
 
 /** Builds a 500 error. The client sees the message of `error`, so it must not contain secrets. */
 export function internalServerError(error: unknown): ApiError {
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   const status = failure("InternalError", `Internal error occurred: ${text}`, { causes: [{ message: text }] });
   return new ApiError(status, { cause: error });
 }

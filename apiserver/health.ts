@@ -1,4 +1,4 @@
-import { pageNotFound, respondText as respondPlain } from "./respond.ts";
+import { pageNotFound, respondNoSniff } from "./respond.ts";
 
 /** The named checks of each health endpoint. A check returns true when healthy. */
 export type HealthChecks = Readonly<Record<"healthz" | "livez" | "readyz", Readonly<Record<string, () => boolean>>>>;
@@ -11,7 +11,7 @@ export function handleHealth(checks: HealthChecks, parts: readonly string[], que
     const name = parts.slice(1).join("/");
     const check = Object.hasOwn(all, name) ? all[name] : undefined;
     if (check === undefined) return pageNotFound();
-    return check() ? respondText(200, "ok") : respondText(500, `internal server error: ${name}: not ready\n`);
+    return check() ? respondNoSniff(200, "ok") : respondNoSniff(500, `internal server error: ${name}: not ready\n`);
   }
   const excluded = new Set(query.getAll("exclude"));
   const unknown = [...excluded].filter((name) => !Object.hasOwn(all, name)).sort();
@@ -31,13 +31,6 @@ export function handleHealth(checks: HealthChecks, parts: readonly string[], que
     const names = unknown.map((name) => JSON.stringify(name)).join(",");
     lines.push(`warn: some health checks cannot be excluded: no matches for ${names}`);
   }
-  if (failed) return respondText(500, `${lines.join("\n")}\n${kind} check failed\n`);
-  return respondText(200, query.has("verbose") ? `${lines.join("\n")}\n${kind} check passed\n` : "ok");
-}
-
-/** Responds with `nosniff`, because the text may echo a client-supplied check name. */
-function respondText(code: number, text: string): Response {
-  const response = respondPlain(code, text);
-  response.headers.set("x-content-type-options", "nosniff");
-  return response;
+  if (failed) return respondNoSniff(500, `${lines.join("\n")}\n${kind} check failed\n`);
+  return respondNoSniff(200, query.has("verbose") ? `${lines.join("\n")}\n${kind} check passed\n` : "ok");
 }

@@ -71,9 +71,14 @@ export function respondParts(code: number, contentType: string, parts: readonly 
   return new PartsResponse(parts, limits.chunkBytes, { status: code, headers: headersOf(contentType, length) });
 }
 
-/** Returns the plain 404 page of Go's net/http. */
-export function pageNotFound(): Response {
-  const response = respondText(404, "404 page not found\n");
+/** Responds with `nosniff`, as Go's http.Error does, because the text may echo what a client sent. */
+export function respondNoSniff(code: number, text: string): Response {
+  const response = respondText(code, text);
   response.headers.set("x-content-type-options", "nosniff");
   return response;
+}
+
+/** Returns the plain 404 page of Go's net/http. */
+export function pageNotFound(): Response {
+  return respondNoSniff(404, "404 page not found\n");
 }

@@ -1,3 +1,5 @@
+import { asRecord } from "../base/json.ts";
+
 /** A context of a kubeconfig with its cluster and user. Certificates and the key are PEM text. */
 export interface KubeContext {
   readonly name: string;
@@ -23,7 +25,7 @@ type Fields = Record<string, unknown>;
  */
 export function mergeContext(config: unknown, context: KubeContext): Fields {
   const { name, server, namespace } = context;
-  const base = fieldsOf(config);
+  const base = asRecord(config);
   return {
     ...base,
     apiVersion: base["apiVersion"] ?? "v1",
@@ -50,12 +52,7 @@ function put(list: unknown, entry: { name: string } & Fields): Fields[] {
 }
 
 function named(list: unknown): Fields[] {
-  return Array.isArray(list) ? list.map(fieldsOf) : [];
-}
-
-function fieldsOf(value: unknown): Fields {
-  // The cast is safe because the value is a non-array object.
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? value as Fields : {};
+  return Array.isArray(list) ? list.map(asRecord) : [];
 }
 
 function base64(pem: string): string {

@@ -2,6 +2,7 @@
  * Fails on any import that tools/import_rules.ts forbids, and on import cycles: `deno run -A tools/layers.ts [repository]`.
  * Reads the module graph that Deno itself resolves, types and dynamic imports included.
  */
+import { isRecord, items } from "../base/json.ts";
 import { fileCycles, folderCycles } from "./circles.ts";
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { linuxOnlyImportChains } from "./linux_only.ts";
@@ -9,14 +10,6 @@ import { type Edge, violatedImportRule } from "./import_rules.ts";
 
 export interface Violation extends Edge {
   readonly rule: string;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null;
-}
-
-function list(value: unknown): unknown[] {
-  return Array.isArray(value) ? value : [];
 }
 
 /** The specifier a dependency resolves to; packages keep their name. */
@@ -32,11 +25,11 @@ function targetOf(dependency: Record<string, unknown>): string | null {
 export function edgesOf(info: unknown, root: string): Edge[] {
   const base = `file://${root}/`;
   const edges: Edge[] = [];
-  for (const module of list(isRecord(info) ? info.modules : null)) {
+  for (const module of items(isRecord(info) ? info.modules : null)) {
     if (!isRecord(module) || typeof module.specifier !== "string" || !module.specifier.startsWith(base)) continue;
     if (typeof module.error === "string") throw new Error(`${module.specifier}: ${module.error}`);
     const from = module.specifier.slice(base.length);
-    for (const dependency of list(module.dependencies)) {
+    for (const dependency of items(module.dependencies)) {
       if (!isRecord(dependency)) continue;
       const to = targetOf(dependency);
       if (to === null) throw new Error(`${from}: cannot resolve ${String(dependency.specifier)}`);

@@ -2,6 +2,8 @@
  * Matches untrusted regular expressions with RE2, which runs in linear time. JavaScript's backtracking engine would let
  * one pattern hang the server. RE2 also has Go's syntax, so it accepts the same patterns as upstream.
  */
+import { errorMessage } from "../../base/errors.ts";
+
 export type Matcher = (text: string) => boolean;
 
 export interface RegexEngine {
@@ -29,7 +31,7 @@ export async function loadRegexEngine(): Promise<RegexEngine> {
     try {
       it = RE2JS.compile(pattern);
     } catch (error) {
-      throw new PatternError(error instanceof Error ? error.message : String(error), { cause: error });
+      throw new PatternError(errorMessage(error), { cause: error });
     }
     if (pattern.length > cacheLimits.length) return it;
     if (cache.size >= cacheLimits.count) cache.delete(cache.keys().next().value ?? "");

@@ -2,7 +2,7 @@
  * Parses JSON. Valid text without duplicate keys takes a fast path through JSON.parse. Anything else goes to a custom
  * parser, which reports duplicate keys by path and syntax errors in Go's wording.
  */
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { utf8 } from "../../base/bytes.ts";
 import { codecLimits } from "./limits.ts";
 import { quote, stringifyWithBigints } from "../go_text.ts";
 import { setOwnProperty } from "../json_value.ts";
@@ -37,11 +37,6 @@ export function parseJson(text: string): ParsedJson {
   }
   if (countKeys(value) !== scan.colons) return new SlowParser(text).parse();
   return { value, duplicates: [] };
-}
-
-/** @throws JsonSyntaxError */
-export function parseJsonBytes(bytes: Uint8Array): ParsedJson {
-  return parseJson(fromUtf8(bytes));
 }
 
 /** Like JSON.parse, but returns a bigint for 64-bit integers that a double cannot hold exactly. */

@@ -10,7 +10,7 @@ import { reserveLongRunningSlot } from "../long_running.ts";
 import type { LongRunningDeps } from "../long_running.ts";
 import type { RemoteCallDeps } from "./call.ts";
 import type { Log } from "../../platform/mod.ts";
-import { respondText } from "../respond.ts";
+import { respondNoSniff, respondText } from "../respond.ts";
 import { callRemote, type HeaderLines, identityHeaders, NoEndpointError } from "./call.ts";
 import { apiServiceName } from "./local.ts";
 import { isAvailable, type RemoteSpec, remoteSpec, type RemoteVersion } from "./remote.ts";
@@ -123,7 +123,5 @@ function relayResponse(response: Response, done: () => void): Response {
 
 /** Builds a 503 response in the format of Go's http.Error. */
 function unavailable(message: string): Response {
-  const response = respondText(503, `${message}\n`);
-  response.headers.set("x-content-type-options", "nosniff");
-  return response;
+  return respondNoSniff(503, `${message}\n`);
 }

@@ -2,6 +2,7 @@ import { stringifyWithBigints } from "../../api/codec/json.ts";
 import { invariant } from "../../base/assert.ts";
 import { type Bytes, concatBytes, utf8 } from "../../base/bytes.ts";
 import { decodeBase64 } from "../../base/base64.ts";
+import { text } from "../../base/json.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { parseTimeExact } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";
@@ -14,7 +15,7 @@ export const magicPrefix: Uint8Array = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 
 /** Encodes an object with the magic prefix and runtime.Unknown envelope. `type` is the full type name. */
 export function encodeProtobuf(object: Json, type: string): Bytes {
-  return encodeEnvelope(textOf(object["apiVersion"]), textOf(object["kind"]), encodeRaw(object, type));
+  return encodeEnvelope(text(object["apiVersion"]), text(object["kind"]), encodeRaw(object, type));
 }
 
 /** Encodes an object without the envelope, as needed for list items. */
@@ -54,10 +55,6 @@ export function encodeWatchFrame(type: string, object: Uint8Array): Bytes {
   new DataView(frame.buffer).setUint32(0, event.length);
   frame.set(event, 4);
   return frame;
-}
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }
 
 interface Field {

@@ -6,7 +6,7 @@ export const maxLabelBytes = 63;
 export const maxNameBytes = 255;
 
 /** Returns the encoded size of a name without compression. */
-export function encodedNameLength(name: Name): number {
+function encodedNameLength(name: Name): number {
   return name.reduce((sum, label) => sum + 1 + label.length, 1);
 }
 

@@ -1,6 +1,6 @@
 import type { Edns, Message, Question, ResourceRecord } from "./message.ts";
 import { recordTypes } from "./message.ts";
-import { encodedNameLength, lowerLabel, maxLabelBytes, maxNameBytes, type Name } from "./names.ts";
+import { lowerLabel, maxLabelBytes, maxNameBytes, type Name } from "./names.ts";
 
 export class MessageError extends Error {
   override readonly name = "MessageError";
@@ -267,10 +267,4 @@ class Writer {
     header.forEach((value, i) => this.#uint16(value, 2 * i));
     return new Uint8Array(this.#bytes);
   }
-}
-
-/** Returns whether a name fits the wire format's limits. Names built from configuration may be too long. */
-export function isEncodableName(name: Name): boolean {
-  return name.every((label) => label.length > 0 && label.length <= maxLabelBytes) &&
-    encodedNameLength(name) <= maxNameBytes;
 }

@@ -202,17 +202,12 @@ function hasValueText({ value }: Pair): boolean {
 }
 
 function entries(config: unknown, list: List): readonly Fields[] {
-  const items = fieldsOf(config)[list];
-  return Array.isArray(items) ? items.map(fieldsOf) : [];
-}
-
-function fieldsOf(value: unknown): Fields {
-  // The cast is safe, because any non-array object has string keys.
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? value as Fields : {};
+  const items = asRecord(config)[list];
+  return Array.isArray(items) ? items.map(asRecord) : [];
 }
 
 export function currentContextOf(config: unknown): string {
-  const current = fieldsOf(config)["current-context"];
+  const current = asRecord(config)["current-context"];
   return typeof current === "string" ? current : "";
 }
 
@@ -236,7 +231,7 @@ function requireSame(before: ParsedYamlMap, text: string, name: string): ParsedY
 
 /** Returns the kubeconfig without the named context's entries, with defaults filled in for comparison. */
 function withoutContext(config: unknown, name: string): unknown {
-  const { "current-context": _, ...rest } = fieldsOf(config);
+  const { "current-context": _, ...rest } = asRecord(config);
   const remainingLists = lists.map((list) => [list, entries(config, list).filter((each) => each["name"] !== name)]);
   return { apiVersion: "v1", kind: "Config", preferences: {}, ...rest, ...Object.fromEntries(remainingLists) };
 }

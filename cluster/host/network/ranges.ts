@@ -22,10 +22,6 @@ const reserved: Readonly<Record<string, string>> = {
   "224.0.0.0/3": "is for multicast",
 };
 
-export function pickCidrFields({ podCidr, serviceCidr }: ClusterCidrs): ClusterCidrs {
-  return { ...podCidr === undefined ? {} : { podCidr }, ...serviceCidr === undefined ? {} : { serviceCidr } };
-}
-
 export function cidrsOverlap(a: string, b: string): boolean {
   const [one, other] = [parseCidr(a), parseCidr(b)];
   if (one === undefined || other === undefined) return false;

@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { parentOf } from "../../../base/paths.ts";
 import { type Disk, DiskError, type DiskErrorKind } from "../../../platform/mod.ts";
 
 /** Describes a simulated host's cgroup mounts and the user's permissions. */
@@ -172,10 +173,6 @@ export class FakeCgroups {
     this.directories.delete(path);
     for (const file of [...this.files.keys()]) if (parentOf(file) === path) this.files.delete(file);
   }
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
 }
 
 function failure(kind: DiskErrorKind, message: string): DiskError {
