@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { isPodReady } from "../../../api/pods.ts";
-import type { Kubectl, Loose } from "../api.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import type { Loose } from "../api.ts";
 import { idle, shell } from "../containers.ts";
-import { type Check, read, update, waitFor } from "../helpers.ts";
+import { type Check, type Environment, read, update, waitFor } from "../helpers.ts";
 import { good } from "../lifecycle.ts";
 import { runPod } from "../pods.ts";
-import { succeeded } from "./kubectl.ts";
 
 /** Millicores and mebibytes. Zero means that the amount is not set. */
 type Amounts = readonly [cpu: number, memory: number];
@@ -27,12 +27,14 @@ const readCgroup = "cd /sys/fs/cgroup; if [ -e cpu.max ]; then cat memory.max cp
   "cat memory/memory.limit_in_bytes cpu/cpu.cfs_quota_us cpu/cpu.cfs_period_us cpu/cpu.shares; fi";
 
 /** Compares the limits, and on cgroup v1 the CPU shares. Runtimes differ in how they turn shares into v2's weights. */
-async function assertCgroup(kubectl: Kubectl, namespace: string, name: string, size: Size): Promise<void> {
+async function assertCgroup(around: Environment, path: string, name: string, size: Size): Promise<void> {
   const [[request], [cpu, memory]] = size;
-  const ran = await kubectl.run(["-n", namespace, "exec", "p", "-c", name, "--", "sh", "-ec", readCgroup]);
-  const [bytes = 0, quota = 0, period, shares] = succeeded(ran, `the cgroup of ${name}`).trim().split(/\s+/).map(
-    Number,
-  );
+  // On a busy machine, kubectl's WebSocket client can discard the output of so quick a command.
+  const command = ["sh", "-ec", `exec 2>&1; ${readCgroup}`].map((it) => `command=${encodeURIComponent(it)}`).join("&");
+  const messages = await around.readWebSocket?.(`${path}/exec?stdout=1&container=${name}&${command}`, "channel.k8s.io");
+  const output = (messages ?? []).map((it) => fromUtf8(it.subarray(1))).join("").trim();
+  assert.match(output, /^(-?\d+|max)(\s+(-?\d+|max)){2,3}$/, `the cgroup of ${name}: ${output}`);
+  const [bytes = 0, quota = 0, period, shares] = output.split(/\s+/).map(Number);
   // No limit reads as `max`, as -1 or as a number near 2^63.
   const limit = (value: number) => value > 0 && value < 2 ** 62 ? value : 0;
   assert.deepEqual([limit(bytes), limit(quota), period], [memory * 2 ** 20, cpu && Math.max(cpu * 100, 1000), 100_000]);
@@ -41,7 +43,7 @@ async function assertCgroup(kubectl: Kubectl, namespace: string, name: string, s
 
 /** Starts a pod with the first sizes, and resizes it to each of the others. */
 function resizes(method: "PATCH" | "PUT", first: readonly Size[], ...later: (readonly Size[])[]): Check {
-  return async (api, namespace, { kubectl }) => {
+  return async (api, namespace, around) => {
     const named = (sizes: readonly Size[]) => sizes.map((it, i) => ({ name: `c${i + 1}`, resources: resourcesOf(it) }));
     const path = await runPod(api, namespace, "p", { containers: named(first).map((it) => shell(idle, it)) });
     for (const sizes of [first, ...later]) {
@@ -66,7 +68,7 @@ function resizes(method: "PATCH" | "PUT", first: readonly Size[], ...later: (rea
       assert.deepEqual(shown(pod.spec.containers), containers);
       for (const [i, size] of sizes.entries()) {
         assert.equal(pod.status.containerStatuses[i].restartCount, 0);
-        await assertCgroup(kubectl, namespace, `c${i + 1}`, size);
+        await assertCgroup(around, path, `c${i + 1}`, size);
       }
       assert.deepEqual((await read(api, `${path}/resize`)).spec, pod.spec);
     }
