@@ -179,6 +179,9 @@ Deno.test("invalid pods are rejected with upstream's messages", () => {
       "spec.initContainers[0].readinessProbe: Forbidden: " +
       "may not be set for init containers without restartPolicy=Always",
     ]],
+    [{ containers: [box()], hostAliases: [{ ip: "db", hostnames: ["db"] }] }, [
+      'spec.hostAliases[0].ip: Invalid value: "db": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)',
+    ]],
     [{ containers: [box()], nodeName: "n", schedulingGates: [{ name: "g" }] }, [
       "spec.nodeName: Forbidden: cannot be set until all schedulingGates have been cleared",
     ]],
@@ -520,6 +523,31 @@ Deno.test("Services get upstream's defaults and validation errors, and their clu
   );
   deepEqual(errors, []);
   equal((named as { spec: Json }).spec.clusterIP, undefined);
+});
+
+Deno.test("a dual-stack Service releases its second IP family only together with the SingleStack policy", () => {
+  const dual = made(resources.services, { metadata: { name: "s" }, spec: { clusterIP: "None" } });
+  const errorsOf = (change: Json) =>
+    updated(resources.services, dual, (next) => Object.assign(next.spec as Json, change))[1];
+  deepEqual(errorsOf({ ipFamilies: ["IPv4"] }), [
+    `spec.ipFamilyPolicy: Invalid value: "RequireDualStack": must be 'SingleStack' to release the secondary IP family`,
+  ]);
+  deepEqual(errorsOf({ ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" }), []);
+});
+
+Deno.test("a ResourceSlice's validRange must contain its default and fit the device's capacity", () => {
+  const errorsOf = (validRange: Json) => {
+    const capacity = { bandwidth: { value: "10", requestPolicy: { default: "4", validRange } } };
+    const devices = [{ name: "nic", allowMultipleAllocations: true, capacity }];
+    const spec = { driver: "a.io", nodeName: "n", pool: { name: "p", resourceSliceCount: 1 }, devices };
+    return refusals(resources.resourceSlices, { metadata: { name: "s" }, spec }).map((text) =>
+      text.split("validRange.")[1]
+    );
+  };
+  deepEqual(errorsOf({ min: "2", max: "8", step: "2" }), []);
+  deepEqual(errorsOf({ min: "5" }), ['min: Invalid value: "4": default is less than min: 5']);
+  deepEqual(errorsOf({ min: "2", max: "3" }), ['max: Invalid value: "4": default is more than max: 3']);
+  deepEqual(errorsOf({ min: "2", max: "12" }), ['max: Invalid value: "12": max is larger than capacity value: 10']);
 });
 
 Deno.test("ConfigMaps and Secrets are validated for keys, size, immutability and type", () => {

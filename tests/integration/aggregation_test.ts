@@ -190,6 +190,7 @@ Deno.test("discovery for an older extension apiserver is built from its resource
     "Namespaced",
     "Flunder",
   ]);
+  assert.deepEqual([resource.shortNames, resource.categories], [["fl"], ["all"]]);
 });
 
 Deno.test("an unavailable APIService reports the reason in upstream's wording, and its requests get 503", async () => {

@@ -34,7 +34,15 @@ const resourceList = {
   kind: "APIResourceList",
   apiVersion: "v1",
   groupVersion: `${group}/v1alpha1`,
-  resources: [{ name: "flunders", singularName: "flunder", namespaced: true, kind: "Flunder", verbs }],
+  resources: [{
+    name: "flunders",
+    singularName: "flunder",
+    namespaced: true,
+    kind: "Flunder",
+    verbs,
+    shortNames: ["fl"],
+    categories: ["all"],
+  }],
 };
 const flunderType = "com.example.wardle.v1alpha1.Flunder";
 const flunderSchema = {
