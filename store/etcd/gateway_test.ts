@@ -258,6 +258,22 @@ Deno.test("etcd Watch resumes without a gap when the store closes it, and with h
   }, (store) => recording(store, lose, starts, () => isGone));
 });
 
+Deno.test("an etcd Watch that the store closes before its first event still delivers the next write", async () => {
+  const lose: (() => void)[] = [];
+  await withGateway(async (bench) => {
+    const watch = await bench.open(watchPath, watchTypes);
+    await watch.send({ create_request: all });
+    await settle();
+    for (const each of lose.splice(0)) each();
+    await put(bench, "/registry/a");
+    await bench.world.run(bench.world.nowMs + etcdLimits.watchRetryMs + 1);
+    await settle();
+    const events = watch.answers.flatMap((answer) => answer.events);
+    assert.deepEqual(events.map(({ kv }) => fromUtf8(kv?.key ?? utf8(""))), ["/registry/a"]);
+    watch.raw.cancel();
+  }, (store) => recording(store, lose, [], () => false));
+});
+
 /** The store, from where it was watched, and how to end each watch. */
 function recording<T extends Store>(
   store: T,

@@ -10,6 +10,7 @@ import { maxCommandBytes } from "../replica/limits.ts";
 import { MemberDialer } from "../routes.ts";
 import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions } from "./codec.ts";
 import {
+  helloTimeoutTicks,
   lingerTicks,
   maxPeerBufferedBytes,
   maxUnknownMembers,
@@ -198,6 +199,24 @@ Deno.test("the Raft transport rejects a connection from a wrong cluster or non-m
   connection.send(encodePeerFrame({ ...hello, from: "gone" }));
   await world.run(world.nowMs + 50);
   deepEqual(told, ["removed"]);
+  await world.complete(transport.close());
+});
+
+Deno.test("the Raft transport closes a silent connection after the hello timeout, and not earlier", async () => {
+  const world = createWorld({ seed: 1 });
+  const { network, log } = world.host("a").platform;
+  const config = { clusterId: "c", id: "a", address: "tcp:a:2380", tickMs: 25 };
+  const transport = new Transport(config, { frames: network.frames, log }, ignoredEvents);
+  await world.complete(transport.start());
+  const connection = await world.complete(world.host("b").platform.network.frames.dial("tcp:a:2380", {}));
+  let isClosed = false;
+  connection.onClose = () => void (isClosed = true);
+  await world.run(world.nowMs + 50);
+  for (const [ticks, expected] of [[helloTimeoutTicks, false], [1, true]] as const) {
+    for (let i = 0; i < ticks; i++) transport.tick();
+    await world.run(world.nowMs + 50);
+    deepEqual(isClosed, expected);
+  }
   await world.complete(transport.close());
 });
 
