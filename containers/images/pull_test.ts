@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
+import { maxStalledDownloads } from "./limits.ts";
 import { plainHttp, push, simRegistry, simStore, simTest } from "./test_registry.ts";
 import { digestOfBytes, tarOf } from "./testing.ts";
 
@@ -83,6 +84,19 @@ simTest(
     assert.ok(first === 0 && second > first && third > second && starts.length === 3, `${starts}`);
   },
 );
+
+simTest("ImageStore.pull retries a download that makes no progress up to the limit, and then fails", async (world) => {
+  let emptyResponses = maxStalledDownloads;
+  const registry = await simRegistry(world, "hub", async (request, answer) => {
+    const isLayer = request.url.endsWith(digestOfBytes(layers[0] ?? new Uint8Array()));
+    return isLayer && emptyResponses-- > 0 ? new Response("") : await answer(request);
+  });
+  await push(registry, { name: "app", layers });
+  const store = await simStore(world.host("node"), plainHttp("hub"));
+  await assert.rejects(store.pull("hub:5000/app"), /broke off at byte 0/);
+  emptyResponses = maxStalledDownloads - 1;
+  assert.equal((await store.pull("hub:5000/app")).layers.length, 2);
+});
 
 simTest(
   "an aborted ImageStore.pull rejects with the signal's reason, and blocks no later pull",

@@ -169,3 +169,11 @@ Deno.test("a missing images.json is also detected when the layers were unpacked 
     await assert.rejects((await open({})).list(), /images.json is missing/);
   });
 });
+
+Deno.test("ImageMaker.make removes its scratch directory, whether the build succeeds or fails", async () => {
+  await withStore(async (store, directory) => {
+    await store.make(({ scratch }) => Deno.writeTextFile(`${scratch}/file`, "text"));
+    await assert.rejects(store.make(() => Promise.reject(new Error("a step failed"))), /a step failed/);
+    assert.deepEqual(await Array.fromAsync(Deno.readDir(`${directory}/scratch`)), []);
+  });
+});
