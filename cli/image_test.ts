@@ -3,7 +3,7 @@ import { dockerArchive, tarOf } from "../containers/images/testing.ts";
 
 const main = new URL("../cluster/main.ts", import.meta.url).pathname;
 
-Deno.test("cluster image loads what docker saved from standard input, lists it, and removes it", async () => {
+Deno.test("cluster image loads what docker saved from standard input, lists it and its history, and removes it", async () => {
   const home = await Deno.makeTempDir({ prefix: "home-" });
   async function cluster(
     args: readonly string[],
@@ -29,6 +29,7 @@ Deno.test("cluster image loads what docker saved from standard input, lists it, 
     assert.match(loaded.err, /Loaded app:1/);
     const [listed] = JSON.parse((await cluster(["ls", "-o", "json"])).out);
     assert.deepEqual([listed.id, listed.names], [loaded.out.trim(), ["docker.io/library/app:1"]]);
+    assert.match((await cluster(["history", "app:1"])).out, /^CREATED +SIZE +STEP\n.+ step 0\n$/);
     await Deno.writeFile(`${home}/app.tar`, archive);
     assert.equal((await cluster(["load", "app.tar"])).out, loaded.out);
     assert.equal((await cluster(["rm", "app:1"])).code, 0);
