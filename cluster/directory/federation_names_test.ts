@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { FederationRole } from "../model/spec.ts";
-import { belongsToFederation } from "./federation_names.ts";
+import { ScratchHome, specText } from "../testing.ts";
+import { belongsToFederation, requireHub } from "./federation_names.ts";
 
 Deno.test("belongsToFederation() is true only if the cluster's spec names the federation and the cluster was not renamed", () => {
   const hub: FederationRole = { role: "hub", members: ["member1"] };
@@ -12,4 +13,12 @@ Deno.test("belongsToFederation() is true only if the cluster's spec names the fe
   assert.ok(!belongsToFederation("lab", { name: "lab-member1", federation: hub }));
   assert.ok(!belongsToFederation("lab", { name: "lab-member2", federation: member }));
   assert.ok(!belongsToFederation("lab-member1", { name: "lab-member1", federation: member }));
+});
+
+Deno.test("the error for an unknown federation name suggests the federation that exists", async () => {
+  using _home = new ScratchHome({ "lab/cluster.json": specText("lab", { federation: { role: "hub", members: [] } }) });
+  await assert.rejects(requireHub("hub"), {
+    message: 'No federation named "hub"',
+    hint: "choose one with --name: lab",
+  });
 });

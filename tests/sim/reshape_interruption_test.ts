@@ -4,9 +4,16 @@ import type { Node } from "../../api/gen/types.ts";
 import { nodes } from "../../api/resources.ts";
 import { featuresOf } from "../../api/versions/mod.ts";
 import { storeMemberName, storeMembers } from "../../cluster/model/mod.ts";
+import { writeProgressRecord } from "../../cluster/operations/control/mod.ts";
 import { scaleControlPlanes } from "../../cluster/operations/reshape/control_planes.ts";
 import { checkVersionStep, upgradeKubernetes } from "../../cluster/operations/reshape/kubernetes_upgrade.ts";
-import { addMember, listMembers, removeMember, replaceMember } from "../../cluster/operations/reshape/members.ts";
+import {
+  addingRecord,
+  addMember,
+  listMembers,
+  removeMember,
+  replaceMember,
+} from "../../cluster/operations/reshape/members.ts";
 import { scaleWorkers } from "../../cluster/operations/reshape/nodes.ts";
 import type { ReconfigureContext } from "../../cluster/operations/reshape/reshaping.ts";
 import { SimMachineSet } from "../../cluster/sim/fleet.ts";
@@ -77,6 +84,19 @@ async function killAtEachStep(...changes: readonly (readonly [Change, number, nu
   }
 }
 
+/** Runs one change in a new cluster with one control plane. */
+async function inCluster(workers: number, change: Change): Promise<void> {
+  const world = createWorld({ seed: 1 });
+  const fleet = new SimMachineSet(world, { controlPlanes: 1, workers, timers: "fast", capacity: defaultCapacity });
+  try {
+    fleet.first.startAll();
+    await world.runUntil(() => fleet.ready, 60_000);
+    await world.complete(fleet.reshape(async (context) => void await change(context)));
+  } finally {
+    fleet.end();
+  }
+}
+
 const add: Change = (context) => addMember(context, { learner: false, waitMs: context.waitMs });
 
 Deno.test("adding or removing a worker, killed at any step, completes when the command is repeated", () =>
@@ -84,6 +104,17 @@ Deno.test("adding or removing a worker, killed at any step, completes when the c
     [(context) => scaleWorkers(context, 2, { force: false }), 1, 2],
     [(context) => scaleWorkers(context, 1, { force: false }), 1, 1],
   ));
+
+Deno.test("removing a worker keeps the manifests of its static pods in the cluster's directory", () =>
+  inCluster(2, async (context) => {
+    const { directory, platform: { disk } } = context;
+    const manifests = `${directory}/data/kubelet-worker-2/manifests`;
+    await disk.mkdir(manifests);
+    await disk.writeFileAtomic(`${manifests}/web.yaml`, new Uint8Array());
+    await scaleWorkers(context, 1, { force: false });
+    const saved = (await disk.directories(directory)).filter((name) => name.startsWith("manifests-worker-2-"));
+    assert.deepEqual(await Promise.all(saved.map((name) => disk.list(`${directory}/${name}`))), [["web.yaml"]]);
+  }));
 
 Deno.test("scaling the control planes, killed at any step, completes when repeated, and a later member add adds one member", () =>
   killAtEachStep(
@@ -98,6 +129,15 @@ Deno.test("adding or removing a store member, killed at any step, completes when
     removeMember(context, "store-0").catch((error) => assert.equal(error.cause?.code, "MemberNotFound"));
   return killAtEachStep([add, 2, 1], [remove, 1, 1]);
 });
+
+Deno.test("member add does not reuse the name of a member that was removed after an interrupted add", () =>
+  inCluster(0, async (context) => {
+    await add(context);
+    await writeProgressRecord(context, addingRecord, 1); // An add that is killed before its last step leaves this.
+    await removeMember(context, "store-1");
+    await add(context);
+    assert.deepEqual((await listMembers(context)).map(({ id }) => id).sort(), ["store-0", "store-2"]);
+  }));
 
 Deno.test("replacing a store member, killed at any step, completes when the command is repeated", () =>
   killAtEachStep([(context) => replaceMember(context, "store-0", context.waitMs), 1, 1]));

@@ -22,19 +22,21 @@ export interface IsolationSupport {
 /** This variable sets the runtime that `auto` means. If it is absent or empty, the best available one is chosen. */
 const preferenceVariable = "SAUROPOD_RUNTIME";
 
+const thisHost: HostInspector = {
+  os: Deno.build.os,
+  read: readTextIfPresent,
+  tryHost: (isRootless) => probeHost(homeDirectory(), { isRootless }),
+};
+
 /** Resolves `up --runtime`. `auto` picks isolated containers if the machine supports them, and simulated ones without Linux. */
-export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<RuntimeChoice> {
+export async function chooseRuntime(asked: WorkerRuntime | "auto", host = thisHost): Promise<RuntimeChoice> {
   const requested = requestedRuntime(asked);
   const reason = requested === null ? whyPortable() : null;
   if (reason !== null) {
     const obstacles = [`Containers cannot run, because ${reason}`];
     return { runtime: "hollow", isFallback: true, obstacles, isRootless: false, hasNftables: false };
   }
-  const isolation = await detectIsolationSupport({
-    os: Deno.build.os,
-    read: readTextIfPresent,
-    tryHost: (isRootless) => probeHost(homeDirectory(), { isRootless }),
-  });
+  const isolation = await detectIsolationSupport(host);
   const isFallback = requested === null && isolation.obstacles.length > 0;
   return { runtime: requested ?? (isFallback ? "process" : "container"), isFallback, ...isolation };
 }

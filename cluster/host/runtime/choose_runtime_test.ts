@@ -29,14 +29,18 @@ Deno.test("chooseRuntime() returns the requested runtime; auto means SAUROPOD_RU
   const before = Deno.env.get("SAUROPOD_RUNTIME");
   try {
     Deno.env.set("SAUROPOD_RUNTIME", "process");
-    assert.equal((await chooseRuntime("hollow")).runtime, "hollow");
-    assert.equal((await chooseRuntime("container")).runtime, "container");
-    assert.equal((await chooseRuntime("auto")).runtime, "process");
+    assert.equal((await chooseRuntime("hollow", machine())).runtime, "hollow");
+    assert.equal((await chooseRuntime("container", machine())).runtime, "container");
+    assert.equal((await chooseRuntime("auto", machine())).runtime, "process");
     Deno.env.set("SAUROPOD_RUNTIME", "docker");
     await assert.rejects(chooseRuntime("auto"), /Invalid SAUROPOD_RUNTIME "docker": use/);
     Deno.env.set("SAUROPOD_RUNTIME", "auto");
     const { runtime, obstacles } = await chooseRuntime("auto");
     assert.equal(runtime, obstacles.length === 0 ? "container" : "process");
+    const blocked = machine({}, { tryHost: () => Promise.resolve({ obstacle: "no overlayfs", hasNftables: false }) });
+    const [fallback, requested] = [await chooseRuntime("auto", blocked), await chooseRuntime("process", blocked)];
+    assert.deepEqual([fallback.runtime, fallback.isFallback], ["process", true]);
+    assert.deepEqual([requested.runtime, requested.isFallback], ["process", false]);
   } finally {
     if (before === undefined) Deno.env.delete("SAUROPOD_RUNTIME");
     else Deno.env.set("SAUROPOD_RUNTIME", before);

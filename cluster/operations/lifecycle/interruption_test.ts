@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
-import { changeSpec, clusterPaths, dataDirectory, directoryState, writeCreationProgress } from "../../directory/mod.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import {
+  changeSpec,
+  clusterPaths,
+  dataDirectory,
+  directoryState,
+  homeDirectory,
+  writeCreationProgress,
+} from "../../directory/mod.ts";
 import { readTextIfPresent } from "../../system/mod.ts";
 import { specText } from "../../testing.ts";
 import { claimDirectory, markRemoved, removeDirectory } from "../control/claim.ts";
@@ -50,6 +58,16 @@ Deno.test("a restore killed at any step leaves all old or all new data, and keep
       assert.equal(await clusterIn(platform.disk, `${root}/${clusterPaths.restore}/outgoing`), "old");
     },
   }));
+
+Deno.test("a finished restore registers the restored cluster's subnet, so that no new cluster claims it", async () => {
+  const world = createWorld({ seed: 1 });
+  const { platform } = world.host("host");
+  await world.complete(
+    stage(platform).then(() => commitStaging("a", platform)).then(() => finishDataSwap("a", platform)),
+  );
+  const registry = await world.complete(readTextIfPresent(`${homeDirectory()}/slices.json`, platform.disk));
+  assert.deepEqual(JSON.parse(registry ?? "{}"), { a: 64 });
+});
 
 Deno.test("a restore's rollback killed at any step leaves all old data or all new data", () =>
   killAtEachStep({

@@ -16,3 +16,9 @@ Deno.test("parseManifestText() names the line of the file, not of the document",
   throws(() => parseManifestText(`${map("a")}---\n${map("b")}---\nkind: [\n`), /line 10/);
   throws(() => parseManifestText(`${map("a")}---\n\nname: b\n`), /^TypeError: line 6: not a Kubernetes object/);
 });
+
+Deno.test("parseManifestText() rejects a document whose apiVersion or kind is not a string", () => {
+  for (const text of ["apiVersion: 1\nkind: ConfigMap\n", "apiVersion: v1\nkind:\n"]) {
+    throws(() => parseManifestText(text), /^TypeError: line 1: not a Kubernetes object/, text);
+  }
+});

@@ -32,7 +32,7 @@ type StoreMembers = NonNullable<ClusterSpec["storeMembers"]>;
 /** etcd advises no more than seven. */
 const membersMax = 7;
 const intervalMs = 50;
-const addingRecord = "members/adding";
+export const addingRecord = "members/adding";
 
 export interface JoinOptions {
   readonly learner: boolean;
