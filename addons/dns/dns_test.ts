@@ -106,6 +106,9 @@ Deno.test("startDns() answers over UDP and TCP, caches upstream answers, and rel
     assert.deepEqual(await ask("web.shop.svc.clusterset.local"), ["web.shop.svc.clusterset.local. 5 IN A 10.0.0.30"]);
     assert.equal(await ask("far.shop.svc.clusterset.local"), rcodes.nameError);
     assert.deepEqual(upstream.asked, ["www.example.org"]);
+    for (const outcome of ["hits", "misses"]) {
+      assert.match(platform.metrics.text(), new RegExp(`^coredns_cache_${outcome}_total 1$`, "m"));
+    }
     assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.nameError);
     newService.resolve("gone");
     assert.deepEqual(await ask("gone.shop.svc.cluster.local"), ["gone.shop.svc.cluster.local. 5 IN A 10.0.0.21"]);

@@ -192,6 +192,15 @@ Deno.test("reconcileDaemonSet() adopts and releases pods, and keeps only the old
   assert.equal(world.pods.size, 4, "the released one and one a node");
 });
 
+Deno.test("reconcileDaemonSet() adopts a single orphaned pod instead of creating another on its node", () => {
+  const world = new DaemonSetSimulator(daemonSet(), threeNodes());
+  world.settle();
+  const pod = podOf(world, "n1");
+  world.pods.set(pod.metadata?.name ?? "", { ...pod, metadata: { ...pod.metadata, ownerReferences: [] } });
+  world.settle();
+  assert.deepEqual([world.pods.size, podOf(world, "n1").metadata?.ownerReferences?.[0]?.uid], [3, "ds"]);
+});
+
 Deno.test("reconcileDaemonSet() does nothing for a DaemonSet that is being deleted", () => {
   const world = new DaemonSetSimulator(daemonSet(), threeNodes());
   world.daemonSet.metadata = { ...world.daemonSet.metadata, deletionTimestamp: formatTime(world.now) };

@@ -81,6 +81,11 @@ Deno.test("a pod of the echo image becomes Ready, responds on its IP, serves its
     assert.equal(of("pod_start_duration_seconds_count"), 1);
     assert.ok((of("pod_status_sync_duration_seconds_count") ?? 0) > 0);
     assert.equal(of("pod_worker_duration_seconds_count", 'operation_type="create"'), 1);
+    const stats = await world.call("/api/v1/nodes/worker-1/proxy/stats/summary", { method: "GET", headers: {} });
+    const summary = await stats.text();
+    assert.equal(stats.status, 200, summary);
+    const [{ podRef, containers: [main] }] = JSON.parse(summary).pods;
+    assert.deepEqual([podRef.name, main.name, main.memory.workingSetBytes > 0], ["echo", "main", true]);
     await world.client.delete(pods, "echo", "default");
     await untilGone(world, "echo");
     await kubelet.stop();
