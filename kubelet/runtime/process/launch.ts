@@ -1,4 +1,5 @@
 import { parentOf } from "../../../base/paths.ts";
+import { shellWord } from "../../../base/shell.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { normalizeContainerPath } from "../../files.ts";
 import { type ContainerConfig, RuntimeError } from "../types.ts";
@@ -69,7 +70,7 @@ export function wrapInTerminal(
   launch: LaunchSpec,
   size?: { readonly width: number; readonly height: number },
 ): LaunchSpec {
-  const command = [launch.program, ...launch.args].map(quote).join(" ");
+  const command = [launch.program, ...launch.args].map(shellWord).join(" ");
   const before = size === undefined ? "" : `stty rows ${size.height} cols ${size.width} 2>/dev/null; `;
   return {
     program: "/usr/bin/script",
@@ -77,11 +78,6 @@ export function wrapInTerminal(
     env: { TERM: "xterm", ...launch.env, SHELL: "/bin/sh" },
     cwd: launch.cwd,
   };
-}
-
-/** Quotes a string as one POSIX shell word. */
-function quote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Resolves a program against PATH. @throws {RuntimeError} with runc's wording if it is not found */
