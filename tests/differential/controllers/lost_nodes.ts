@@ -79,7 +79,8 @@ const partialLosses: Scenario[] = [
       reports("a1", "True"),
       settle(count("Node/*", 2, { spec: { taints: null } }), event("Cancelling deletion of Pod")),
     ],
-    races,
+    // Either controller may put the changes of several pods into one write of the EndpointSlice.
+    races: new RegExp(`${races.source}|^EndpointSlice.*metadata.generation`),
   },
   {
     name: "a node is lost with pods that are unready, pending and finished",
