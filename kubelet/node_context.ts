@@ -52,4 +52,6 @@ export interface StartRequest {
   readonly podIP: string;
   /** Cancels the postStart hook when the container exits or is being stopped. */
   readonly signal: AbortSignal;
+  /** Called when the container runs and its postStart hook begins, which may last long. */
+  readonly onPostStart?: () => void;
 }

@@ -132,12 +132,13 @@ export class PodWorker {
   }
 
   /**
-   * Evicts a running pod, which makes it Failed.
-   * @return false if it is already terminating
+   * Evicts a running pod, which makes it Failed. One that has failed for another reason keeps that, but gets this grace period.
+   * @return false if the pod is already ending at least as quickly
    */
   evict(failure: PodFailure): boolean {
-    if (this.#state.failure !== null) return false;
-    this.#state.failure = failure;
+    const [before, { graceSeconds = Infinity }] = [this.#state.failure, failure];
+    if (before !== null && (before.graceSeconds ?? Infinity) <= graceSeconds) return false;
+    this.#state.failure = before === null ? failure : { ...before, graceSeconds };
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", failure.reason, failure.message);
     this.poke();
     return true;
@@ -388,7 +389,9 @@ export class PodWorker {
       const container = allContainers(pod.spec).find((each) => each.name === name);
       const podIP = this.#observed.sandboxes.find((each) => each.id === sandboxId)?.ip ?? "";
       if (container === undefined) return;
-      const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal };
+      // The eviction manager must see the container during its hook, or it would evict another pod in its place.
+      const onPostStart = () => this.poke();
+      const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal, onPostStart };
       const result = await this.#node.starts.run(() => startContainer(this.#node, request));
       if (!result.ok && this.#state.terminatingSinceMs >= 0) return;
       const init = (pod.spec?.initContainers ?? []).includes(container);

@@ -151,6 +151,7 @@ async function createAndStart(
   const hook = container.lifecycle?.postStart;
   const { handlers } = node.prober;
   if (hook === undefined || handlers === null) return { ok: true };
+  request.onPostStart?.();
   const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, { signal }, handlers);
   if (!outcome.ok && !signal.aborted) {
     // The hook's output is omitted, because it may contain secrets.

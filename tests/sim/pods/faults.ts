@@ -6,7 +6,7 @@ import { nodes, pods } from "../../../api/resources.ts";
 import { ApiError } from "../../../api/status.ts";
 import type { PodObject } from "../../../kubelet/node_agent.ts";
 import { type Invariants, isDisruptionTarget, reactionMs } from "./invariants.ts";
-import { type Choose, taint } from "./random_pod.ts";
+import { type Choose, taint, tooManyCpus } from "./random_pod.ts";
 import type { PodWorld } from "./world.ts";
 
 export const podNames = ["p", "q", "r"] as const;
@@ -99,13 +99,13 @@ export class Faults {
   /** Resizes a container, at times beyond the node's size. */
   async #resize(pod: PodObject, name: string): Promise<string | null> {
     if (pod.spec?.containers[0]?.resizePolicy !== undefined) this.#invariants.disturbed.add(name);
-    const cpu = this.#pick("200m", "300m", "9");
+    const cpu = this.#pick("200m", "300m", tooManyCpus);
     const patch = { spec: { containers: [{ name: "a", resources: { requests: { cpu } } }] } };
     try {
       await this.#world.client.patch(pods, { name, namespace, subresource: "resize" }, "strategic", patch);
       return "resize";
     } catch (error) {
-      if (cpu === "9" && error instanceof ApiError && error.reason === "Forbidden") return null;
+      if (cpu === tooManyCpus && error instanceof ApiError && error.reason === "Forbidden") return null;
       throw error;
     }
   }

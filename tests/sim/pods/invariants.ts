@@ -6,7 +6,7 @@ import { isPodReady, isPodTerminal, isSidecar } from "../../../api/pods.ts";
 import { pods } from "../../../api/resources.ts";
 import type { PodObject } from "../../../kubelet/node_agent.ts";
 import type { RuntimeContainer } from "../../../kubelet/runtime/types.ts";
-import { taint } from "./random_pod.ts";
+import { taint, tooManyCpus } from "./random_pod.ts";
 import type { PodWorld } from "./world.ts";
 
 /** The time that a container may outlive its grace period: a late preStop hook, and the wait after SIGTERM. */
@@ -45,7 +45,10 @@ export class Invariants {
     });
     world.onEvent = (event) => {
       const name = text(getPath(event, "involvedObject", "name"));
-      if (getPath(event, "reason") === "Evicted") this.#evictions.getOrInsert(name, this.#now() + evictionGraceMs);
+      // A restarted kubelet admits a pod without a status again. If it rejects it, the pod has its own grace period.
+      const isRejection = text(getPath(event, "message")).startsWith("The node had condition");
+      if (getPath(event, "reason") !== "Evicted" || isRejection) return;
+      this.#evictions.getOrInsert(name, this.#now() + evictionGraceMs);
     };
   }
 
@@ -110,7 +113,11 @@ export class Invariants {
     this.expect(staysReady || this.disturbed.has(name) || this.isDeleted(name), `${name} turned unready`);
     this.expect(!isDisruptionTarget(before) || isDisruptionTarget(pod), `${name} lost its DisruptionTarget condition`);
     const { reason, message = "" } = pod.status ?? {};
-    this.expect(reason !== "OutOfcpu", `${name} was refused resources that the API showed as free: ${message}`);
+    const fitsNode = pod.spec?.containers[0]?.resources?.requests?.["cpu"] !== tooManyCpus;
+    this.expect(
+      reason !== "OutOfcpu" || !fitsNode,
+      `${name} was refused resources that the API showed as free: ${message}`,
+    );
     const isEvicted = reason === "Evicted" && !message.includes("rejected");
     this.expect(!isEvicted || this.#world.oversized.has(name), `${name} was evicted in place of another pod`);
     if (!isPodTerminal(pod)) return;

@@ -4,6 +4,8 @@ import type { PodObject } from "../../../kubelet/node_agent.ts";
 export type Choose = <T>(...choices: [T, ...T[]]) => T;
 
 export const labels = { app: "random" };
+/** More than the node has. */
+export const tooManyCpus = "9";
 export const taint = { key: "broken", effect: "NoExecute" };
 
 /** Returns the port of a pod's probes, by which the world tells them from those of other pods. */

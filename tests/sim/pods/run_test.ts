@@ -13,6 +13,10 @@ Deno.test("the kubelet violates no pod lifecycle invariant for random pods under
   ]);
 });
 
+Deno.test("a pod that fills the disk during a postStart hook or a long termination is evicted, and no other pod", async () => {
+  for (const seed of [138, 294, 271]) await runPodsSeed(seed);
+});
+
 Deno.test("a seed of the pod world replays the same changes", async () => {
   deepEqual(await runPodsSeed(1), await runPodsSeed(1));
 });
