@@ -2,7 +2,7 @@
 import { storageClasses } from "../../api/resources.ts";
 import { defaultStorageClass } from "../../api/volume_binding.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import type { FaultableCluster } from "../../cluster/host/faults/mod.ts";
+import { type FaultableCluster, faultKinds } from "../../cluster/host/faults/mod.ts";
 import { parseStoreFlags } from "../../cluster/host/store/mod.ts";
 import { apiServerUrls, type ClusterSpec, instancesOf, storeClientAddresses } from "../../cluster/model/mod.ts";
 import { objectListers } from "../../cluster/operations/control/mod.ts";
@@ -78,7 +78,7 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     timers,
     storeOptions: parseStoreFlags(request),
     capacity: simulatedCapacity(request),
-    hasFaultyDisks: steps.some((step) => step.kind === "fault" && step.request.verb.includes("disk")),
+    hasFaultyDisks: steps.some((step) => step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks),
   });
   const driver = new SimulationDriver(world);
   await using stack = new AsyncDisposableStack();

@@ -32,6 +32,7 @@ export interface FaultKind {
   readonly takes: "sides" | "targets";
   readonly options: Flags;
   readonly examples: readonly string[];
+  readonly needsFaultyDisks?: boolean;
   plan(request: Omit<FaultRequest, "verb">, cluster: FaultableCluster): Promise<FaultDraft[]>;
 }
 
@@ -79,7 +80,9 @@ interface Definition<F> {
 
 /** Defines a fault that hits each target by itself. With the option `leader`, a kind of component stands for one instance. */
 function onTargets<const F extends Flags>(
-  { summary, options, examples = [], effects }: Definition<F> & {
+  { summary, options, examples = [], needsFaultyDisks = false, effects }: Definition<F> & {
+    /** The simulator wraps its disks only for such faults, because that slows every write. */
+    readonly needsFaultyDisks?: boolean;
     effects(
       target: Target,
       values: Values<F & typeof commonOptions>,
@@ -90,6 +93,7 @@ function onTargets<const F extends Flags>(
   return {
     summary,
     examples,
+    needsFaultyDisks,
     takes: "targets",
     options: { ...options, ...commonOptions },
     async plan({ targets, options: given }, cluster) {
@@ -205,6 +209,7 @@ export const faultKinds = {
   }),
   "disk-full": onTargets({
     summary: "simulate a full disk for a component",
+    needsFaultyDisks: true,
     options: {},
     effects: (target, _, cluster) => ({
       lines: [`${withoutPods(target)} disk full`],
@@ -213,6 +218,7 @@ export const faultKinds = {
   }),
   "slow-disk": onTargets({
     summary: "delay or stall each fsync of a component",
+    needsFaultyDisks: true,
     options: {
       by: { value: "<duration>", help: "time to add to each fsync, e.g. 100ms", parse: parseFaultDuration },
       stall: { help: "let no fsync finish until the fault is healed" },

@@ -123,9 +123,12 @@ function combinedEffects(faults: readonly Fault[]): Pick<FaultTable, "links" | "
       const before = links.get(key);
       links.set(key, { ...link, ...before && combineConditions(before, link), owner });
     }
-    for (const { component, full, stalled = false, delayMs = 0 } of effects.disks ?? []) {
+    for (const disk of effects.disks ?? []) {
+      const { component, full, stalled = false, delayMs = 0 } = disk;
       const before = disks.get(component);
       disks.set(component, {
+        ...before,
+        ...disk,
         component,
         owner,
         full: full || before?.full === true,
