@@ -2,7 +2,7 @@ import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:ass
 import { resources } from "./resources.ts";
 import { elementType, findSchema, schemaOf, typeAt, typeNames } from "./schema.ts";
 
-Deno.test("schemaOf() parses every type of the table, and every reference leads to a type", () => {
+Deno.test("every built-in API type's schema parses, and every type that its fields reference exists", () => {
   let fields = 0;
   for (const name of typeNames()) {
     for (const field of schemaOf(name).fields.values()) {

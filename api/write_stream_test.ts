@@ -8,7 +8,7 @@ const text = fc.string({ unit: "binary" });
 const body = fc.uint8Array();
 const plain = { noNullPrototype: true };
 
-Deno.test("write stream requests and replies round-trip through their encoding, with any text and body", () => {
+Deno.test("requests and replies of the protocol that multiplexes API writes on one connection round-trip through their encoding", () => {
   const write = fc.record({
     method: text,
     path: text,
@@ -24,7 +24,7 @@ Deno.test("write stream requests and replies round-trip through their encoding, 
   fc.assert(fc.property(reply, (it) => deepEqual(decodeReply(encodeReply(it)), it)), { seed: 1 });
 });
 
-Deno.test("a malformed write stream frame is rejected", () => {
+Deno.test("the protocol that multiplexes API writes on one connection rejects malformed messages", () => {
   for (const frame of ["", "[1,200]", "{}\n", "[]\n", '[1,200,"",1,[]]\n', '["POST","/",1,""]\n']) {
     throws(() => decodeWrite(utf8(frame)), BatchError, frame);
     throws(() => decodeReply(utf8(frame)), BatchError, frame);

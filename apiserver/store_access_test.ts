@@ -115,7 +115,7 @@ Deno.test("after ten seconds without a store leader a request gets 503, or 504 i
   }
 });
 
-Deno.test("a store write fails if its namespace key is missing or an extra key that it reserves is taken, and reports which", async () => {
+Deno.test("a store write fails, and says why, if its namespace is missing or an extra key that it must reserve is taken", async () => {
   using it = world();
   const side = [{ key: utf8("/side/1"), value: utf8("a"), mustBeAbsent: true }];
   const parent = utf8("/registry/namespaces/n");
@@ -132,7 +132,7 @@ Deno.test("a store write fails if its namespace key is missing or an extra key t
   assert.equal(await it.access.get(other), null);
 });
 
-Deno.test("under() traces a store call and its retries as one span, with the number of attempts and the outcome", async () => {
+Deno.test("a store call and its retries are traced as one span, with the number of attempts and the outcome", async () => {
   using it = world();
   const spans: OtlpSpan[] = [];
   const sink = { take: (span: OtlpSpan) => void spans.push(span) };

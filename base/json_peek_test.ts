@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { concatBytes, fromUtf8, utf8 } from "./bytes.ts";
 import { peek, peekText, slicesWithoutMember } from "./json_peek.ts";
 
-Deno.test("peek() and peekText() agree with JSON.parse, even when other keys and values have the same names", () => {
+Deno.test("reading one field from JSON bytes without a full parse agrees with JSON.parse, even if names repeat elsewhere", () => {
   const name = fc.constantFrom("a", "b", "a", "b", "ab", '"a":{', "}", "]", ",", "\\", "é");
   const value = fc.oneof(name, fc.anything({ key: name, values: [name, fc.nat()], maxDepth: 3 }));
   let found = 0;

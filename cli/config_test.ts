@@ -76,7 +76,7 @@ Deno.test("`config view` rejects the same invalid cluster config files as `up`",
   }
 });
 
-Deno.test("config view shows the version and the gates that are in force, so that up accepts its output", () => {
+Deno.test("`config view` prints the Kubernetes version and feature gates in effect, not the unsupported ones requested", () => {
   const file = {
     values: { kubernetesVersion: "1.29", featureGates: ["InPlacePodVerticalScaling=false"] },
     origins: {},

@@ -6,7 +6,7 @@ import { runVerb } from "./frame.ts";
 import { defineVerb, type Verb, type VerbGroup } from "./verb.ts";
 import { verbs } from "./verbs/mod.ts";
 
-Deno.test("runVerb() passes parsed flags and arguments to the matching subcommand, and returns its exit code", async () => {
+Deno.test("the CLI dispatcher passes parsed flags and arguments to the matching subcommand, and returns its exit code", async () => {
   const seen: unknown[] = [];
   const sample = defineVerb({
     name: "paint",
@@ -28,12 +28,12 @@ Deno.test("runVerb() passes parsed flags and arguments to the matching subcomman
   assert.deepEqual(seen, [["north", [], 2, undefined, false], ["east", ["a", "b"], 3, "red", false]]);
 });
 
-Deno.test("runVerb() runs the version subcommand for --version", async () => {
+Deno.test("the CLI dispatcher runs the version subcommand for --version", async () => {
   const version = defineVerb({ name: "version", summary: "for this test", run: async () => 7 });
   assert.equal(await runVerb([version], ["--version"]), 7);
 });
 
-Deno.test("every verb has a description, and no two flags of a verb share a name", () => {
+Deno.test("every CLI subcommand has a description, and no two of its flags share a name", () => {
   const all = (each: Verb | VerbGroup): readonly Verb[] => "verbs" in each ? each.verbs : [each];
   for (const { name, summary, flags, takes } of verbs.flatMap(all)) {
     assert.match(summary, /^\S.*[^.]$/, name);
@@ -53,7 +53,7 @@ Deno.test("systemFailure() reports the operating system's error, its location an
   assert.deepEqual(full, { reason: "No space left on device", path: "/a/b", way: "make room on the disk" });
 });
 
-Deno.test("an apiserver that does not answer ends any verb with advice instead of a stack trace", async () => {
+Deno.test("a CLI command whose apiserver does not respond exits with 1 and advice instead of a stack trace", async () => {
   const script = `
     import { runVerb } from "${import.meta.resolve("./frame.ts")}";
     import { defineVerb } from "${import.meta.resolve("./verb.ts")}";

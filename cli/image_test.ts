@@ -3,7 +3,7 @@ import { dockerArchive, tarOf } from "../containers/images/testing.ts";
 
 const main = new URL("../cluster/main.ts", import.meta.url).pathname;
 
-Deno.test("cluster image loads what docker saved from standard input, lists it and its history, and removes it", async () => {
+Deno.test("the `image` command loads `docker save` output from stdin, lists the image and its history, and removes it", async () => {
   const home = await Deno.makeTempDir({ prefix: "home-" });
   async function cluster(
     args: readonly string[],

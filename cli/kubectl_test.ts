@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { ScratchHome, specText } from "../cluster/testing.ts";
 
-Deno.test("cluster kubectl passes SIGTERM on, so that kubectl does not outlive it", async () => {
+Deno.test("the CLI's kubectl wrapper forwards SIGTERM, so that kubectl does not outlive it", async () => {
   // It ends with its standard input at the latest.
   const script = `#!/bin/sh\ntrap 'exit 7' TERM\necho started\nread line\n`;
   using home = new ScratchHome({ "default/cluster.json": specText("default"), ".bin/kubectl": script });

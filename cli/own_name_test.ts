@@ -15,7 +15,7 @@ Deno.test("CLI hints spell the command the way it was invoked: through deno task
   assert.equal(started({ SAUROPOD_COMMAND: "npx ./a.tgz" }), "npx ./a.tgz stop && npx ./a.tgz start");
 });
 
-Deno.test("withOwnCommand() rewrites the CLI's name in an eval hint, and keeps deno task's --quiet flag", () => {
+Deno.test("a hint that suggests a shell eval line names the CLI as it was invoked, and keeps deno task's --quiet flag", () => {
   const line = 'eval "$(deno task --quiet cluster completion bash)"';
   assert.equal(
     withOwnCommand(line, "npx -y deno task cluster"),

@@ -144,7 +144,7 @@ Deno.test("createBatchingTransport() sends each write separately when the server
   assert.deepEqual(answers, ["/a", "/b"]);
 });
 
-Deno.test("createBatchingTransport() delivers every header of every call", async () => {
+Deno.test("request batching preserves every HTTP header of every request", async () => {
   const seen: Record<string, Init["headers"]> = {};
   const { transport, calls } = server();
   const send = createBatchingTransport((path, init) => {

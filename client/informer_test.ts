@@ -108,7 +108,7 @@ Deno.test("createInformer() advances its resourceVersion on a watch bookmark", a
   informer.stop();
 });
 
-Deno.test("an informer's pace() reopens the watch with a new batching delay, and caughtUp() waits for earlier changes", async () => {
+Deno.test("an informer reopens its watch when its event batching delay changes, and can wait until it has seen earlier writes", async () => {
   const { informer, seen, put, api } = setUp({ gatherMs: 250 });
   await put("a", "1");
   informer.start();

@@ -9,7 +9,7 @@ const one = { name: "one", server: "https://127.0.0.1:1", ca: "CA", cert: "CERT"
 const two = { ...one, name: "two", server: "https://127.0.0.1:2/" };
 const config = mergeContext(mergeContext(null, one), two);
 
-Deno.test("readKubeconfig() finds the current context, or the one asked for, as mergeContext() wrote it", () => {
+Deno.test("readKubeconfig() returns the server and TLS credentials of the current context, or of the one requested", () => {
   const tls = { ca: "CA", cert: "CERT", key: "KEY" };
   assert.deepEqual(readKubeconfig(encodeYaml(config)), { endpoints: ["https://127.0.0.1:2"], tls });
   assert.deepEqual(readKubeconfig(JSON.stringify(config), "one"), { endpoints: ["https://127.0.0.1:1"], tls });
@@ -31,7 +31,7 @@ Deno.test("readKubeconfig() refuses credentials that it cannot use, rather than 
   }
 });
 
-Deno.test("a transport from openKubeconfig() sends the token that the plug-in gave last", async () => {
+Deno.test("a client reuses the token of a kubeconfig's exec credential plugin, and sends a new one after it expires", async () => {
   let [now, runs] = [0, 0];
   const file = { ...config, users: [{ name: "two", user: { exec: { command: "plugin" } } }] };
   const access = await openKubeconfig({

@@ -16,7 +16,7 @@ function lanes() {
   return { calls, ...both };
 }
 
-Deno.test("createYieldingLanes() limits low-priority requests while an urgent one is in flight, and keeps their order", async () => {
+Deno.test("the API client limits low-priority requests while an urgent one is in flight, and keeps their order", async () => {
   const { calls, urgent, yielding } = lanes();
   void urgent("/first", init);
   const paths = Array.from({ length: 2 * maxLowPriorityRequests.alone }, (_, i) => `/${i}`);

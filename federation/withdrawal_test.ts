@@ -117,7 +117,7 @@ Deno.test("a propagated object is left untouched if no deletion of its source is
   for (const state of states) deepEqual((await withdraw(state))[0], "forget", JSON.stringify(state));
 });
 
-Deno.test("a failed write while withdrawing a propagated object keeps its ResourceBinding, so that the retry can use it", async () => {
+Deno.test("if removing a propagated object from a member cluster fails, its ResourceBinding is kept for the retry", async () => {
   const actions: string[] = [];
   await rejects(withdraw({ failsWrites: true }, actions));
   deepEqual(actions, []);

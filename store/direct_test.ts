@@ -20,7 +20,7 @@ function openStore() {
   return { time, access, put };
 }
 
-Deno.test("a direct in-process watch gets a long history in batches, as a remote one does", async () => {
+Deno.test("an in-process store watch receives a long history in batches over several event loop turns", async () => {
   const { time, access, put } = openStore();
   const bytes = storeLimits.connectionCongestedBytes / 8;
   for (let i = 0; i < 30; i++) await put(bytes);
@@ -32,7 +32,7 @@ Deno.test("a direct in-process watch gets a long history in batches, as a remote
   assert.equal(count, 30);
 });
 
-Deno.test("an exception in a direct watcher ends its watch and does not fail the write", async () => {
+Deno.test("an exception in an in-process store watcher ends its watch, and does not fail the write", async () => {
   const { access, put } = openStore();
   const codes: unknown[] = [];
   access.watch({ key }, { onEvents: () => assert.fail("bug"), onClose: (error) => codes.push(error?.code) });

@@ -25,7 +25,7 @@ const request: TxnRequest = {
   failure: [],
 };
 
-Deno.test("store/FORMAT.md shows a segment of the log as it is written", async () => {
+Deno.test("the example WAL segment in store/FORMAT.md matches the bytes that the store writes", async () => {
   const configuration = votersOnly(["store-0"]);
   const start = { clusterId: "demo", memberId: "store-0", segment: 1 };
   const first = encodeFrame(chainStart, [
@@ -40,7 +40,7 @@ Deno.test("store/FORMAT.md shows a segment of the log as it is written", async (
   assert.equal(concatBytes([first.bytes, second.bytes]).toHex(), await documented("0000000000000001.wal"));
 });
 
-Deno.test("store/FORMAT.md shows a snapshot as it is written", async () => {
+Deno.test("the example snapshot in store/FORMAT.md matches the bytes that the store writes", async () => {
   const { machine, mvcc } = createMemberState(decodeCommand);
   machine.run({ kind: "txn", request });
   machine.run({ kind: "leaseGrant", id: 7n, ttlSeconds: 60 });

@@ -101,7 +101,7 @@ Deno.test("createLocalStore() sends periodic progress notifications to an idle w
   });
 });
 
-Deno.test("createLocalStore() refuses an empty key in a watch", async () => {
+Deno.test("the single-node key-value store refuses an empty key in a watch", async () => {
   await withStore(async (store, world) => {
     let code = "";
     store.watch({ key: new Uint8Array(0) }, { onEvents: () => {}, onClose: (error) => code = error?.code ?? "" });
@@ -144,7 +144,7 @@ Deno.test("createLocalStore() over its quota refuses puts and raises NoSpace unt
   }, { quotaBytes: 2_000, compaction: { mode: "off" } });
 });
 
-Deno.test("createLocalStore() hashes at a revision, and refuses a compacted or future one", async () => {
+Deno.test("the single-node store hashes its keys at a given revision, and refuses a compacted or future revision", async () => {
   await withStore(async (store) => {
     for (let i = 0; i < 5; i++) await put(store, "k");
     const now = await store.hashKv();

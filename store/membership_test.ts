@@ -190,7 +190,7 @@ Deno.test("membership changes fail with typed errors: unknown or duplicate membe
   await crowd.stop();
 });
 
-Deno.test("membership.moveLeader() transfers leadership to the named voter, and update() keeps its address", async () => {
+Deno.test("Raft leadership is transferred to the named voter on request, and a member's updated peer address is kept", async () => {
   const crowd = new Crowd(5);
   const first = ["m1", "m2", "m3"].map((id) => placeOf(id));
   for (const { id } of first) await crowd.start(id, first);

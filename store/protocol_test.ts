@@ -222,7 +222,7 @@ function wire(note: (line: string) => void): [client: FrameConnection, server: F
   return [client, server];
 }
 
-Deno.test("the store protocol sends the same bytes as version 1 for every method, and the server understands them", async () => {
+Deno.test("the store's client protocol matches the recorded bytes of its first version, for every method", async () => {
   const lines: string[] = [];
   const [client, server] = wire((line) => lines.push(line));
   // Nothing of the session waits: a timer would be a beat, or the end of patience.

@@ -63,7 +63,7 @@ class Cluster {
   }
 }
 
-Deno.test("an idle store with quiescence (rest) does less than a quarter of the work, and keeps its leader", async () => {
+Deno.test("an idle store that slows its Raft heartbeats (quiescence) does under a quarter of the work, and keeps its leader", async () => {
   const tasks: number[] = [];
   for (const timers of [plain, fast]) {
     const cluster = await Cluster.start(timers);
@@ -112,7 +112,7 @@ Deno.test("a silent leader is replaced within a second even without client reque
   ok(cluster.statuses().some(({ memberId, leaderId }) => memberId === leaderId && memberId !== leader));
 });
 
-Deno.test("a quiescent leader that is cut off from its followers steps down", async () => {
+Deno.test("an idle Raft leader that has slowed its heartbeats still steps down when cut off from its followers", async () => {
   const cluster = await Cluster.start(fast);
   const { leader } = cluster;
   cluster.world.network.partition([leader], ids.filter((id) => id !== leader));
@@ -144,7 +144,7 @@ Deno.test("a follower that stalls delays no write by more than a tick", async ()
   }
 });
 
-Deno.test("quiescent followers apply a write within a tick, so that local reads see it", async () => {
+Deno.test("idle Raft followers apply a new write within one tick, so that local reads see it", async () => {
   const cluster = await Cluster.start(fast);
   for (let i = 0; i < 4; i++) {
     await cluster.write(fast.tickMs, (count) => count > 0);

@@ -88,7 +88,7 @@ function pair(random: Prng, version = 1 + random.int(9)): KeyValue {
   return { key: bytes(random), value: bytes(random), createRevision, modRevision, version, lease: BigInt(big(random)) };
 }
 
-Deno.test("decodeCommand() undoes encodeCommand() for 2,000 random commands", () => {
+Deno.test("2,000 random store commands round-trip through their binary encoding", () => {
   const random = prng(11);
   for (let i = 0; i < 2_000; i++) {
     const id = BigInt.asIntN(63, BigInt(big(random)) * 512n);

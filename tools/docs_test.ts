@@ -27,11 +27,11 @@ function anchorsOf(page: string): string[] {
     .map(([, title = ""]) => title.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-"));
 }
 
-Deno.test("docs/reference.md is what `deno task gen` makes", () => {
+Deno.test("the generated docs/reference.md is up to date with `deno task gen`", () => {
   assert.equal(Deno.readTextFileSync(referenceFile), referencePage());
 });
 
-Deno.test("every link between pages leads to a file, and to a heading in it", () => {
+Deno.test("every relative link in the docs points to an existing file and heading", () => {
   const broken = pages.flatMap((page) =>
     [...Deno.readTextFileSync(page).matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]*))?\)/g)]
       .filter(([, file = "", anchor]) => {
@@ -43,7 +43,7 @@ Deno.test("every link between pages leads to a file, and to a heading in it", ()
   assert.deepEqual(broken, []);
 });
 
-Deno.test("every source file that a page names by its whole path exists", () => {
+Deno.test("every source file path mentioned in the docs exists", () => {
   const missing = pages.flatMap((page) =>
     [...Deno.readTextFileSync(page).matchAll(/`(([a-z]+)\/[a-z\d_/]+\.ts)`/g)]
       .filter(([, path = "", top = ""]) => exists(join(root, top)) && !exists(join(root, path)))

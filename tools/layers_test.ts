@@ -70,7 +70,7 @@ Deno.test("folderCycles() finds run-time import cycles between a package's folde
   });
 });
 
-Deno.test("violatedImportRule() enforces the table of allowed imports", () => {
+Deno.test("the layering check accepts allowed imports between the repository's packages, and rejects forbidden ones", () => {
   const allowed: [string, string][] = [
     ["store/mvcc/index.ts", "base/bytes.ts"],
     ["store/mvcc/index.ts", "store/types.ts"],

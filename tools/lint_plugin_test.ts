@@ -27,7 +27,7 @@ Deno.test("the no-ambient-effect lint rule flags Date.now() and Math.random() in
   deepEqual(found("store/raft/step.ts", "new Date(5); Math.floor(2); Date.parse('x'); now.Date.now"), []);
 });
 
-Deno.test("no-await-in-core reports every form of waiting in a core", () => {
+Deno.test("the no-await-in-core lint rule flags async and await in side-effect-free core/ folders, and nowhere else", () => {
   const sources = ["await x", "for await (const a of b) {}", "async function f() {}", "const f = async () => {};"];
   for (const source of sources) {
     deepEqual(found("kubelet/core/pod.ts", source), ["no-await-in-core"], source);
@@ -36,7 +36,7 @@ Deno.test("no-await-in-core reports every form of waiting in a core", () => {
   deepEqual(found("kubelet/core/pod.ts", "class A { async m() {} }"), ["no-await-in-core"]);
 });
 
-Deno.test("no-deno-outside reports Deno as a value and as a type, except in the packages that may", () => {
+Deno.test("the no-deno-outside lint rule flags use of the Deno global, except in the folders allowed to do I/O", () => {
   for (const source of ["Deno.open('x')", "globalThis.Deno.pid", "const { cwd } = Deno;", "let f: Deno.FsFile;"]) {
     for (const path of ["apiserver/serve.ts", "cluster/model/spec.ts", "cluster/operations/backup/save.ts"]) {
       deepEqual(new Set(found(path, `function g() { ${source} }`)), new Set(["no-deno-outside"]), source);
@@ -47,12 +47,12 @@ Deno.test("no-deno-outside reports Deno as a value and as a type, except in the 
   }
 });
 
-Deno.test("no-module-state reports a let at the top of a module, not a const nor a let in a function", () => {
+Deno.test("the no-module-state lint rule flags a top-level let, but not a const or a let inside a function", () => {
   deepEqual(found("client/rest.ts", "let cache = 1;"), ["no-module-state"]);
   deepEqual(found("client/rest.ts", "const table = 1; function f() { let x = 1; }"), []);
 });
 
-Deno.test("no-retired-name reports identifiers, and ignores strings and comments", () => {
+Deno.test("the no-retired-name lint rule flags banned words in identifiers, but not in strings or comments", () => {
   deepEqual(found("store/a.ts", "class Patience {}"), ["no-retired-name"]);
   deepEqual(found("store/a.ts", 'const word = "Patience"; // Patience'), []);
 });
@@ -74,7 +74,7 @@ Deno.test("the comment-names-subject lint rule flags a comment that opens with a
   deepEqual(found("api/gen/types.ts", "/** What upstream says. */"), []);
 });
 
-Deno.test("no-loose-assertion reports the named imports that compare loosely", () => {
+Deno.test("the no-loose-assertion lint rule flags named imports of node:assert's equal and deepEqual", () => {
   const foundIn = (names: string) => found("base/a_test.ts", `import ${names} from "node:assert/strict";`);
   deepEqual(foundIn("{ equal, deepEqual as same, ok }"), ["no-loose-assertion", "no-loose-assertion"]);
   deepEqual(foundIn("assert, { strictEqual as equal }"), []);

@@ -57,7 +57,7 @@ async function startWorld() {
   };
 }
 
-Deno.test("dashboard: every request needs a session, and a session needs a key or a user's token", async () => {
+Deno.test("dashboard: requests without a session get 401, and signing in needs a one-time key or a valid bearer token", async () => {
   await using world = await startWorld();
   const { ask, key } = world;
   for (const route of ["GET /k8s/api", "GET /plane", "POST /faults", "GET /stream?path=/", "GET /exec?path=/"]) {

@@ -79,6 +79,6 @@ Deno.test("compile() estimates a CEL expression's cost from the maximum sizes of
   assert.ok(compiled("'a' + string(self.i)").cost > 1e18, "cel-go knows no bound for a converted number");
 });
 
-Deno.test("every function that passes the type check can be evaluated", () => {
+Deno.test("every CEL function that the type checker accepts is implemented by the evaluator", () => {
   assert.deepEqual(functionNames().filter((name) => !isFunction(name)), []);
 });

@@ -173,7 +173,7 @@ function randomJson(random: Prng, depth: number): unknown {
   }
 }
 
-Deno.test("parseJson()'s agrees with JSON.parse on random documents, and reports exactly the duplicate keys", () => {
+Deno.test("parseJson() agrees with JSON.parse on random documents, and reports exactly the duplicate keys", () => {
   const random = prng(3);
   for (let round = 0; round < 500; round++) {
     const value = { outer: randomJson(random, 0), list: [randomJson(random, 0)] };

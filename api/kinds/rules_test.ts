@@ -51,7 +51,7 @@ function updated(info: resources.ResourceInfo, old: KubeObject, change: (next: J
 const pod = (spec: Json, metadata: Json = { name: "p" }): Json => ({ metadata, spec });
 const box = (more: Json = {}): Json => ({ name: "c", image: "nginx", ...more });
 
-Deno.test("kindOf() has rules for every served resource, and they accept a minimal object", () => {
+Deno.test("every served resource has validation rules, and they accept a minimal example object", () => {
   for (const info of resources.resources) {
     deepEqual(refusals(info, { metadata: { name: "n" }, ...kindOf(info).example }), [], info.resource);
   }
@@ -636,7 +636,7 @@ Deno.test("setDefaults() is idempotent and its result validates again on update"
   }
 });
 
-Deno.test("the client's named resources match the server's served resources, in the same order", () => {
+Deno.test("the resource list exported to clients matches the kinds that the apiserver serves, in the same order", () => {
   const known = kinds.map(({ info }) => info).filter((info) => resources.resources.includes(info));
   deepEqual(known, resources.resources);
 });

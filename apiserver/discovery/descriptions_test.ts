@@ -31,7 +31,7 @@ Deno.test("readComments() extracts the doc comments of a TypeScript class and of
   assert.equal(readComments("/**\n * File.\n */\nimport x from 'y';\nexport declare class A {}").type, "");
 });
 
-Deno.test("OpenAPI v3 carries descriptions, and its hash does not depend on them", async () => {
+Deno.test("OpenAPI v3 includes type and field descriptions, and a document's hash does not depend on them", async () => {
   const asked: string[] = [];
   const declarationOf = (name: string) => {
     asked.push(name);

@@ -187,7 +187,7 @@ Deno.test("the audit log appends lines to its existing file, and counts the even
   }
 });
 
-Deno.test("batch and write-stream requests appear in the audit log, also when authentication fails with 401", async () => {
+Deno.test("batched and multiplexed API writes appear in the audit log, also when authentication fails with 401", async () => {
   const { server, events } = await audited([{ level: "Metadata", omitStages: ["RequestReceived"] }]);
   await using _ = server;
   for (const [method, path] of [["POST", batchPath], ["GET", writeStreamPath]] as const) {

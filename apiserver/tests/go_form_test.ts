@@ -37,7 +37,7 @@ Deno.test("the error for a forbidden pod update ends with a diff, unless the pod
   assert.deepEqual(await ending("large", ["a".repeat(200_000)]), []);
 });
 
-Deno.test("a Node that is created by apply keeps its status", async () => {
+Deno.test("a Node that is created by server-side apply keeps the status in its manifest", async () => {
   await using server = await startWithAccount();
   const node = { apiVersion: "v1", kind: "Node", metadata: { name: "n" }, status: { capacity: { cpu: "4" } } };
   const headers = { "content-type": "application/apply-patch+yaml" };

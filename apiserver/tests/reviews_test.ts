@@ -113,7 +113,7 @@ Deno.test("TokenReview authenticates a token for its audiences, as long as its S
   assert.equal((await server.post(tokenReviews, { spec: { token: "" } })).code, 400);
 });
 
-Deno.test("reviews are in discovery with create alone; other methods are 405", async () => {
+Deno.test("the access review APIs are listed in discovery with only the create verb, and other methods get 405", async () => {
   await using server = await start();
   const { resources } = (await server.get(authorization)).body;
   const found = resources.find((it: { name: string }) => it.name === "selfsubjectaccessreviews");

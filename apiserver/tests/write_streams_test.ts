@@ -25,7 +25,7 @@ async function openStream(api: TestServer, options: CallOptions = {}) {
   return { connection, send, responses, statuses };
 }
 
-Deno.test("a write sent over a multiplexed write stream gets only a status code, or the full response on request or error", async () => {
+Deno.test("an API write multiplexed with others on one connection gets only a status code, or the full body on request or error", async () => {
   await using api = await start();
   const { send, responses } = await openStream(api);
   send("a");
@@ -38,7 +38,7 @@ Deno.test("a write sent over a multiplexed write stream gets only a status code,
   equal(failed?.status, 422);
 });
 
-Deno.test("a write stream needs authentication, and each write is authorized for the caller or the impersonated user", async () => {
+Deno.test("multiplexed API writes need authentication, and each is authorized for the caller or the impersonated user", async () => {
   await using api = await start();
   equal((await api.get(writeStreamPath, { as: null })).code, 401);
   for (const options of [{ as: { commonName: "a", organizations: [] } }, { headers: { "impersonate-user": "a" } }]) {
@@ -48,7 +48,7 @@ Deno.test("a write stream needs authentication, and each write is authorized for
   }
 });
 
-Deno.test("a write stream rejects malformed requests, and any that is not a write of one object", async () => {
+Deno.test("a connection for multiplexed API writes rejects malformed requests, and any that is not a write of one object", async () => {
   await using api = await start();
   const { connection, send, statuses } = await openStream(api);
   for (const method of ["GET", "DELETE"]) send("a", { method });
@@ -60,7 +60,7 @@ Deno.test("a write stream rejects malformed requests, and any that is not a writ
   deepEqual(await statuses(), [421, 421, 201]);
 });
 
-Deno.test("a write stream over its concurrency or buffer limit finishes in-flight writes, skips the rest and closes", async () => {
+Deno.test("a multiplexed write connection over its limits finishes in-flight writes, skips the rest and closes", async () => {
   await using api = await start();
   const busy = await openStream(api);
   for (let i = 0; i < maxStreamedWrites + 2; i++) busy.send(`n${i}`);
@@ -73,7 +73,7 @@ Deno.test("a write stream over its concurrency or buffer limit finishes in-fligh
   equal((await api.get(configMaps)).body.items.length, maxStreamedWrites);
 });
 
-Deno.test("a stopping apiserver finishes a write stream's in-flight writes, reports later ones as unprocessed and closes", async () => {
+Deno.test("a stopping apiserver finishes in-flight multiplexed writes, reports later ones as unprocessed and disconnects", async () => {
   await using api = await start();
   const { connection, send, statuses } = await openStream(api);
   send("before");
@@ -82,7 +82,7 @@ Deno.test("a stopping apiserver finishes a write stream's in-flight writes, repo
   deepEqual([await statuses(), connection.isClosed], [[201, null], true]);
 });
 
-Deno.test("a user over the limit of open write streams has the oldest closed, and other users' streams stay open", async () => {
+Deno.test("a user with too many multiplexed write connections has the oldest closed, and other users' stay open", async () => {
   await using api = await start();
   const other = await openStream(api);
   const open = () => openStream(api, { as: { commonName: "a", organizations: [] } });
@@ -91,7 +91,7 @@ Deno.test("a user over the limit of open write streams has the oldest closed, an
   ok(!other.connection.isClosed);
 });
 
-Deno.test("a stream's writes get 401 once its client certificate has expired", async () => {
+Deno.test("API writes on a long-lived multiplexed connection get 401 once its client certificate has expired", async () => {
   await using api = await start();
   const { send, statuses } = await openStream(api, { as: { ...admin, expiresAtMs: api.time.clock.now() + 1_000 } });
   send("before");

@@ -102,7 +102,7 @@ async function world(): Promise<World> {
   };
 }
 
-Deno.test("StoreFeed resumes at the next revision when its watch is cut: no change is lost or repeated", async () => {
+Deno.test("the watch cache resumes at the next revision when its store watch is cut: no change is lost or repeated", async () => {
   using it = await world();
   const expected: string[] = [];
   for (let round = 0; round < 20; round++) {
@@ -119,7 +119,7 @@ Deno.test("StoreFeed resumes at the next revision when its watch is cut: no chan
   assert.equal(it.feed.synced, true);
 });
 
-Deno.test("StoreFeed backs off up to its maximum delay while no store member responds", async () => {
+Deno.test("the watch cache's store watch backs off up to its maximum delay while no store member responds", async () => {
   using it = await world();
   it.cuttable.down = true;
   it.cuttable.cut(new StoreError("Unavailable", "the member died"));
@@ -129,7 +129,7 @@ Deno.test("StoreFeed backs off up to its maximum delay while no store member res
   assert.ok(attempts > 60_000 / limits.rewatch.maxMs && attempts < 100, String(attempts));
 });
 
-Deno.test("StoreFeed relists and ends every watch when the store has compacted past its revision", async () => {
+Deno.test("the watch cache relists and ends every watch when the store has compacted past its revision", async () => {
   using it = await world();
   it.cuttable.down = true;
   it.cuttable.cut(new StoreError("Unavailable", "the member died"));
@@ -144,7 +144,7 @@ Deno.test("StoreFeed relists and ends every watch when the store has compacted p
   assert.ok(it.feed.revision >= last);
 });
 
-Deno.test("StoreFeed.waitUntil() resolves for revisions without an event, and times out otherwise", async () => {
+Deno.test("waiting for the watch cache to reach a revision succeeds even if another resource made it, and times out otherwise", async () => {
   using it = await world();
   const elsewhere = await it.inner.txn({
     compare: [],

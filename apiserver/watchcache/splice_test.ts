@@ -18,7 +18,7 @@ Deno.test("spliceRevision() inserts the resourceVersion into the stored bytes an
   assert.equal(JSON.parse(fromUtf8(later)).metadata.resourceVersion, "12345");
 });
 
-Deno.test("spliceRevision() handles stored objects whose keys are in another order", () => {
+Deno.test("the resourceVersion is inserted correctly into stored JSON whose keys are in another order", () => {
   const foreign = utf8(`{"metadata":{"name":"a"},"apiVersion":"v1","kind":"ConfigMap"}`);
   const spliced = spliceRevision(configMaps, storedJsonPrefix(configMaps), foreign, 3);
   assert.equal(JSON.parse(fromUtf8(spliced)).metadata.resourceVersion, "3");

@@ -115,7 +115,7 @@ function standingTime() {
   return { clock: time, timers: time };
 }
 
-Deno.test("endIfStalled() ends a watch that was not read between two calls, and no idle or slow one", async () => {
+Deno.test("a watch whose client read nothing between two stall checks is closed, but an idle or slow one is not", async () => {
   const [idle, slow, stalled] = [watcher(), watcher(), watcher()];
   const reader = slow.watcher.body.getReader();
   for (let revision = 1; revision <= 3; revision++) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { comparisonPage, comparisonText } from "./comparison.ts";
 
-Deno.test("a benchmark comparison gives means and ratios of runs, and escapes names", () => {
+Deno.test("the scheduler benchmark's comparison shows mean throughput and ratios, and escapes names in HTML", () => {
   const run = (subject: string, podsPerSecond: number) => ({
     name: "<b>",
     subject,

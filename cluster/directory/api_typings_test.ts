@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { runDenoInBackground } from "./api_typings.ts";
 
-Deno.test("a hanging background download of API typings is ended at its deadline", async () => {
+Deno.test("a background Deno process that hangs while downloading TypeScript types is killed at its deadline", async () => {
   using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const hang = `await (await Deno.connect({ port: ${server.addr.port} })).read(new Uint8Array(1))`;
   const child = runDenoInBackground(["eval", "--no-config", hang], 1_000);

@@ -3,7 +3,7 @@ import type { FederationRole } from "../model/spec.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { belongsToFederation, requireHub } from "./federation_names.ts";
 
-Deno.test("belongsToFederation() is true only if the cluster's spec names the federation and the cluster was not renamed", () => {
+Deno.test("a cluster is part of a multi-cluster federation only if the cluster's spec names the federation and it is not renamed", () => {
   const hub: FederationRole = { role: "hub", members: ["member1"] };
   const member: FederationRole = { role: "member", hub: "lab", name: "member1" };
   assert.ok(belongsToFederation("lab", { name: "lab", federation: hub }));

@@ -4,7 +4,7 @@ import type { ClusterSpec } from "../model/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { changeSpec, parseSpec, requireKnownFields, requireSpec } from "./spec_file.ts";
 
-Deno.test("cluster.json is written as format version 4 only if a release that supports just Kubernetes 1.36 would misread it", async () => {
+Deno.test("cluster.json gets a newer format version only if older releases would misread its Kubernetes version or gates", async () => {
   const formatAfter = async (fields: Partial<ClusterSpec>, before: Partial<ClusterSpec> = {}) => {
     using home = new ScratchHome({ "a/cluster.json": specText("a", before) });
     await changeSpec(`${home.path}/a`, (spec) => ({ ...spec, ...fields }));
@@ -16,7 +16,7 @@ Deno.test("cluster.json is written as format version 4 only if a release that su
   assert.equal(await formatAfter({ kubernetesVersion: "1.33" }, { version: 3, firstPort: 20_000 }), 4);
 });
 
-Deno.test("a spec of format 1 is Kubernetes 1.36, and one of an unknown version is refused", () => {
+Deno.test("a cluster.json without a Kubernetes version means 1.36, and one with an unknown Kubernetes version is refused", () => {
   const features = featuresOf(parseSpec(specText("a", { featureGates: ["GangScheduling"] }), "cluster.json"));
   assert.deepEqual([features.version, features.has("GenericWorkload")], ["1.36", true]);
   const newer = specText("a", { version: 4, kubernetesVersion: "1.37" }).replace("1.37", "1.99");
@@ -69,7 +69,7 @@ Deno.test("a value of the wrong type anywhere in cluster.json is refused with th
   assert.ok(tried > 200);
 });
 
-Deno.test("an unknown field in cluster.json is parsed, but blocks start unless the machine joined a remote cluster", () => {
+Deno.test("an unknown field in cluster.json blocks start, except on a machine that joined a cluster running elsewhere", () => {
   const read = (fields: object) => parseSpec(specText("a", fields), "cluster.json");
   assert.throws(() => requireKnownFields(read({ addons: [] })), /addons is unknown; did you mean addOns\?/);
   assert.throws(() => requireKnownFields(read({ storeOptions: { quota: 1 } })), /storeOptions.quota is unknown/);

@@ -4,7 +4,7 @@ import { defaultWaitMs, setCommandWait } from "../system/mod.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { directoryState, lockLifecycle, readCreationProgress, writeCreationProgress } from "./state.ts";
 
-Deno.test("lockLifecycle() returns a lock marked stale, and recreates no file, if the cluster was removed during the wait", async () => {
+Deno.test("a command that waits for a cluster's lock notices that the cluster was removed meanwhile, and recreates no file", async () => {
   for (const [removed, left] of [["a", {}], ["a/lifecycle.lock", { "a/cluster.json": specText("a") }]] as const) {
     using home = new ScratchHome({ "a/cluster.json": specText("a") });
     const platform = cliPlatform();
@@ -16,13 +16,13 @@ Deno.test("lockLifecycle() returns a lock marked stale, and recreates no file, i
   }
 });
 
-Deno.test("directoryState() finds no cluster below a file", async () => {
+Deno.test("a cluster is reported as absent when SAUROPOD_HOME is a regular file instead of a directory", async () => {
   using home = new ScratchHome({ file: "" });
   Deno.env.set("SAUROPOD_HOME", `${home.path}/file`);
   assert.equal(await directoryState("a", cliPlatform().disk), "absent");
 });
 
-Deno.test("writeCreationProgress() keeps the 64-bit integers of the manifests", async () => {
+Deno.test("64-bit integers in manifests stay exact in the file that lets an interrupted cluster creation resume", async () => {
   using _home = new ScratchHome({ "a/cluster.json": specText("a") });
   const object = { apiVersion: "a.example/v1", kind: "Wheel", max: 2n ** 63n - 1n };
   const creation = { step: "start", nodes: [], objects: [{ object, file: "a.yaml" }] } as const;
@@ -30,7 +30,7 @@ Deno.test("writeCreationProgress() keeps the 64-bit integers of the manifests", 
   assert.deepEqual(await readCreationProgress("a", cliPlatform().disk), creation);
 });
 
-Deno.test("a command waits for another one's lock no longer than its --wait", async () => {
+Deno.test("a CLI command times out after --wait while another command holds the cluster's lock", async () => {
   using _home = new ScratchHome({ "a/cluster.json": specText("a") });
   using _lock = await lockLifecycle("a", cliPlatform());
   setCommandWait(100);

@@ -8,7 +8,7 @@ import { instancesOf } from "./topology.ts";
 
 const firstPort = 10_000;
 
-Deno.test("the largest cluster in single-address mode gives each listener a unique port on 127.0.0.1, within its port range", () => {
+Deno.test("the largest cluster confined to 127.0.0.1 gives each listener a unique port within the cluster's port range", () => {
   const numbers = Array.from({ length: maxStoreNumber + 1 }, (_, i) => i);
   const largest = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: 1, cloud: { name: "local" } };
   const text = specText("x", { ...largest, storeMembers: { numbers, next: numbers.length }, version: 3, firstPort });

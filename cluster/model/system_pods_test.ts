@@ -43,7 +43,7 @@ Deno.test("systemPodsOf() gives each control-plane pod a unique name and IP, eve
   ]);
 });
 
-Deno.test("systemPodsOf() returns no etcd pod for an external etcd, and no pods in the process runtime except for kind", () => {
+Deno.test("kube-system lists no etcd pod with an external etcd, and no control-plane pods without containers, except under kind", () => {
   assert.deepEqual(podsOf(spec({ store: { endpoints: [], tls: false, clientCertificate: false } }), "etcd"), []);
   assert.deepEqual(podsOf(spec({ runtime: "process" })), []);
   assert.deepEqual(podsOf(spec({ runtime: "process", kindName: "k" }), "etcd"), ["etcd-worker-1 127.64.0.30:2381"]);

@@ -3,11 +3,11 @@ import { silentApiServerMs as clientLimitMs } from "../../client/mod.ts";
 import { readTimer, timerProblem } from "./named_timers.ts";
 import { alignsPeriodicRequests, apiServerFailoverMs, timersOf } from "./timers.ts";
 
-Deno.test("the client's timeout for an unresponsive apiserver fits within the failover time that the timer profiles assume", () => {
+Deno.test("the API client's timeout for an unresponsive apiserver is no longer than the time budgeted for apiserver failover", () => {
   ok(clientLimitMs <= apiServerFailoverMs);
 });
 
-Deno.test("periodic requests are aligned in time only on a machine with few workers that has not joined another cluster", () => {
+Deno.test("periodic API requests are sent at the same moments only with few workers, and never on a machine that joined", () => {
   const specs = [{ workers: 3 }, { workers: 7 }, { workers: 1, joined: {} }];
   deepEqual(specs.map(alignsPeriodicRequests), [true, false, false]);
 });
@@ -18,7 +18,7 @@ Deno.test("timer overrides replace the profile's values, and changing the Raft h
   deepEqual([timers.store.tickMs, readTimer(timers, "storeElection")], [50, 1_000]);
 });
 
-Deno.test("timerProblem() accepts every built-in timer profile, and names the two timers of an inconsistent override", () => {
+Deno.test("the built-in sets of heartbeat and lease timeouts are consistent, and a conflicting override names both timeouts", () => {
   for (const profile of ["fast", "network", "upstream"] as const) deepEqual(timerProblem(timersOf(profile), []), null);
   const problem = (...overrides: string[]) => timerProblem(timersOf("upstream"), overrides) ?? "";
   match(problem("nodeMonitorGrace=4s"), /^nodeMonitorGrace \(4s\) must be at least 2 times nodeHeartbeat \(10s\)/);

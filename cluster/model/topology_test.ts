@@ -63,7 +63,7 @@ Deno.test("processesOf() lists a store and an etcd gateway per Raft member after
   ]);
 });
 
-Deno.test("processesOf() has one process for everything in an all-in-one cluster, whose components are the same", () => {
+Deno.test("with --all-in-one a cluster has the same components as usual, but runs them in a single process", () => {
   const one = spec({ allInOne: true, controlPlanes: 1 });
   assert.deepEqual(processesOf(one).map(({ name, address }) => [name, address]), [[
     "all-in-one",
@@ -72,7 +72,7 @@ Deno.test("processesOf() has one process for everything in an all-in-one cluster
   assert.deepEqual(instancesOf(one), processesOf(spec({ controlPlanes: 1 })));
 });
 
-Deno.test("topologyOf() for a joined worker machine points to the first machine's apiservers, and runs no store", () => {
+Deno.test("a worker machine that joined a cluster uses the first machine's apiservers, and runs no store member", () => {
   const joined = spec({
     runtime: "container",
     workers: 1,
@@ -94,7 +94,7 @@ Deno.test("etcdGatewayUrl() returns a store member's etcd URL by exact name, and
   assert.deepEqual(urls, ["https://127.64.0.31:2379", null, null]);
 });
 
-Deno.test("processesOf() adds one process for all hollow nodes", () => {
+Deno.test("all simulated (hollow) nodes of a cluster run in one process", () => {
   const hollow = processesOf(spec({ workers: 0, hollowNodes: 500 })).filter((plan) => plan.kind === "hollow-nodes");
   assert.equal(hollow.length, 1);
 });
@@ -131,7 +131,7 @@ Deno.test("parseSpec() rejects content that is not a cluster spec, naming the fi
   );
 });
 
-Deno.test("every instance has a metrics URL of its own, at upstream's ports", () => {
+Deno.test("every component process has a unique metrics URL, on the port that Kubernetes uses for it", () => {
   const large = spec({ controlPlanes: 3, workers: 2, hollowNodes: 5, registryPort: 5000 });
   const urls = new Map(instancesOf(large).map((plan) => [plan.name, plan.metricsUrl]));
   assert.equal(new Set(urls.values()).size, urls.size);
@@ -148,7 +148,7 @@ Deno.test("every instance has a metrics URL of its own, at upstream's ports", ()
   ) assert.equal(urls.get(name), url);
 });
 
-Deno.test("a cluster of isolated containers puts nodes, pods and Services in its 10.x subnet, and its components in its 127.x subnet", () => {
+Deno.test("with the container runtime, nodes, pods and Services get 10.x addresses, and the control plane gets 127.x ones", () => {
   const isolated = spec({ runtime: "container", workers: 224 });
   assert.equal(nodeAddress(isolated, 0), "10.64.1.1");
   assert.deepEqual([podCidr(isolated, 0), podCidr(isolated, 223)], ["10.64.1.0/24", "10.64.224.0/24"]);

@@ -62,7 +62,7 @@ Deno.test("resolveVersionSettings() defaults to Kubernetes 1.36, clamps unsuppor
   );
 });
 
-Deno.test("resolveVersionSettings() names the expected type to a caller in plain JavaScript", () => {
+Deno.test("a kubernetesVersion or featureGates option of the wrong JavaScript type is rejected, naming the expected type", () => {
   for (const json of ['{"kubernetesVersion":1.35}', '{"featureGates":"A"}', '{"featureGates":[{"A":true}]}']) {
     assert.throws(() => resolveVersionSettings(JSON.parse(json)), /must be an? (string|array)/);
   }

@@ -103,7 +103,7 @@ Deno.test("Cluster.up refuses an option that is unknown, mistyped or without eff
   for (const [options, message] of refused) await assert.rejects(requestOf(options).then(checkRequest), message);
 });
 
-Deno.test("Cluster.sim and Cluster.envtest reject unknown options, and options that would have no effect", async () => {
+Deno.test("the APIs that start simulated and envtest clusters reject unknown options, and options that would have no effect", async () => {
   const sim = (options: object) => startSimCluster({ seed: 1, ...options });
   await assert.rejects(sim({ worker: 1 }), /worker is unknown/);
   await assert.rejects(sim({ encryptSecrets: true }), /encryptSecrets would have no effect here/);

@@ -250,7 +250,7 @@ EXPOSE 80-81
     }),
 );
 
-Deno.test("concurrent builds keep all their steps in the cache, and their layers' roots are readable", () =>
+Deno.test("concurrent image builds all keep their steps in the build cache, and each layer's root directory is readable", () =>
   withBuilds(async (builds) => {
     const names = ["a", "b", "c", "d"];
     for (const name of names) await builds.write({ [name]: name });

@@ -26,7 +26,7 @@ Deno.test("ImageStore.load moves a tag to the most recently loaded image, and st
   });
 });
 
-Deno.test("ImageStore.find unpacks an image again for a process with its own layer directory, and remove deletes both copies", async () => {
+Deno.test("an image is unpacked again for a process with its own layer directory, and removing it deletes both copies", async () => {
   await withStore(async (store, directory, open) => {
     const image = await load(store, { name: "app", layers: [base, tarOf([{ path: "v", text: "1" }])] });
     const other = await open({ layers: "others" });
@@ -162,7 +162,7 @@ Deno.test("ImageStore.save fails on a blob that does not match its digest", asyn
   });
 });
 
-Deno.test("a missing images.json is also detected when the layers were unpacked into another directory", async () => {
+Deno.test("the image store detects that its index (images.json) is missing, even if layers are kept in another directory", async () => {
   await withStore(async (_, directory, open) => {
     await load(await open({ layers: "layers-by-range" }), { name: "app", layers: [base] });
     await Deno.remove(`${directory}/images.json`);
@@ -170,7 +170,7 @@ Deno.test("a missing images.json is also detected when the layers were unpacked 
   });
 });
 
-Deno.test("ImageMaker.make removes its scratch directory, whether the build succeeds or fails", async () => {
+Deno.test("an image build removes its scratch directory, whether it succeeds or fails", async () => {
   await withStore(async (store, directory) => {
     await store.make(({ scratch }) => Deno.writeTextFile(`${scratch}/file`, "text"));
     await assert.rejects(store.make(() => Promise.reject(new Error("a step failed"))), /a step failed/);

@@ -18,7 +18,7 @@ Deno.test("readState() distinguishes a running container from an exited one, and
   equal(readState(new Uint8Array(0)).pid, 0);
 });
 
-Deno.test("readState() names the step that failed first, and its error", () => {
+Deno.test("a failed container start is reported with the first setup step that failed and its errno", () => {
   const bytes = stateOf({ failure: "....mount /x on /y\0....another\0" });
   new DataView(bytes.buffer).setInt32(24, -2, true);
   equal(readState(bytes).failure?.message, "mount /x on /y: ENOENT");

@@ -73,7 +73,7 @@ Deno.test("a node gets the first IP of its pod CIDR, and interface names fit the
   assert.ok(name.length <= 15);
 });
 
-Deno.test("release() and tearDown() ignore what is already gone, and report every other error", async () => {
+Deno.test("removing a pod's or node's network interfaces ignores those already gone, and reports every other error", async () => {
   const gone = createPodNetwork(config, { launcher: recorder(() => "ENODEV"), disk });
   await gone.release("10.64.1.7");
   await gone.tearDown();
@@ -87,7 +87,7 @@ Deno.test("an invalid pod address is rejected before it reaches the kernel", () 
   }
 });
 
-Deno.test("setUp() can be repeated on Linux before 6.2, which refuses to change a bridge that is up", async () => {
+Deno.test("node network setup can be repeated on Linux before 6.2, which refuses to change a bridge that is up", async () => {
   let attempts = 0;
   const launcher = {
     changeNetwork(calls: readonly NetworkCall[]): Promise<void> {

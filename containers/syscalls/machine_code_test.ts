@@ -7,7 +7,7 @@ import { decodeArm, decodeX86, run } from "./test_processor.ts";
 
 const processors: readonly CpuArchitecture[] = ["x86_64", "aarch64"];
 
-Deno.test("machineCode() disassembles to exactly the documented x86-64 and arm64 instructions", () => {
+Deno.test("the machine code that runs a container's setup syscalls disassembles to the documented x86-64 and arm64 instructions", () => {
   for (const processor of processors) {
     const code = machineCode(processor);
     const decode = processor === "x86_64" ? decodeX86 : decodeArm;

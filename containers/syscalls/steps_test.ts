@@ -87,7 +87,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
 }
 
 Deno.test({
-  name: "SyscallListBuilder runs steps in a helper process that shares memory, and in a thread that join() waits for",
+  name: "a prepared list of syscalls runs in a helper process that shares memory, and in a thread that can be joined",
   ignore: Deno.build.os !== "linux", // qemu's user mode does not know such processes
   async fn() {
     const outcome = await run(Deno.build.arch, (steps) => {

@@ -53,7 +53,7 @@ Deno.test("syncRevisionHistory() creates the first ControllerRevision, named by 
   assert.equal(collisionCount, undefined);
 });
 
-Deno.test("syncRevisionHistory() does not change a current revision that has the highest number", () => {
+Deno.test("a ControllerRevision that matches the current template and has the highest number is left unchanged", () => {
   const history = syncRevisionHistory(owner("b"), [revision("y", "b", 2), revision("x", "a", 1)], nobody);
   assert.equal(history.current.metadata?.name, "y");
   assert.deepEqual(names(history.olds), ["x"]);
@@ -103,7 +103,7 @@ Deno.test("truncateHistory() deletes the oldest revisions beyond the limit, and 
   assert.deepEqual(doomed(0, "r1", "r2", "r3", "r4"), []);
 });
 
-Deno.test("claimRevisions() adopts matching orphans and orders by number", () => {
+Deno.test("a DaemonSet adopts orphaned ControllerRevisions that match its selector, and sorts them by revision number", () => {
   const orphan = revision("orphan", "a", 1);
   orphan.metadata = { ...orphan.metadata, ownerReferences: [] };
   const { owned, actions } = claimRevisions(
@@ -115,7 +115,7 @@ Deno.test("claimRevisions() adopts matching orphans and orders by number", () =>
   assert.deepEqual(actions.map((each) => each.kind === "patch" && each.object.metadata?.name), ["orphan"]);
 });
 
-Deno.test("templatePatch() is byte for byte what Kubernetes writes: fields in order at every depth", () => {
+Deno.test("the pod template patch in a ControllerRevision is byte for byte what Kubernetes writes, with sorted keys", () => {
   const patch = templatePatch({
     spec: {
       containers: [{ name: "c", image: "i", env: [{ name: "B", value: "2" }], resources: {} }],

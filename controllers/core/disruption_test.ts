@@ -73,7 +73,7 @@ Deno.test("reconcileBudget() allows no disruption when it cannot determine the e
   assert.equal((said.object as PodDisruptionBudget).status?.conditions?.[0]?.message, problem);
 });
 
-Deno.test("reconcileBudget() reports missing, unmanaged, uncountable and undeleted pods", () => {
+Deno.test("the PDB controller records Events for missing, unmanaged or uncountable pods, and for evicted pods never deleted", () => {
   function told(spec: PodDisruptionBudgetSpec, pods: Pod[], status?: PodDisruptionBudget["status"]): string {
     const budget = { metadata: { name: "b", namespace: "d" }, spec, ...(status && { status }) };
     return reconcileBudget({ budget, pods, scales: new Map() }, now).actions

@@ -32,7 +32,7 @@ Deno.test("reconcileMirroring() mirrors Endpoints into one EndpointSlice per IP 
   assert.deepEqual(reconcileMirroring({ endpoints: object, service, slices }).actions, []);
 });
 
-Deno.test("reconcileMirroring() patches a slice, also when its ports change", () => {
+Deno.test("a mirrored EndpointSlice is patched in place when its Endpoints' addresses or ports change", () => {
   const slices = made(endpoints(["10.0.0.1"]));
   const moved = reconcileMirroring({ endpoints: endpoints(["10.0.0.2"]), service, slices }).actions;
   assert.deepEqual(moved.map(({ kind }) => kind), ["patch"]);

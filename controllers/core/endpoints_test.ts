@@ -146,7 +146,7 @@ Deno.test("reconcileEndpoints() maintains a terminating Service's Endpoints, and
   assert.deepEqual(actions.map(({ kind }) => kind), ["delete"]);
 });
 
-Deno.test("reconcileEndpoints() records the trigger time of the change that it reflects", () => {
+Deno.test("reconcileEndpoints() sets the last-change-trigger-time annotation on the Endpoints that it writes", () => {
   const [action] = reconcileEndpoints({ service: service(), pods: [], current: undefined, triggerTime: "T" }).actions;
   assert.ok(action?.kind === "create");
   assert.deepEqual(action.object.metadata?.annotations, { [triggerTime]: "T" });

@@ -215,7 +215,7 @@ Deno.test("reconcileJob() judges failures by podFailurePolicy: ignored ones do n
   );
 });
 
-Deno.test("reconcileJob() ends early by successPolicy", () => {
+Deno.test("reconcileJob() completes an Indexed Job early once its successPolicy is met", () => {
   const world = new JobSimulator({
     completions: 3,
     parallelism: 3,

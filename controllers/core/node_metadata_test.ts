@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { nextTtlSeconds, reconcileNodeMetadata } from "./node_metadata.ts";
 
-Deno.test("nextTtlSeconds() grows with the cluster size, and does not flap at a boundary", () => {
+Deno.test("a Node's TTL annotation grows with the cluster size, and does not flap at a size boundary", () => {
   let seconds = 0;
   const sizes = [1, 100, 101, 95, 89, 5_000, 1_900, 0];
   assert.deepEqual(sizes.map((size) => seconds = nextTtlSeconds(seconds, size)), [0, 0, 15, 15, 0, 300, 300, 0]);

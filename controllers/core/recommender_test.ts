@@ -81,7 +81,7 @@ Deno.test("the VPA recommender follows a one-minute spike of memory but not of C
   assert.deepEqual(recommended(history)?.target, spiked?.target);
 });
 
-Deno.test("recommendationStatus() reports why there is no recommendation, and clears that later", () => {
+Deno.test("a VPA's status conditions say why it has no recommendation, and are cleared once the cause is gone", () => {
   const status = recommendationStatus({}, new Map(), { problem: "gone" }, start);
   assert.deepEqual(status.conditions?.map(({ type, status }) => `${type} ${status}`), [
     "ConfigUnsupported True",

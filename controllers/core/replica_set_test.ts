@@ -75,7 +75,7 @@ const summary = (actions: readonly Action[]) =>
     }
   });
 
-Deno.test("podsToDelete() ranks as upstream: each criterion decides before the next", () => {
+Deno.test("a ReplicaSet scale-down ranks pods as Kubernetes does: unassigned first, then pending, unready, and so on", () => {
   const pods = [
     pod("old-ready", { readyFor: 90 }),
     pod("crowded", { readyFor: 90, node: "busy" }),

@@ -59,7 +59,7 @@ function reportFor(expect: Expectations, ...variants: RunRecording[][]): Experim
   return reportOf({ ...provenance, clock: "live", interrupted: false }, groups, finished);
 }
 
-Deno.test("the report measures an outage from the first failed request to the last, and fails if any run exceeds a limit", () => {
+Deno.test("a failover report measures an outage from the first failed request to the last, and fails if a run exceeds a limit", () => {
   const runs = [recordingOf(2_000), recordingOf(3_000)];
   const { variants: [variant], runs: [run], notes } = reportFor({}, runs);
   assert.deepEqual(variant?.traffic[0]?.outageMs, { mean: 2_500, max: 3_000 });

@@ -4,7 +4,7 @@ import { runExperiment } from "./experiment.ts";
 import type { SystemUnderTest } from "./subject.ts";
 import { checkWatches, type WatcherConfig } from "./watchers.ts";
 
-Deno.test("runExperiment() waits for a slow watcher to see the final delete, so that no missed event is reported", async () => {
+Deno.test("a consistency experiment waits for a slow watcher to see the final delete, so that it reports no false missed event", async () => {
   const platform = cliPlatform();
   const { timers } = platform;
   const watcher = (delayMs: number): WatcherConfig => ({

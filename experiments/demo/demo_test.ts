@@ -65,7 +65,7 @@ Deno.test("each step of the demo tour is a valid experiment, with English and Ch
   assert.deepEqual(commands(6), ["sauropod chaos kill leader --for 10s"]);
 });
 
-Deno.test("the demo tour still owes a rollback if the user leaves between the broken update and its rollback step", async () => {
+Deno.test("the guided demo records a pending rollback if the user quits after its deliberately broken Deployment update", async () => {
   const { steps = [] } = (await readTour(programFile("examples/demo/tour")))[2]?.variant ?? {};
   assert.deepEqual([0, 1, 2, 3, 4].map((done) => owedRollbacks(steps, done).length), [0, 1, 1, 0, 0]);
 });

@@ -6,7 +6,7 @@ import { createFakeApi } from "../../client/testing.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { NodeChanges, undoJournalledChanges } from "./node_changes.ts";
 
-Deno.test("undoJournalledChanges() retries until the API is back, removes an experiment's taint, and keeps an edited one", async () => {
+Deno.test("an experiment's cleanup retries until the API is back, removes the node taint that it added, and keeps an edited one", async () => {
   const world = createWorld({ seed: 1 });
   const { platform } = world.host("here");
   const api = createFakeApi(platform);

@@ -28,7 +28,7 @@ function objectsOfRun(suffix: string, digit: string, ready: string): Json[] {
   ];
 }
 
-Deno.test("diffStates() ignores generated names, UIDs, timestamps, resourceVersions and the order of conditions", () => {
+Deno.test("the operator fault tester's diff of cluster states ignores generated names, UIDs, timestamps and condition order", () => {
   const expected = stateOf(objectsOfRun("abcde", "1", "True"), []);
   assert.deepEqual(diffStates(expected, stateOf(objectsOfRun("vwxyz", "2", "True"), [])), []);
   const wrong = [...objectsOfRun("vwxyz", "2", "False"), ...objectsOfRun("fghjk", "2", "").slice(0, 1)];
@@ -40,7 +40,7 @@ Deno.test("diffStates() ignores generated names, UIDs, timestamps, resourceVersi
   assert.deepEqual(diffStates(stateOf(objectsOfRun("abcde", "1", "True"), ignored), stateOf(wrong, ignored)), []);
 });
 
-Deno.test("diffStates() reports a duplicated condition, a custom kind named like an ignored one, and a missing masked field", () => {
+Deno.test("the operator fault tester's diff of cluster states reports a duplicated condition, and a missing Secret key", () => {
   const count = (before: Json[], after: Json[], masked?: Set<string>) =>
     diffStates(stateOf(before, []), stateOf(after, []), masked).length;
   const site = (...types: string[]) => [{ kind: "Site", status: { conditions: types.map((type) => ({ type })) } }];
@@ -55,7 +55,7 @@ Deno.test("diffStates() reports a duplicated condition, a custom kind named like
   assert.equal(count(secret({ key: "a" }), secret({}), masked), 1);
 });
 
-Deno.test("seededPlans() generates fault plans that cover every fault, repeat for a seed, and round-trip through JSON", () => {
+Deno.test("random fault plans for testing an operator cover every fault type, repeat for a seed, and round-trip through JSON", () => {
   const steps = [{ writes: 0, notified: ["pods"] }, { writes: 3, notified: ["pods", "sites"] }];
   const plans = seededPlans(steps, 7, 10);
   assert.deepEqual(seededPlans(steps, 7, 10), plans);
@@ -65,7 +65,7 @@ Deno.test("seededPlans() generates fault plans that cover every fault, repeat fo
   assert.equal(readFault({ kind: "kill", step: 1 }), null);
 });
 
-Deno.test("readScenario() turns a plain manifest into apply and delete steps, and reports the error in an invalid scenario", async () => {
+Deno.test("the operator fault tester turns a plain manifest into apply and delete steps, and rejects an invalid scenario file", async () => {
   const file = await Deno.makeTempFile();
   const read = (text: string) => Deno.writeTextFile(file, text).then(() => readScenario(file));
   const object = (kind: string, name: string) => `{apiVersion: v1, kind: ${kind}, metadata: {name: ${name}}}`;
@@ -119,14 +119,14 @@ function exploreModel(fails: (faults: readonly Fault[], settings: RunSettings) =
   );
 }
 
-Deno.test("explore() reports no bug for an operator whose failure disappears with a longer wait, and notes that", async () => {
+Deno.test("fault-testing an operator reports no bug, only a note, if the failure disappears with a longer wait", async () => {
   const report = await exploreModel((faults, { settleMs }) => faults.length > 0 && settleMs < 200);
   assert.equal(report.finding, null);
   assert.match(coverageText(report), /did not repeat with a longer wait/);
   assert.equal((await exploreModel((_, { waitMs }) => waitMs < 200)).finding, null);
 });
 
-Deno.test("explore() continues past a failure that does not reproduce, and finds a later reproducible one", async () => {
+Deno.test("fault-testing an operator continues past a failure that does not reproduce, and finds a later reproducible one", async () => {
   const isAtWrite = (faults: readonly Fault[], n: number) => faults.some((it) => faultText(it).includes(`write ${n}`));
   const { finding } = await exploreModel((faults, { settleMs }) =>
     isAtWrite(faults, 3) || (isAtWrite(faults, 1) && settleMs < 200)

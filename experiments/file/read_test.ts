@@ -32,7 +32,7 @@ repeat: 2
 expect: { outage: 60s, failed: 0% }
 `;
 
-Deno.test("an experiment's `vary` expands to every combination, with runs interleaved and one seed per repetition", async () => {
+Deno.test("an experiment file's parameter sweep expands to every combination, with runs interleaved and one seed per repetition", async () => {
   const experiment = await checked(sound);
   const values = experiment.variants.map(({ cluster, steps: [step] }) => [
     cluster?.request.timers,
@@ -87,7 +87,7 @@ Deno.test("an invalid experiment file is rejected with the line number and the c
   }
 });
 
-Deno.test("a request's path and host cannot add a header", async () => {
+Deno.test("the path and host of an HTTP request in an experiment file cannot inject a header", async () => {
   const { variants } = await checked(sound.replace("path: /,", 'path: "/é a\\r\\nx: y",'));
   assert.deepEqual(variants[0]?.traffic.map((each) => "path" in each && each.path), ["/%C3%A9%20a%0D%0Ax:%20y", false]);
   await assert.rejects(checked(sound.replace("path: /,", 'host: "a\\r\\nx: y",')), /Not like shop.example/);

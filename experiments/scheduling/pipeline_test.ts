@@ -276,7 +276,7 @@ Deno.test("runs.csv is written as each benchmark run finishes, not only at the e
   }
 });
 
-Deno.test("pairedDifference() uses Student's quantiles, and claims a difference in about 5 % of families of equal figures", () => {
+Deno.test("benchmark comparisons use Student's t intervals, and report a false difference in about 5 % of equal-data trials", () => {
   const margin = (count: number) => {
     const { interval, mean = 0 } =
       pairedDifference(Array.from({ length: count }, (_, i) => [0, i === 0 ? count : 0])) ?? {};
@@ -294,7 +294,7 @@ Deno.test("pairedDifference() uses Student's quantiles, and claims a difference 
   assert.ok(claims.filter(Boolean).length <= 32, `${claims.filter(Boolean).length}`);
 });
 
-Deno.test("--out replaces earlier results, but not a trace that has the name of an output", async () => {
+Deno.test("the benchmark's --out directory has earlier results overwritten, but never an input trace with a result file's name", async () => {
   const out = await Deno.makeTempDir();
   const hooks = { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} };
   const run = () => runBench({ virtual: true, pods: 1, nodes: 1, out }, hooks);

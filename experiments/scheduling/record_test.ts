@@ -22,11 +22,11 @@ function record(watch: (attempt: number) => Response | undefined) {
 
 const failure = (code: number) => Response.json({ kind: "Status", code, message: `status ${code}` }, { status: code });
 
-Deno.test("recordTrace() fails when its watch is forbidden with 403", async () => {
+Deno.test("recording a cluster's pods as a benchmark trace fails when the watch is forbidden with 403", async () => {
   await assert.rejects(record(() => failure(403)), /status 403/);
 });
 
-Deno.test("recordTrace() reports how long its watch was disconnected, and the error that caused it", async () => {
+Deno.test("recording a cluster's pods as a trace reports how long its watch was disconnected, and the error that caused it", async () => {
   const { gap } = await record(() => {
     throw new TransportError("notSent", "connection refused");
   });

@@ -198,7 +198,7 @@ Deno.test("a Job split across clusters still completes exactly if its record of 
   deepEqual([job.successes.length, job.has("Complete")], [6, true]);
 });
 
-Deno.test("a running federated Job may switch between Divided and Duplicated placement only while it is in one cluster", () => {
+Deno.test("a running multi-cluster Job may switch between being split and being copied per cluster only while in one cluster", () => {
   for (const [from, to] of [["Divided", "Duplicated"], ["Duplicated", "Divided"]] as const) {
     for (const members of [["a"], ["a", "b"]]) {
       const job = new FederatedJob({ completions: 4, parallelism: 2 }, placementOn(members, from));

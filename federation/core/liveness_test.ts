@@ -11,7 +11,7 @@ function answer(liveness: Liveness, members: string, fromMs: number, toMs: numbe
   for (let now = fromMs; now <= toMs; now += 500) for (const member of members) liveness.heard(member, now, now);
 }
 
-Deno.test("Liveness counts a member cluster as unreachable only while at least half of the members still respond", () => {
+Deno.test("the federation counts a member cluster as unreachable only while at least half of the members still respond", () => {
   const liveness = watching("a", "b", "c");
   answer(liveness, "abc", 0, 1_000);
   answer(liveness, "bc", 1_500, 5_000);
@@ -22,7 +22,7 @@ Deno.test("Liveness counts a member cluster as unreachable only while at least h
   ok(!liveness.hasQuorum(8_000));
 });
 
-Deno.test("Liveness does not count the federation control plane's own outage as a slow member cluster's downtime", () => {
+Deno.test("a federation does not count an outage of its own control plane as a slow member cluster's downtime", () => {
   const liveness = watching("a", "b", "c");
   answer(liveness, "abc", 0, 1_000);
   answer(liveness, "bc", 60_000, 61_000);

@@ -90,7 +90,7 @@ Deno.test("decidePlacement() reports the reason when replicas are not failed ove
   equal(reason({}, { placement: { ...divided, clusterTolerations } }), "Tolerated");
 });
 
-Deno.test("decidePlacement() with purgeMode Directly stops old replicas before starting new ones, unless unreachable", () => {
+Deno.test("with Karmada's purgeMode Directly, failover stops old replicas before starting new ones, unless they are unreachable", () => {
   const clusterAffinities = ["a", "b"].map((name) => ({ affinityName: name, clusterNames: [name] }));
   const decisions = story(
     { settings: { placement: { clusterAffinities }, failover: { cluster: { purgeMode: "Directly" } } }, replicas: 1 },
@@ -104,7 +104,7 @@ Deno.test("decidePlacement() with purgeMode Directly stops old replicas before s
   deepEqual(decisions.map(running), ["10", "01", "00", "00", "10"]);
 });
 
-Deno.test("decidePlacement() keeps the last placement if an edited policy is unsatisfiable, and obeys a valid edit in an outage", () => {
+Deno.test("a workload stays in its clusters if its edited placement policy is unsatisfiable, and obeys a valid edit in an outage", () => {
   const only = (name: string) => ({
     settings: { placement: { ...divided, clusterAffinity: { clusterNames: [name] } } },
   });

@@ -25,12 +25,12 @@ async function remove({ hasLease = true, failing = "" }, deleted: string[] = [])
   return deleted;
 }
 
-Deno.test("removeImports() deletes this federation's ServiceImports, and unlabelled ones only if it has no Lease in the cluster", async () => {
+Deno.test("a federation's cleanup deletes its own ServiceImports, and ownerless ones only if it has no Lease in the cluster", async () => {
   assert.deepEqual(await remove({}), ["own", lease]);
   assert.deepEqual(await remove({ hasLease: false }), ["own", "unlabelled", lease]);
 });
 
-Deno.test("removeImports() keeps the federation's Lease when a deletion fails, so that a retry spares unlabelled ServiceImports", async () => {
+Deno.test("a federation's cleanup of ServiceImports keeps its Lease when a deletion fails, so that a retry deletes no others", async () => {
   const deleted: string[] = [];
   await assert.rejects(remove({ failing: "own" }, deleted));
   assert.deepEqual(deleted, []);

@@ -65,7 +65,7 @@ Deno.test("Semaphore passes the permit of a failed task to the oldest waiter", a
   assert.deepEqual(tasks.started.slice(4), ["e", "f"]);
 });
 
-Deno.test("mapLimit keeps the order of the items", async () => {
+Deno.test("mapLimit() returns results in input order, even when its concurrent calls finish out of order", async () => {
   const tasks = manualTasks();
   const results = mapLimit(["a", "b", "c"], 2, tasks.start);
   assert.deepEqual(tasks.started, ["a", "b"]);
@@ -83,7 +83,7 @@ Deno.test("mapLimit starts nothing after a failure, and waits for the calls in f
   assert.deepEqual([tasks.started, rejected], [["a", "b"], true]);
 });
 
-Deno.test("readUpTo reads a body of exactly the limit, and cancels a longer one", async () => {
+Deno.test("readUpTo() returns an HTTP body of exactly the size limit, and cancels a longer one", async () => {
   assert.deepEqual(await readUpTo(new Response("abc").body, 3), new Uint8Array([97, 98, 99]));
   assert.deepEqual(await readUpTo(null, 0), new Uint8Array());
   let cancelled = false;

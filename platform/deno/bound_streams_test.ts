@@ -4,7 +4,7 @@ import { type ByteConnection, NetworkError } from "../mod.ts";
 import { createStreams } from "./streams.ts";
 
 Deno.test({
-  name: "dial() connects from the given address, half-closes, and reports a refusal",
+  name: "dial() connects over TCP from a given source IP, supports half-close, and reports a refused connection",
   ignore: Deno.build.os !== "linux", // other systems have only 127.0.0.1
   async fn() {
     const streams = createStreams();

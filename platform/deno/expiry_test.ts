@@ -40,7 +40,7 @@ Deno.test("an HTTP handler sees no identity once the certificate of an open conn
   }
 });
 
-Deno.test("a frame server closes a connection whose client certificate has expired, without reading from it", async () => {
+Deno.test("a TLS message server closes a connection whose client certificate has expired, without delivering its next message", async () => {
   const received: number[] = [];
   const accept = (connection: FrameConnection) => connection.onFrame = (frame) => received.push(...frame);
   const listener = await network.frames.listen("tcp:127.0.0.1:0", { tls: serverTls }, accept);

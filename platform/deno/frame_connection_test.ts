@@ -19,7 +19,7 @@ async function writesOf(use: (connection: WireFrameConnection) => Promise<void> 
 
 const frame = new Uint8Array(6);
 
-Deno.test("a deferrable frame is sent in one write with a later frame of the same event loop turn", async () => {
+Deno.test("a non-urgent message shares one socket write with a later message of the same event loop turn", async () => {
   const writes = await writesOf(async (connection) => {
     connection.send(frame, true);
     for (let i = 0; i < 20; i++) await Promise.resolve();
@@ -28,7 +28,7 @@ Deno.test("a deferrable frame is sent in one write with a later frame of the sam
   deepEqual(writes, [20]);
 });
 
-Deno.test("a deferrable frame is flushed at the end of the event loop turn, or on close", async () => {
+Deno.test("a buffered non-urgent message is written to the socket at the end of the event loop turn, or on close", async () => {
   deepEqual(await writesOf((connection) => connection.send(frame, true)), [10]);
   const writes = await writesOf((connection) => {
     connection.send(frame, true);

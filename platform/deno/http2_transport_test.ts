@@ -71,6 +71,6 @@ Deno.test("serveHttp2() serves another implementation: node's HTTP/2 client, wit
   await server.close();
 });
 
-Deno.test("dialHttp2() reports notSent when no server listens", async () => {
+Deno.test("a failed HTTP/2 dial to a closed port reports that no request was sent", async () => {
   await assert.rejects(dialHttp2("tcp:127.0.0.1:1", {}), { name: "NetworkError", notSent: true });
 });

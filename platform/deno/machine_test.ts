@@ -40,7 +40,7 @@ Deno.test("Disk.watch() reports writes, renames and removals in a directory, unt
     throws(() => disk.watch?.(`${directory}/none`, () => {}), { name: "DiskError", kind: "notFound" });
   }));
 
-Deno.test("FrameReader decodes what FramePacker packed, however the bytes are split", () => {
+Deno.test("length-prefixed messages are decoded as they were encoded, however the byte stream is split", () => {
   const random = prng(3);
   const packer = new FramePacker(100);
   for (let round = 0; round < 100; round++) {
@@ -69,12 +69,12 @@ Deno.test("FrameReader decodes what FramePacker packed, however the bytes are sp
   }
 });
 
-Deno.test("FrameReader rejects an oversized frame before allocating memory for it", () => {
+Deno.test("the reader of length-prefixed messages rejects an oversized length before allocating memory for it", () => {
   const reader = new FrameReader(1000);
   throws(() => reader.push(new Uint8Array([0xff, 0, 0, 0]), () => {}), NetworkError);
 });
 
-Deno.test("Disk maps a full device to noSpace, and creates files with owner-only permissions", async () => {
+Deno.test("file operations report a full device as a noSpace error, and create files with owner-only permissions", async () => {
   await inDirectory(async (directory) => {
     const disk = createDisk();
     if (Deno.build.os === "linux") {
@@ -93,7 +93,7 @@ Deno.test("Disk maps a full device to noSpace, and creates files with owner-only
   });
 });
 
-Deno.test("Frames.listen creates a unix socket of mode 0600, and replaces a stale one", async () => {
+Deno.test("the message server creates a unix socket of mode 0600, and replaces a stale one", async () => {
   await inDirectory(async (directory) => {
     const path = `${directory}/socket`;
     const killed = Deno.listen({ transport: "unix", path: `${path}-original` });
@@ -108,7 +108,7 @@ Deno.test("Frames.listen creates a unix socket of mode 0600, and replaces a stal
   });
 });
 
-Deno.test("Frames report a peer that ends inside a frame as an error", async () => {
+Deno.test("a TCP connection that closes in the middle of a length-prefixed message is reported as a network error", async () => {
   const frames = createFrames();
   const ended: (Error | undefined)[] = [];
   const listener = await frames.listen("tcp:127.0.0.1:0", {}, (connection) => {
@@ -133,7 +133,7 @@ Deno.test("Streams.listen with reusePort lets two listeners share a port, or thr
   await Promise.all([close(), second.close()]);
 });
 
-Deno.test("Processes.spawn gives the child exactly its environment, its directory and its input", async () => {
+Deno.test("a spawned child process gets only the given environment variables, working directory and stdin", async () => {
   await inDirectory(async (directory) => {
     const child = createProcesses().spawn("/bin/sh", {
       args: ["-c", `echo "$A|$HOME|$(pwd)"; cat; echo oops >&2; exit 7`],

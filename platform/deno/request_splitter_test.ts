@@ -16,7 +16,7 @@ function split(text: string, size: number): { forwarded: string; path: string | 
   return { forwarded, path: null, requests: splitter.requests };
 }
 
-Deno.test("the request splitter finds an upgrade after requests whose bodies look like one, however the bytes are split", () => {
+Deno.test("an HTTP/1 Upgrade request is detected after requests whose bodies look like one, however the bytes are split", () => {
   const body = upgrade.replace("/up", "/in");
   const before = "GET / HTTP/1.1\r\n\r\n" + `${post}content-length: ${body.length}\r\n\r\n${body}` +
     `${post}Transfer-Encoding: chunked\r\n\r\n${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`;

@@ -65,7 +65,7 @@ Deno.test("ConnectionTimeouts sets no limit while a handler runs or a client rea
   assert.equal(late(), 1);
 });
 
-Deno.test("ConnectionTimeouts counts pipelined requests individually, and never expires after its release", () => {
+Deno.test("HTTP connection timeouts do not fire while a pipelined request is still open, nor after they are turned off", () => {
   const { times, time, late } = timed();
   times.begun();
   times.begun();

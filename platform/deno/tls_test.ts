@@ -256,7 +256,7 @@ Deno.test("a WebSocket handler over TLS sees the client certificate's identity, 
   });
 });
 
-Deno.test("framed TLS connections expose the client certificate's subject, and verify the server's name", async () => {
+Deno.test("TLS connections for length-prefixed messages expose the client certificate's subject, and verify the server's name", async () => {
   const { frames } = platform().network;
   const authority = await createTestAuthority("store-ca");
   const server = await authority.issue("store-0", { names: ["store.test"] });
@@ -289,7 +289,7 @@ Deno.test("framed TLS connections expose the client certificate's subject, and v
   await listener.close();
 });
 
-Deno.test("FrameConnection.close with TLS delivers what was sent before, from either end", async () => {
+Deno.test("closing a TLS message connection from either end first delivers everything that was already sent", async () => {
   const { frames } = platform().network;
   const authority = await createTestAuthority("store-ca");
   const tls = await authority.issue("store-0");
@@ -317,7 +317,7 @@ Deno.test("FrameConnection.close with TLS delivers what was sent before, from ei
   await listener.close();
 });
 
-Deno.test("Frames with TLS accept no connection without a certificate of the right CA", async () => {
+Deno.test("a TLS message server accepts no client without a certificate from its CA", async () => {
   const { frames } = platform().network;
   const authority = await createTestAuthority("store-ca");
   const other = await (await createTestAuthority("other-ca")).issue("mallory");

@@ -40,7 +40,7 @@ async function connected(world: World) {
   return { faults, frames, client, server: server as FrameConnection, heardByA, heardByB, closed };
 }
 
-Deno.test("a cut link passes nothing in either direction, not even a close, and delivers everything in order when healed", async () => {
+Deno.test("an injected network partition passes nothing either way, not even a close, and delivers all in order when healed", async () => {
   const world = createWorld({ seed: 1 });
   const { faults, client, server, heardByA, heardByB, closed } = await connected(world);
   client.send(utf8("before"));
@@ -60,7 +60,7 @@ Deno.test("a cut link passes nothing in either direction, not even a close, and 
   deepEqual(closed, ["b", "a"]);
 });
 
-Deno.test("a one-way cut stops one direction alone; a dial over a cut link waits, or ends with its signal", async () => {
+Deno.test("a one-way network partition blocks only that direction, and a new connection waits until it heals or is aborted", async () => {
   const world = createWorld({ seed: 2 });
   const { faults, frames, client, server, heardByA, heardByB } = await connected(world);
   faults.set([{ from: "a", to: "b", ...cut }]);
@@ -99,7 +99,7 @@ Deno.test("an injected network delay keeps frames in order, and injected packet 
   equal(heardByB.at(-1), "resent");
 });
 
-Deno.test("streams stall on a cut link and resume when it heals, and peers that are not components are unaffected", async () => {
+Deno.test("TCP streams stall during an injected partition and resume when it heals; traffic outside the cluster is unaffected", async () => {
   const world = createWorld({ seed: 4 });
   const a = world.host("a").platform;
   const faults = new LinkFaults({ self: "a", nameOf: (address) => address === "tcp:b:2" ? "b" : null }, a);

@@ -197,7 +197,7 @@ Deno.test("encodeGrpcMessage() percent-encodes non-printable text, and decodeGrp
   assert.equal(decodeGrpcMessage("%zz%4"), "%zz%4");
 });
 
-Deno.test("parseGrpcTimeout() reads every unit", () => {
+Deno.test("parseGrpcTimeout() converts every unit of the grpc-timeout header to milliseconds, and ignores malformed values", () => {
   const read = ["2H", "1M", "3S", "100m", "5000u", "1000000n"].map(parseGrpcTimeout);
   assert.deepEqual(read, [7_200_000, 60_000, 3_000, 100, 5, 1]);
   assert.deepEqual(["", "1", "m", "1x", "123456789m", "99999999H"].map(parseGrpcTimeout), Array(6).fill(undefined));

@@ -280,7 +280,7 @@ Deno.test("Http2Connection.drain() finishes open streams, refuses new ones, and 
   assert.deepEqual([serverEnd, clientEnd], [null, null]);
 });
 
-Deno.test("Http2Connection.ended() notifies every open stream", async () => {
+Deno.test("every open HTTP/2 stream is reset with CANCEL when its connection is lost", async () => {
   const { client, server } = connectedPair({ onStream: () => {} });
   await settle();
   const codes: number[] = [];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 
-Deno.test("assertNoAsyncLeaks() passes a retry loop that cleans up, and names the leaks of one that does not", async () => {
+Deno.test("the async leak check passes a retry loop that cleans up, and reports leaked timers, listeners and waiters", async () => {
   // Each count collects all garbage. That takes five times as long under `deno test`, whose heap starts at 85 MB.
   const program = fileURLToPath(new URL("testdata/retry_loops.ts", import.meta.url));
   const args = ["run", "--allow-all", "--no-check", program];

@@ -61,7 +61,7 @@ Deno.test("a simulation's trace hash is the same for the same seed, and differs 
   notEqual(await busyRun(12), first);
 });
 
-Deno.test("World.run settles promise chains of any length before it advances time", async () => {
+Deno.test("the simulator runs promise chains of any length to completion before it fires the next timer", async () => {
   const world = createWorld({ seed: 1 });
   const { timers } = world.host("a").platform;
   const seen: string[] = [];
@@ -107,7 +107,7 @@ Deno.test("SimHost.crash preserves synced data, and randomly loses, keeps or tea
   deepEqual([...outcomes].sort(), ["kept", "lost", "prefix", "sectors"]);
 });
 
-Deno.test("SimHost.crash may lose a directory entry that syncDirectory has not made durable, and never one that it has", async () => {
+Deno.test("a simulated crash may lose a new file whose directory was not fsynced, but never one whose directory was", async () => {
   let vanished = 0;
   for (let seed = 0; seed < 40; seed++) {
     const world = createWorld({ seed });
@@ -134,7 +134,7 @@ Deno.test("SimHost.crash may lose a directory entry that syncDirectory has not m
   ok(vanished > 5 && vanished < 35, `${vanished} of 40 vanished`);
 });
 
-Deno.test("SimHost.crash with keepDisk loses nothing that was written", async () => {
+Deno.test("a simulated crash that preserves the disk loses no write, even an unsynced one", async () => {
   for (let seed = 0; seed < 10; seed++) {
     const world = createWorld({ seed });
     const host = world.host("a");
@@ -179,7 +179,7 @@ Deno.test("DiskFaults: a full disk writes what fits and reports noSpace; flipBit
   })());
 });
 
-Deno.test("SimHost.crash ends timers and leaves promises of the dead process unsettled", async () => {
+Deno.test("a simulated crash cancels the dead process's timers, and leaves its promises unsettled", async () => {
   const world = createWorld({ seed: 1 });
   const host = world.host("a");
   let fired = 0;
@@ -216,7 +216,7 @@ async function connect(world: World): Promise<Pair> {
   return { client, received, events };
 }
 
-Deno.test("partition() holds frames until a retransmission after heal() delivers them in order; new dials time out", async () => {
+Deno.test("a simulated partition holds messages back and delivers them in order after it heals; new connections time out", async () => {
   const world = createWorld({ seed: 1, dialTimeoutMs: 500 });
   const { client, received, events } = await connect(world);
   world.network.partition(["a"], ["b"]);
@@ -233,7 +233,7 @@ Deno.test("partition() holds frames until a retransmission after heal() delivers
   deepEqual(events, []);
 });
 
-Deno.test("A partition that outlasts stallTimeoutMs breaks the connection, at the sender first", async () => {
+Deno.test("a simulated partition that outlasts the TCP stall timeout breaks the connection, at the sender first", async () => {
   const world = createWorld({ seed: 1, stallTimeoutMs: 1000 });
   const { client, received, events } = await connect(world);
   world.network.partition(["a"], ["b"]);
@@ -245,7 +245,7 @@ Deno.test("A partition that outlasts stallTimeoutMs breaks the connection, at th
   deepEqual(received, []);
 });
 
-Deno.test("partitionOneWay() stops one direction only", async () => {
+Deno.test("a simulated one-way partition blocks traffic in one direction only, until it heals", async () => {
   const world = createWorld({ seed: 1 });
   const echoed: string[] = [];
   await world.complete(
@@ -267,7 +267,7 @@ Deno.test("partitionOneWay() stops one direction only", async () => {
   deepEqual(echoed, ["b got x", "a got x"]);
 });
 
-Deno.test("clog() delays traffic until it ends, and a stalled host receives nothing until it resumes", async () => {
+Deno.test("a congested simulated link delays traffic until it clears, and a stalled host receives nothing until it resumes", async () => {
   const world = createWorld({ seed: 1 });
   const { client, received } = await connect(world);
   world.network.clog("a", "b", 100);
@@ -414,7 +414,7 @@ Deno.test("simulated processes run registered functions, and exit with 128 + the
   throws(() => processes.spawn("none", options), { name: "ProcessError", kind: "notFound" });
 });
 
-Deno.test("installTripwires() makes the global clock, randomness, timers and fetch throw, and restore() undoes it", () => {
+Deno.test("the simulator's determinism guard makes the real clock, randomness, timers and fetch throw, until it is removed", () => {
   const tripwires = installTripwires();
   try {
     const ambient = [

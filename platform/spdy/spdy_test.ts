@@ -59,7 +59,7 @@ Deno.test("the header dictionary is SPDY/3's, by its checksum", () => {
   assert.equal(adler32(headerDictionary), 0xe3c6a7c2);
 });
 
-Deno.test("HeaderDecoder reads zlib's stream, block by block", () => {
+Deno.test("the SPDY header decoder reads consecutive header blocks of one zlib stream", () => {
   const decoder = new HeaderDecoder();
   const read = zlibBlocks.map((block) => Object.fromEntries(decoder.decode(block)));
   assert.deepEqual(read, [{ streamtype: "stdin" }, { streamtype: "data", port: "8080", requestid: "0" }]);
@@ -181,7 +181,7 @@ Deno.test("FrameReader and HeaderDecoder throw SpdyError or nothing for 4,000 mu
   assert.ok(errors > 400, `${errors} of 4,000 refused`);
 });
 
-Deno.test("a client's streams reach the server with their headers, and carry data both ways until each half ends", async () => {
+Deno.test("a SPDY client's streams reach the server with their headers, and carry data both ways until each half ends", async () => {
   const carriers = [new TransformStream<Uint8Array>(), new TransformStream<Uint8Array>()];
   const end = (from: number): SpdyTransport => {
     const reader = carriers[from]?.readable.getReader();

@@ -120,7 +120,7 @@ Deno.test("listenAddressesOf() lists one protocol's addresses and node ports", (
   ]);
 });
 
-Deno.test("listenAddressesOf() omits Services without endpoints, and external addresses that belong to something else", () => {
+Deno.test("the proxy does not listen for a Service without endpoints, nor on an externalIP that belongs to something else", () => {
   const [http] = [{ name: "http", port: 80, protocol: "TCP" }];
   const greedy = service("a-greedy", {
     clusterIP: "127.9.240.7",

@@ -62,7 +62,7 @@ Deno.test("requestOf() lists extended resources by name, also those asked for wi
   assert.equal(request.any, true);
 });
 
-Deno.test("requestOf()'s fast path equals its exact path for 2,000 random pods", () => {
+Deno.test("the scheduler's fast sum of a pod's resource requests equals the exact calculation for 2,000 random pods", () => {
   const random = prng(11);
   const cpus = ["1", "250m", "0", "12", "1999m"];
   const sizes = ["1Gi", "64Mi", "100M", "123456789", "5k", "0", "7Ki"];

@@ -151,7 +151,7 @@ function compare(profileOf: (random: Prng) => Profile): void {
   assert.ok(ties > 50, `there must be ties, were ${ties}`);
 }
 
-Deno.test("createFastEvaluator's incremental rescoring for runs of similar pods equals evaluation from scratch", () => {
+Deno.test("the scheduler's incremental rescoring of nodes for consecutive similar pods equals scoring from scratch", () => {
   for (let seed = 1; seed <= seeds / 10; seed++) {
     const random = prng(seed);
     const snapshot = new Snapshot();
@@ -239,7 +239,7 @@ Deno.test("the WASM scorer's memory layout constants are identical in its TypeSc
   assert.deepEqual(Object.fromEntries(stated), expected);
 });
 
-Deno.test("Profile.texts() gives upstream's message for every insufficient resource of a node at once", () => {
+Deno.test("the scheduler lists all of a node's insufficient resources at once, in kube-scheduler's wording", () => {
   const snapshot = new Snapshot();
   snapshot.setNode(node("n", { allocatable: { cpu: "1", memory: "1Gi", pods: "0" } }));
   const info = podInfo(pod("p", { requests: { cpu: "2", memory: "2Gi", "example.com/gpu": "1" } }));

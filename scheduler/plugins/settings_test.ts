@@ -29,7 +29,7 @@ function verdicts(settings: Omit<ProfileSettings, "schedulerName">, volumes: Par
   };
 }
 
-Deno.test("profileOf() scores by the configured strategy, resources and weight", () => {
+Deno.test("a scheduler profile's NodeResourcesFit scores follow its configured strategy, resources and weight", () => {
   const resources = [{ name: "cpu", weight: 3 }, { name: "memory", weight: 1 }, { name: "example.com/gpu", weight: 9 }];
   const shape = [{ utilization: 0, score: 10 }, { utilization: 50, score: 4 }];
   const scores = (["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"] as const)
@@ -40,7 +40,7 @@ Deno.test("profileOf() scores by the configured strategy, resources and weight",
   assert.deepEqual(scores, [370, 620, 480]);
 });
 
-Deno.test("profileOf() omits disabled plugins, and adds the profile's node affinity to every pod's", () => {
+Deno.test("a scheduler profile omits disabled plugins, and adds the profile's node affinity to every pod's", () => {
   assert.deepEqual(verdicts({ off: { filter: ["NodeUnschedulable"] } }).refused, []);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: zone, operator: "DoesNotExist" }] }];
   const addedAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };

@@ -48,7 +48,7 @@ Deno.test("startCompactor() lets one of three apiservers compact per round, and 
   store.close();
 });
 
-Deno.test("startCompactor() continues after failed rounds", async () => {
+Deno.test("periodic etcd compaction resumes after failed rounds, once etcd is reachable again", async () => {
   const world = createWorld({ seed: 1 });
   const { timers, log } = world.host("a").platform;
   const store = createLocalStore(world.host("etcd").platform);

@@ -76,7 +76,7 @@ Deno.test({
   },
 });
 
-Deno.test("boltDatabase() writes whole pages in order, for any data size", () => {
+Deno.test("the writer of etcd's bbolt snapshot format emits whole pages in order, for any data size", () => {
   for (const count of [0, 1, 30, 5000]) {
     const pairs = Array.from(
       { length: count },

@@ -217,7 +217,7 @@ Deno.test("Mvcc leases: revoking deletes the attached keys as one revision; a pu
   assert.ok(!gone.ok && gone.code === "LeaseNotFound");
 });
 
-Deno.test("Mvcc.apply() keeps copies: the caller may reuse the bytes it passed", () => {
+Deno.test("the MVCC store copies written keys and values, so that the caller may reuse its buffers", () => {
   const mvcc = new Mvcc();
   const operation = put("key", "value");
   run(mvcc, [operation]);

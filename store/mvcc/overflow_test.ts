@@ -139,7 +139,7 @@ Deno.test("MvccSnapshot throws if it is read after close(), and releases the rev
   assert.equal(mvcc.pins, 0);
 });
 
-Deno.test("Mvcc deletes a spill file once it holds no live value, and closeGaps() defragments sparse spill files", () => {
+Deno.test("the MVCC store deletes a file of values spilled to disk once none is live, and defragments sparse ones", () => {
   for (let seed = 1; seed <= 20; seed++) {
     const random = prng(seed);
     const overflow = new TestSpillStore(200_000);

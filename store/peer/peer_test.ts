@@ -138,7 +138,7 @@ Deno.test("a Raft snapshot of any size is transferred intact in chunks, with a b
   }
 });
 
-Deno.test("SnapshotReceiver refuses a chunk out of order; SnapshotSender stalls when nothing is acknowledged", () => {
+Deno.test("a Raft snapshot transfer refuses an out-of-order chunk, and is marked stalled when no chunk is acknowledged", () => {
   const sender = new SnapshotSender({ index: 9, term: 2 }, 3, new Uint8Array(snapshotChunkBytes * 3));
   const receiver = new SnapshotReceiver();
   const [first, second, third] = chunks(sender);
@@ -292,7 +292,7 @@ Deno.test("a peer on protocol version 4 is sent only frame types that it knows, 
   deepEqual(codes, [hello, chunkAck]);
 });
 
-Deno.test("Raft quiescence messages are sent only to peers that negotiated protocol version 6", async () => {
+Deno.test("Raft messages that pause and resume heartbeats when idle go only to peers whose protocol version supports them", async () => {
   for (const version of [5, 6]) {
     const world = createWorld({ seed: 1 });
     const received: (string | undefined)[] = [];

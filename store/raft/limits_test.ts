@@ -1,7 +1,7 @@
 import { ok } from "node:assert/strict";
 import { raftLimits } from "./limits.ts";
 
-Deno.test("raftLimits: a full window of appends fits within the limit of uncommitted data", () => {
+Deno.test("Raft's limit on uncommitted bytes is large enough for the maximum number of in-flight appends", () => {
   const { maxInflightAppends, maxAppendBytes, maxUncommittedBytes } = raftLimits;
   ok(maxInflightAppends * maxAppendBytes <= maxUncommittedBytes);
 });

@@ -72,7 +72,7 @@ function single(random = prng(1)): Raft {
   });
 }
 
-Deno.test("tick() campaigns after a timeout drawn from [electionTicks, 1.5 x electionTicks), differently each time (§5.2)", () => {
+Deno.test("a Raft follower starts an election after a random timeout between 1 and 1.5 times the election timeout (§5.2)", () => {
   const counts = new Map<number, number>();
   for (let seed = 0; seed < 400; seed++) {
     const raft = single(prng(seed));

@@ -35,6 +35,6 @@ Deno.test("majorityQuorum.outcome() is won or lost exactly when no further vote 
   }
 });
 
-Deno.test("majority() of any two sets of voters overlaps (paper §5.4.3)", () => {
+Deno.test("any two Raft majorities of one to nine voters overlap (paper §5.4.3)", () => {
   for (let voters = 1; voters <= 9; voters++) equal(2 * majority(voters) > voters, true);
 });

@@ -4,7 +4,7 @@ import { runScript } from "./_script.ts";
 const directory = new URL("./testdata/", import.meta.url);
 
 for (const file of [...Deno.readDirSync(directory)].map((entry) => entry.name).sort()) {
-  Deno.test(`raft script testdata/${file} gives the recorded trace`, () => {
+  Deno.test(`the scripted Raft scenario testdata/${file} produces its recorded trace`, () => {
     const path = new URL(file, directory);
     const recorded = Deno.readTextFileSync(path);
     const happened = runScript(recorded);

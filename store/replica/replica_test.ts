@@ -62,7 +62,7 @@ async function elected(world: World, members: Map<string, Running>): Promise<voi
   equal(await world.runUntil(() => [...members.values()].some(isLeader), world.nowMs + 5000), true);
 }
 
-Deno.test("propose() resolves with the state machine's result, and every member applies the command", async () => {
+Deno.test("a Raft proposal resolves with the state machine's result, and every member applies the command", async () => {
   const world = createWorld({ seed: 1 });
   const members = await startAll(world);
   const [, { replica }] = leaderOf(members);
@@ -72,7 +72,7 @@ Deno.test("propose() resolves with the state machine's result, and every member 
   equal(await world.runUntil(all, world.nowMs + 1000), true);
 });
 
-Deno.test("propose() on a follower rejects NotLeader without sending anything", async () => {
+Deno.test("a proposal to a Raft follower is rejected with NotLeader", async () => {
   const world = createWorld({ seed: 2 });
   const members = await startAll(world);
   const [leader] = leaderOf(members);

@@ -73,7 +73,7 @@ Deno.test("a new WAL directory and its first append survive a power loss, in 60 
   }
 });
 
-Deno.test("append() in one call is one sync, however many records it holds", async () => {
+Deno.test("one WAL append costs one fsync, however many records it holds", async () => {
   const world = createWorld({ seed: 2 });
   const { wal } = await world.complete(open(world.host("s1"), 1 << 20));
   const beganMs = world.nowMs;
@@ -360,7 +360,7 @@ Deno.test("decodeSegment() round-trips what encodeFrame() wrote, and detects eve
   deepEqual([decodeSegment(torn, chainStart).tail, decodeSegment(torn, chainStart).end], ["torn", first.bytes.length]);
 });
 
-Deno.test("decodeSegment() reads frames with a CRC-32C checksum, and the frames that follow them", () => {
+Deno.test("a WAL segment that begins with records in the older CRC-32C format is read, including newer records after them", () => {
   const old = encodeFrame(chainStart, [hardState(7, "s3", 12)]).bytes.slice();
   const view = new DataView(old.buffer);
   view.setUint32(0, 0x53577231);

@@ -128,7 +128,7 @@ Deno.test("WatchHub omits prevKv for an event at the compaction revision, whethe
   }
 });
 
-Deno.test("WatchHub parks a congested watch, delays nobody else, and resumes it from history without gap or duplicate", () => {
+Deno.test("a watch whose client is slow is paused, delays no other watch, and resumes from history without gap or duplicate", () => {
   const { hub, machine } = start();
   const [slow, fast] = [new Recorder(), new Recorder()];
   const watcher = hub.watch(underA, slow);

@@ -31,7 +31,7 @@ manifests: ["${Deno.cwd()}/examples/hello.yaml", service.yaml]`,
   return file;
 }
 
-Deno.test("up -f with allInOne runs a Deployment in one process of modest size, which comes back with all objects when killed", async () => {
+Deno.test("a single-process cluster runs a Deployment in modest memory, and restarts with all its objects when killed", async () => {
   await using test = await TestHome.make();
   const port = pickPort();
   const file = await writeConfiguration(test.home, port);

@@ -22,7 +22,7 @@ Deno.test("cluster: down stops a cluster whose directory was deleted, and spares
 });
 
 Deno.test({
-  name: "cluster: doctor prints its findings on a full disk",
+  name: "the `doctor` command still prints its diagnosis when the disk is full",
   ignore: Deno.uid() !== 0,
   async fn() {
     await using test = await TestHome.make();
@@ -34,7 +34,7 @@ Deno.test({
   },
 });
 
-Deno.test("cluster: a copy of a home does not touch the original, and a moved one is resumed by start", async () => {
+Deno.test("a copy of a home does not touch the original cluster (SAUROPOD_HOME copied), and a moved one starts again", async () => {
   await using test = await TestHome.make();
   const [home = "", copy = "", moved = ""] = ["clusters", "copy", "moved"].map((name) => `${test.home}/${name}`);
   const inHome = (path: string, ...args: string[]) => test.cluster(args, { env: { SAUROPOD_HOME: path } });

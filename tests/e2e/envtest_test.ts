@@ -72,7 +72,7 @@ Deno.test("the etcd and kube-apiserver stand-ins start with the arguments that e
   });
 });
 
-Deno.test("envtest's cleanup mode runs only the garbage collector and namespace controller", withChild, async () => {
+Deno.test("the envtest server can run only the garbage collector and namespace controller", withChild, async () => {
   await using test = await TestHome.make();
   await using cluster = await Cluster.envtest({ mode: "cleanup" });
   const { client } = cluster;
@@ -93,7 +93,7 @@ Deno.test("envtest's cleanup mode runs only the garbage collector and namespace 
   await assert.rejects(Deno.stat(cluster.kubeconfig));
 });
 
-Deno.test("envtest's full mode simulates pods whose readiness and exit follow annotations", withChild, async () => {
+Deno.test("envtest simulates pods, whose annotations set when they get ready or exit", withChild, async () => {
   await using test = await TestHome.make();
   await using cluster = await Cluster.envtest({ mode: "full" });
   const { client } = cluster;

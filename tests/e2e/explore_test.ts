@@ -3,7 +3,7 @@ import { processesUnder, root, TestHome } from "./harness.ts";
 
 const scenario = `${root}examples/operator/scenario.yaml`;
 
-Deno.test("explore reports why it cannot run an operator, and leaves nothing behind", async (t) => {
+Deno.test("the operator fault tester (`explore`) reports why it cannot run an operator, and leaves no process behind", async (t) => {
   await using test = await TestHome.make();
   const cwd = `${test.home}/work`;
   await Deno.mkdir(cwd);

@@ -117,7 +117,7 @@ Deno.test("planAutoscaling() keeps a node for each of upstream's reasons that bl
   assert.match(stateOf([], { nodes: [node("n0"), pinned] }), /disabled/);
 });
 
-Deno.test("planAutoscaling() marks one of two interchangeable nodes for scale-down, waits, then drains it or gives up", () => {
+Deno.test("the cluster autoscaler taints one of two underused nodes for scale-down, waits, then drains it or gives up", () => {
   const both = ["n0", "n1"].flatMap((nodeName) => pods(1, "100m", { nodeName }));
   const after = (taint?: Taint, seconds = 0, left = both) =>
     plan({ nodes: [node("n0"), node("n1", taint, seconds)], pods: left });
@@ -129,7 +129,7 @@ Deno.test("planAutoscaling() marks one of two interchangeable nodes for scale-do
   assert.deepEqual(marks(after(toBeDeletedTaint, 60)), ["n1 "]);
 });
 
-Deno.test("savedNodeTemplate() reads what writeStatus() wrote, and ignores corrupted data", () => {
+Deno.test("the cluster autoscaler reads its node template back from its status ConfigMap, and ignores corrupted data", () => {
   const [written] = writeStatus(undefined, { min: 0, max: 1, instances: [], vacancies: [], template }, {});
   assert.ok(written?.kind === "create");
   assert.deepEqual(savedNodeTemplate(written.object), template);

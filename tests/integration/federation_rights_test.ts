@@ -17,7 +17,7 @@ const lacking = (resource: string) => new RegExp(`rights that its author lacks: 
 const deployment = { apiVersion: "apps/v1", kind: "Deployment" };
 const quota = { apiVersion: "v1", kind: "ResourceQuota" };
 
-Deno.test("a federation hub does not let a user escalate privileges through its controllers", async (t) => {
+Deno.test("a multi-cluster federation's control plane does not let a user escalate privileges through its controllers", async (t) => {
   await Promise.all([loadParser(), loadRegexEngine()]);
   await using server = await start({ config: { isHub: true } });
   const options = { encoding: "json", userAgent: "test" } as const;

@@ -78,7 +78,7 @@ Deno.test("an object with a finalizer and int64's largest generation can be dele
   match(await send(server, "DELETE", `${at}/a`), new RegExp(`"generation":${int64Max}\\b`));
 });
 
-Deno.test("a static pod holds a 64-bit integer as a double, like the pods that the kubelet watches", () => {
+Deno.test("a 64-bit integer in a static pod manifest is rounded to a double, as it is in pods from the apiserver", () => {
   const spec = { terminationGracePeriodSeconds: int64Max, containers: [{ name: "c", image: "i" }] };
   const manifest = utf8(stringifyWithBigints({ apiVersion: "v1", kind: "Pod", metadata: { name: "a" }, spec }));
   const pod = parseStaticPod(manifest, { nodeName: "n", path: "/a.json", now: 0 });

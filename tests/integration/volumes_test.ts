@@ -102,7 +102,7 @@ Deno.test("the local volume provisioner rejects a kubelet's reply that gives an 
   await assert.rejects(connectLocalVolumes("https://away", { fetch }, createTimers()).make("pvc-1"), /not the path/);
 });
 
-Deno.test("delayVolumeBinding() recreates the StorageClass as WaitForFirstConsumer after a crash between delete and create", async () => {
+Deno.test("switching a StorageClass to WaitForFirstConsumer by delete and recreate survives a crash between the two", async () => {
   await using world = await World.begin();
   const { client } = world;
   const fields = { provisioner: localProvisioner, reclaimPolicy: "Retain" };

@@ -35,13 +35,13 @@ Deno.test(skipIf(upstreamMissing(), name), async () => {
   assert.deepEqual(made.map(({ metadata }) => typeof metadata?.deletionTimestamp), ["string", "string"]);
 });
 
-Deno.test("bench scale reports every metric at both cluster sizes", async () => {
+Deno.test("the scalability benchmark reports every metric at a small and a large cluster size", async () => {
   const { sizes } = await bench<{ sizes: Record<string, number>[] }>("scale --nodes=200 --pods=200");
   assert.deepEqual(sizes.map((size) => size["pods"]), [20, 200]);
   for (const size of sizes) assert.deepEqual(Object.keys(size).filter((row) => !size[row]), ["elections so far"]);
 });
 
-Deno.test("bench endurance runs repeated rounds of the pod lifecycle", async () => {
+Deno.test("the endurance benchmark runs pods through their lifecycle repeatedly without a failure", async () => {
   const { pods, stretches } = await bench<{ pods: number; stretches: IntervalFigures[] }>(
     "endurance --seconds=9 --nodes=1 --concurrency=32",
   );

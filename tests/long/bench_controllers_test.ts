@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ControllersResult } from "../../bench/controllers/run.ts";
 import { run } from "../e2e/harness.ts";
 
-Deno.test("bench controllers completes each step at a hundredth of its size", async () => {
+Deno.test("the controller benchmark completes and times each scenario when run at 1 % of its size", async () => {
   const ran = await run(Deno.execPath(), [
     ...["task", "--quiet", "bench", "controllers", "--percent", "1", "--runs", "1", "--control-planes", "1"],
     ...["--only", "cron,failover,scale,deployments,namespace", "-o", "json"],

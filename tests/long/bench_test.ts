@@ -28,7 +28,7 @@ async function benchHomes(): Promise<Set<string>> {
   return found;
 }
 
-Deno.test("bench scheduling binds every pod once, reports each latency of each pod, and leaves nothing", async () => {
+Deno.test("the scheduling benchmark binds every pod once, reports each pod's latencies, and leaves no process behind", async () => {
   const before = await benchHomes();
   const out = await Deno.makeTempDir({ prefix: "sauropod-e2e-bench-" });
   try {
@@ -90,7 +90,7 @@ Deno.test({
   },
 });
 
-Deno.test("`bench account` reports the per-process cost of a write and of a pod, beside a minimal baseline", async () => {
+Deno.test("the cost benchmark (`bench account`) reports each process's cost per API write and per pod, beside a baseline", async () => {
   const ran = await bench(
     ...["account", "--only", "write,pod,floor-pod", "--rate", "20", "--seconds", "1", "--control-planes", "1"],
     ...["--nodes", "5", "--warm-up", "5", "-o", "json"],

@@ -15,7 +15,7 @@ async function podsIn(directory: string): Promise<Record<string, string>[]> {
   return rows.map((cells) => Object.fromEntries(head.map((name, i) => [name, cells[i] ?? ""])));
 }
 
-Deno.test("bench places a trace's pods on the same nodes live and simulated, reports per-stage latencies, and cleans up", async () => {
+Deno.test("the scheduling benchmark places pods identically on live and simulated clusters, reports latencies, and cleans up", async () => {
   await using test = await TestHome.make();
   const pods = Array.from({ length: 12 }, (_, i) => `p${i},${1 + i % 3},${i % 2},${400 * i},${i < 10 ? "" : "gang"}`);
   await Deno.writeTextFile(`${test.home}/pods.csv`, ["name,cpu,gpu,arrival_ms,group", ...pods].join("\n"));
@@ -62,7 +62,7 @@ Deno.test(
   },
 );
 
-Deno.test("bench record writes a cluster's pods and nodes as a trace that bench replays", async () => {
+Deno.test("`bench record` saves a cluster's pods and nodes as CSV files that the scheduling benchmark can replay", async () => {
   await using test = await TestHome.make();
   succeeded(await test.cluster(["up", "--all-in-one", "--workers=0", "--runtime=hollow", "--hollow-nodes=2"]));
   succeeded(await test.kubectl(["apply", "-f", "examples/hello.yaml"]));

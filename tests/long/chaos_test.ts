@@ -22,7 +22,7 @@ Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader 
   assert.equal((await test.cluster(["list", "-o", "json"])).stdout.trim(), "[]", "the temporary cluster is gone");
 });
 
-Deno.test("chaos run power-loss --bug skip-fsync fails on lost acknowledged writes, and draws the shortest failing history", async () => {
+Deno.test("a power-loss chaos run on a store that skips fsync detects lost writes, and prints a minimal failing history", async () => {
   await using test = await TestHome.make();
   const ran = await test.cluster(
     ["chaos", "run", "power-loss", "--bug", "skip-fsync", "--repeat", "1", "--load", "150rps", "-o", "json"],
@@ -36,7 +36,7 @@ Deno.test("chaos run power-loss --bug skip-fsync fails on lost acknowledged writ
   assert.match(report.linearizable.counterexample ?? "", /client \d+ .*├ /);
 });
 
-Deno.test("chaos run partition-leader heals its partition when it is interrupted, and leaves another's fault alone", async (t) => {
+Deno.test("an interrupted chaos run heals the network partition that it injected, and leaves faults injected by others alone", async (t) => {
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--workers", "0", "--hollow-nodes", "1", "--runtime", "hollow"]);
   assert.equal(up.code, 0, up.stderr);

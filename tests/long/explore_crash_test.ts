@@ -13,7 +13,7 @@ if (status >= 500) throw new Error("unhandled status " + status);
 setInterval(() => {}, 1000);
 `;
 
-Deno.test("`explore` reports an operator that crashes under an injected fault, and counts the faults that fired", async () => {
+Deno.test("the operator fault tester reports an operator that crashes under an injected fault, and counts the faults injected", async () => {
   await using test = await TestHome.make();
   await Deno.writeTextFile(`${test.home}/operator.js`, operator);
   await Deno.writeTextFile(`${test.home}/scenario.yaml`, "{apiVersion: v1, kind: ConfigMap, metadata: {name: given}}");
@@ -33,7 +33,7 @@ Deno.test("`explore` reports an operator that crashes under an injected fault, a
   assert.equal(restarted.code, 0, restarted.stdout);
 });
 
-Deno.test("`explore` reports no bug for a field of an operator's output that also varies between fault-free runs", async () => {
+Deno.test("the operator fault tester reports no bug when an operator writes a value that varies even without injected faults", async () => {
   await using test = await TestHome.make();
   // The first two starts agree by chance, as with a race in the operator.
   const racy = `Deno.writeTextFileSync("starts", "x", { append: true });

@@ -22,7 +22,7 @@ esac
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("cluster kind behaves like the kind CLI", async (t) => {
+  Deno.test("the kind-compatible command creates, lists and deletes clusters with the kind CLI's flags and messages", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "" });
     const engine = `${test.home}/docker`;
     await Deno.writeTextFile(engine, docker(await busyboxArchive(test.home)), { mode: 0o755 });

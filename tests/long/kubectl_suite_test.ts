@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { run, succeeded } from "../e2e/harness.ts";
 import { normalise, parseSession, rewritten } from "../e2e/kubectl_suite.ts";
 
-Deno.test("the kubectl suite's session files are parsed, rewritten and normalised correctly", () => {
+Deno.test("recorded kubectl transcripts are parsed and rewritten correctly, with ages, IPs and generated names masked", () => {
   const text = "## Title\n$ a\nb\n----\nout\n\n$1.32 c\n----\n[exit 1]\n\n## More\n$ d\n----\n\n";
   const steps = parseSession(text);
   assert.deepEqual(steps.map(({ version, command, expected }) => [version, command, expected]), [

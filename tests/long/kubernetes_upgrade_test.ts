@@ -123,7 +123,7 @@ Deno.test(skipIf(missing, title), async () => {
   assert.match((await upgrade("1.36")).stderr, /cannot go down to 1.36/);
 });
 
-Deno.test("a backup is restored at its version of Kubernetes, which ac49c45b refuses to run", async (t) => {
+Deno.test("a backup is restored at its own Kubernetes version, which ac49c45b refuses to run (an older Sauropod release)", async (t) => {
   await using test = await TestHome.make();
   const backup = `${test.home}/1.33.backup`;
   const created = await test.clusterOk(

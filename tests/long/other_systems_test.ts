@@ -5,7 +5,7 @@ import { run, succeeded, TestHome } from "../e2e/harness.ts";
 
 /** As much of other systems as Linux can play. */
 
-Deno.test("process and hollow nodes run pods where no module that needs Linux can be loaded", async () => {
+Deno.test("pods run as plain processes and on simulated nodes even when all Linux-only modules are missing", async () => {
   await using test = await TestHome.make();
   const copy = `${test.home}/program`;
   succeeded(await run("sh", ["-c", 'mkdir "$1" && cp -r ./* "$1"', "sh", copy]));
@@ -33,7 +33,7 @@ const oneAddress = "ip link set lo up && ip route del table local 127.0.0.0/8";
 const canPlay = (await run("sh", ["-c", `unshare --net sh -c '${oneAddress}'`])).code === 0;
 
 Deno.test({
-  name: `up refuses real pods where the loopback has one address${canPlay ? "" : " (skipped: needs root and ip)"}`,
+  name: `up --runtime process fails if lo has only 127.0.0.1${canPlay ? "" : " (skipped: needs root and ip)"}`,
   ignore: !canPlay,
 }, async () => {
   await using test = await TestHome.make();

@@ -19,7 +19,7 @@ function affinity(kind: string, app: string): string {
   return `affinity: { ${kind}: { requiredDuringSchedulingIgnoredDuringExecution: [${term}] } }`;
 }
 
-Deno.test("pod affinity and anti-affinity hold, cluster why explains decisions, and a profile bin-packs", async (t) => {
+Deno.test("pod affinity and anti-affinity hold, the `why` command explains placements, and a scheduler profile bin-packs", async (t) => {
   await using test = await TestHome.make();
   await test.clusterOk(
     "up",

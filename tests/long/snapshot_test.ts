@@ -157,7 +157,7 @@ Deno.test("a volume, snapshot and backup from an earlier release (ac49c45b) rest
   assert.equal(starts(test), 2);
 });
 
-Deno.test("an unrestorable save does not overwrite a good backup, and an undecryptable backup is not restored", async () => {
+Deno.test("a backup that could not be restored never overwrites a good one, and an undecryptable backup is not restored", async () => {
   await using test = await TestHome.make();
   const [directory, snapshot, backup, keys] = ["clusters/default", "snap", "backup", "keys"]
     .map((name) => `${test.home}/${name}`) as [string, string, string, string];

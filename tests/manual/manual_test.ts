@@ -19,7 +19,7 @@ Deno.test("the README and versions.md state the versions of Kubernetes that the 
   }
 });
 
-Deno.test("every page of the manual is listed exactly once in openings.ts, the index of how each page is tested", () => {
+Deno.test("every page of the manual is listed exactly once in the index that says which test runs its first command", () => {
   const named = [tutorials, runOnTutorialCluster, runByTutorial, Object.keys(runWithOtherArguments), lists].flat();
   assert.deepEqual(named.toSorted(), pageNames());
 });
@@ -32,7 +32,7 @@ Deno.test("every page of the manual, except reference lists, shows a command aft
   assert.deepEqual(late, []);
 });
 
-Deno.test("the first command of each manual page is still run by the test that openings.ts lists for it", () => {
+Deno.test("the first command shown on each manual page is still run by the test that is listed for that page", () => {
   const inTutorials = tutorials.flatMap(consoleBlocks).flat().map(({ command }) => command);
   assert.deepEqual(
     runByTutorial.filter((name) => !inTutorials.includes(consoleBlocks(name)[0]?.[0]?.command ?? "")),

@@ -3,7 +3,7 @@ import { clusterOptions, duration } from "../../cluster/options/mod.ts";
 import { coveringRows, type Row } from "./covering.ts";
 import { clusterFactors, isValidRow } from "./rows.ts";
 
-Deno.test("coveringRows() generates few valid rows that cover every feasible pair of option values", async () => {
+Deno.test("the pairwise test generator produces few, valid option combinations that cover every feasible pair of values", async () => {
   const factors = Object.fromEntries([..."abcde"].map((name) => [name, [0, 1, 2]]));
   const isValid = ({ a, b, c, d }: Row<number>) => !(a === 1 && b === 2) && (c !== 2 || d === 1);
   const pairsIn = (rows: readonly Row<number>[]) =>
@@ -19,7 +19,7 @@ Deno.test("coveringRows() generates few valid rows that cover every feasible pai
   }
 });
 
-Deno.test("every value in the pairwise option matrix is one that up accepts", async () => {
+Deno.test("every option value in the pairwise test matrix is valid for creating a cluster", async () => {
   const factors = Object.entries(clusterFactors());
   const plain = Object.fromEntries(factors.map(([name, values]) => [name, values[0]]));
   for (const [name, values] of factors) {

@@ -20,7 +20,7 @@ Deno.test("a simulated cluster replaces a dead node's pods after its store leade
   notEqual((await runStory(8)).traceHash, first.traceHash);
 });
 
-Deno.test("the trace hash of a simulated cluster is the same in another process", async () => {
+Deno.test("a simulated cluster run with the same seed gives an identical event trace in another process", async () => {
   const program = `import { runStory } from ${JSON.stringify(new URL("./cluster_story.ts", import.meta.url).href)};
     console.log((await runStory(9)).traceHash);`;
   const root = new URL("../..", import.meta.url).pathname;
@@ -32,7 +32,7 @@ Deno.test("the trace hash of a simulated cluster is the same in another process"
   equal(new TextDecoder().decode(other.stdout).trim(), (await runStory(9)).traceHash);
 });
 
-Deno.test("SimCluster.client serves concurrent calls and watches, and fails on a timeout", async () => {
+Deno.test("a simulated cluster's API client serves concurrent calls and watches, and waiting for a missing object times out", async () => {
   await using cluster = await startSimCluster({ seed: 3, controlPlanes: 1, workers: 1 });
   const { client, clock } = cluster;
   const names = ["a", "b", "c"];
@@ -108,7 +108,7 @@ Deno.test("a kubelet watches again after its apiserver has lost power and come b
   await cluster.ready("deploy/web", { within: "20s" });
 });
 
-Deno.test("Cluster.sim schedules by its schedulerConfig", async () => {
+Deno.test("a simulated cluster honours a scheduler configuration file, and bin-packs pods onto one node", async () => {
   const schedulerConfig = new URL("../../examples/packing.yaml", import.meta.url).pathname;
   await using cluster = await startSimCluster({ seed: 1, controlPlanes: 1, workers: 2, schedulerConfig });
   const containers = [{ name: "c", image: "x", resources: { requests: { cpu: "1", memory: "2Gi" } } }];

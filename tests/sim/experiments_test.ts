@@ -87,7 +87,7 @@ async function findingsIn(path: string): Promise<string[]> {
   return findings.map(({ object, cause }) => `${object}: ${cause}`).sort();
 }
 
-Deno.test("the resilience survey reports each planted weakness, such as a missing probe, and nothing for a sound workload", async () => {
+Deno.test("a workload resilience check reports each planted weakness, such as a missing probe, and none for a sound workload", async () => {
   assert.deepEqual(await findingsIn(new URL("testdata/weak_application.yaml", import.meta.url).pathname), [
     "deployment/no-hook: no preStop",
     "deployment/no-probe: no readiness probe",
@@ -110,7 +110,7 @@ Deno.test("simulated keep-alive traffic and Ingress traffic are spread over all 
   assert.ok(result?.traffic.every(({ failed }) => failed > 6), JSON.stringify(result?.traffic));
 });
 
-Deno.test("a rollback step straight after an update returns to the revision before that update", async () => {
+Deno.test("an experiment that rolls a Deployment back straight after a restart succeeds, even with a slow controller-manager", async () => {
   const { runs: [result], green } = await run({
     cluster: { ...small, workers: 1 },
     steps: [{ delay: "controller-manager", by: "300ms" }, { restart: "deploy/hello" }, { rollback: "deploy/hello" }],

@@ -130,7 +130,7 @@ Deno.test("adding or removing a store member, killed at any step, completes when
   return killAtEachStep([add, 2, 1], [remove, 1, 1]);
 });
 
-Deno.test("member add does not reuse the name of a member that was removed after an interrupted add", () =>
+Deno.test("a new store member does not reuse the name of one that was removed after an interrupted `member add`", () =>
   inCluster(0, async (context) => {
     await add(context);
     await writeProgressRecord(context, addingRecord, 1); // An add that is killed before its last step leaves this.

@@ -13,7 +13,7 @@ interface DocSymbol {
   }[];
 }
 
-Deno.test("every published function and class has an @example", async () => {
+Deno.test("every function and class that the npm package exports has an @example in its doc comment", async () => {
   const entries = Object.values(manifest.exports).flatMap((entry) =>
     typeof entry === "object" && "default" in entry ? [entry.types.replace(/dist\/(.*)\.d\.ts/, "$1.ts")] : []
   );

@@ -3,7 +3,7 @@ import { filesOf, stripTypes } from "./compile.ts";
 import { declarationsOf } from "./declarations.ts";
 import { packageProblems } from "./manifest.ts";
 
-Deno.test("stripTypes() takes types away and leaves every other character where it was", () => {
+Deno.test("stripTypes() blanks out TypeScript types, and keeps the remaining code at the same line and column", () => {
   const source = [
     `import type { A } from "./a.ts";`,
     `import { b, type B } from "../b.ts";`,
@@ -24,7 +24,7 @@ Deno.test("stripTypes() takes types away and leaves every other character where 
   ]);
 });
 
-Deno.test("filesOf() follows run-time imports, dynamic ones too, but neither type imports nor packages", () => {
+Deno.test("the npm package includes files that are imported statically or dynamically, but not type-only imports or dependencies", () => {
   const edges = [
     { from: "mod.ts", to: "a.ts" },
     { from: "mod.ts", to: "types.ts", typeOnly: true },
@@ -44,7 +44,7 @@ Deno.test("package.json has the version of deno.json, and its pinned versions of
   assert.equal(packageProblems(wrong, settings, edges).length, 4);
 });
 
-Deno.test("declarationsOf() follows the types that declarations reference, and requires explicit types on exports", async () => {
+Deno.test("the npm build emits .d.ts files only for modules that the public types need, and rejects an export without a type", async () => {
   const files: Record<string, string> = {
     "mod.ts":
       `import { inner } from "./used/inner.ts"; import type { A } from "./used/a.ts"; export const a = (): A => inner();`,

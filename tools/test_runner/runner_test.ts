@@ -27,7 +27,7 @@ async function runFiles(
   }
 }
 
-Deno.test("planJobs() assigns every test file to exactly one job, and its configured paths all contain tests", () => {
+Deno.test("the test runner assigns every test file to exactly one job, and its configured paths all contain tests", () => {
   const files = sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts"));
   assert.deepEqual(planJobs(files, true).flatMap((job) => job.files).sort(), files);
   assert.deepEqual(listedPaths.filter((path) => !files.some((file) => file.startsWith(path))), []);
@@ -41,7 +41,7 @@ Deno.test("mayStart() never overlaps exclusive or address-sharing test jobs, and
   assert.equal(mayStart(jobOf("tests/long/a_test.ts", false), [jobOf("cluster/a_test.ts", false)], 2), false);
 });
 
-Deno.test("runJob() reports passes, skips and failures, and only the failed file's output", async () => {
+Deno.test("the test runner reports passes, skips and failures, and only the failed file's output", async () => {
   for (const sharesIsolate of [false, true]) {
     const { output, succeeded, secondsByFile } = await runFiles({
       "a_test.ts": `Deno.test("fine", () => {}); Deno.test.ignore("lacks a tool", () => {});`,
@@ -53,7 +53,7 @@ Deno.test("runJob() reports passes, skips and failures, and only the failed file
   }
 });
 
-Deno.test("runJob() fails a job whose tests did not all run, although Deno exits with 0", async () => {
+Deno.test("the test runner fails a job whose tests did not all run, although Deno exits with 0", async () => {
   const failing = `Deno.test("wrong", () => { throw new Error("never run"); });`;
   const exits = ["Deno.exit(0);", `Deno.test({ name: "exits", sanitizeExit: false, fn: () => Deno.exit(0) });`];
   for (const [i, exit] of exits.entries()) {
@@ -63,7 +63,7 @@ Deno.test("runJob() fails a job whose tests did not all run, although Deno exits
   }
 });
 
-Deno.test("runJob() kills a file at its deadline, names the test, and removes its processes and files", {
+Deno.test("the test runner kills a file at its deadline, names the test, and removes its processes and files", {
   ignore: Deno.build.os !== "linux",
 }, async () => {
   const record = await Deno.makeTempFile();

@@ -21,7 +21,7 @@ Deno.test("conditionalUpdateBody() restores the status and resourceVersion that 
   assert.deepEqual(conditionalUpdateBody(withoutServerFields(current), current), current);
 });
 
-Deno.test("rejectionReason() allows the dashboard's own origin, and no other host, port or sandbox", () => {
+Deno.test("the dashboard accepts requests from its own origin, and rejects other hosts, ports and the null origin", () => {
   const passes = (host: string, origin: string | null, isLocal = true) =>
     rejectionReason({ host, origin }, isLocal) === null;
   assert.ok(passes("127.0.0.1:8801", null) && passes("localhost:9", "http://localhost:9"));

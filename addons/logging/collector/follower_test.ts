@@ -32,7 +32,7 @@ function world(transport: Transport, protocol = protocols.elasticsearch) {
   };
 }
 
-Deno.test("every log line of two container runs is stored once and in order, under seeded kills, truncated responses and lost acks", async () => {
+Deno.test("the log collector stores each line of a restarted container once and in order, despite crashes and lost responses", async () => {
   const lines = Array.from({ length: 60 }, (_, n) => ({ atMs: 1e12 + (n >> 2) * 400, text: `line ${n >> 1}` }));
   const status: ContainerStatus = {
     name: "c",

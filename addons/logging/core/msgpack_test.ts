@@ -33,7 +33,7 @@ Deno.test("the msgpack reader rejects an oversized length before its bytes arriv
   assert.throws(() => decodeValues(new Uint8Array(100_000).fill(0x91)), /too deep/);
 });
 
-Deno.test("entriesOf() preserves nanosecond timestamps, and renames the kubernetes.* fields of an untrusted sender", () => {
+Deno.test("forwarded log records keep nanosecond timestamps, and an untrusted sender's kubernetes.* fields are renamed", () => {
   const time = new ExtData(0, Uint8Array.of(0, 0, 0, 2, 0, 0x0f, 0x42, 0x47));
   const events = decodeValues(encode([[time, {}], { kubernetes: {}, "kubernetes.namespace_name": "web" }]));
   const [open, trusted] = [false, true].map((isTrusted) =>

@@ -70,7 +70,7 @@ Deno.test("a user who may read one namespace's logs sees none of another's, thro
   assert.match((await test.ask("PUT /b", asText)).error.reason, /cannot be changed/);
 });
 
-Deno.test("the log store rejects a request that it cannot answer correctly, with the reason", async () => {
+Deno.test("the log store rejects malformed or unsupported search requests with the reason", async () => {
   await using test = await testStore();
   await test.ask("POST /a/_bulk", bulkOf(sampleDocuments(20)));
   const q = (query: string) => ({ query: { query_string: { query } } });

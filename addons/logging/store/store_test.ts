@@ -93,7 +93,7 @@ Deno.test("log lines expire by the retention or their template's policy, and an 
   assert.equal((await test.ask("POST /kept/_doc", {}))._seq_no, 3, "who follows the log counts on");
 });
 
-Deno.test("a corrupt log store file loses only its own lines, and message stays searchable after the field limit is hit", async () => {
+Deno.test("a corrupt log store file loses only its own lines, and log text stays searchable once an index has too many fields", async () => {
   await using test = await testStore();
   await test.ask("POST /a/_doc", {});
   await test.ask("POST /b/_doc", Object.fromEntries(Array.from({ length: 2 * fieldsMax }, (_, n) => [`f${n}`, "x"])));

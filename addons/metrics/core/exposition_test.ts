@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { createMetrics } from "../../../platform/metrics.ts";
 import { readExposition } from "./exposition.ts";
 
-Deno.test("readExposition() reads the labels and values that the components write", () => {
+Deno.test("the Prometheus text parser reads back any labels and values that the metrics library writes", () => {
   const text = fc.string({ unit: fc.constantFrom(...'an"\\\n{},=# ä') });
   fc.assert(
     fc.property(text, text, fc.double({ min: 1e-9, max: 1e30, noNaN: true }), (a, b, value) => {

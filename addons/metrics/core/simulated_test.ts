@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { guardUsageFunction, simulatedAmountAt, simulateMeters, usageAnnotationError } from "./simulated.ts";
 
-Deno.test("simulatedAmountAt() cycles through its steps, and rejects invalid text", () => {
+Deno.test("a simulated pod's usage annotation such as '2 for 1m, 100m for 1m30s' repeats its steps, and bad text is rejected", () => {
   assert.deepEqual(
     [0, 59, 60, 149, 150].map((seconds) => simulatedAmountAt("2 for 1m, 100m for 1m30s", seconds * 1000)),
     [
@@ -18,7 +18,7 @@ Deno.test("simulatedAmountAt() cycles through its steps, and rejects invalid tex
   }
 });
 
-Deno.test("simulateMeters() divides an annotated shared CPU load among one owner's pods, and sums usage per node", () => {
+Deno.test("simulated metrics divide an annotated shared CPU load among one owner's pods, and sum usage per node", () => {
   const pod = (name: string, owner: string, cpu = "1") => ({
     metadata: {
       name,

@@ -28,7 +28,7 @@ const read = (text: string, file = "cluster.yaml") => readConfiguration(utf8(tex
 const valuesOf = (text: string, file?: string) =>
   Object.fromEntries([...read(text, file).values].map(([name, { value }]) => [name, value]));
 
-Deno.test("a config file accepts the same values as each flag, and resolves paths relative to itself", () => {
+Deno.test("a cluster config file accepts the same values as the CLI flags, and resolves paths relative to itself", () => {
   const text = `${head}name: demo
 workers: " 5 "
 port: 080
@@ -109,7 +109,7 @@ Deno.test("per-node settings apply to nodes by position, also after the node cou
   equal(resizeNodeList(nodes, { workers: 5, hollowNodes: 0 }).length, 5);
 });
 
-Deno.test("renderConfigView() writes an equivalent configuration, annotated with the source of each value", () => {
+Deno.test("`config view` prints an equivalent configuration, annotated with the source of each value", () => {
   const text = `${head}name: demo\nport: 7000\nwait: 500ms\nenableAdmissionPlugins: [A]
 nodes: [{labels: {a: "1"}}, {}, {}]\nports: [{hostPort: 8080, nodePort: 30080}]\nimages: ["nginx:1.27"]`;
   const configuration = read(text);

@@ -187,7 +187,7 @@ Deno.test("a kind or k3d setting that asks for an unenforceable restriction is r
   match(read(kubelet("cgroupDriver: systemd")).notes.join(), /no setting cgroupDriver/);
 });
 
-Deno.test("feature gates are read from kwokctl's option, and from a mapping in our own format", () => {
+Deno.test("feature gates are read from a kwokctl config's kubeFeatureGates string, and from a map in a Sauropod config", () => {
   const texts = [
     'apiVersion: config.kwok.x-k8s.io/v1alpha1\nkind: KwokctlConfiguration\noptions: {kubeFeatureGates: "A=true,B=false"}',
     "apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\nfeatureGates: {A: true, B: false}",

@@ -29,7 +29,7 @@ Deno.test("readConfiguration() refuses every count above its limit, in every for
   }
 });
 
-Deno.test("every flag that takes a count states its limit", () => {
+Deno.test("every CLI flag that takes a count declares a maximum", () => {
   const isCount = (name: string, { parse }: Flag) => parse === parseWholeNumber && !["seed", "from"].includes(name);
   const unlimited = leafVerbs().flatMap(({ words, verb }) =>
     Object.entries(verb.flags).filter(([name, flag]) => isCount(name, flag) && flag.max === undefined)

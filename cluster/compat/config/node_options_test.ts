@@ -82,7 +82,7 @@ nodes:
   match(notes.join("\n"), /^.*all 2 nodes are made, with 1 of the control planes.*\n.*reads no InitConfiguration$/);
 });
 
-Deno.test("k3d: volumes, memory and flags reach the nodes that their filters select", () => {
+Deno.test("k3d config: volumes, memory limits and k3s flags apply to the nodes that their nodeFilters select", () => {
   const found = k3d(
     5,
     `agents: 2
@@ -112,7 +112,7 @@ options:
   match(found.notes.join("\n"), /k3d takes 0.0.0.0[^]*localhost:5002[^]*there is no Traefik/);
 });
 
-Deno.test("k3d: v1alpha2 and v1alpha3 are read with their own fields and filters", () => {
+Deno.test("k3d config: the older v1alpha2 and v1alpha3 formats are parsed with their own field names and node filter syntax", () => {
   equal(valuesOf(k3d(3, "name: a")), { controlPlanes: 1, name: "a" });
   const found = k3d(
     2,
@@ -126,7 +126,7 @@ options: {k3s: {extraServerArgs: [--tls-san, a.test, --no-deploy=traefik], extra
   equal([found.ports[0]?.node, found.nodes.map(({ labels }) => labels.a)], ["worker-3", [undefined, "b", "b"]]);
 });
 
-Deno.test("Sauropod's config format has every node option, and renderConfigView() output parses back", () => {
+Deno.test("a cluster config file sets per-node CPU, memory, mounts and ports, and reads back the same after being printed", () => {
   const own = (rest: string) => read(`apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\n${rest}`);
   const found = own(`ports: [{nodePort: 53, protocol: UDP}]
 nodes:
@@ -158,7 +158,7 @@ nodes:
   throws(() => own("nodeCpus: 0"), /Not a number of CPUs/);
 });
 
-Deno.test("mount() and parsePortMappings() return a valid value or throw ValueError for random input", () => {
+Deno.test("the parsers of node mounts and port mappings return a valid value or throw ValueError for random input", () => {
   const { random } = createWorld({ seed: 1 }).host("any").platform;
   const parts = [":", ":", "/", "/a", "..", "ro", ",", "80", "81", "-", "0", "udp", "0.0.0.0", " ", "\0", "C:\\"];
   let accepted = 0;
@@ -186,7 +186,7 @@ Deno.test("mount() and parsePortMappings() return a valid value or throw ValueEr
   ok(accepted > 100);
 });
 
-Deno.test("repeated config settings accumulate, and an unsupported one gets a note or is rejected", () => {
+Deno.test("a kubeadm extraArg repeated in a kind config keeps both values, and unsupported settings get a note or an error", () => {
   const twice = kind(`kubeadmConfigPatches:
 - |
   kind: ClusterConfiguration

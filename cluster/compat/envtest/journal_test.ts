@@ -16,7 +16,7 @@ async function lastValue(store: LocalStore): Promise<number> {
   return Number(fromUtf8((await store.range({ key })).kvs[0]?.value ?? utf8("0")));
 }
 
-Deno.test("the envtest journal recovers every acknowledged write, across snapshots and after a truncated record", async () => {
+Deno.test("the envtest server's write log recovers every acknowledged write, across snapshots and after a truncated record", async () => {
   const life = fc.record({ writes: fc.nat(30), tornBytes: fc.nat(12) });
   await fc.assert(
     fc.asyncProperty(fc.array(life, { minLength: 2, maxLength: 5 }), fc.nat(500), async (lives, slackBytes) => {

@@ -24,7 +24,7 @@ async function start(mode: TestServerOptions["mode"], config: Partial<TestServer
   return { call, [Symbol.asyncDispose]: () => server.stop() };
 }
 
-Deno.test("envtest in full mode is ready with its default objects, binds PVCs, and assigns addresses of both IP families", async () => {
+Deno.test("the envtest server with controllers on creates default objects, binds PVCs, and assigns IPv4 and IPv6 addresses", async () => {
   await using server = await start("full", { serviceCidr: "10.0.0.0/24,fd00:10::/64" });
   const { call } = server;
   await call("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt");

@@ -11,7 +11,7 @@ function read(profile: string) {
   return { settings, ...reading };
 }
 
-Deno.test("readSchedulerFormat() parses the example's profiles, disabled plugins, weights and arguments", () => {
+Deno.test("the KubeSchedulerConfiguration parser reads an example file's profiles, disabled plugins, weights and arguments", () => {
   assert.deepEqual(readSchedulerFormat(example, new ConfigReader()), [{ schedulerName: "default-scheduler" }, {
     schedulerName: "packing",
     off: { preEnqueue: [], filter: [], postFilter: [], score: ["PodTopologySpread"] },
@@ -20,7 +20,7 @@ Deno.test("readSchedulerFormat() parses the example's profiles, disabled plugins
   }]);
 });
 
-Deno.test("readSchedulerFormat() lets an extension point override multiPoint, and enabled override disabled", () => {
+Deno.test("in a KubeSchedulerConfiguration, an extension point overrides multiPoint, and enabled overrides disabled", () => {
   const { settings } = read(`plugins: {
     multiPoint: { disabled: [name: TaintToleration, name: DefaultPreemption], enabled: [{ name: NodeAffinity, weight: 7 }] },
     filter: { enabled: [name: TaintToleration] },
@@ -30,7 +30,7 @@ Deno.test("readSchedulerFormat() lets an extension point override multiPoint, an
   assert.deepEqual([score.includes("NodeAffinity"), score.includes("ImageLocality")], [false, true]);
 });
 
-Deno.test("readSchedulerFormat() reports each error with its line and path", () => {
+Deno.test("the KubeSchedulerConfiguration parser reports each error with its line and path", () => {
   const cases: [string, RegExp][] = [
     [
       "plugins: { score: { enabled: [name: NodeAfinity] } }",
@@ -53,7 +53,7 @@ Deno.test("readSchedulerFormat() reports each error with its line and path", () 
   assert.match(read("percentageOfNodesToScore: 50").notes.join(), /all nodes are scored/);
 });
 
-Deno.test("readSchedulerFormat() returns profiles or errors for any mutation of a file", () => {
+Deno.test("the KubeSchedulerConfiguration parser returns profiles or errors, and never crashes, for randomly mutated files", () => {
   fc.assert(
     fc.property(fc.nat(example.length), fc.nat(30), fc.oneof(fc.string(), fc.json()), (at, cut, put) => {
       const profiles = readSchedulerFormat(example.slice(0, at) + put + example.slice(at + cut), new ConfigReader());

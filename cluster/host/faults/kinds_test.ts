@@ -102,7 +102,7 @@ Deno.test("with three zones, a zone kill fault stops every third worker, simulat
   await refused(/Nothing is in zone "zone-d"/, exitCode.usage, "kill zone=zone-d", {}, { zones: 3 });
 });
 
-Deno.test("a zone fault is refused entirely if the zone has a node on another machine", async () => {
+Deno.test("killing an availability zone is refused entirely if one of its nodes runs on another machine", async () => {
   const fields = { zones: 3, listen: "192.0.2.1" };
   await refused(/second-machine does not run on this machine/, exitCode.usage, "kill zone=zone-b", {}, fields);
   assert.ok((await outages("kill zone=zone-c", {}, fields)).includes("worker-3 off"));
@@ -136,7 +136,7 @@ Deno.test("a partition fault accepts its sides as A|B, as A B, as a component ki
   await refused(/do not talk to each other/, exitCode.usage, "partition scheduler-0 store");
 });
 
-Deno.test("a fault that the cluster's mode cannot carry out is refused with the reason", async () => {
+Deno.test("injecting a fault that the cluster's runtime cannot carry out, such as pausing a simulated pod, fails with the reason", async () => {
   const { usage } = exitCode;
   await refused(/does not run the pods' network/, usage, "partition worker-1", {}, { runtime: "process" });
   await refused(/containers of worker-1 belong to another program/, usage, "kill worker-1", {}, { runtime: "cri" });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { impairedComponents } from "./queries.ts";
 import { noFaults } from "./table.ts";
 
-Deno.test("impairedComponents() includes the kubelet of a partitioned zone, although it reaches its own zone's apiserver", () => {
+Deno.test("the kubelet of a partitioned zone counts as affected by the fault, although it reaches its own zone's apiserver", () => {
   const zones = [0, 1, 2].map((i) => [`store-${i}`, `apiserver-${i}`, `kubelet-worker-${i + 1}`]);
   const [cutOff = [], ...others] = zones;
   const cut = { owner: "user", cut: true, delayMs: 0, jitterMs: 0, lossRate: 0 };

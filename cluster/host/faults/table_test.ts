@@ -30,7 +30,7 @@ Deno.test("faults on one link combine, and a repeated fault replaces the earlier
   assert.deepEqual([isEmpty(healed), healed.links, healed.version, encodeTable(healed)], [true, [], 7, ""]);
 });
 
-Deno.test("the fault table round-trips through its file, reads an earlier release's format, and is empty if malformed", () => {
+Deno.test("the list of injected faults round-trips through its file, reads an older format, and is empty if malformed", () => {
   const table = tableOf(linkFault("partition", { cut: true }));
   assert.deepEqual(decodeTable(encodeTable(table)), table);
   const earlier = { version: 3, links: table.links, disks: [{ component: "a", full: true, owner: "user" }] };

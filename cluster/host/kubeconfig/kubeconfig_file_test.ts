@@ -182,7 +182,7 @@ Deno.test("requireMergeable() recognizes the context of a kind cluster that is n
   await assert.rejects(requireMergeable("kind-demo", null, "demo"), /entry named kind-demo/);
 });
 
-Deno.test("writeKubeconfig() replaces a same-named context of another Sauropod cluster; removeKubeconfig() leaves it alone", async () => {
+Deno.test("a same-named kubeconfig entry of another Sauropod cluster is replaced on create, but left alone on removal", async () => {
   await using home = new Home("config");
   const ca = btoa((await createAuthority("sauropod-x-ca")).cert);
   const text = `clusters: [{name: sauropod-x, cluster: {certificate-authority-data: ${ca}}}]\n`;
@@ -213,7 +213,7 @@ Deno.test("a UTF-16 kubeconfig keeps its encoding when the context is added and 
   }
 });
 
-Deno.test("removeKubeconfig() restores the same-named context of a running cluster from another SAUROPOD_HOME", async () => {
+Deno.test("removing a cluster restores the same-named kubeconfig context that it replaced, if that other cluster still runs", async () => {
   using api = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { cert } = await createAuthority("sauropod-x-ca");
   const other = {

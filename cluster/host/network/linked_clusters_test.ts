@@ -16,7 +16,7 @@ function entryOf({ name, clusterId }: ClusterSpec): LocalMember {
 
 const [a, b, c] = [specOf("a", 64), specOf("b", 65), specOf("c", 66)];
 
-Deno.test("linkedClusters() returns the other members of the same federation, but not a new cluster that reuses a name", () => {
+Deno.test("a cluster routes to the other members of its multi-cluster federation, but not to a new cluster that reuses a name", () => {
   const federations = [[a, b].map(entryOf), [b, c].map(entryOf)];
   assert.deepEqual(linkedClusters(a, [a, b, c], federations), [b]);
   assert.deepEqual(linkedClusters(b, [a, b, c], federations), [a, c]);
@@ -25,7 +25,7 @@ Deno.test("linkedClusters() returns the other members of the same federation, bu
   assert.deepEqual(linkedClusters(successor, [a, successor], federations), []);
 });
 
-Deno.test("linkedClusters() omits federation members whose pod network cannot be routed to", () => {
+Deno.test("a cluster gets no link to federation members whose pod network cannot be routed to", () => {
   const unroutable: Partial<ClusterSpec>[] = [
     { runtime: "process" },
     { enclosed: true },
@@ -38,7 +38,7 @@ Deno.test("linkedClusters() omits federation members whose pod network cannot be
   }
 });
 
-Deno.test("localMembersOf() adds a federation member once it is Ready, and keeps it if it later becomes NotReady", () => {
+Deno.test("a federation's list of member clusters on this host gains one once it is Ready, and keeps it if it turns NotReady", () => {
   const cluster = (status: string, port = a.port) =>
     ({
       metadata: { name: "a" },

@@ -29,7 +29,7 @@ Deno.test("claimSubnet() gives every cluster its own subnet, also under concurre
     assert.ok(claimed.every((slice) => slice >= 64 && slice <= 250));
   }));
 
-Deno.test("releaseSlice() frees a subnet for the next cluster, and ignores one that was never claimed", () =>
+Deno.test("releasing a cluster's subnet frees it for the next cluster, and ignores one that was never claimed", () =>
   withHome(async () => {
     const first = await claimSlice("a");
     await releaseSlice("a");

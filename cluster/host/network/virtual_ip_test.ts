@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { whyNotHoldable } from "./virtual_ip.ts";
 
-Deno.test("whyNotHoldable() accepts as virtual IP only a host address in the subnet of an Ethernet link", () => {
+Deno.test("the API's virtual IP is accepted only if it is a host address in the subnet of one of the machine's Ethernet links", () => {
   const link = (name: string, address: string, mac: string) =>
     ({ family: "IPv4", name, address, mac, cidr: `${address}/24`, netmask: "255.255.255.0", scopeid: null }) as const;
   const links = [link("eth0", "192.0.2.5", "02:00:00:00:00:01"), link("wg0", "198.51.100.5", "00:00:00:00:00:00")];

@@ -35,7 +35,7 @@ Deno.test("forwardPort() connects a client to a unix socket, and closes the conn
   });
 });
 
-Deno.test("withRemotePulls() relays images, progress and errors from the outside puller, and cancels abandoned pulls", async () => {
+Deno.test("image pulls delegated out of a rootless namespace return images, progress and errors, and can be cancelled", async () => {
   const image: StoredImage = {
     id: "sha256:1",
     names: ["docker.io/library/web:1"],

@@ -4,7 +4,7 @@ import { identifyProcess, readRunningProcess, readTextIfPresent, terminateProces
 import { ScratchHome } from "../../testing.ts";
 import { startUserNetworking } from "./user_networking.ts";
 
-Deno.test("startUserNetworking() records the network stack's restart loop, so that stopping the cluster can end it", async () => {
+Deno.test("the pid of the loop that restarts pasta (rootless networking) is recorded, so that stopping the cluster can end it", async () => {
   using home = new ScratchHome({
     "bin/pasta": '#!/bin/sh\necho $PPID >"$0.parent"\nexec sleep 100\n',
     [`a/${clusterPaths.logs}/way-out.log`]: "",

@@ -25,7 +25,7 @@ Deno.test("detectIsolationSupport() decides container support by a trial run, ev
   assert.match((await detectIsolationSupport(machine({}, { os: "darwin" }))).obstacles.join(), /darwin/);
 });
 
-Deno.test("chooseRuntime() returns the requested runtime; auto means SAUROPOD_RUNTIME, else the best that works", async () => {
+Deno.test("an explicit pod runtime is used as given; `auto` picks $SAUROPOD_RUNTIME, else the best one that works on the host", async () => {
   const before = Deno.env.get("SAUROPOD_RUNTIME");
   try {
     Deno.env.set("SAUROPOD_RUNTIME", "process");

@@ -44,7 +44,7 @@ Deno.test("probeHost() reports a data directory on overlayfs or a noexec mount",
   }
 });
 
-Deno.test("explainProbeFailure() states the cause and the fix", async () => {
+Deno.test("a failed check for container support names the cause, such as a missing kernel module or NFS, and the fix", async () => {
   const apparmor = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
   const read = (path: string) => Promise.resolve(path === apparmor ? "1\n" : null);
   const context = { home: "/home/me/.sauropod", isRootless: true, read };

@@ -105,7 +105,7 @@ Deno.test("the supervisor stops waiting for a standby replica that crashed durin
   assert.deepEqual(imminent(), standbys.filter((name) => name !== "scheduler-1"));
 });
 
-Deno.test("hold() kills a supervised component and keeps it down despite restarts and replace(), until it is released", async () => {
+Deno.test("the process supervisor keeps a component that was switched off down, even on a restart request, until it is released", async () => {
   const { pool, settle, fire } = deferringPool();
   settle();
   const kubelet = () => pool.statuses().find(({ kind }) => kind === "kubelet");

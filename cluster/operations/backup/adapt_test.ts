@@ -5,7 +5,7 @@ import { ScratchHome, specText } from "../../testing.ts";
 import { cliPlatform } from "../../host/access/mod.ts";
 import { adaptSpecForRestore } from "./adapt.ts";
 
-Deno.test("adaptSpecForRestore() keeps the API's virtual IP, but drops it when the restored cluster is rootless", async () => {
+Deno.test("restoring a backup keeps the API's virtual IP, but drops it when the restored cluster is rootless", async () => {
   using _home = new ScratchHome({});
   using stack = new DisposableStack();
   const [listen, virtualIp] = ["192.0.2.1", "192.0.2.100"];
@@ -24,7 +24,7 @@ Deno.test("adaptSpecForRestore() keeps the API's virtual IP, but drops it when t
   }
 });
 
-Deno.test("adaptSpecForRestore() keeps the current backup schedule, and raises a restored retention so no backup is pruned", async () => {
+Deno.test("a restore keeps the current backup schedule, and raises a restored retention so no backup is pruned", async () => {
   const files = [1, 2, 3].map((day) => [`.backups/a/c-2026-01-0${day}T00.00.00Z.backup`, ""]);
   using _home = new ScratchHome(Object.fromEntries(files));
   const withKeep = (keep?: number) =>
@@ -39,7 +39,7 @@ Deno.test("adaptSpecForRestore() keeps the current backup schedule, and raises a
   assert.equal(await keepAfter(withKeep(1), null), 3);
 });
 
-Deno.test("adaptSpecForRestore() keeps a cluster's federation membership only if the federation still lists that cluster", async () => {
+Deno.test("restoring a backup keeps a cluster's federation membership only if the federation still lists that cluster", async () => {
   const federation = { role: "member", hub: "hub", name: "member2" } as const;
   const saved = parseSpec(specText("member2", { slice: 199, federation }), "");
   for (const members of [null, ["member1"], ["member1", "member2"]]) {

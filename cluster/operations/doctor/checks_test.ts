@@ -166,11 +166,11 @@ function judges<Facts>(checks: readonly Check<Facts>[], healthy: Facts, cases: r
   );
 }
 
-Deno.test("machineChecks pass on a healthy machine, and report each problem with its fix", () => {
+Deno.test("the `doctor` command's host checks pass on a healthy machine, and report each problem with its fix", () => {
   judges(machineChecks, machine, machineCases);
 });
 
-Deno.test("clusterChecks pass on a healthy cluster, and report each problem with its fix", () => {
+Deno.test("the `doctor` command's cluster checks pass on a healthy cluster, and report each problem with its fix", () => {
   judges(clusterChecks, cluster, clusterCases);
 });
 

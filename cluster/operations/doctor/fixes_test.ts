@@ -29,14 +29,14 @@ async function commandsFor(
   return (await planFixes(machine, user, options)).flatMap(({ commands }) => commands);
 }
 
-Deno.test("planFixes() changes nothing on a machine that lacks nothing", async () => {
+Deno.test("`doctor --fix` plans no change on a machine that meets every prerequisite", async () => {
   assert.deepEqual(await commandsFor(machineWith(healthy)), []);
 });
 
 const ubuntu = { ...healthy, "/usr/lib/sysctl.d/10-apparmor.conf": `# comment\n${apparmor} = 1\n` };
 const profile = "/etc/apparmor.d/sauropod-unshare";
 
-Deno.test("planFixes() lifts Ubuntu's AppArmor user namespace restriction for one user's copy of unshare, without a sysctl", async () => {
+Deno.test("doctor --fix lifts Ubuntu's AppArmor user namespace restriction for one user's copy of unshare, without a sysctl", async () => {
   const [write = "", ...others] = await commandsFor(machineWith({ ...ubuntu, [apparmorPath]: "1\n" }));
   assert.deepEqual(others, [
     `apparmor_parser --replace ${profile} || { rm ${profile}; echo 'Try --system-wide' >&2; exit 1; }`,
@@ -50,7 +50,7 @@ Deno.test("planFixes() lifts Ubuntu's AppArmor user namespace restriction for on
   );
 });
 
-Deno.test("planFixes() reinstalls the AppArmor exemption only for a new user, or if its profile or binary is missing", async () => {
+Deno.test("doctor --fix reinstalls the AppArmor exemption only for a new user, or if its profile or binary is missing", async () => {
   const copy = (owner: string) => ({ [`/usr/local/libexec/sauropod/${owner}/unshare`]: "" });
   const count = async (files: Record<string, string>) =>
     (await planFixes(machineWith({ ...ubuntu, ...files }), ada)).length;
@@ -60,11 +60,11 @@ Deno.test("planFixes() reinstalls the AppArmor exemption only for a new user, or
   }
 });
 
-Deno.test("planFixes() installs the AppArmor-exempt unshare binary for all users when root names no user", async () => {
+Deno.test("doctor --fix installs the AppArmor-exempt unshare binary for all users when root names no user", async () => {
   assert.match((await commandsFor(machineWith(ubuntu), null)).at(-1) ?? "", /-g 0 -m 755 .*\/all\/unshare$/);
 });
 
-Deno.test("planFixes() with --system-wide persistently disables Ubuntu's user namespace restriction, even if off until reboot", async () => {
+Deno.test("doctor --fix --system-wide persistently disables Ubuntu's user namespace restriction, even if off until reboot", async () => {
   const planned = (files: Record<string, string>) =>
     commandsFor(machineWith({ ...ubuntu, ...files }), ada, { systemWide: true });
   const file = `/etc/sysctl.d/zz-sauropod-${apparmor}.conf`;
@@ -76,7 +76,7 @@ Deno.test("planFixes() with --system-wide persistently disables Ubuntu's user na
   assert.deepEqual(await commandsFor(machineWith({ ...ubuntu, ...lifted })), []);
 });
 
-Deno.test("planFixes() lowers ip_unprivileged_port_start to 80 only on request, and never raises it", async () => {
+Deno.test("doctor --fix lowers ip_unprivileged_port_start to 80 only on request, and never raises it", async () => {
   const name = "net.ipv4.ip_unprivileged_port_start";
   const [path, file] = ["/proc/sys/net/ipv4/ip_unprivileged_port_start", `/etc/sysctl.d/zz-sauropod-${name}.conf`];
   const planned = (files: Record<string, string>) =>
@@ -90,7 +90,7 @@ Deno.test("planFixes() lowers ip_unprivileged_port_start to 80 only on request, 
   assert.deepEqual(await planned({ [path]: "80\n", [file]: `${name} = 80\n` }), []);
 });
 
-Deno.test("planFixes() allocates subordinate IDs that no other user has, and preserves a last line without a newline", async () => {
+Deno.test("doctor --fix allocates subordinate IDs that no other user has, and preserves a last line without a newline", async () => {
   const files = { ...healthy, "/etc/subuid": "bob:165536:65536\neve:100000:65536", "/etc/subgid": "" };
   assert.deepEqual(await commandsFor(machineWith(files, ["apt-get"])), [
     "echo >> /etc/subuid",
@@ -100,7 +100,7 @@ Deno.test("planFixes() allocates subordinate IDs that no other user has, and pre
   ]);
 });
 
-Deno.test("planFixes() enables lingering under systemd, and treats the user name as literal text", async () => {
+Deno.test("doctor --fix enables lingering under systemd, and treats the user name as literal text", async () => {
   const machine = machineWith(healthy);
   const commands = await commandsFor(machine, { ...ada, name: "a'$(b)" });
   assert.equal(commands.at(-1), "loginctl enable-linger 'a'\\''$(b)'");

@@ -70,7 +70,7 @@ Deno.test("resumeCluster() refuses to start a cluster whose creation failed befo
   await assert.rejects(createCluster(request, { ...options, seed }, cliPlatform()), /no seed/);
 });
 
-Deno.test("removeCluster() keeps the context of another home's cluster of the same name", async () => {
+Deno.test("removeCluster() keeps the context of another home's cluster (same name, other SAUROPOD_HOME) in the kubeconfig", async () => {
   const kubeconfig = `clusters:
 - name: sauropod-a
   cluster: {server: "https://127.0.0.1:2", certificate-authority-data: ${btoa("theirs")}}

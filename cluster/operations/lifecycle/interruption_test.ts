@@ -118,7 +118,7 @@ Deno.test("a cluster creation killed at any step leaves a cluster that can be st
     },
   }));
 
-Deno.test("a killed change of the spec leaves the old spec or the new one, and does not block the next change", () =>
+Deno.test("an update of cluster.json killed at any step leaves the old or the new content, and does not block the next update", () =>
   killAtEachStep({
     prepare: ({ disk }) => fill(disk, root, "old"),
     act: async (platform) => void await changeSpec(root, (spec) => ({ ...spec, workers: 2 }), platform),

@@ -22,7 +22,7 @@ Deno.test("a joining machine gets the cluster's Kubernetes version, and keeps it
   assert.equal(withSharedSettings(spec, published).kubernetesVersion, "1.34");
 });
 
-Deno.test("join data uses the legacy key that earlier releases read only when the cluster runs Kubernetes 1.36", () => {
+Deno.test("settings published for joining machines are readable by older releases only if the cluster runs Kubernetes 1.36", () => {
   assert.deepEqual(Object.keys(joinDataOf({ kubernetesVersion: "1.36" })), ["cluster"]);
   assert.deepEqual(Object.keys(joinDataOf({ kubernetesVersion: "1.37" })), ["versionedCluster"]);
 });

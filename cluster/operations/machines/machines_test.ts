@@ -20,7 +20,7 @@ function node(name: string, podCIDR?: string, machine?: string, leaves = false) 
   return { metadata: { name, annotations }, spec: podCIDR === undefined ? {} : { podCIDR } };
 }
 
-Deno.test("planMachines() gives each joining machine its own range, and each machine routes to all others", () => {
+Deno.test("each machine that joins a cluster gets its own pod CIDR, and routes to the pod CIDRs of all other machines", () => {
   const nodes = [
     node("worker-1", "10.64.1.0/24"),
     node("hollow-0", "100.64.0.0/24"),

@@ -115,7 +115,7 @@ Deno.test("removalBlocker() and removableMachines() allow removing a machine onl
   assert.deepEqual(names(rosterOf(a, b), viewOf([0, 1, 2], [3])), ["b"]);
 });
 
-Deno.test("withRoster() accepts only a newer machine list of the same cluster, and detects that this machine was removed", () => {
+Deno.test("a machine accepts only a newer member list of its own cluster, and detects from it that it was removed", () => {
   const settings = { clusterId: "x", slice: 64, timers: "network" } as const;
   const own = {
     version: 2,
@@ -143,7 +143,7 @@ Deno.test("withRoster() accepts only a newer machine list of the same cluster, a
   assert.equal(withRoster(recovered, { roster: { ...three, serial: 99 }, settings }), recovered);
 });
 
-Deno.test("decryptKeys() reverses encryptKeys(), and only with the same key", async () => {
+Deno.test("the CA keys shared with joining control planes decrypt only with the --certificate-key that encrypted them", async () => {
   const keys = { files: { "pki/ca.key": "PRIVATE ü" } };
   const encrypted = await encryptKeys(keys, "ab".repeat(32));
   assert.doesNotMatch(atob(encrypted), /PRIVATE/);

@@ -23,7 +23,7 @@ const origin = (number: number) => `https://10.64.${number}.1:10250`;
 const [first, b, worker] = [node("worker-1", 1, 1), node("b", 237, 2, "192.0.2.2"), node("w", 236, 3, "192.0.2.9")];
 const honest = [first, b, worker];
 
-Deno.test("volumeServerOrigin() rejects a Node that claims another machine's pod CIDR, or poses as a node of the first machine", () => {
+Deno.test("no volume request goes to a Node that claims another machine's pod CIDR, or poses as a node of the first machine", () => {
   const liars = [
     node("as-first-by-labels", 235, 4, "192.0.2.9", { [diskLabel]: "" }),
     node("as-first-with-a-workers-range", 236, 4),
@@ -37,7 +37,7 @@ Deno.test("volumeServerOrigin() rejects a Node that claims another machine's pod
   assert.deepEqual(honest.map((each) => volumeServerOrigin(each, all, "10.64")), [1, 237, 236].map(origin));
 });
 
-Deno.test("imageServerOrigins() does not treat a worker as a control plane, whatever address or pod CIDR its Node claims", () => {
+Deno.test("a worker is never trusted as a control-plane source of images, whatever address or pod CIDR its Node claims", () => {
   const sources = { machine: "c", podPrefix: "10.64", controlPlanes: [{ name: "b", address: "192.0.2.2" }] };
   const all = [...honest, node("at-the-address-of-b", 235, 4, "192.0.2.2"), node("as-first", 236, 4)];
   assert.deepEqual(imageServerOrigins(all, "controlPlanes", sources), [1, 237].map(origin));

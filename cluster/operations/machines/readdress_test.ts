@@ -4,7 +4,7 @@ import type { ClusterSpec } from "../../model/mod.ts";
 import { specText } from "../../testing.ts";
 import { addressProblem, withAddresses } from "./readdress.ts";
 
-Deno.test("addressProblem() suggests a valid command to a worker that has swapped addresses with its control plane", () => {
+Deno.test("a worker whose IP address was swapped with its control plane's is told a command that fixes the addresses", () => {
   const joined = { server: "192.0.2.5:7443", address: "192.0.2.6", node: "w", number: 237 };
   const spec = { ...parseSpec(specText("a"), "spec"), joined } as ClusterSpec;
   const cure = "deno task cluster machine address 192.0.2.5 control-plane=ADDRESS --name a";

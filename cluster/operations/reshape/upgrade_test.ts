@@ -14,7 +14,7 @@ Deno.test("inUpgradeOrder() puts broken components first, then store members, se
   );
 });
 
-Deno.test("every injected fault blocks an upgrade, except a paused component", () => {
+Deno.test("a cluster upgrade is blocked while any injected fault is active, except a paused component", () => {
   const blocks = (verb: string, ...outages: Outage[]) =>
     blocksUpgrade({ faults: [{ owner: "user", verb, targets: [], lines: [], outages }] });
   assert.ok(blocks("kill", { scope: "node", name: "worker-1", state: "off" }));

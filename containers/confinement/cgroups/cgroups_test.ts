@@ -202,7 +202,7 @@ Deno.test("Cgroups inside a container moves its processes to a child cgroup, so 
   deepEqual(processes.get("/sys/fs/cgroup/init"), [1, 42]);
 });
 
-Deno.test("Cgroups refuses paths that lead out of its tree", async () => {
+Deno.test("creating a cgroup is refused for a path outside the cluster's own cgroup subtree", async () => {
   const { cgroups } = await onMachine({ v1: ["cpu"] });
   for (const path of ["sauropod/../x", "other", "sauropod//a", "sauropod/."]) {
     await rejects(async () => await cgroups.create(path, {}), CgroupError);

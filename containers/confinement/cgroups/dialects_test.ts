@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { cgroupV2Dialect } from "./dialects.ts";
 
-Deno.test("version2.stats() reads the page cache, swap and each disk's traffic", async () => {
+Deno.test("cgroup v2 statistics include page cache, swap and per-disk I/O", async () => {
   const files: Record<string, string> = {
     "memory.stat": "anon 1\nfile_mapped 2\nfile 4096\n",
     "memory.swap.current": "0\n",

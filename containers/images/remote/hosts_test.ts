@@ -20,7 +20,7 @@ Deno.test("parseHosts() reads TOML: lists over several lines, comments, any line
   assert.throws(() => parseHosts("[host.a]\nca = 1", "hosts.toml"), /ca must be a string/);
 });
 
-Deno.test("endpointsOf() skips a directory that the user may not read, and reports it", async () => {
+Deno.test("registry host lookup skips an unreadable certs.d directory, and reports it", async () => {
   const disk: Pick<Disk, "stat"> = { stat: () => Promise.reject(new DiskError("permission", "denied")) };
   const notes = new Set<string>();
   const endpoints = await endpointsOf(disk as Disk, ["/etc/docker/certs.d"], "r.example", (text) => notes.add(text));

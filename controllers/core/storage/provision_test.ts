@@ -26,7 +26,7 @@ function content(spec: Partial<VolumeSnapshotContent["spec"]> = {}, status = {},
   };
 }
 
-Deno.test("snapshotContentSource() accepts only the snapshot's own ready content, with the same driver and mode, that fits the claim", () => {
+Deno.test("a PVC is restored only from its snapshot's own ready VolumeSnapshotContent, with matching driver, mode and size", () => {
   const said = (of: VolumeSnapshotContent) => JSON.stringify(snapshotContentSource(claim, snapshot, of));
   assert.equal(said(content()), '{"snapshot":{"id":"h"}}');
   assert.match(said(content({ volumeSnapshotRef: { ...owner, uid: "else" } })), /is not bound/);

@@ -85,7 +85,7 @@ Deno.test("readNodeTable() builds Nodes with GPUs, model, zone and extended reso
   assert.throws(() => nodesOf("name,cpu\na,1\na,2"), /line 3: there is already a node named a/);
 });
 
-Deno.test("inflated() keeps every pod of a trace, and adds copies until GPU demand reaches the target ratio", () => {
+Deno.test("scaling up a workload trace keeps every pod, and adds copies until GPU demand reaches the target share of capacity", () => {
   const list = inflated(read("name,gpu\na,1\nb,0.5\nc,0"), 1.3, { cpu: 0, gpuMilli: 100_000 }, 1);
   const rows = rowsOf(list);
   const asked = rows.reduce((sum, row) => sum + Number(row[3]), 0);

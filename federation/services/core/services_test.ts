@@ -128,7 +128,7 @@ Deno.test("planImport() routes a ServiceImport port only to clusters that export
   assert.deepEqual(backends(unnamed.slices), ["http 10.2.0.2:8080", "port-81-tcp 10.3.0.2:8081"]);
 });
 
-Deno.test("planImport() recreates a ServiceImport's backing Service as headless, with all clusters' endpoints", () => {
+Deno.test("a multi-cluster Service that turns headless gets its local Service recreated as headless, with all clusters' endpoints", () => {
   const spec = { clusterIP: "None" };
   const state = settle([source("a", "10.1.0.2", { spec }), source("b", "10.2.0.2", { spec })], settle([a, b]));
   assert.equal(state.derived?.spec?.clusterIP, "None");
@@ -182,7 +182,7 @@ Deno.test("planImport() does not modify a ServiceImport that another federation 
   }
 });
 
-Deno.test("planImport() adopts an earlier release's unlabelled ServiceImports while exported, and never deletes unlabelled ones", () => {
+Deno.test("a ServiceImport without an owner label is adopted if its Service is still exported, and is otherwise left untouched", () => {
   const current = settle([b]);
   const old: ImportTarget = JSON.parse(
     JSON.stringify(current, (key, value) => key === "sauropod.dev/hub" ? undefined : value),
@@ -192,14 +192,14 @@ Deno.test("planImport() adopts an earlier release's unlabelled ServiceImports wh
   assert.deepEqual(settle([], settle([b], old)), empty);
 });
 
-Deno.test("planImport() does not modify a ServiceImport that a PropagationPolicy has overwritten", () => {
+Deno.test("the multi-cluster Service controller leaves a ServiceImport alone once the federation has propagated a user's over it", () => {
   const state = settle([b]);
   const metadata = { ...state.serviceImport?.metadata, annotations: { "resourcetemplate.karmada.io/uid": "1" } };
   const serviceImport = { ...state.serviceImport, metadata };
   assert.deepEqual(planImport({ ...state, serviceImport }, [b], 0), []);
 });
 
-Deno.test("planImport() omits other clusters' simulated pods, and their loopback endpoints unless this cluster uses loopback", () => {
+Deno.test("an imported Service omits other clusters' simulated pods, and their loopback endpoints unless it uses loopback too", () => {
   const sources = [source("b", "100.64.0.2"), source("c", "127.66.16.2")];
   assert.deepEqual(backends(settle(sources).slices), []);
   assert.deepEqual(backends(settle(sources, { ...empty, isOnLoopback: true }).slices), ["http 127.66.16.2:8080"]);

@@ -42,7 +42,7 @@ Deno.test("one client's backlog of in-process requests does not block another cl
   equal(order.indexOf("quiet"), inProcessRequestsPerTurn);
 });
 
-Deno.test("an abort skips a queued request, and cancels the late response of a running one", async () => {
+Deno.test("aborting in-process HTTP requests skips a queued one, and cancels the late response of a running one", async () => {
   const response = Promise.withResolvers<Response>();
   const paths: string[] = [];
   const client = inProcessClient(
@@ -64,7 +64,7 @@ Deno.test("an abort skips a queued request, and cancels the late response of a r
   ok(isCancelled);
 });
 
-Deno.test("an exception in an in-process handler fails the request with an unknown outcome", async () => {
+Deno.test("an exception in an in-process HTTP handler fails the request with a network error that says it may have been processed", async () => {
   const client = inProcessClient(() => Promise.reject(new Error("bug")), peer, nextTurn);
   await rejects(client.fetch(url), (error) => error instanceof NetworkError && !error.notSent);
 });

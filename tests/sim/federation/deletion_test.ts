@@ -25,7 +25,7 @@ const { clusterPropagationPolicies, propagationPolicies, resourceBindings, works
 const application = [[deployments, "web"], [configMaps, "settings"], [persistentVolumeClaims, "data"]] as const;
 
 /** Each step has a namespace of its own. */
-Deno.test("a federation deletes an object from a member only when a user asked for it", async (t) => {
+Deno.test("a multi-cluster federation deletes an object from a member cluster only when a user asked for it", async (t) => {
   await using world = await FederationWorld.start({ seed: 3, members: 1, isNodeless: true });
   const { hub } = world;
   const member = world.member("member1").client;

@@ -18,7 +18,7 @@ Deno.test("a federation of three clusters violates no invariant under crashes an
   deepEqual(await runFederationSeed(5), await runFederationSeed(5));
 });
 
-Deno.test("replicas fail over between members according to their policies", async (t) => {
+Deno.test("a federation moves replicas off a failed member cluster, and back again, as their PropagationPolicy specifies", async (t) => {
   await using world = await FederationWorld.start({ seed: 2, members: 2 });
   const { hub, federation } = world;
   const failover = { cluster: { failbackAfterSeconds: 1 } };

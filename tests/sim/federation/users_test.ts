@@ -2,7 +2,7 @@ import { deepStrictEqual as deepEqual, ok, rejects } from "node:assert/strict";
 import { plantedFaults } from "./planted_faults.ts";
 import { runUsersSeed } from "./users_run.ts";
 
-Deno.test("no object vanishes from a member unrequested while users delete, orphan and edit, deterministically", async () => {
+Deno.test("a federation never deletes a member cluster's object unasked, under seeded random user deletes, orphaning and edits", async () => {
   const report = await runUsersSeed(4);
   ok(report.deletions > 0);
   deepEqual(await runUsersSeed(4), report);

@@ -142,7 +142,7 @@ Deno.test("a correct Gateway API status is not rewritten, and other controllers'
   assert.deepEqual(status("a", { parents: [...ours, theirs] }), { parents: [...ours, theirs] });
 });
 
-Deno.test("GatewayServices never assigns two Gateways the same pod port, and repairs an existing clash", () => {
+Deno.test("no two Gateways get the same targetPort on the shared proxy pods, and an existing clash is repaired", () => {
   const sourceOf = (name: string) => ({ apiVersion: "", kind: "", ...named(name).metadata });
   const spec = { ports: [{ port: 80, targetPort: 11_000 }] };
   const services = new GatewayServices(["0", "1"].map((it) => ({ ...named(`gateway-${it}-${it}`), spec })));

@@ -20,7 +20,7 @@ function testCase(name: string, operations: string, workloads = "{ name: w }"): 
 
 const measured = "{ opcode: createPods, count: 1, collectMetrics: true }";
 
-Deno.test("readPerfConfig() fills in parameters and templates", async () => {
+Deno.test("readPerfConfig() substitutes a scheduler_perf workload's parameters and renders its pod templates", async () => {
   const { workloads: [turnover, claims] } = await readPerfConfig(sample, { only: ["2Nodes"] });
   const made = turnover?.operations.filter((each) => each.opcode === "createPods")
     .map(({ namespace, pods: { count, podAt } }) => `${count} ${namespace} ${podAt(0).spec?.priority}`);
@@ -120,7 +120,7 @@ Deno.test("a pod template's field names are case-insensitive, its map keys are n
   assert.deepEqual(await readWithTemplate("metadata: { name: a, Name: b }", create), []);
 });
 
-Deno.test("createPodSets reuses one pod list for all its namespaces, so that the template is rendered once", async () => {
+Deno.test("scheduler_perf's createPodSets operation renders its pod template once, and reuses the pods for all namespaces", async () => {
   const [first, second] = await readWithTemplate(
     "metadata: { name: 'p-{{.Index}}' }",
     (path) =>
