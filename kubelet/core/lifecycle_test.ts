@@ -162,6 +162,21 @@ Deno.test("pod sync restarts a crashing container at once, then with a back-off 
   assert.equal(texts[6], "back-off 5m0s restarting failed container=c pod=p_ns(u)");
 });
 
+Deno.test("pod sync reports CrashLoopBackOff during a restart only if the back-off had delayed that restart", () => {
+  const memory = createPodWorkerState(start);
+  function reasonAt(now: number, attempt: number, finishedAtMs: number): string | undefined {
+    const dead = container({ attempt, state: "exited", exitCode: 1, finishedAtMs });
+    const state = step(inputOf(podOf(), [dead], { now }), memory).status?.containerStatuses?.[0]?.state;
+    return (state?.waiting ?? state?.terminated)?.reason;
+  }
+  assert.deepEqual([reasonAt(start, 0, start), reasonAt(start + 1, 0, start)], ["Error", "Error"]);
+  memory.inFlight.clear();
+  for (const now of [start + 1000, start + 11_000]) assert.equal(reasonAt(now, 1, start + 1000), "CrashLoopBackOff");
+  assert.ok(memory.inFlight.delete("start:c"));
+  // A kubelet that sees an exit only after its back-off has passed restarts the container at once.
+  assert.equal(reasonAt(start + 40_000, 2, start + 12_000), "Error");
+});
+
 Deno.test("pod sync resets the crash back-off after a container has run for ten minutes", () => {
   const memory = createPodWorkerState(start);
   memory.crashBackoff.set("c", { delayMs: 160_000, lastUpdateMs: start });

@@ -91,6 +91,16 @@ export function startErrorShownUntil(input: StepInput, container: ObservedContai
   return container.reason === "StartError" ? finishedAt(input, container) + errorShownMs : 0;
 }
 
+/**
+ * Returns whether the crash back-off delays an exited container's restart. Starting a container advances its back-off,
+ * so a restart under way counts only if it was refused before.
+ */
+function isBackingOff(input: StepInput, memory: PodWorkerState, container: ObservedContainer): boolean {
+  const wasRefused = (memory.backoffReported.get(container.name) ?? 0) > finishedAt(input, container);
+  if (memory.inFlight.has(`start:${container.name}`) && !wasRefused) return false;
+  return crashRetryAt(input, memory, container) > input.now;
+}
+
 function crashLoop(input: StepInput, memory: PodWorkerState, spec: Readonly<Container>): ContainerState {
   const delay = formatGoDuration(memory.crashBackoff.get(spec.name)?.delayMs ?? 0);
   return waiting(
@@ -191,7 +201,7 @@ function containerStatus(
     } else if (restarts && input.now < startErrorShownUntil(input, latest)) {
       status.lastState = status.state;
       status.state = waiting("RunContainerError", messageOf(input, latest));
-    } else if (restarts && crashRetryAt(input, memory, latest) > input.now) {
+    } else if (restarts && isBackingOff(input, memory, latest)) {
       status.lastState = status.state;
       status.state = crashLoop(input, memory, spec);
     }
