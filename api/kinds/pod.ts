@@ -3,7 +3,7 @@ import { asRecord, getPath, items, type Json, numberOrZero, text } from "../json
 import type { KubeObject } from "../meta.ts";
 import { pods } from "../resources.ts";
 import { podRules } from "../rules/pod.ts";
-import { type Cell, columns, type RowCondition } from "../table/columns.ts";
+import { type Cell, columns, type Printer, type RowCondition } from "../table/columns.ts";
 import { formatAge, humanDuration } from "../table/duration.ts";
 import { template } from "./examples.ts";
 import { podWarnings } from "../warnings/pod.ts";
@@ -16,7 +16,14 @@ export const pod = defineKind<Pod>(pods, {
   warnings: podWarnings,
   statusWarnings: podStatusWarnings,
   rules: podRules,
-  printer: {
+  printer: podPrinter(true),
+  printerOf: (features) => podPrinter(features.has("podTablePrefersFailure")),
+  fields: podFields,
+  returnsDeleted: true,
+});
+
+function podPrinter(prefersFailure: boolean): Printer {
+  return {
     columns: columns(
       "Name",
       "Ready",
@@ -28,12 +35,10 @@ export const pod = defineKind<Pod>(pods, {
       "Nominated Node*",
       "Readiness Gates*",
     ),
-    cells,
+    cells: (pod, now) => cells(pod, podSummary(pod, prefersFailure), now),
     conditions,
-  },
-  fields: podFields,
-  returnsDeleted: true,
-});
+  };
+}
 
 function podFields(pod: KubeObject): Record<string, string> {
   const spec = asRecord(getPath(pod, "spec"));
@@ -50,10 +55,9 @@ function podFields(pod: KubeObject): Record<string, string> {
   };
 }
 
-function cells(pod: Json, now: number): Cell[] {
+function cells(pod: Json, summary: PodSummary, now: number): Cell[] {
   const spec = asRecord(pod["spec"]);
   const metadata = asRecord(pod["metadata"]);
-  const summary = podSummary(pod);
   const restartable = items(spec["initContainers"]).filter((it) => asRecord(it)["restartPolicy"] === "Always").length;
   const total = items(spec["containers"]).length + restartable;
   const restarts = summary.restarts > 0 && summary.lastRestart > 0
@@ -79,8 +83,11 @@ interface PodSummary {
   reason: string;
 }
 
-/** Computes the STATUS, READY and RESTARTS columns, using upstream's order of precedence. */
-export function podSummary(pod: Json): PodSummary {
+/**
+ * Computes the STATUS, READY and RESTARTS columns, using upstream's order of precedence.
+ * @param prefersFailure whether a failed container's reason replaces an earlier container's Completed
+ */
+export function podSummary(pod: Json, prefersFailure = true): PodSummary {
   const status = asRecord(pod["status"]);
   const phase = text(status["phase"]);
   const tally: PodSummary = { ready: 0, restarts: 0, lastRestart: 0, reason: text(status["reason"]) || phase };
@@ -90,7 +97,7 @@ export function podSummary(pod: Json): PodSummary {
     }
   }
   const initializing = initState(pod, tally);
-  if (!initializing || hasCondition(status, "Initialized")) containerState(pod, tally);
+  if (!initializing || hasCondition(status, "Initialized")) containerState(pod, tally, prefersFailure);
   const deleting = getPath(pod, "metadata", "deletionTimestamp") !== undefined;
   if (deleting && status["reason"] === "NodeLost") tally.reason = "Unknown";
   else if (deleting && phase !== "Succeeded" && phase !== "Failed") tally.reason = "Terminating";
@@ -119,7 +126,7 @@ function initState(pod: Json, tally: PodSummary): boolean {
   return false;
 }
 
-function containerState(pod: Json, tally: PodSummary): void {
+function containerState(pod: Json, tally: PodSummary, prefersFailure: boolean): void {
   const sidecars = new Set(
     items(getPath(pod, "spec", "initContainers")).map(asRecord).filter((it) => it["restartPolicy"] === "Always")
       .map((it) => it["name"]),
@@ -131,20 +138,24 @@ function containerState(pod: Json, tally: PodSummary): void {
     if (sidecars.has(status["name"])) countRestarts(status, tally);
   }
   let running = false;
+  let failure = "";
   for (const status of items(getPath(pod, "status", "containerStatuses")).map(asRecord).toReversed()) {
     countRestarts(status, tally);
     const waiting = text(getPath(status, "state", "waiting", "reason"));
     const terminated = getPath(status, "state", "terminated");
     if (waiting !== "") tally.reason = waiting;
-    else if (terminated !== undefined) tally.reason = terminationReason(terminated);
-    else if (status["ready"] === true && getPath(status, "state", "running") !== undefined) {
+    else if (terminated !== undefined) {
+      tally.reason = terminationReason(terminated);
+      if (numberOrZero(getPath(terminated, "exitCode")) !== 0) failure = tally.reason;
+    } else if (status["ready"] === true && getPath(status, "state", "running") !== undefined) {
       running = true;
       tally.ready++;
     }
   }
-  if (tally.reason === "Completed" && running) {
-    tally.reason = hasCondition(asRecord(pod["status"]), "Ready") ? "Running" : "NotReady";
-  }
+  if (tally.reason !== "Completed") return;
+  if (running && hasCondition(asRecord(pod["status"]), "Ready")) tally.reason = "Running";
+  else if (prefersFailure && failure !== "") tally.reason = failure;
+  else if (running) tally.reason = "NotReady";
 }
 
 function countRestarts(status: Json, tally: PodSummary): void {

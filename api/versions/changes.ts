@@ -61,6 +61,7 @@ export const ungatedChanges = {
   nodeTableHasArchitecture: { since: "1.36", source: "pkg/printers/internalversion/printers.go" },
   onDeleteUpdatesComplete: { since: "1.37", source: "pkg/controller/statefulset/stateful_set_utils.go" },
   podGroupConditionSaysInitially: { since: "1.37", source: "api/scheduling/v1beta1/types.go" },
+  podTablePrefersFailure: { since: "1.35", source: "pkg/printers/internalversion/printers.go, #124766" },
   portworxPluginIsRemoved: {
     since: "1.36",
     source: "plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go",

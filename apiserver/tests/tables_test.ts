@@ -3,6 +3,7 @@ import { pods, resources } from "../../api/resources.ts";
 import { humanDuration } from "../../api/table/duration.ts";
 import { podSummary } from "../../api/kinds/pod.ts";
 import { kindOf } from "../../api/kinds/mod.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { start } from "../testing.ts";
 
 const asTable =
@@ -94,6 +95,25 @@ Deno.test("podSummary() is the STATUS column, by upstream's order of precedence"
     const state = podSummary(pod);
     assert.equal(state.reason, reason, JSON.stringify(pod));
     assert.equal(state.ready, ready, JSON.stringify(pod));
+  }
+});
+
+Deno.test("from 1.35, a completed container does not hide a failed one in a pod's STATUS column", () => {
+  const completed = { state: { terminated: { exitCode: 0, reason: "Completed" } } };
+  const failed = { state: { terminated: { exitCode: 137, reason: "OOMKilled" } } };
+  const running = { ready: true, state: { running: {} } };
+  const ready = [{ type: "Ready", status: "True" }];
+  const cases = [
+    [{ containerStatuses: [completed, failed] }, "Completed", "OOMKilled"],
+    [{ containerStatuses: [completed, failed, running] }, "NotReady", "OOMKilled"],
+    [{ containerStatuses: [completed, failed, running], conditions: ready }, "Running", "Running"],
+  ] as const;
+  const kind = kindOf(pods);
+  for (const [status, ...expected] of cases) {
+    const shown = (["1.34", "1.35"] as const).map((kubernetesVersion) =>
+      (kind?.printerOf?.(featuresOf({ kubernetesVersion })) ?? kind?.printer)?.cells(podWith(status), now)[2]
+    );
+    assert.deepEqual(shown, expected);
   }
 });
 
