@@ -229,3 +229,20 @@ export function isCriticalPod(pod: Readonly<Pod>): boolean {
 export function allContainers(spec: Readonly<PodSpec> | undefined): Container[] {
   return [...spec?.initContainers ?? [], ...spec?.containers ?? [], ...spec?.ephemeralContainers ?? []];
 }
+
+export function hasRestartAllRule({ initContainers = [], containers }: Readonly<PodSpec>): boolean {
+  return [...initContainers, ...containers].some(({ restartPolicyRules }) =>
+    restartPolicyRules?.some(({ action }) => action === "RestartAllContainers")
+  );
+}
+
+/** Returns whether the API lets the status of an init or regular container leave the state `terminated`. */
+export function mayLeaveTerminated(
+  spec: Readonly<PodSpec>,
+  container: Readonly<Container> | undefined,
+  exitCode: number,
+): boolean {
+  const { restartPolicy = spec.restartPolicy ?? "Always", restartPolicyRules } = container ?? {};
+  return restartPolicy === "Always" || restartPolicyRules !== undefined ||
+    (restartPolicy === "OnFailure" && exitCode !== 0) || hasRestartAllRule(spec);
+}

@@ -9,6 +9,7 @@ import { Semaphore } from "../platform/async/mod.ts";
 import type { DiskSpace, Platform } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
+import { minimumGraceSeconds } from "./core/lifecycle.ts";
 import { type NodeDescription, pressureEvents } from "./core/node.ts";
 import type { SeccompSettings } from "./core/security.ts";
 import { probeMetrics } from "./core/probe_metrics.ts";
@@ -259,7 +260,13 @@ export class NodeAgent {
 
   /** Removes orphaned pods left by an earlier kubelet. Call it only after the pod informer has synced. */
   async removeLeftovers(): Promise<void> {
-    for (const sandbox of await this.runtime.listPodSandboxes()) {
+    const orphans = (await this.runtime.listPodSandboxes()).filter(({ podUid }) => !this.#workers.has(podUid));
+    // Removing a pod kills whatever this fails to stop.
+    await Promise.allSettled(orphans.map(async ({ podUid }) => {
+      const running = (await this.runtime.listContainers(podUid)).filter(({ state }) => state === "running");
+      await Promise.all(running.map(({ id }) => this.runtime.stopContainer(id, minimumGraceSeconds * 1000)));
+    }));
+    for (const sandbox of orphans) {
       if (this.#workers.has(sandbox.podUid)) continue;
       this.#context.log.info("cleaning up an orphaned pod", { pod: sandbox.name, uid: sandbox.podUid });
       await removePod(sandbox.podUid, this.#context).catch((error) => {

@@ -54,4 +54,6 @@ export interface StartRequest {
   readonly signal: AbortSignal;
   /** Called when the container runs and its postStart hook begins, which may last long. */
   readonly onPostStart?: () => void;
+  /** Runs the container's preStop hook and stops it. @param message the message of the Killing event */
+  readonly kill: (id: string, graceSeconds: number, message: string) => Promise<void>;
 }

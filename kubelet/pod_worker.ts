@@ -391,7 +391,9 @@ export class PodWorker {
       if (container === undefined) return;
       // The eviction manager must see the container during its hook, or it would evict another pod in its place.
       const onPostStart = () => this.poke();
-      const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal, onPostStart };
+      const kill = (id: string, graceSeconds: number, message: string) =>
+        this.#killContainer({ kind: "killContainer", id, name, graceSeconds, message });
+      const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal, onPostStart, kill };
       const result = await this.#node.starts.run(() => startContainer(this.#node, request));
       if (!result.ok && this.#state.terminatingSinceMs >= 0) return;
       const init = (pod.spec?.initContainers ?? []).includes(container);

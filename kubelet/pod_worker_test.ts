@@ -1,6 +1,10 @@
 import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { findCondition } from "../api/conditions.ts";
+import type { FieldError } from "../api/field_errors.ts";
 import { allContainers } from "../api/pods.ts";
+import { validatePodStatusUpdate } from "../api/rules/pod_status.ts";
+import type { RuleContext } from "../api/rules/types.ts";
+import { defaultFeatures } from "../api/versions/mod.ts";
 import { podOf, TestNode } from "./testing.ts";
 
 const initContainers = [
@@ -246,4 +250,55 @@ Deno.test("a restarted kubelet admits a new pod beside one whose resize is infea
   node.restartKubelet(() => node.pods.set("new", podOf("new", requesting("3"))));
   await node.pass(1_000);
   deepEqual(await node.running("new"), ["c"]);
+});
+
+const restartAll = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [137] } }];
+for (
+  const [cause, restartPolicy, own] of [
+    ["a loss of power", "OnFailure", {}],
+    ["a loss of power", "Never", { restartPolicy: "Always" }],
+    ["RestartAllContainers", "Never", { restartPolicy: "Never", restartPolicyRules: restartAll }],
+  ] as const
+) {
+  Deno.test(`a pod with restartPolicy ${restartPolicy} reports a valid, unready status while it initializes after ${cause}`, async () => {
+    using node = new TestNode();
+    const errors: FieldError[] = [];
+    const context = { features: defaultFeatures } as RuleContext;
+    node.onStatus = (pod, before) => errors.push(...validatePodStatusUpdate(pod, before, context));
+    node.put(podOf("p", { initContainers, restartPolicy, containers: [{ name: "c", image: "i", ...own }] }));
+    await node.pass(5_000);
+    const readiness = () => findCondition(node.pods.get("p") ?? {}, "Ready")?.status;
+    node.accepts = () => false;
+    if (cause === "RestartAllContainers") node.runtime.killContainers("p");
+    else node.restartKubelet(() => node.runtime.losePower());
+    await node.pass(5_000);
+    equal(readiness(), "False");
+    node.accepts = () => true;
+    await node.pass(60_000);
+    const reran = node.pods.get("p")?.status?.initContainerStatuses?.every(({ restartCount }) => restartCount > 0);
+    deepEqual([readiness(), reran, errors.filter(({ field }) => field.endsWith(".state"))], ["True", true, []]);
+  });
+}
+
+Deno.test("a container whose postStart hook fails runs its preStop hook before it is stopped", async () => {
+  using node = new TestNode();
+  // The test node has no exec handler, so an exec hook fails.
+  const lifecycle = { postStart: { exec: { command: ["false"] } }, preStop: { sleep: { seconds: 10 } } };
+  node.put(podOf("p", { restartPolicy: "Never", containers: [{ name: "c", image: "i", lifecycle }] }));
+  await node.pass(5_000);
+  deepEqual([eventCount(node, "FailedPostStartHook"), await node.running("p")], [1, ["c"]]);
+  await node.pass(10_000);
+  deepEqual([eventCount(node, "Killing"), await node.running("p")], [1, []]);
+});
+
+Deno.test("the containers of pods that were deleted while no kubelet ran get 2 s after SIGTERM, all at once", async () => {
+  using node = new TestNode();
+  const names = ["p", "q"];
+  for (const name of names) node.put(podOf(name, { containers: [{ name: "c", image: "stubborn" }] }));
+  await node.pass(5_000);
+  node.restartKubelet(() => node.pods.clear());
+  await node.pass(1_500);
+  for (const name of names) deepEqual(await node.running(name), ["c"]);
+  await node.pass(1_000);
+  deepEqual(await node.runtime.listPodSandboxes(), []);
 });

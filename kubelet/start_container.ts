@@ -156,8 +156,7 @@ async function createAndStart(
   if (!outcome.ok && !signal.aborted) {
     // The hook's output is omitted, because it may contain secrets.
     recordEvent("Warning", "FailedPostStartHook", "PostStartHook failed");
-    recordEvent("Normal", "Killing", "FailedPostStartHook");
-    await node.runtime.stopContainer(id, (pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000);
+    await request.kill(id, pod.spec?.terminationGracePeriodSeconds ?? 30, "FailedPostStartHook");
   }
   return { ok: true };
 }

@@ -3,6 +3,7 @@ import { duplicate, type FieldError, forbidden, invalid, notSupported, required 
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../gen/types.ts";
 import { clone } from "../json_value.ts";
 import { rangeText } from "../names.ts";
+import { mayLeaveTerminated } from "../pods.ts";
 import {
   duplicateDetector,
   unset,
@@ -74,8 +75,9 @@ export function validatePodStatusUpdate(next: Pod, old: Pod, { features }: RuleC
     const statuses = status[list];
     if (statuses === undefined) continue;
     const containers = new Map(spec[specs]?.map((container) => [container.name, container]));
-    const policy = specs === "ephemeralContainers" ? "Never" : spec.restartPolicy;
-    errors.push(...validateTransitions(statuses, old.status?.[list], containers, policy, `status.${list}`));
+    const mayRestart = (name: string, exitCode: number) =>
+      specs !== "ephemeralContainers" && mayLeaveTerminated(spec, containers.get(name), exitCode);
+    errors.push(...validateTransitions(statuses, old.status?.[list], mayRestart, `status.${list}`));
     errors.push(
       ...validateEach(
         statuses,
@@ -184,17 +186,13 @@ const healthStates = ["Healthy", "Unhealthy", "Unknown"];
 function validateTransitions(
   next: readonly ContainerStatus[],
   old: readonly ContainerStatus[] | undefined,
-  containers: ReadonlyMap<string, Container>,
-  podPolicy: string | undefined,
+  mayRestart: (name: string, exitCode: number) => boolean,
   path: string,
 ): FieldError[] {
   const notTerminated = new Set(next.filter(({ state }) => state?.terminated === undefined).map(({ name }) => name));
   return validateEach(old, path, ({ name, state }, at) => {
-    if (state?.terminated === undefined) return [];
-    const { restartPolicy = podPolicy, restartPolicyRules } = containers.get(name) ?? {};
-    const mayRestart = restartPolicy === "Always" || restartPolicyRules !== undefined ||
-      (restartPolicy === "OnFailure" && state.terminated.exitCode !== 0);
-    if (mayRestart || !notTerminated.has(name)) return [];
+    if (state?.terminated === undefined || !notTerminated.has(name)) return [];
+    if (mayRestart(name, state.terminated.exitCode)) return [];
     return [forbidden(`${at}.state`, "may not be transitioned to non-terminated state")];
   });
 }

@@ -1,5 +1,6 @@
 /** Implements RestartAllContainers (KEP-5532): a pod restarts from its init containers, keeping its sandbox. */
 import type { Container, PodSpec } from "../../api/gen/types.ts";
+import { hasRestartAllRule } from "../../api/pods.ts";
 import { restartRuleAction } from "./containers.ts";
 import type { ObservedContainer, ObservedPod, PodWorkerState } from "./types.ts";
 
@@ -8,12 +9,6 @@ const action = "RestartAllContainers";
 /** Returns the init and regular containers. Ephemeral containers are not restarted. */
 function inStartOrder(spec: Readonly<PodSpec>): Container[] {
   return [...spec.initContainers ?? [], ...spec.containers];
-}
-
-export function hasRestartAllRule(spec: Readonly<PodSpec>): boolean {
-  return inStartOrder(spec).some(({ restartPolicyRules }) =>
-    restartPolicyRules?.some((rule) => rule.action === action)
-  );
 }
 
 /**

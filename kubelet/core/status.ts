@@ -11,7 +11,7 @@ import type {
   PodStatus,
 } from "../../api/gen/types.ts";
 import { podQosClass } from "../../api/qos.ts";
-import { allContainers, isSidecar } from "../../api/pods.ts";
+import { allContainers, hasRestartAllRule, isSidecar, mayLeaveTerminated } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { formatGoDuration, retryAt } from "./backoff.ts";
@@ -26,7 +26,6 @@ import {
 } from "./containers.ts";
 import { isReplaced } from "./image_change.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
-import { hasRestartAllRule } from "./restart_all.ts";
 import type { ObservedContainer, PodWorkerState, StepInput } from "./types.ts";
 
 /** How long the status shows a pull or start error before it changes to the back-off reason. */
@@ -400,7 +399,19 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
     ...(hasRestartAllRule(spec) ? [allRestarting(status, memory)] : []),
     ...(failure?.disruption === undefined ? [] : [disrupted(failure.disruption)]),
   ]);
+  if (init.length > 0) status.initContainerStatuses = init.map((each) => acceptableInitStatus(pod, spec, each));
   return status;
+}
+
+/**
+ * Keeps an init container's reported exit until its run in a new sandbox ends, if the API forbids it to leave the state
+ * `terminated`. The API would refuse the whole status, and the pod would stay ready at its old address.
+ */
+function acceptableInitStatus(pod: Readonly<Pod>, spec: Readonly<PodSpec>, next: ContainerStatus): ContainerStatus {
+  const reported = pod.status?.initContainerStatuses?.find(({ name }) => name === next.name);
+  if (reported?.state?.terminated === undefined || next.state?.terminated !== undefined) return next;
+  const container = spec.initContainers?.find(({ name }) => name === next.name);
+  return mayLeaveTerminated(spec, container, reported.state.terminated.exitCode) ? next : reported;
 }
 
 function allRestarting({ phase }: PodStatus, { isRestartingAll }: PodWorkerState): Condition {
