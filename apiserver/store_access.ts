@@ -275,6 +275,12 @@ function isTransient(error: StoreError): boolean {
     error.code === "Overloaded";
 }
 
+const outOfSpace = "the store is out of space: delete large objects, or free its disk";
+
+export function isOutOfSpace(error: unknown): boolean {
+  return error instanceof ApiError && error.status.message === outOfSpace;
+}
+
 /** Maps store errors to API errors. Others, such as `LeaseNotFound`, pass through for the caller to handle. */
 function statusOf(error: StoreError): Error {
   switch (error.code) {
@@ -289,7 +295,7 @@ function statusOf(error: StoreError): Error {
       return errorWithoutReason("etcdserver: request is too large");
     case "NoSpace":
       // There is no Retry-After, because kubectl would retry in silence, and only a person can make room.
-      return serviceUnavailable("the store is out of space: delete large objects, or free its disk");
+      return serviceUnavailable(outOfSpace);
     default:
       return error;
   }

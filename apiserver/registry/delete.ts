@@ -4,6 +4,7 @@ import { ApiError, conflict, deletedStatus, forbidden, notFound, type Status } f
 import { formatTime } from "../../api/time.ts";
 import { getPath, items } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
+import { isOutOfSpace } from "../store_access.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
 import { sideWritesForRemoval } from "./allocations.ts";
 import type { ReadDeps, WriteContext, WriteResult } from "./context.ts";
@@ -61,21 +62,26 @@ export async function removeAdmitted(
   warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
   let isMarked = false;
-  let writeResult = await modifyWithRetry(registry, context, {
-    strategy,
-    namespace,
-    name,
-    next: ({ object }): WriteIntent => {
-      if (object === null) throw notFound(strategy.info, name);
-      checkPreconditions(strategy, object, options);
-      const next = strategy.info === namespaces
-        ? nextForNamespace(registry, object, options)
-        : nextFor(registry, strategy, object, options);
-      removed = next.kind === "remove" ? object : null;
-      isMarked = next.kind === "remove" && !context.dryRun && isMarkedBeforeRemoval(strategy, object);
-      return isMarked && next.kind === "remove" ? { kind: "mark", object: next.object } : next;
-    },
-  });
+  const write = (mayMark: boolean) =>
+    modifyWithRetry(registry, context, {
+      strategy,
+      namespace,
+      name,
+      next: ({ object }): WriteIntent => {
+        if (object === null) throw notFound(strategy.info, name);
+        checkPreconditions(strategy, object, options);
+        const next = strategy.info === namespaces
+          ? nextForNamespace(registry, object, options)
+          : nextFor(registry, strategy, object, options);
+        removed = next.kind === "remove" ? object : null;
+        isMarked = mayMark && next.kind === "remove" && isMarkedBeforeRemoval(strategy, object);
+        return isMarked && next.kind === "remove" ? { kind: "mark", object: next.object } : next;
+      },
+    });
+  // A full store takes only deletions, so there a pod goes without being marked.
+  let writeResult = await write(!context.dryRun).catch((error) =>
+    isMarked && isOutOfSpace(error) ? write(false) : Promise.reject(error)
+  );
   if (isMarked) writeResult = await removeMarked(registry, context, { strategy, namespace, name }) ?? writeResult;
   if (removed === null || strategy.returnsDeleted) {
     return { kind: "object", written: writeResult, isGone: removed !== null };
