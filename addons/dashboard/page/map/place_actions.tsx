@@ -43,7 +43,8 @@ async function drain(names: readonly string[]): Promise<void> {
   const agreed = await checkedPodsOn(names, []);
   if (agreed === null) return;
   for (const name of names) await setCordon(name, true);
-  const all = await checkedPodsOn(names, agreed) ?? [];
+  const all = await checkedPodsOn(names, agreed);
+  if (all === null) throw new Error(t("No pod was evicted. The nodes stay cordoned until Heal."));
   const deadline = Date.now() + drainTimeoutMs;
   for (const pods of Map.groupBy(all, ({ spec }) => spec?.nodeName).values()) {
     await Promise.all(pods.map(async ({ metadata: { name, namespace } = {} }) => {

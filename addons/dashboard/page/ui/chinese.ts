@@ -221,6 +221,7 @@ export const chinese = {
   "{0}: a container does not run: {1}": "{0}：容器未运行：{1}",
   "The store has no leader": "存储没有领导者",
   "An eviction is refused: {0}": "驱逐被拒绝：{0}",
+  "No pod was evicted. The nodes stay cordoned until Heal.": "没有驱逐任何 Pod。节点在恢复之前保持禁止调度。",
   "The emptyDir data of {0} will be lost.": "{0} 的 emptyDir 数据将会丢失。",
   "{0} has no controller that would replace it": "{0} 没有可以重建它的控制器",
   "Cut off": "隔离",
