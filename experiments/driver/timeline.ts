@@ -1,6 +1,6 @@
 /** Turns the changes of a cluster's objects into the events of a run's timeline. */
 import type { EndpointSlice, Node, Pod } from "../../api/gen/types.ts";
-import { isMirrorPod, isPodReady, podCondition } from "../../api/pods.ts";
+import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../api/pods.ts";
 import type { LeaseObject } from "../../client/mod.ts";
 import { type ClusterTimers, isReady } from "../../cluster/model/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
@@ -104,7 +104,7 @@ export class Timeline {
     );
     if (started !== undefined) this.#podEvent(pod, "started", causes.ofStart(started.restartCount));
     if (pod.metadata?.deletionTimestamp !== undefined) {
-      if (old.metadata?.deletionTimestamp !== undefined) return;
+      if (old.metadata?.deletionTimestamp !== undefined || isPodTerminal(old)) return;
       const disruption = podCondition(pod, "DisruptionTarget");
       if (disruption?.status !== "True") {
         return this.#podEvent(pod, "terminating", "its controller or a user deleted it");
