@@ -12,7 +12,8 @@ export function unshareArgs(...command: readonly string[]): string[] {
   return [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...command];
 }
 
-function skipReason(): string | null {
+/** Returns why this process cannot make a network namespace, or null if it can. */
+export function skipReason(): string | null {
   if (Deno.build.os !== "linux") return "network namespaces need Linux";
   const missing = requires("unshare", "ip");
   if (missing !== null || isRoot) return missing;

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { skipReason } from "../../containers/testing/own_network.ts";
 import { skipIf } from "../../platform/deno/test_tools.ts";
 import { listing, unexplained } from "../differential/report.ts";
 import { runSuites, suites } from "../differential/run.ts";
@@ -7,11 +8,13 @@ import { run, succeeded } from "../e2e/harness.ts";
 import { upstreamMissing } from "./upstream.ts";
 
 /** The scenarios of lost nodes wait for half a minute, and need a machine that is not busy. */
-const all = Object.keys(suites).filter((name) => name !== "lost-nodes");
+const all = Object.keys(suites).filter((name) => name !== "lost-nodes" && name !== "connections");
+const withLaterGates: Target = { kubernetesVersion: "1.34", featureGates: laterGates };
 
 /** The controllers' scenarios take the longest, so they run only at the two ends of the range. */
 const runs: readonly [title: string, target: Target, suites: readonly string[]][] = [
-  ["1.34 with the gates of 1.36", { kubernetesVersion: "1.34", featureGates: laterGates }, all],
+  ["1.34 with the gates of 1.36", withLaterGates, all],
+  ["1.34 for proxies and WebSocket handshakes", withLaterGates, ["connections"]],
   ["1.33", { kubernetesVersion: "1.33", featureGates: [] }, [
     "requests",
     "objects",
@@ -22,8 +25,9 @@ const runs: readonly [title: string, target: Target, suites: readonly string[]][
 ];
 
 for (const [title, target, names] of runs) {
+  const obstacle = upstreamMissing(target.kubernetesVersion) ?? (names.includes("connections") ? skipReason() : null);
   Deno.test(
-    skipIf(upstreamMissing(target.kubernetesVersion), `Sauropod answers as Kubernetes ${title} does`),
+    skipIf(obstacle, `Sauropod responds like Kubernetes ${title}`),
     async (t) => {
       for await (const [name, results] of runSuites(names, { only: /^/, slice: true, cache: false, target })) {
         await t.step(name, () => {

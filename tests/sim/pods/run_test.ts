@@ -1,4 +1,4 @@
-import { deepStrictEqual as deepEqual, rejects } from "node:assert/strict";
+import { deepStrictEqual as deepEqual, ok, rejects } from "node:assert/strict";
 import { plantedFaults } from "./planted_faults.ts";
 import { runPodsSeed } from "./run.ts";
 
@@ -14,7 +14,7 @@ Deno.test("the kubelet violates no pod lifecycle invariant for random pods under
 });
 
 Deno.test("a pod that fills the disk during a postStart hook or a long termination is evicted, and no other pod", async () => {
-  for (const seed of [138, 294, 271]) await runPodsSeed(seed);
+  for (const seed of [138, 294, 271]) ok((await runPodsSeed(seed)).faults["full disk"]);
 });
 
 Deno.test("a seed of the pod world replays the same changes", async () => {
