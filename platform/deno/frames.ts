@@ -10,6 +10,7 @@ import {
 } from "../mod.ts";
 import { connectDeno } from "./connect.ts";
 import { WireFrameConnection } from "./frame_connection.ts";
+import { replacingStaleSocket } from "./stale_socket.ts";
 import { denoWire, nodeWire, type Wire } from "./wire.ts";
 
 interface DialOptions {
@@ -81,9 +82,8 @@ async function dial(address: Address, options: DialOptions): Promise<FrameConnec
   }
 }
 
-/** Listens on a Unix socket, replacing a stale socket file that a killed process left behind. */
-async function listenUnix(path: string): Promise<Deno.UnixListener> {
-  function listen(): Deno.UnixListener {
+function listenUnix(path: string): Promise<Deno.UnixListener> {
+  return replacingStaleSocket(path, () => {
     // Create the socket with mode 0600. This is synchronous, so the umask affects no other file.
     const before = Deno.umask(0o177);
     try {
@@ -91,19 +91,7 @@ async function listenUnix(path: string): Promise<Deno.UnixListener> {
     } finally {
       Deno.umask(before);
     }
-  }
-  try {
-    return listen();
-  } catch (error) {
-    if (!(error instanceof Deno.errors.AddrInUse)) throw error;
-    const other = await Deno.connect({ transport: "unix", path }).catch(() => null);
-    if (other !== null) {
-      other.close();
-      throw error;
-    }
-    await Deno.remove(path).catch(() => {});
-    return listen();
-  }
+  });
 }
 
 /** The accepted connections that are still open, so that closing the listener closes them. */

@@ -108,6 +108,19 @@ Deno.test("the message server creates a unix socket of mode 0600, and replaces a
   });
 });
 
+Deno.test("a stream listener replaces a stale unix socket, but not one that is in use", async () => {
+  await inDirectory(async (directory) => {
+    const path = `${directory}/socket`;
+    const killed = Deno.listen({ transport: "unix", path: `${path}-original` });
+    Deno.linkSync(`${path}-original`, path);
+    killed.close();
+    const listen = () => createStreams().listen(`unix:${path}`, {}, (connection) => connection.close());
+    const listener = await listen();
+    await rejects(listen(), { name: "NetworkError", addressInUse: true });
+    await listener.close();
+  });
+});
+
 Deno.test("a TCP connection that closes in the middle of a length-prefixed message is reported as a network error", async () => {
   const frames = createFrames();
   const ended: (Error | undefined)[] = [];

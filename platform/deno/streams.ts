@@ -1,6 +1,7 @@
 import { parseAddress, tcpAddress } from "../address.ts";
 import { type Address, type ByteConnection, NetworkError, type StreamListener, type Streams } from "../mod.ts";
 import { connectDeno } from "./connect.ts";
+import { replacingStaleSocket } from "./stale_socket.ts";
 
 function remoteOf(address: Deno.Addr): Address {
   return address.transport === "tcp" ? tcpAddress(address.hostname, address.port) : "unix:";
@@ -50,11 +51,13 @@ function reusePortAvailable(): boolean {
   return typeof Reflect.get(Deno, "listenDatagram") === "function";
 }
 
-function openListener(address: Address, reusePort: boolean): Deno.Listener {
+async function openListener(address: Address, reusePort: boolean): Promise<Deno.Listener> {
   const at = parseAddress(address);
   if (reusePort && !reusePortAvailable()) throw new NetworkError("reusePort needs deno run --unstable-net");
   try {
-    if (at.kind === "unix") return Deno.listen({ transport: "unix", path: at.path });
+    if (at.kind === "unix") {
+      return await replacingStaleSocket(at.path, () => Deno.listen({ transport: "unix", path: at.path }));
+    }
     const options = { hostname: at.host, port: at.port };
     const shared: Deno.TcpListenOptions & { reusePort: boolean } = { ...options, reusePort: true };
     return Deno.listen(reusePort ? shared : options);
@@ -97,7 +100,7 @@ export function createStreams(): Streams {
       throw options.signal.reason;
     },
     async listen(address, options, accept): Promise<StreamListener> {
-      const listener = openListener(address, options.reusePort ?? false);
+      const listener = await openListener(address, options.reusePort ?? false);
       const open = new Set<ByteConnection>();
       let closing = false;
       async function acceptAll(): Promise<void> {
