@@ -43,6 +43,7 @@ export class Invariants {
       this.#followDeletion(before, after);
       if (after !== undefined) this.#checkStatus(before, after);
     });
+    world.onInvalidStatus = (message) => this.violations.push(`the API refused a status: ${message}`);
     world.onEvent = (event) => {
       const name = text(getPath(event, "involvedObject", "name"));
       // A restarted kubelet admits a pod without a status again. If it rejects it, the pod has its own grace period.

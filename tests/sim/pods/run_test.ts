@@ -17,6 +17,10 @@ Deno.test("a pod that fills the disk during a postStart hook or a long terminati
   for (const seed of [138, 294, 271]) ok((await runPodsSeed(seed)).faults["full disk"]);
 });
 
+Deno.test("the API accepts every status of a pod that does not always restart and runs its init containers again", async () => {
+  await runPodsSeed(23);
+});
+
 Deno.test("a seed of the pod world replays the same changes", async () => {
   deepEqual(await runPodsSeed(1), await runPodsSeed(1));
 });

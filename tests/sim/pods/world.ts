@@ -3,6 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { events, nodes, pods } from "../../../api/resources.ts";
+import { ApiError } from "../../../api/status.ts";
 import { silentLog, type TestServer } from "../../../apiserver/testing.ts";
 import { createInformer, createRestClient, type RestClient } from "../../../client/mod.ts";
 import { startControllerManager } from "../../../controllers/mod.ts";
@@ -35,6 +36,7 @@ export class PodWorld implements AsyncDisposable {
   /** The names of all pods that have existed, by UID. */
   readonly #names = new Map<string, string>();
   onEvent: (event: Readonly<KubeObject>) => void = () => {};
+  onInvalidStatus: (message: string) => void = () => {};
   stopKubelet = () => {};
 
   constructor(server: TestServer, seed: number, log: (line: string) => void) {
@@ -83,7 +85,12 @@ export class PodWorld implements AsyncDisposable {
       return object;
     };
     const patch = async (...args: Parameters<RestClient["patch"]>) =>
-      args[0] === events ? {} : await client.patch(...args);
+      args[0] === events ? {} : await client.patch(...args).catch((error) => {
+        if (error instanceof ApiError && /is invalid: \[?status/.test(error.message)) {
+          this.onInvalidStatus(error.message);
+        }
+        throw error;
+      });
     const agent = createTestAgent(platform, {
       client: Object.assign({}, client, { create, patch }),
       runtime,
