@@ -48,8 +48,11 @@ export async function patch(api: Api, path: string, body: Loose): Promise<Loose>
 /** Waits until the object satisfies `holds`, and returns it. A failure shows its last status. */
 export async function waitFor(api: Api, path: string, holds: (object: Loose) => unknown): Promise<Loose> {
   let object: Loose;
-  await eventually(`${path}: ${holds}`, async () => Boolean(holds(object = await read(api, path))))
-    .catch((error) => assert.fail(`${error}\n${JSON.stringify(object?.status)}`));
+  await eventually(`${path}: ${holds}`, async () => {
+    const response = await api.call("GET", path);
+    // An object that a controller creates may not exist yet.
+    return response.code !== 404 && Boolean(holds(object = good(response, 200, `get ${path}`)));
+  }).catch((error) => assert.fail(`${error}\n${JSON.stringify(object?.status)}`));
   return object;
 }
 
