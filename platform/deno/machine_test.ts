@@ -108,7 +108,7 @@ Deno.test("the message server creates a unix socket of mode 0600, and replaces a
   });
 });
 
-Deno.test("a stream listener replaces a stale unix socket, but not one that is in use", async () => {
+Deno.test("a stream listener replaces a stale unix socket, but neither one in use nor a regular file", async () => {
   await inDirectory(async (directory) => {
     const path = `${directory}/socket`;
     const killed = Deno.listen({ transport: "unix", path: `${path}-original` });
@@ -118,6 +118,9 @@ Deno.test("a stream listener replaces a stale unix socket, but not one that is i
     const listener = await listen();
     await rejects(listen(), { name: "NetworkError", addressInUse: true });
     await listener.close();
+    Deno.writeTextFileSync(`${directory}/file`, "kept");
+    await rejects(createStreams().listen(`unix:${directory}/file`, {}, () => {}), { addressInUse: true });
+    equal(Deno.readTextFileSync(`${directory}/file`), "kept");
   });
 });
 

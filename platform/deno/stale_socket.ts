@@ -3,13 +3,19 @@ export async function replacingStaleSocket<T>(path: string, listen: () => T): Pr
   try {
     return listen();
   } catch (error) {
-    if (!(error instanceof Deno.errors.AddrInUse)) throw error;
-    const other = await Deno.connect({ transport: "unix", path }).catch(() => null);
-    if (other !== null) {
-      other.close();
-      throw error;
-    }
+    if (!(error instanceof Deno.errors.AddrInUse) || !await isStale(path)) throw error;
     await Deno.remove(path).catch(() => {});
     return listen();
+  }
+}
+
+/** A file that has gone since counts as stale, because listening again then works. */
+async function isStale(path: string): Promise<boolean> {
+  try {
+    if (!(await Deno.lstat(path)).isSocket) return false;
+    (await Deno.connect({ transport: "unix", path })).close();
+    return false;
+  } catch (error) {
+    return error instanceof Deno.errors.ConnectionRefused || error instanceof Deno.errors.NotFound;
   }
 }
