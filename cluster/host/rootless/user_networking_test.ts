@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { until } from "../../../platform/deno/test_wait.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { identifyProcess, readRunningProcess, readTextIfPresent, terminateProcesses } from "../../system/mod.ts";
 import { ScratchHome } from "../../testing.ts";
@@ -14,11 +15,8 @@ Deno.test("the pid of the loop that restarts pasta (rootless networking) is reco
   const path = Deno.env.get("PATH") ?? "";
   Deno.env.set("PATH", `${home.path}/bin:${path}`);
   await startUserNetworking("a", Deno.pid, {}).finally(() => Deno.env.set("PATH", path));
-  let parent = 0;
-  for (const deadline = Date.now() + 10_000; parent === 0 && Date.now() < deadline;) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-    parent = Number(await readTextIfPresent(`${home.path}/bin/pasta.parent`));
-  }
+  const readParent = async () => Number(await readTextIfPresent(`${home.path}/bin/pasta.parent`)) || null;
+  const parent = await until(readParent, { description: "the stand-in for pasta to start", timeoutMs: 10_000 });
   const loop = identifyProcess(parent);
   assert.ok(loop !== null, "the stand-in for pasta has started");
   try {
