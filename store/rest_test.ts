@@ -1,22 +1,36 @@
 import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
+import type { Platform, Timers } from "../platform/mod.ts";
 import { createWorld, type World } from "../platform/sim/mod.ts";
 import { type Member, startMember } from "./member.ts";
 import { connectStore } from "./remote.ts";
 import type { ReplicaTimers } from "./replica/types.ts";
 import type { Store } from "./types.ts";
+import { readWatermark } from "./wal/watermark.ts";
 
 const ids = ["a", "b", "c"];
 const members = ids.map((id) => ({ id, peerAddress: `unix:${id}.peer`, clientAddress: `unix:${id}.client` }));
 const plain: ReplicaTimers = { tickMs: 25, heartbeatTicks: 1, electionTicks: 6 };
 const fast: ReplicaTimers = { ...plain, batchesAppends: true, rest: { ticks: 10, maxRequests: 12 } };
+const upstream: ReplicaTimers = { tickMs: 100, heartbeatTicks: 1, electionTicks: 10, ignoresClosedConnections: true };
 const seeds = Number(Deno.env.get("REST_SEEDS") ?? 12);
+
+function countingTimers(platform: Platform, count: () => void): Platform {
+  const schedule: Timers["schedule"] = (delayMs, fn) =>
+    platform.timers.schedule(delayMs, () => {
+      count();
+      fn();
+    });
+  return { ...platform, timers: { ...platform.timers, schedule } };
+}
 
 /** Three members that have been idle for a while, and a client. */
 class Cluster {
   readonly world: World;
   readonly members = new Map<string, Member>();
   readonly saves = new Map<string, number>();
+  /** How many of each member's timers have fired. */
+  readonly wakeUps = new Map<string, number>();
   readonly store: Store;
 
   private constructor(seed: number) {
@@ -31,7 +45,9 @@ class Cluster {
     for (const id of ids) {
       const config = { clusterId: "c", id, members, dataDirectory: "/data", segmentBytes: 65_536, timers };
       const failpoint = (name: string) => void (name === "afterPersist" && saves.set(id, (saves.get(id) ?? 0) + 1));
-      cluster.members.set(id, await world.complete(startMember(config, world.host(id).platform, { failpoint })));
+      const count = () => cluster.wakeUps.set(id, (cluster.wakeUps.get(id) ?? 0) + 1);
+      const platform = countingTimers(world.host(id).platform, count);
+      cluster.members.set(id, await world.complete(startMember(config, platform, { failpoint })));
     }
     await cluster.wait(1_500 + world.random.int(250));
     return cluster;
@@ -152,3 +168,48 @@ Deno.test("idle Raft followers apply a new write within one tick, so that local 
     await cluster.wait(300);
   }
 });
+
+Deno.test("with etcd's timers, a follower that hears its leader needs a timer only for every third tick", async () => {
+  const cluster = await Cluster.start(upstream);
+  cluster.wakeUps.clear();
+  await cluster.wait(10_000);
+  // The heartbeats to clients take another ten.
+  for (const [id, count] of cluster.wakeUps) ok(id === cluster.leader ? count >= 110 : count <= 45, `${id}: ${count}`);
+});
+
+Deno.test("with etcd's timers, followers give up a silent leader after 10 to 14 ticks, also after a stall of their own", async () => {
+  for (let seed = 1; seed <= seeds; seed++) {
+    const cluster = await Cluster.start(upstream, seed);
+    const { leader, world } = cluster;
+    if (seed % 2 === 0) { for (const id of ids) if (id !== leader) world.host(id).stall(800); }
+    await cluster.wait(2_000 + 25 * seed);
+    const struckMs = world.nowMs;
+    world.host(leader).stall(60_000);
+    await world.runUntil(() => cluster.statuses().some(({ leaderId }) => leaderId !== leader), struckMs + 5_000);
+    // The last heartbeat was up to a tick before the fault, and the first tick follows it by up to one.
+    const tookMs = world.nowMs - struckMs;
+    ok(tookMs >= 800 && tookMs <= 1_410, `seed ${seed}: ${tookMs} ms`);
+  }
+});
+
+for (const [name, timers] of Object.entries({ fast, upstream })) {
+  Deno.test(`with ${name} timers, an idle member without peers stops ticking once its watermark is written`, async () => {
+    const world = createWorld({ seed: 1 });
+    let wakeUps = 0;
+    const platform = countingTimers(world.host("a").platform, () => wakeUps++);
+    const watermark = { path: "/members/a", expectsLog: false };
+    const config = { clusterId: "c", id: "a", members: members.slice(0, 1), dataDirectory: "/data", timers, watermark };
+    const { store } = await world.complete(startMember({ ...config, segmentBytes: 65_536 }, platform));
+    await world.run(world.nowMs + 2_000);
+    for (let i = 0; i < 3; i++) {
+      const before = await world.complete(readWatermark(platform.disk, watermark));
+      const success = [{ kind: "put", key: utf8("k"), value: utf8("v") } as const];
+      await world.complete(store.txn({ compare: [], success, failure: [] }));
+      await world.run(world.nowMs + 320);
+      ok(await world.complete(readWatermark(platform.disk, watermark)) > before);
+      wakeUps = 0;
+      await world.run(world.nowMs + 10_000);
+      ok(wakeUps <= 12, `${wakeUps} timers, of which ten are for the heartbeats to clients`);
+    }
+  });
+}

@@ -79,6 +79,7 @@ const ignoredEvents: TransportEvents = {
   onSnapshotSent: () => {},
   onRemoved: () => {},
   onSuperseded: () => {},
+  onAccepted: () => {},
   configurationIn: () => noConfiguration,
   loadSnapshot: () => Promise.resolve(null),
 };

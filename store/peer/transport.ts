@@ -34,6 +34,8 @@ export interface TransportEvents {
   /** Called when the leader goes quiescent. Its next heartbeat is `ticks` ticks away. */
   onRest(from: MemberId, ticks: number): void;
   onWake(from: MemberId): void;
+  /** Called when a connection arrives, whose hello timeout needs ticks. */
+  onAccepted(): void;
   onConnected(member: MemberId): void;
   /** Called when an incoming or outgoing connection with a peer ends. */
   onConnectionLost(member: MemberId): void;
@@ -177,6 +179,11 @@ export class Transport {
     );
   }
 
+  /** Whether there is no peer and no connection, so that {@linkcode tick} does nothing. */
+  get isUnused(): boolean {
+    return this.#peers.size === 0 && this.#unidentified.size === 0;
+  }
+
   /** Announces quiescence to every peer. Check {@linkcode canRest} first. */
   sendRest(ticks: number): void {
     for (const { link } of this.#peers.values()) link.send({ kind: "rest", ticks });
@@ -240,6 +247,7 @@ export class Transport {
   #accept(connection: FrameConnection): void {
     if (this.#closed || this.#unidentified.size >= maxUnidentifiedConnections) return connection.close();
     this.#unidentified.set(connection, helloTimeoutTicks);
+    this.#events.onAccepted();
     connection.onClose = () => void this.#unidentified.delete(connection);
     connection.onFrame = (bytes) => {
       this.#unidentified.delete(connection);

@@ -1,21 +1,35 @@
 import type { Timer } from "../../platform/mod.ts";
 import { storeLimits } from "../limits.ts";
+import { silenceTimeoutFactor } from "../raft/limits.ts";
 import type { MemberId } from "../raft/messages.ts";
 import { missedQuiescedHeartbeats, quiesceCooldownTicks } from "./limits.ts";
 import { type ReplicaState, runRaftInput } from "./state.ts";
 
+export interface TickWork {
+  /** Advances all tick-based timers except those of the Raft core. */
+  readonly elapse: (ticks: number) => void;
+  readonly tickCore: () => void;
+  /** Whether this member has no peers, and none of the timers that `elapse` advances is running. */
+  readonly isAloneAndIdle: () => boolean;
+}
+
 /**
  * Schedules a member's ticks. A leader with few requests "rests" (goes quiescent): it ticks once per `rest.ticks` and
  * tells its followers, which then stop ticking. Load, a fault or an overdue client request wakes them (docs/adr/0021).
+ * Where resting is off, a follower that hears its leader runs its ticks when messages arrive, and needs a timer only for
+ * every few. An idle member without peers has no timer at all.
  * Raft's safety does not depend on clocks, so a bug here can only cause delays.
  */
 export class Ticker {
   readonly #state: ReplicaState;
-  /** Advances all tick-based timers except those of the Raft core. */
-  readonly #elapse: (ticks: number) => void;
-  readonly #tickCore: () => void;
+  readonly #work: TickWork;
   readonly #listeners = new Set<() => void>();
   #timer: Timer | null = null;
+  #dueAtMs = 0;
+  /** The ticks before `#dueAtMs` that have no timer of their own and have not run yet. */
+  #deferredTicks = 0;
+  /** Whether the timer was stopped because this member is alone and idle. */
+  #isParked = false;
   #isResting = false;
   /** When tick skipping began, or null if no ticks are being skipped. */
   #skippedSinceMs: number | null = null;
@@ -23,17 +37,21 @@ export class Ticker {
   #awakeTicks = 0;
   /** The number of requests since that decision was last made. */
   #requests = 0;
-  /** When the leader was last heard. Kept only during a rest. */
-  #leaderHeardAtMs = 0;
+  /** When the leader was last heard. It is not kept while a member that can rest is awake. */
+  #leaderHeardAtMs = -Infinity;
 
-  constructor(state: ReplicaState, work: { elapse: (ticks: number) => void; tickCore: () => void }) {
+  constructor(state: ReplicaState, work: TickWork) {
     this.#state = state;
-    this.#elapse = work.elapse;
-    this.#tickCore = work.tickCore;
+    this.#work = work;
   }
 
   get isResting(): boolean {
     return this.#isResting;
+  }
+
+  /** Whether ticks may be skipped or deferred, so that messages must be reported to `heardLeader` or `wake`. */
+  get followsMessages(): boolean {
+    return this.#isResting || this.#state.config.timers.rest === undefined;
   }
 
   onChange(listener: () => void): () => void {
@@ -50,18 +68,39 @@ export class Ticker {
   }
 
   requested(): void {
+    this.unpark();
     if (++this.#requests > (this.#state.config.timers.rest?.maxRequests ?? Infinity)) this.wake();
   }
 
   heardLeader(): void {
-    if (this.#isResting) this.#leaderHeardAtMs = this.#state.deps.clock.monotonic();
+    this.#leaderHeardAtMs = this.#state.deps.clock.monotonic();
+  }
+
+  /** Restarts the timer of a member that was alone and idle. */
+  unpark(): void {
+    if (!this.#isParked || this.#state.phase === "stopped") return;
+    const { rest } = this.#state.config.timers;
+    if (rest === undefined) this.#schedule(1);
+    else this.#rest(rest.ticks, rest.ticks);
+  }
+
+  /** Runs the deferred ticks that are due. Call it before an input, so that the core sees both in their true order. */
+  catchUp(): void {
+    if (this.#deferredTicks === 0) return;
+    const { config, deps } = this.#state;
+    const aheadMs = this.#dueAtMs - deps.clock.monotonic();
+    while (this.#deferredTicks > 0 && this.#deferredTicks * config.timers.tickMs >= aheadMs) {
+      this.#deferredTicks--;
+      this.#work.elapse(1);
+      this.#work.tickCore();
+    }
   }
 
   /** Called when `from` announces that it will be silent for `ticks` ticks. */
   toldToRest(from: MemberId, ticks: number): void {
     const { raft, transport } = this.#state;
     if (raft.status().leader !== from) return transport.sendWake(from);
-    this.#elapse(this.#takeSkipped());
+    this.#work.elapse(this.#takeSkipped());
     this.#rest(ticks, missedQuiescedHeartbeats * ticks);
   }
 
@@ -82,10 +121,20 @@ export class Ticker {
     this.#awakeTicks = quiesceCooldownTicks;
   }
 
-  /** Ends a rest. It is safe to call from the Ready loop and the transport, because the next tick runs from a timer. */
+  /**
+   * Returns to one timer per tick. It is safe to call from the Ready loop and the transport, because the next tick runs
+   * from a timer.
+   */
   wake(): void {
     const { raft, transport, config, deps, phase } = this.#state;
-    if (!this.#isResting || phase === "stopped") return;
+    if (phase === "stopped") return;
+    this.unpark();
+    if (this.#deferredTicks > 0) {
+      this.#schedule(
+        Math.max(0, (this.#dueAtMs - deps.clock.monotonic()) / config.timers.tickMs - this.#deferredTicks),
+      );
+    }
+    if (!this.#isResting) return;
     this.#awakeTicks = config.timers.rest?.ticks ?? 0;
     this.#requests = 0;
     const { role, leader } = raft.status();
@@ -99,12 +148,15 @@ export class Ticker {
   #schedule(ticks: number): void {
     const { config, deps } = this.#state;
     const { tickMs, electionTicks } = config.timers;
-    const dueAt = deps.clock.monotonic() + ticks * tickMs;
+    this.#dueAtMs = deps.clock.monotonic() + ticks * tickMs;
+    this.#deferredTicks = 0;
+    this.#isParked = false;
     this.#timer?.cancel();
     this.#timer = deps.timers.schedule(ticks * tickMs, () => {
       this.#timer = null;
       if (this.#state.phase === "stopped") return;
-      const lateMs = Math.round(deps.clock.monotonic() - dueAt);
+      const lateMs = Math.round(deps.clock.monotonic() - this.#dueAtMs);
+      if (lateMs > tickMs) this.#deferredTicks = 0; // A local stall must not count as the leader's silence.
       if (lateMs > tickMs * electionTicks / 2) {
         deps.log.warn("this member's event loop stalled", { lateMs });
         this.alert();
@@ -115,23 +167,47 @@ export class Ticker {
 
   #onTimer(): void {
     const { raft, transport, config: { timers: { rest } } } = this.#state;
-    this.#elapse(Math.max(1, this.#takeSkipped()));
+    this.catchUp();
+    this.#work.elapse(Math.max(1, this.#takeSkipped()));
+    if (rest === undefined) {
+      this.#work.tickCore();
+      return this.#scheduleWithoutRest();
+    }
     const decides = this.#isResting || --this.#awakeTicks <= 0;
-    const rests = decides && rest !== undefined && this.#requests <= rest.maxRequests && raft.canRest() &&
-      transport.canRest;
-    this.#tickCore();
+    const rests = decides && this.#requests <= rest.maxRequests && raft.canRest() && transport.canRest;
+    this.#work.tickCore();
     if (rests) {
       this.#requests = 0;
       this.#state.wake(); // Do this first, so that the heartbeat shares a write with the rest frame.
       transport.sendRest(rest.ticks);
-      return this.#rest(rest.ticks, rest.ticks);
+      this.#rest(rest.ticks, rest.ticks);
+      if (this.#work.isAloneAndIdle()) this.#park();
+      return;
     }
     if (decides) {
       this.wake();
       this.#requests = 0;
-      this.#awakeTicks = rest?.ticks ?? 0;
+      this.#awakeTicks = rest.ticks;
     }
     this.#schedule(1);
+  }
+
+  #scheduleWithoutRest(): void {
+    const { raft, deps, config: { timers: { tickMs, electionTicks } } } = this.#state;
+    if (this.#work.isAloneAndIdle() && raft.canRest()) return this.#park();
+    const { role, leader } = raft.status();
+    const hearsLeader = role === "follower" && leader !== null &&
+      deps.clock.monotonic() - this.#leaderHeardAtMs < 2 * tickMs;
+    // No timeout can expire within these ticks, and a stall of this length is too short to raise the adaptive one.
+    const ticks = hearsLeader ? Math.max(1, Math.floor(electionTicks / silenceTimeoutFactor)) : 1;
+    this.#schedule(ticks);
+    this.#deferredTicks = ticks - 1;
+  }
+
+  #park(): void {
+    this.#timer?.cancel();
+    this.#skippedSinceMs = null;
+    this.#isParked = true;
   }
 
   #rest(ticks: number, timerTicks: number): void {

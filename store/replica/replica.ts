@@ -113,6 +113,8 @@ class RunningReplica<R> implements Replica<R> {
     this.#ticker = new Ticker(state, {
       elapse: (ticks) => this.#elapse(ticks),
       tickCore: () => this.#loop.tickCore(),
+      isAloneAndIdle: () =>
+        state.transport.isUnused && this.#requests.isEmpty && this.#watermark?.lags(storage.wal.lastFrame) !== true,
     });
     this.#leadership.onChange(() => this.#ticker.wake());
   }
@@ -129,6 +131,7 @@ class RunningReplica<R> implements Replica<R> {
           if (this.#state.phase === "stopped") return;
           for (const listener of this.#noteListeners) listener(member, note);
         },
+        onAccepted: () => this.#ticker.unpark(),
         onConnected: (member) => this.#connectionChanged(() => this.#state.raft.peerConnected(member)),
         onConnectionLost: (member) =>
           config.timers.ignoresClosedConnections
@@ -188,14 +191,16 @@ class RunningReplica<R> implements Replica<R> {
 
   #step(message: Message): void {
     const { raft } = this.#state;
+    this.#ticker.catchUp();
     raft.step(message);
-    if (!this.#ticker.isResting) return;
+    if (!this.#ticker.followsMessages) return;
     if (!routineMessages.has(message.kind)) this.#ticker.wake();
     else if (message.from === raft.status().leader) this.#ticker.heardLeader();
   }
 
   #connectionChanged(tellCore: () => void): void {
     runRaftInput(this.#state, () => {
+      this.#ticker.catchUp();
       tellCore();
       this.#ticker.wake();
     });

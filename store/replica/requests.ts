@@ -20,6 +20,10 @@ export class PendingRequests<R> {
     this.#state = state;
   }
 
+  get isEmpty(): boolean {
+    return this.proposals.size === 0 && this.reads.size === 0;
+  }
+
   propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R> {
     const state = this.#state;
     if (state.phase === "stopped") return Promise.reject(notSent("the member has stopped"));

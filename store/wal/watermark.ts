@@ -76,10 +76,18 @@ export class Watermark {
     return new Watermark(file, frame);
   }
 
+  /** Whether `frame` is neither recorded nor being written. */
+  lags(frame: number): boolean {
+    return frame > this.#frame;
+  }
+
   /** Writes `frame` in the background. If a write is in progress or fails, the next call catches up. */
   advance(frame: number): void {
     if (frame <= this.#frame || this.#writing !== null) return;
-    this.#writing = write(this.#file, frame).then(() => void (this.#frame = frame), (error) => {
+    const recorded = this.#frame;
+    this.#frame = frame;
+    this.#writing = write(this.#file, frame).catch((error) => {
+      this.#frame = recorded;
       if (!(error instanceof DiskError)) throw error;
     }).finally(() => this.#writing = null);
   }
