@@ -121,6 +121,7 @@ export class StoreFront implements Store {
   #syncTimer: Timer | null = null;
   #syncQueued = false;
   #leaseTimer: Timer | null = null;
+  #leaseCheckAtMs = 0;
   #progressTimer: Timer | null = null;
   #freeTimer: Timer | null = null;
   #defragmenting: Promise<void> | null = null;
@@ -465,9 +466,13 @@ export class StoreFront implements Store {
     });
   }
 
-  #armLeases(): void {
-    if (this.#mvcc.leases.size === 0) return;
-    this.#leaseTimer ??= this.#deps.timers.schedule(storeLimits.leaseExpiryIntervalMs, () => {
+  /** Ensures that the leases are checked within `delayMs`. */
+  #armLeases(delayMs: number = storeLimits.leaseExpiryIntervalMs): void {
+    const dueMs = this.#deps.clock.monotonic() + delayMs;
+    if (this.#mvcc.leases.size === 0 || (this.#leaseTimer !== null && this.#leaseCheckAtMs <= dueMs)) return;
+    this.#leaseTimer?.cancel();
+    this.#leaseCheckAtMs = dueMs;
+    this.#leaseTimer = this.#deps.timers.schedule(delayMs, () => {
       this.#leaseTimer = null;
       const now = this.#deps.clock.monotonic();
       const expiredLeases = this.#mvcc.leases.expire(now, storeLimits.leaseExpiryBatch);
@@ -478,7 +483,10 @@ export class StoreFront implements Store {
         ? []
         : this.#mvcc.leases.dueCheckpoints(now, intervalMs, storeLimits.leaseCheckpointBatch);
       if (leases.length > 0) this.#consensus.propose({ kind: "leaseCheckpoint", leases }).catch(() => {});
-      if (this.#leading) this.#armLeases();
+      const untilDueMs = this.#mvcc.leases.nextDueMs(now, intervalMs) - now;
+      // Checks that would find nothing are skipped. The others keep their times, so expiry is as late as in etcd.
+      const intervals = Math.max(1, Math.ceil(untilDueMs / storeLimits.leaseExpiryIntervalMs));
+      if (this.#leading) this.#armLeases(intervals * storeLimits.leaseExpiryIntervalMs);
     });
   }
 

@@ -25,6 +25,7 @@ export const storeLimits = {
   leaseTtlSecondsMin: 1,
   leaseTtlSecondsMax: 9_000_000_000,
   leasesMax: 1_000_000,
+  /** The shortest time between two checks for expired leases, and so the longest that an expiry is late. */
   leaseExpiryIntervalMs: 500,
   /** Leases proposed for revocation in one interval. */
   leaseExpiryBatch: 500,

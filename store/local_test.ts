@@ -155,3 +155,18 @@ Deno.test("the single-node store hashes its keys at a given revision, and refuse
     await assert.rejects(store.hashKv(7), { code: "FutureRevision" });
   });
 });
+
+Deno.test("createLocalStore() sleeps until a lease can expire, and still ends a shorter one on time", async () => {
+  await withStore(async (store, world) => {
+    await store.leaseGrant(3_600, 1n);
+    await world.run(60_000);
+    assert.ok(world.executed < 5, `${world.executed} tasks`);
+    await store.leaseGrant(5, 2n);
+    for (const [endMs, before, after] of [[65_000, [1n, 2n], [1n]], [3_600_000, [1n], []]] as const) {
+      await world.run(endMs - 1);
+      assert.deepEqual(await store.leases(), before);
+      await world.run(endMs + storeLimits.leaseExpiryIntervalMs);
+      assert.deepEqual(await store.leases(), after);
+    }
+  });
+});

@@ -165,6 +165,16 @@ export class LeaseTable {
     return due;
   }
 
+  /** Returns the earliest time at which a lease can expire or need a checkpoint, whatever is renewed until then. */
+  nextDueMs(nowMs: number, checkpointIntervalMs = Infinity): number {
+    // A renewal can make a checkpoint necessary, and can shorten a deadline that `promote` had extended.
+    let dueMs = nowMs + checkpointIntervalMs;
+    for (const { deadlineMs, notedMs, ttlSeconds } of this.#leases.values()) {
+      dueMs = Math.min(dueMs, deadlineMs, nowMs + ttlSeconds * 1000, notedMs + checkpointIntervalMs);
+    }
+    return dueMs;
+  }
+
   /** Returns up to `limit` expired leases, earliest first, and blocks their renewal. Call it again to retry. */
   expire(nowMs: number, limit: number): LeaseId[] {
     const expired = [...this.#leases.values()].filter((lease) => lease.deadlineMs <= nowMs);
