@@ -1,6 +1,6 @@
 import { http2, sha256 } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { createGateway } from "../../store/etcd/mod.ts";
+import { createGateway, type Gateway, openOnDemand } from "../../store/etcd/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { clusterPaths } from "../directory/home.ts";
 import { etcdServerIdentity } from "../model/addresses.ts";
@@ -11,10 +11,11 @@ import { connectToStore } from "../wiring/store.ts";
 import { type EntryContext, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
-export async function etcd(entry: EntryContext): Promise<Component> {
+/** Returns a gateway with its own connections to the store, which it closes with itself. */
+function connectGateway(entry: EntryContext): Gateway {
   const { spec, instance, platform } = entry;
   const member = numberedInstance(spec, "store", instance.number);
-  const store = connectToStore(entry);
+  const store = connectToStore({ ...entry, spec: entry.currentSpec() });
   const localStore = connectStore({ endpoints: [member.address], only: true }, platform);
   const gateway = createGateway(
     {
@@ -27,6 +28,19 @@ export async function etcd(entry: EntryContext): Promise<Component> {
     { store, own: localStore },
     { ...platform, sha256 },
   );
+  return {
+    ...gateway,
+    close() {
+      gateway.close();
+      store.close();
+      localStore.close();
+    },
+  };
+}
+
+export async function etcd(entry: EntryContext): Promise<Component> {
+  const { spec, instance, platform } = entry;
+  const gateway = openOnDemand(() => connectGateway(entry), platform.timers);
   const listener = await http2.serve({
     address: tcpEndpoint(instance).address,
     tls: readIdentity(etcdServerIdentity(spec, instance.number), "etcd-ca"),
@@ -37,8 +51,6 @@ export async function etcd(entry: EntryContext): Promise<Component> {
     async stop() {
       await listener.close();
       gateway.close();
-      store.close();
-      localStore.close();
     },
   });
 }

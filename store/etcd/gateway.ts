@@ -1,4 +1,11 @@
-import { grpcHandler, type GrpcMethod, type StreamHandler } from "../../platform/grpc/mod.ts";
+import { raceTimeout } from "../../platform/async/mod.ts";
+import {
+  type GrpcContext,
+  grpcHandler,
+  type GrpcMethod,
+  type GrpcStream,
+  type StreamHandler,
+} from "../../platform/grpc/mod.ts";
 import type { Clock, Disk, Log, Timers } from "../../platform/mod.ts";
 import type { ClusterMember, Store } from "../types.ts";
 import { clusterService } from "./cluster.ts";
@@ -6,9 +13,10 @@ import { electionService } from "./election.ts";
 import { ResponseHeaders } from "./headers.ts";
 import { kvService } from "./kv.ts";
 import { leaseService } from "./lease.ts";
+import { etcdLimits } from "./limits.ts";
 import { lockService } from "./lock.ts";
 import { maintenanceService } from "./maintenance.ts";
-import type { GatewayContext, Sha256 } from "./service.ts";
+import { type GatewayContext, type Sha256, toStreamError } from "./service.ts";
 import { snapshotService } from "./snapshot.ts";
 import { watchService } from "./watch.ts";
 
@@ -23,6 +31,7 @@ export interface GatewayConfig {
 
 export interface Gateway {
   readonly handler: StreamHandler;
+  activeCalls(): number;
   close(): void;
 }
 
@@ -59,5 +68,52 @@ export function createGateway(
     ...lockService(facade),
     ...electionService(facade),
   ]);
-  return { handler: grpcHandler(methods, deps), close: () => headers.close() };
+  let starting: Promise<void> | null = raceTimeout(
+    deps.timers,
+    etcdLimits.firstStatusWaitMs,
+    headers.firstPoll,
+    () => {},
+  )
+    .then(() => void (starting = null));
+  let activeCalls = 0;
+  function count({ signal }: GrpcContext): void {
+    activeCalls++;
+    signal.addEventListener("abort", () => activeCalls--);
+  }
+  const wrap = (method: GrpcMethod): GrpcMethod =>
+    method.kind === "unary"
+      ? {
+        kind: "unary",
+        async handle(request, context) {
+          count(context);
+          if (starting !== null) await starting;
+          context.signal.throwIfAborted();
+          return await method.handle(request, context);
+        },
+      }
+      : {
+        kind: "stream",
+        open(call) {
+          count(call);
+          if (starting === null) return method.open(call);
+          openAfter(starting, call, method.open).catch((error) => call.end(toStreamError(error, deps.log)));
+        },
+      };
+  return {
+    handler: grpcHandler(new Map([...methods].map(([path, method]) => [path, wrap(method)])), deps),
+    activeCalls: () => activeCalls,
+    close: () => headers.close(),
+  };
+}
+
+/** Opens a stream once `ready` has resolved, and then passes on what the client has sent meanwhile. */
+async function openAfter(ready: Promise<void>, call: GrpcStream, open: (call: GrpcStream) => void): Promise<void> {
+  const early: (() => void)[] = [];
+  call.onMessage = (message) => void early.push(() => call.onMessage(message));
+  call.onEnd = () => void early.push(() => call.onEnd());
+  await ready;
+  if (call.signal.aborted) return;
+  call.onMessage = call.onEnd = () => {};
+  open(call);
+  for (const deliver of early) if (!call.signal.aborted) deliver();
 }

@@ -406,3 +406,36 @@ Deno.test("etcd Status reports a version whose progress requests kube-apiserver 
     ]]);
   });
 });
+
+Deno.test("the etcd gateway polls its member only while it has calls, and its first response has the current term", async () => {
+  await withGateway(async (bench) => {
+    const { world, store } = bench;
+    const { term } = await store.status();
+    let polls = 0;
+    const status = store.status.bind(store);
+    store.status = () => (polls++, world.host("here").platform.timers.sleep(5).then(status));
+    async function pollsWhenSettled(): Promise<number> {
+      await world.run(world.nowMs + 3 * etcdLimits.gatewayIdleMs);
+      const before = polls;
+      await world.run(world.nowMs + 10_000);
+      return polls - before;
+    }
+    assert.equal(await pollsWhenSettled(), 0);
+    const response = put(bench, "a");
+    await settle();
+    assert.equal(Number((await world.complete(response)).header?.raft_term), term);
+    assert.equal(await pollsWhenSettled(), 0);
+    const watch = await bench.open(watchPath, watchTypes);
+    await watch.send({ create_request: { key: utf8("a") } });
+    assert.equal(await pollsWhenSettled(), 10);
+    await put(bench, "a");
+    await settle();
+    assert.deepEqual(watch.answers.map(({ header, events }) => [Number(header?.raft_term), events.length]), [
+      [term, 0],
+      [term, 1],
+    ]);
+    watch.raw.cancel();
+    await settle();
+    assert.equal(await pollsWhenSettled(), 0);
+  });
+});

@@ -8,6 +8,8 @@ import type { MessageInput } from "./messages.ts";
 /** Builds etcd response headers from the newest term and revision seen. It polls the member once a second. */
 export class ResponseHeaders {
   readonly memberId: bigint;
+  /** Resolves when the first poll has succeeded or failed. */
+  readonly firstPoll: Promise<void>;
   readonly #clusterId: bigint;
   readonly #localStore: Store;
   readonly #clock: Clock;
@@ -25,7 +27,7 @@ export class ResponseHeaders {
     this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#log = parts.log;
-    void this.#pollStatus();
+    this.firstPoll = this.#pollStatus();
   }
 
   /** Returns a header for `revision`, which defaults to the newest revision seen. */

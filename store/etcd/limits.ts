@@ -16,6 +16,10 @@ export const etcdLimits = {
   statusIntervalMs: 1_000,
   /** The refresh interval until the first term is known. */
   firstStatusIntervalMs: 50,
+  /** The longest that a gateway's first calls wait for the term, which their responses carry. */
+  firstStatusWaitMs: 200,
+  /** A gateway disconnects from the store after one to two such periods without a call. */
+  gatewayIdleMs: 15_000,
   leaseTtlSecondsMax: 9_000_000_000,
   /** Shorter TTLs are raised to this: 1.5 times etcd's election timeout, rounded up. */
   leaseTtlSecondsMin: 2,

@@ -2,3 +2,4 @@
 export { compactRevKey, startCompactor } from "./compactor.ts";
 export { connectEtcd, type EtcdStoreConfig, type EtcdStoreDeps } from "./etcd_store.ts";
 export { createGateway, type Gateway, type GatewayConfig } from "./gateway.ts";
+export { openOnDemand } from "./on_demand.ts";

@@ -5,6 +5,7 @@ import { createWorld, type World } from "../../platform/sim/mod.ts";
 import { createLocalStore, type LocalStore } from "../local.ts";
 import type { Store } from "../types.ts";
 import { createGateway } from "./gateway.ts";
+import { openOnDemand } from "./on_demand.ts";
 import { etcdCodec, type Message, type MessageInput, type MessageName } from "./messages.ts";
 
 /** A test fixture with a store, a gateway and a gRPC client, all in one process on virtual time. */
@@ -44,7 +45,8 @@ export async function withGateway(
     clientUrl: () => "https://here:2379",
     scratchDirectory: "/",
   };
-  const gateway = createGateway(config, { store: wrap(store), own: store }, { ...platform, sha256 });
+  const stores = { store: wrap(store), own: store };
+  const gateway = openOnDemand(() => createGateway(config, stores, { ...platform, sha256 }), platform.timers);
   const clientOf = (metadata: readonly [string, string][]) =>
     new GrpcClient({ address: "tcp:here:2379", metadata }, {
       timers: platform.timers,
