@@ -12,9 +12,15 @@ import { create } from "../registry/create.ts";
 import { modifyWithRetry, type WriteIntent } from "../registry/write.ts";
 import { loopbackUser } from "../authn/user.ts";
 import { parseCached } from "../watchcache/cached.ts";
+import type { StoreFeed } from "../watchcache/feed.ts";
 import type { WriteDeps } from "../registry/writing.ts";
 
-type Deps = WriteDeps & { readonly config: ServerConfig; readonly log: Log; readonly timers: Timers };
+type Deps = WriteDeps & {
+  readonly config: ServerConfig;
+  readonly log: Log;
+  readonly timers: Timers;
+  readonly feed: StoreFeed;
+};
 
 const prefix = "/registry/masterleases/";
 
@@ -28,6 +34,8 @@ export class EndpointReconciler {
   #lease: LeaseId | null = null;
   #timer: Timer | null = null;
   #stopped = false;
+  /** The store's revision when the servers' keys were last read and published, and the two objects' revisions then. */
+  #published: { readonly revision: number; readonly objects: readonly (number | undefined)[] } | null = null;
 
   constructor(registry: Deps) {
     this.#registry = registry;
@@ -57,7 +65,7 @@ export class EndpointReconciler {
   async #reconcile(): Promise<void> {
     try {
       await this.#renew();
-      await this.#publish(await this.#liveAddresses());
+      if (!this.#isPublished()) await this.#publish();
     } catch (error) {
       this.#registry.log.warn("Cannot reconcile the kubernetes endpoints", { error: String(error) });
     }
@@ -77,6 +85,7 @@ export class EndpointReconciler {
         this.#lease = null;
       }
     }
+    this.#published = null;
     const lease = await store.leaseGrant(Math.max(1, Math.ceil((this.#periodMs * 1.5) / 1000)));
     const key = utf8(`${prefix}${config.name}`);
     const value = utf8(JSON.stringify(config.advertise));
@@ -85,8 +94,22 @@ export class EndpointReconciler {
     this.#lease = lease;
   }
 
+  /** Whether the watch has shown no change since the last publication. A read would wake every member of the store. */
+  #isPublished(): boolean {
+    const { feed } = this.#registry;
+    const published = this.#published;
+    return published !== null && feed.synced && feed.uncachedRevision <= published.revision &&
+      this.#objectRevisions().every((revision, i) => revision !== undefined && revision === published.objects[i]);
+  }
+
+  #objectRevisions(): (number | undefined)[] {
+    return [endpointSlices, endpoints].map((info) =>
+      this.#registry.strategy(info).cache.get("default", "kubernetes")?.revision
+    );
+  }
+
   /** Returns the sorted addresses of the running apiservers that advertise this server's port. */
-  async #liveAddresses(): Promise<string[]> {
+  async #liveAddresses(): Promise<{ addresses: string[]; revision: number }> {
     const key = utf8(prefix);
     const found = await this.#registry.store.range({ key, rangeEnd: prefixEnd(key) });
     const addresses = new Set<string>();
@@ -96,13 +119,17 @@ export class EndpointReconciler {
         addresses.add(text(value["address"]));
       }
     }
-    return [...addresses].sort();
+    return { addresses: [...addresses].sort(), revision: found.revision };
   }
 
-  async #publish(addresses: readonly string[]): Promise<void> {
+  async #publish(): Promise<void> {
+    this.#published = null;
+    const objects = this.#objectRevisions();
+    const { addresses, revision } = await this.#liveAddresses();
     const { port } = this.#registry.config.advertise;
     await this.#write(endpointSlices, sliceOf(addresses, port), ["endpoints", "ports"]);
     await this.#write(endpoints, endpointsOf(addresses, port), ["subsets"]);
+    this.#published = { revision, objects };
   }
 
   /** Creates the object, or updates the top-level fields named in `content`. */

@@ -152,6 +152,24 @@ Deno.test("the Service default/kubernetes has the first cluster IP and an Endpoi
   assert.equal((await one.get(slice)).body.metadata.labels["kubernetes.io/service-name"], "kubernetes");
 });
 
+Deno.test("an idle apiserver does not read the store for the kubernetes EndpointSlice, and still repairs it", async () => {
+  await using server = await start();
+  await server.time.advance(20_000);
+  let reads = 0;
+  const range = server.store.range.bind(server.store);
+  server.store.range = (request) => (reads++, range(request));
+  await server.time.advance(60_000);
+  assert.equal(reads, 0);
+  const slice = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes";
+  const { body } = await server.get(slice);
+  for (const damage of [() => server.put(slice, { ...body, endpoints: [] }), () => server.delete(slice)]) {
+    assert.equal((await damage()).code, 200);
+    await server.time.advance(10_000);
+    assert.deepEqual((await server.get(slice)).body.endpoints, body.endpoints);
+    await server.time.advance(20_000);
+  }
+});
+
 Deno.test("the system namespaces exist after start-up, and a restart creates nothing new", async () => {
   await using one = await start();
   const before = await one.get("/api/v1/namespaces");

@@ -32,6 +32,7 @@ export class StoreFeed {
   /** Caches that are still loading, with the changes buffered for them. */
   readonly #loadingCaches = new Map<ResourceCache, PendingChange[]>();
   #revision = 0;
+  #uncachedRevision = 0;
   #loaded = false;
   #watch: Watch | null = null;
   /** A generation counter, used to ignore callbacks from an abandoned watch. */
@@ -65,6 +66,11 @@ export class StoreFeed {
   /** Every change up to this revision is in the caches. */
   get revision(): number {
     return this.#revision;
+  }
+
+  /** No key outside the caches is known to have changed after this revision. */
+  get uncachedRevision(): number {
+    return this.#uncachedRevision;
   }
 
   get synced(): boolean {
@@ -167,7 +173,7 @@ export class StoreFeed {
     this.#loaded = false;
     this.#load(generation).then((revision) => {
       if (generation !== this.#generation) return;
-      this.#revision = revision;
+      this.#revision = this.#uncachedRevision = revision;
       this.#loaded = true;
       this.#open();
       this.#advance(revision);
@@ -275,7 +281,9 @@ export class StoreFeed {
       // Skip duplicates. A resumed watch should not repeat events, but a faulty store could.
       if (event.kv.modRevision <= this.#revision) continue;
       const key = fromUtf8(event.kv.key);
-      for (const cache of this.#route(key)) {
+      const caches = this.#route(key);
+      if (caches.length === 0) this.#uncachedRevision = event.kv.modRevision;
+      for (const cache of caches) {
         const pending = this.#loadingCaches.get(cache);
         if (pending === undefined) this.#runCatching(cache, key, () => cache.apply(key, event));
         else pending.push({ key, event });
