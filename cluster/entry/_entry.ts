@@ -10,7 +10,6 @@ import {
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../system/files.ts";
 import { onSignals, registerProcess } from "../system/processes.ts";
-import { sendControlRequest } from "../host/supervisor/control.ts";
 import { decodeTable } from "../host/faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
 import { createFaultFeed, listenForFaults } from "./_faults.ts";
@@ -59,17 +58,11 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
   // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
   const faults = createFaultFeed(name, faultPlatform);
   await faults.publish(decodeTable(tryRead(clusterPaths.faults)));
-  listenForFaults(name, faults, faultPlatform);
+  const sendReport = listenForFaults(name, faults, faultPlatform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
   await reportLiveMemoryOnSignal(name);
   const report = { ready: false, role: "", detail: "" };
-  const send = () =>
-    void sendControlRequest(platform.network, `unix:${clusterPaths.control}`, {
-      op: "report",
-      name,
-      pid: Deno.pid,
-      ...report,
-    });
+  const send = () => sendReport({ op: "report", name, pid: Deno.pid, ...report });
 
   const component = await start({
     spec,

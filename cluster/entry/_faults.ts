@@ -3,7 +3,7 @@ import { utf8 } from "../../base/bytes.ts";
 import type { ClockFaults, DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
 import type { FrameConnection, Platform, Timer } from "../../platform/mod.ts";
 import { parseObjectOrEmpty } from "../system/json.ts";
-import { encodeControlMessage } from "../host/supervisor/control.ts";
+import { type ControlRequest, encodeControlMessage, sendControlRequest } from "../host/supervisor/control.ts";
 import { clusterPaths } from "../directory/home.ts";
 import { heartbeatMs } from "../host/supervisor/watchdog.ts";
 import { FaultFeed } from "../host/faults/feed.ts";
@@ -30,12 +30,16 @@ export function createFaultFeed(name: string, { links, disk, clock }: FaultTarge
   return feed;
 }
 
-/** Applies the supervisor's fault table and sends it heartbeats for the lifetime of the process. */
+/**
+ * Applies the supervisor's fault table and sends it heartbeats for the lifetime of the process.
+ * @returns a function that sends the supervisor a report, on the same connection if it can
+ */
 export function listenForFaults(
   name: string,
   feed: FaultFeed,
   { platform, clock }: { readonly platform: Pick<Platform, "network" | "log">; readonly clock: ClockFaults },
-): void {
+): (report: Extract<ControlRequest, { op: "report" }>) => void {
+  let pinged: FrameConnection | null = null;
   // With a slow clock the heartbeats would be late, and the watchdog would restart the component.
   const deps = { ...platform, ...clock.real };
   const scheduleRedial = () => void deps.timers.schedule(redialMs, () => void dial());
@@ -48,7 +52,13 @@ export function listenForFaults(
       return scheduleRedial();
     }
     connection.onFrame = (frame) => {
-      const table = asFaultTable(parseObjectOrEmpty(frame).table);
+      const message = parseObjectOrEmpty(frame);
+      if (message.op === "ping") {
+        timer?.cancel();
+        pinged = connection;
+        return connection.send(encodeControlMessage({ op: "heartbeat" }));
+      }
+      const table = asFaultTable(message.table);
       if (table === null) return connection.close();
       feed.publish(table).then(
         () => connection.send(utf8(JSON.stringify({ op: "applied", version: table.version }))),
@@ -58,9 +68,11 @@ export function listenForFaults(
     let timer: Timer | undefined;
     connection.onClose = () => {
       timer?.cancel();
+      pinged = null;
       scheduleRedial();
     };
-    connection.send(encodeControlMessage({ op: "listen", name, pid: Deno.pid }));
+    connection.send(encodeControlMessage({ op: "listen", name, pid: Deno.pid, answersPings: true }));
+    // A supervisor up to commit 7c1ec835 sends no pings, and expects periodic heartbeats.
     const sendHeartbeat = () => {
       connection.send(encodeControlMessage({ op: "heartbeat" }));
       timer = deps.timers.schedule(alignedDelayMs(deps.clock.now(), heartbeatMs), sendHeartbeat);
@@ -68,4 +80,8 @@ export function listenForFaults(
     sendHeartbeat();
   }
   void dial();
+  return (report) => {
+    if (pinged !== null) pinged.send(encodeControlMessage(report));
+    else void sendControlRequest(deps.network, `unix:${clusterPaths.control}`, report);
+  };
 }

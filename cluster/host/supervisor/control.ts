@@ -35,7 +35,7 @@ export interface ComponentStatus {
 export type ControlRequest =
   /** The response waits briefly while exactly `whileReady` components are ready. Older supervisors never wait. */
   | { readonly op: "status"; readonly whileReady?: number }
-  /** A component reports its readiness or a role change. */
+  /** A component reports its readiness or a role change. On a `listen` connection that was pinged, it has no response. */
   | {
     readonly op: "report";
     readonly name: string;
@@ -44,8 +44,8 @@ export type ControlRequest =
     readonly role: string;
     readonly detail: string;
   }
-  /** A component subscribes to the fault table. The connection stays open. */
-  | { readonly op: "listen"; readonly name: string; readonly pid: number }
+  /** A component subscribes to the fault table. The connection stays open. Up to commit 7c1ec835, none answers pings. */
+  | { readonly op: "listen"; readonly name: string; readonly pid: number; readonly answersPings?: boolean }
   /** A component shows that its event loop is running. It is sent on the `listen` connection and has no response. */
   | { readonly op: "heartbeat" }
   /** Changes the faults and responds once the components have acknowledged. `change: null` only reads them. */
@@ -76,6 +76,8 @@ export type ControlResponse =
   | { readonly op: "faults"; readonly table: FaultTable; readonly silent: readonly string[] }
   /** Sent to the components that subscribed with `listen`. */
   | { readonly op: "table"; readonly table: FaultTable }
+  /** Asks a component that `answersPings` for a heartbeat. After the first ping, it sends no periodic ones. */
+  | { readonly op: "ping" }
   | { readonly op: "done" }
   | { readonly op: "refused"; readonly reason: string };
 
@@ -93,7 +95,7 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   }
   if (value.op === "relink") return { op: "relink" };
   if (value.op === "listen" && typeof value.name === "string" && typeof value.pid === "number") {
-    return { op: "listen", name: value.name, pid: value.pid };
+    return { op: "listen", name: value.name, pid: value.pid, ...value.answersPings === true && { answersPings: true } };
   }
   if (value.op === "replace" && typeof value.name === "string") return { op: "replace", name: value.name };
   if (value.op === "faults") {

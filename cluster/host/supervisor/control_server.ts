@@ -42,21 +42,27 @@ function handle(
   const respond = (response: ControlResponse) => void connection.send(encodeControlMessage(response));
   const done = () => respond({ op: "done" });
   const refuse = (reason: unknown) => respond({ op: "refused", reason: String(reason) });
+  function report(message: Extract<ControlRequest, { op: "report" }>): void {
+    host.pool.report(message);
+    held.checkAll();
+  }
   switch (request?.op) {
     case undefined:
     case "heartbeat":
       return refuse("not a request");
     case "report":
-      host.pool.report(request);
-      held.checkAll();
+      report(request);
       return done();
     case "listen": {
       faults.subscribe(request.name, connection);
       const faultsHandler = connection.onFrame;
       connection.onFrame = (frame) => {
-        if (decodeRequest(frame)?.op === "heartbeat") host.heartbeat(request.name, request.pid);
+        const message = decodeRequest(frame);
+        if (message?.op === "heartbeat") host.heartbeat(request.name, request.pid);
+        else if (message?.op === "report") report(message);
         else faultsHandler(frame);
       };
+      if (request.answersPings) host.answersPings(request.name, request.pid, () => respond({ op: "ping" }));
       return;
     }
     case "faults":

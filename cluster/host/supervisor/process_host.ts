@@ -10,7 +10,7 @@ import {
   waitForExit,
   writeTextAtomic,
 } from "../../system/mod.ts";
-import { readKernelWaitState, sampleMainThread } from "./process_state.ts";
+import { isWaitingForEvents, readKernelWaitState, sampleMainThread } from "./process_state.ts";
 import { type Instance, stopGraceMs } from "../../model/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 import type { InheritedProcess } from "./handover.ts";
@@ -84,6 +84,11 @@ export class ProcessHost {
   heartbeat(name: string, pid: number): void {
     const supervised = this.#byName.get(name);
     if (supervised?.process.pid === pid) supervised.watchdog.heartbeat();
+  }
+
+  answersPings(name: string, pid: number, ping: () => void): void {
+    const supervised = this.#byName.get(name);
+    if (supervised?.process.pid === pid) supervised.watchdog.usePings({ ping, isIdle: () => isWaitingForEvents(pid) });
   }
 
   /** Kills processes that hang or spin. They are then restarted like any other that exits. */

@@ -57,6 +57,11 @@ export function sampleMainThread(process: ComponentProcess): ThreadSample | null
   return { state, cpuMs, isPaused: state === "T" && hasPauseMarker(process) };
 }
 
+/** Returns whether the main thread sleeps in its event loop. It is false where the kernel does not tell. */
+export function isWaitingForEvents(pid: number): boolean {
+  return hostSystem.hasProcfs && /^(ep_poll|do_epoll_wait)\b/.test(tryRead(`/proc/${pid}/wchan`) ?? "");
+}
+
 /** Returns the main thread's wait channel and system call, since another process's JavaScript stack is unreadable. */
 export function readKernelWaitState(pid: number): { waitChannel: string; systemCall: string } {
   return { waitChannel: tryRead(`/proc/${pid}/wchan`) ?? "", systemCall: tryRead(`/proc/${pid}/syscall`) ?? "" };

@@ -1,10 +1,10 @@
 /**
- * Distinguishes a hung or spinning component from one that is waiting for CPU. Components send heartbeats from their
- * event loop. Elapsed time proves nothing on a busy or suspended machine, so the watchdog measures the main thread's
+ * Distinguishes a hung or spinning component from one that is waiting for CPU. A component that sleeps in its event
+ * loop is healthy, and any other is asked for a heartbeat. Elapsed time proves nothing on a busy or suspended machine, so the watchdog measures the main thread's
  * CPU time and blocked time since the last heartbeat.
  */
 
-/** The interval between a component's heartbeats, and between the supervisor's checks. */
+/** The interval between the supervisor's checks, and between the heartbeats of a component that is not pinged. */
 export const heartbeatMs = 2_000;
 /** A component is restarted after using this much CPU time without a heartbeat. */
 export const busyLoopLimitMs = 15_000;
@@ -25,6 +25,13 @@ export interface ThreadSample {
   readonly isPaused: boolean;
 }
 
+/** The means to check a component that sends heartbeats only on request. */
+export interface Pinger {
+  /** Returns whether the main thread sleeps in its event loop, without waking it. */
+  readonly isIdle: () => boolean;
+  readonly ping: () => void;
+}
+
 export type Health =
   | { readonly kind: "responsive" | "paused" }
   | { readonly kind: "unresponsive" | "stuck"; readonly reason: string };
@@ -37,6 +44,8 @@ export class Watchdog {
   #hasHeartbeat = false;
   /** False for a process of a release that sends no heartbeats. */
   #isWatched = false;
+  #pinger: Pinger | null = null;
+  #isPinged = false;
   #missedHeartbeats = 0;
   #firstCpuMs: number | null = null;
   #blockedMs = 0;
@@ -51,15 +60,33 @@ export class Watchdog {
     this.#reset();
     this.#hasHeartbeat = false;
     this.#isWatched = !isInherited;
+    this.#pinger = null;
+  }
+
+  /** Sends the first ping, which ends the component's periodic heartbeats. */
+  usePings(pinger: Pinger): void {
+    this.#pinger = pinger;
+    pinger.ping();
   }
 
   heartbeat(): void {
     this.#reset();
     this.#hasHeartbeat = this.#isWatched = true;
+    this.#isPinged = false;
   }
 
   /** Call this every {@linkcode heartbeatMs}. @param sample reads a silent process, or null if it exited */
   check(sample: () => ThreadSample | null): Health {
+    if (this.#pinger?.isIdle()) {
+      this.heartbeat();
+      this.#missedHeartbeats = 1; // The next check is a whole period away, so it may take a sample.
+      return this.#health;
+    }
+    // Pings must not pile up for a process that is stopped.
+    if (!this.#isPinged) {
+      this.#isPinged = true;
+      this.#pinger?.ping();
+    }
     const thread = this.#isWatched && this.#missedHeartbeats++ > 0 ? sample() : null;
     if (thread === null) return this.#health;
     if (thread.isPaused || thread.state === "t") {

@@ -61,3 +61,20 @@ Deno.test("Watchdog does not flag a process adopted from an earlier supervisor a
   watchdog.heartbeat();
   assertAbout(stuckAfterMs(watchdog, "S", 0), hangLimitMs);
 });
+
+Deno.test("Watchdog does not ping a process that sleeps in its event loop, and pings a hung one once", () => {
+  const watchdog = running();
+  let [pings, isIdle] = [0, true];
+  watchdog.usePings({ ping: () => pings++, isIdle: () => isIdle });
+  assert.equal(stuckAfterMs(watchdog, "S", 0), null);
+  assert.equal(pings, 1);
+  isIdle = false;
+  assert.equal(stuckAfterMs(watchdog, "S", 0), hangLimitMs);
+  assert.equal(pings, 2);
+});
+
+Deno.test("Watchdog keeps a process that is never seen idle, as long as it answers pings", () => {
+  const watchdog = running();
+  watchdog.usePings({ ping: () => watchdog.heartbeat(), isIdle: () => false });
+  assert.equal(stuckAfterMs(watchdog, "R", 1), null);
+});
