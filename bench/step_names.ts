@@ -11,7 +11,7 @@ export type ApiStep = typeof apiSteps[number];
 export const containerSteps = ["start", "unpack", "pods", "containerd"] as const;
 export type ContainerStep = typeof containerSteps[number];
 
-export const clusterSteps = ["up", "idle", "create", "fanout", "hollow"] as const;
+export const clusterSteps = ["up", "idle", "idle-upstream", "idle-all-in-one", "create", "fanout", "hollow"] as const;
 export type ClusterStep = typeof clusterSteps[number];
 
 export const costBreakdownSteps = ["write", "pod", "rest", "floor-write", "floor-pod"] as const;

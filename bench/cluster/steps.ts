@@ -23,10 +23,13 @@ interface Step {
 const clients = 32;
 /** Flags that every release accepts. */
 const controlPlaneAlone = ["--workers=0", "--hollow-nodes=1"];
+const smallestCluster = ["--all-in-one", "--control-planes=1", "--workers=1"];
 
 export const steps: Readonly<Record<ClusterStep, Step>> = {
   up: { needsSauropod: true, measure: up },
-  idle: { needsSauropod: true, measure: idle },
+  idle: idleStep("idle", []),
+  "idle-upstream": idleStep("idle-upstream", ["--timers=upstream"]),
+  "idle-all-in-one": idleStep("idle-all-in-one", smallestCluster),
   create: { needsSauropod: false, measure: create },
   fanout: { needsSauropod: false, measure: fanout },
   hollow: { needsSauropod: true, measure: hollow },
@@ -34,7 +37,7 @@ export const steps: Readonly<Record<ClusterStep, Step>> = {
 
 async function up(subject: Subject): Promise<Figures> {
   const figures: Record<string, number> = {};
-  for (const flags of [[], ["--all-in-one"], ["--all-in-one", "--control-planes=1", "--workers=1"]]) {
+  for (const flags of [[], ["--all-in-one"], smallestCluster]) {
     await using cluster = await subject.start(flags);
     figures[`${["up", ...flags].join(" ")}, s`] = cluster.upMs / 1_000;
     figures[`${["up and status", ...flags].join(" ")}, s`] = cluster.allReadyMs / 1_000;
@@ -46,15 +49,21 @@ async function up(subject: Subject): Promise<Figures> {
   return figures;
 }
 
-async function idle(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
-  await using cluster = await subject.start([]);
-  // Wait for the full garbage collection that V8 runs once, half a minute after start.
-  await sleep(sized(45_000));
-  const [before, spanMs] = [sum(cluster, cpuSeconds), sized(15_000)];
-  await sleep(spanMs);
+function idleStep(name: ClusterStep, flags: readonly string[]): Step {
   return {
-    "idle: % of a core": (sum(cluster, cpuSeconds) - before) * 1e5 / spanMs,
-    "idle: memory, MB": sum(cluster, residentBytes) / 1e6,
+    needsSauropod: true,
+    async measure(subject, sized) {
+      await using cluster = await subject.start(flags);
+      // Wait for the full garbage collection that V8 runs once, half a minute after start.
+      await sleep(sized(45_000));
+      // The span is a multiple of the components' periods of 4 and 10 s.
+      const [before, spanMs] = [sum(cluster, cpuSeconds), sized(20_000)];
+      await sleep(spanMs);
+      return {
+        [`${name}: % of a core`]: (sum(cluster, cpuSeconds) - before) * 1e5 / spanMs,
+        [`${name}: memory, MB`]: sum(cluster, residentBytes) / 1e6,
+      };
+    },
   };
 }
 
