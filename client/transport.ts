@@ -393,19 +393,22 @@ class EndpointPool {
     }
   }
 
-  /** Periodically probes endpoints with idle watches, since a frozen server keeps its connections open. */
-  #scheduleProbe(): void {
+  /**
+   * Periodically probes endpoints with idle watches, since a frozen server keeps its connections open.
+   * @param skippedMs whole periods in which no probe can be due
+   */
+  #scheduleProbe(skippedMs = 0): void {
     if (this.#probeTimer !== null || this.#closed) return;
     const periodMs = limits.watchProbePeriodMs;
     const delayMs = this.#options.alignsProbes ? alignedDelayMs(this.#deps.clock.now(), periodMs) : periodMs;
-    this.#probeTimer = this.#deps.timers.schedule(delayMs, () => {
+    this.#probeTimer = this.#deps.timers.schedule(skippedMs + delayMs, () => {
       this.#probeTimer = null;
       const now = this.#deps.clock.monotonic();
-      for (const endpoint of this.#endpoints) {
-        const isSilent = now - endpoint.lastHeard >= limits.watchProbePeriodMs;
-        if (endpoint.openWatches > 0 && isSilent && !endpoint.probing) void this.#probe(endpoint);
-      }
-      if (this.#endpoints.some((each) => each.openWatches > 0)) this.#scheduleProbe();
+      const watched = this.#endpoints.filter((each) => each.openWatches > 0);
+      const silent = watched.filter((each) => now - each.lastHeard >= periodMs && !each.probing);
+      for (const endpoint of silent) void this.#probe(endpoint);
+      // An endpoint that answers this probe will have been silent for less than a period at the next check.
+      if (watched.length > 0) this.#scheduleProbe(silent.length === watched.length ? periodMs : 0);
     });
   }
 
@@ -418,13 +421,16 @@ class EndpointPool {
     });
     try {
       const client = endpoint.unary ??= this.#client();
-      const response = await client.fetch(
-        `${endpoint.url}/livez`,
-        this.#init({ method: "GET", headers: {} }, controller.signal),
-      );
-      this.#noteInstance(endpoint, response, controller);
-      // Read the body, because canceling it would close an HTTP/1.1 connection.
-      await response.arrayBuffer();
+      // A server that answers on an existing connection has not restarted, so its instance needs no check.
+      if (!await client.ping?.(endpoint.url, controller.signal)) {
+        const response = await client.fetch(
+          `${endpoint.url}/livez`,
+          this.#init({ method: "GET", headers: {} }, controller.signal),
+        );
+        this.#noteInstance(endpoint, response, controller);
+        // Read the body, because canceling it would close an HTTP/1.1 connection.
+        await response.arrayBuffer();
+      }
       endpoint.lastHeard = this.#deps.clock.monotonic();
     } catch (error) {
       if (this.#closed) return;

@@ -16,6 +16,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
   const sent: string[] = [];
   const open = new Set<HttpClient>();
   let clients = 0;
+  const pings: { answer?: (signal: AbortSignal) => Promise<boolean> } = {};
   const metrics = createMetrics();
   const network = {
     http: {
@@ -33,6 +34,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
             });
             return await Promise.race([answer(url, init), aborted]);
           },
+          ping: async (_url, signal) => await pings.answer?.(signal) ?? false,
           webSocket: () => Promise.reject(new Error("not here")),
           close: () => open.delete(client),
         };
@@ -54,7 +56,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
       stream: true,
       ...(signal === undefined ? {} : { signal }),
     });
-  return { time, transport, metrics, sent, hosts, open, get, post, watch, clients: () => clients };
+  return { time, transport, metrics, sent, hosts, pings, open, get, post, watch, clients: () => clients };
 }
 
 const ok: Responder = () => new Response("fine");
@@ -196,6 +198,20 @@ Deno.test("createTransport() keeps an idle watch on a healthy apiserver open, an
   await settle();
   assert.equal(await next, "aborted");
   assert.equal(time.pending, 0, "no probe without a watch");
+  transport.close();
+});
+
+Deno.test("createTransport() probes an idle watch's apiserver by PING every other period, and leaves one that stops answering", async () => {
+  const silent: Responder = () => new Response(new ReadableStream({}));
+  const { watch, pings, time, transport, sent } = setUp({ a: silent, b: silent, c: silent });
+  let count = 0;
+  pings.answer = async () => ++count > 0;
+  const read = (await watch()).body?.getReader().read().then(() => "data", () => "failed");
+  await time.advance(19 * limits.watchProbePeriodMs);
+  assert.deepEqual([count, sent.length], [10, 1]);
+  pings.answer = (signal) => new Promise((_, reject) => signal.onabort = () => reject(signal.reason));
+  await time.advance(limits.silentApiServerMs);
+  assert.equal(await read, "failed");
   transport.close();
 });
 

@@ -158,6 +158,11 @@ export interface HttpClient {
     headers: Record<string, string>,
     accept: (connection: FrameConnection) => void,
   ): Promise<void>;
+  /**
+   * Sends a PING on an open HTTP/2 connection to the server of `url`, which costs both sides less than a request.
+   * Resolves with false if that proves nothing: there is no such connection, or it closes. Rejects when `signal` aborts.
+   */
+  ping?(url: string, signal: AbortSignal): Promise<boolean>;
   close(): void;
 }
 

@@ -11,7 +11,9 @@ import { nodeWire } from "./wire.ts";
  * Implements `fetch` for `https:` URLs on our own HTTP/2, without proxies, redirects or decompression. Deno's `fetch`
  * cannot disable Nagle's algorithm, so each request waits until the previous one is acknowledged (docs/adr/0052).
  */
-export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "fetch" | "openFrames" | "close"> {
+export function createHttp2Fetch(
+  tls: Partial<TlsIdentity>,
+): Pick<HttpClient, "fetch" | "openFrames" | "ping" | "close"> {
   const fetchers = new Map<string, Http2Fetcher>();
   const fetcherOf = (target: URL) =>
     fetchers.getOrInsertComputed(target.host, () => new Http2Fetcher((closing) => dial(target, tls, closing)));
@@ -28,6 +30,7 @@ export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "f
       const target = new URL(url);
       await fetcherOf(target).openFrames(requestFields("GET", target, headers), accept);
     },
+    ping: (url, signal) => fetcherOf(new URL(url)).ping(signal),
     close() {
       for (const fetcher of fetchers.values()) fetcher.close();
     },

@@ -201,7 +201,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
   // A WebSocket handshake is HTTP/1.1, and ALPN must not choose otherwise.
   const plain = new Pool(() => createClient(options, false));
   /** Loaded lazily, because most processes do not need `node:tls`. */
-  let customClient: Promise<Pick<HttpClient, "fetch" | "openFrames" | "close">> | undefined;
+  let customClient: Promise<Pick<HttpClient, "fetch" | "openFrames" | "ping" | "close">> | undefined;
   let closed = false;
   const loadCustomClient = (): NonNullable<typeof customClient> =>
     customClient ??= options.overrides === undefined
@@ -267,6 +267,12 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
         headers,
         (it) => accept(link && faults ? new FaultyConnection(it, link, faults) : it),
       );
+    },
+    async ping(url, signal) {
+      const link = linkTo(url);
+      // Injected faults apply to requests, so a PING would get past them.
+      if (link !== null && (link.out.condition !== null || link.in.condition !== null)) return false;
+      return await (await customClient)?.ping?.(url, signal) ?? false;
     },
     async upgrade(url, upgradeOptions) {
       assertOpen();

@@ -6,6 +6,8 @@ import type { Link, LinkFaults } from "./links.ts";
 export function faultyHttpClient(client: HttpClient, faults: LinkFaults): HttpClient {
   return {
     ...client,
+    // A PING would get past the faults, so the caller has to send a request.
+    ping: () => Promise.resolve(false),
     async fetch(url, init) {
       const link = faults.to(`tcp:${url.split("/", 3)[2]}`);
       if (link === null) return await client.fetch(url, init);

@@ -62,6 +62,8 @@ export class Http2Connection {
   /** Streams with data to send, served round-robin. */
   #ready: Http2Stream[] = [];
   readonly #resetByUs = new Set<number>();
+  /** The callbacks of the PINGs that await their acknowledgement, oldest first. */
+  readonly #pings: ((isAcknowledged: boolean) => void)[] = [];
   readonly #floodLimiter: TokenBucket;
   readonly #port: StreamOwner;
   #prefaceLeft: number;
@@ -130,6 +132,13 @@ export class Http2Connection {
     stream.asksForHead = fields.some(([name, value]) => name === ":method" && value === "HEAD");
     stream.sendHeaders(fields, end);
     return stream;
+  }
+
+  /** Sends a PING. Resolves with true when the peer acknowledges it, or with false if the connection closes first. */
+  ping(): Promise<boolean> {
+    if (this.#closed) return Promise.resolve(false);
+    this.#write(frameType.ping, 0, 0, new Uint8Array(8));
+    return new Promise((resolve) => this.#pings.push(resolve));
   }
 
   /** Processes bytes read from the transport. Never throws. */
@@ -414,6 +423,7 @@ export class Http2Connection {
     if (frame.streamId !== 0) throw new ConnectionError(errorCode.protocolError, "PING on a stream");
     requireLength(frame, 8);
     if ((frame.flags & flag.ack) === 0) this.#write(frameType.ping, flag.ack, 0, frame.payload);
+    else this.#pings.shift()?.(true);
   }
 
   #onGoAway(frame: Frame): void {
@@ -642,6 +652,7 @@ export class Http2Connection {
       this.#remove(stream);
       stream.onReset(errorCode.cancel, reason);
     }
+    for (const resolve of this.#pings.splice(0)) resolve(false);
     this.#options.onClose?.(error);
   }
 }

@@ -53,6 +53,13 @@ export class Http2Fetcher {
       }));
   }
 
+  /** Implements `HttpClient.ping`. */
+  async ping(signal: AbortSignal): Promise<boolean> {
+    signal.throwIfAborted();
+    const connection = this.#connections.find((each) => each.canOpen);
+    return connection !== undefined && await unlessAborted(connection.ping(), signal);
+  }
+
   /** Calls `send` with a connection that has room for a stream, and again if the server refuses the stream. */
   async #onConnection<T>(
     signal: AbortSignal | null,
@@ -87,7 +94,7 @@ export class Http2Fetcher {
   }
 }
 
-function unlessAborted(work: Promise<void>, signal: AbortSignal | null): Promise<void> {
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | null): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal?.reason);
     signal?.addEventListener("abort", abort);

@@ -84,3 +84,14 @@ Deno.test("the HTTP/2 client opens more connections beyond one connection's stre
   assert.deepEqual(servers.map(({ closed }) => closed), [true, true, true]);
   await assert.rejects(post(), { notSent: true });
 });
+
+Deno.test("the HTTP/2 client's ping is true only when an open connection acknowledges it, and makes no request", async () => {
+  const { servers, streams, fetcher, post } = served(answer);
+  const { signal } = new AbortController();
+  assert.equal(await fetcher.ping(signal), false);
+  await post();
+  assert.equal(await fetcher.ping(signal), true);
+  servers[0]?.close();
+  assert.equal(await fetcher.ping(signal), false);
+  assert.deepEqual([servers.length, streams.length], [1, 1]);
+});
