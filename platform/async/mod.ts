@@ -5,3 +5,4 @@ export { poll, type PollOptions, PollTimeoutError, pollUntil } from "./poll.ts";
 export { readUpTo } from "./read_up_to.ts";
 export { inParallel, mapLimit, Semaphore } from "./semaphore.ts";
 export { abortAfter, raceTimeout } from "./timeout.ts";
+export { type Watch, type WatchChanges, WatchedCheck } from "./watched_check.ts";

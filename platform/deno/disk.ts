@@ -12,6 +12,7 @@ import {
   type FileInfo,
   type ScratchFile,
 } from "../mod.ts";
+import { watchByInotify } from "./inotify.ts";
 import { FsyncLatencyTracker } from "./sync_times.ts";
 
 /** Writes up to this size are synchronous: a thread pool round trip costs ten times the copy to the page cache. */
@@ -381,6 +382,10 @@ async function tryLock(path: string, shared: boolean, create: boolean): Promise<
 }
 
 function watch(directory: string, changed: () => void): DiskWatch {
+  return (Deno.build.os === "linux" ? watchByInotify(directory, changed) : null) ?? watchByDeno(directory, changed);
+}
+
+function watchByDeno(directory: string, changed: () => void): DiskWatch {
   const watcher = withMappedErrorsSync(`watch ${directory}`, () => Deno.watchFs(directory, { recursive: false }));
   async function follow(): Promise<void> {
     // Ignore the events caused by reading a file.

@@ -30,7 +30,10 @@ Deno.test("Disk.watch() reports writes, renames and removals in a directory, unt
       () => Deno.writeTextFile(`${directory}/a`, "2"),
       () => Deno.rename(`${directory}/a`, `${directory}/b`),
       () => Deno.remove(`${directory}/b`),
+      ...Deno.build.os === "linux" ? [() => Deno.symlink("/", `${directory}/outside`)] : [],
     ];
+    // Closing a second watch of the same directory must leave the first in effect.
+    disk.watch?.(directory, () => {}).close();
     for (const work of works) {
       told = Promise.withResolvers();
       await work();

@@ -5,6 +5,7 @@ import { createMetrics } from "../metrics.ts";
 import type { OpenDatabase } from "../database.ts";
 import type { DialHttp2 } from "../grpc/mod.ts";
 import type { NetfilterSocket } from "../netfilter.ts";
+import type { NetlinkMonitor, NetlinkTopic } from "../netlink_monitor.ts";
 import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, TlsStreams, UpgradeHttps } from "../mod.ts";
 import { createClock, createTimers } from "./clock.ts";
 import { createDatagrams } from "./datagrams.ts";
@@ -163,6 +164,11 @@ export async function loadCiphers(): Promise<Ciphers> {
 /** Lazily loads the netfilter bindings and opens a socket, for pod networking. */
 export async function openNetfilter(): Promise<NetfilterSocket> {
   return (await import("./netfilter.ts")).openNetfilter();
+}
+
+/** Lazily loads the netlink bindings and subscribes to the kernel's notifications. */
+export async function openNetlinkMonitor(topic: NetlinkTopic): Promise<NetlinkMonitor> {
+  return (await import("./netlink_monitor.ts")).openNetlinkMonitor(topic);
 }
 
 /** Lazily loads the TLS server that selects certificates by SNI. */
