@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../base/aligned_delay.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { Node, Pod, Service, Taint } from "../api/gen/types.ts";
 import { isMirrorPod } from "../api/pods.ts";
@@ -401,9 +402,9 @@ class Kubelet {
   /** Runs `work` periodically until the kubelet stops. Runs never overlap. */
   #every(periodMs: number, work: () => Promise<void>): void {
     let timer: Timer | null = null;
-    const { timers, log } = this.#deps;
+    const { clock, timers, log } = this.#deps;
     const next = () => {
-      timer = timers.schedule(periodMs, () => {
+      timer = timers.schedule(alignedDelayMs(clock.now(), periodMs), () => {
         void work().catch((error) => log.warn("periodic task failed, will retry", { error: String(error) })).finally(
           () => {
             if (!this.#stopped) next();

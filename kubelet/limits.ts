@@ -9,9 +9,10 @@ export const maxRawOutputBytes = 8 * 1024 * 1024;
 export const maxLogLineBytes = 16 * 1024;
 /** The chunk size for reading raw output and logs. */
 export const logChunkBytes = 256 * 1024;
-/** The polling intervals for a container's output, while it is writing and while it is idle. */
+/** The polling intervals for a container's output: while it is writing, while it is idle, and while it is watched. */
 export const logPollBusyMs = 100;
 export const logPollQuietMs = 1000;
+export const logPollWatchedMs = 10_000;
 /** The polling interval when a client follows a log. */
 export const logFollowMs = 100;
 /** How long a container's removal waits for log followers to reach the end. */
@@ -136,7 +137,7 @@ export const syncBackoff = { initialMs: 200, maxMs: 30_000 } as const;
 export const minStallMs = 1_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
-/** The interval at which CSI driver sockets are discovered. */
+/** The longest delay until a CSI driver's socket is discovered, and the interval between attempts to register it. */
 export const pluginPollMs = 1_000;
 /** The polling delays while a volume is attached or a pod certificate signed. After the last, the next sync retries. */
 export const pendingPollDelaysMs = [50, 100, 200, 400, 800, 1_600] as const;

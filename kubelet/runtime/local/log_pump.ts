@@ -1,7 +1,7 @@
 import { alignedDelayMs } from "../../../base/aligned_delay.ts";
 import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
-import type { DiskFile, Platform, Timer } from "../../../platform/mod.ts";
+import type { DiskFile, DiskWatch, Platform, Timer } from "../../../platform/mod.ts";
 import { formatLog, type LogStream } from "../../core/cri_log.ts";
 import * as limits from "../../limits.ts";
 import { readIfPresent, readLogChunk } from "../../files.ts";
@@ -20,9 +20,9 @@ const lineFeed = 10;
 
 /**
  * Copies a container's output into its CRI log. Containers write to plain files, because a pipe would break when the
- * kubelet exits. The files are polled: often while active, less often when idle, and immediately when the log is read.
- * Lines are timestamped when they are copied. The read offsets are persisted, so a restarted kubelet resumes; after a
- * crash, the last batch may be duplicated.
+ * kubelet exits. The files are polled while active and when the log is read, and watched while idle. Lines are
+ * timestamped when they are copied. The read offsets are persisted, so a restarted kubelet resumes; after a crash, the
+ * last batch may be duplicated.
  */
 export class LogPump {
   readonly #directory: string;
@@ -37,6 +37,8 @@ export class LogPump {
   #generation = 0;
   #state: DiskFile | null = null;
   #timer: Timer | null = null;
+  #watch: DiskWatch | null = null;
+  #canWatch = true;
   readonly #mutex = new Mutex();
   #closed = false;
   #pollIntervalMs: number = limits.logPollBusyMs;
@@ -145,8 +147,12 @@ export class LogPump {
     if (this.#closed) return;
     const { clock, timers } = this.#deps;
     const isQuiet = this.#pollIntervalMs === limits.logPollQuietMs;
+    // A new watch does not report what was written since the last poll, so one more poll follows it.
+    const periodMs = isQuiet && this.#watch !== null ? limits.logPollWatchedMs : this.#pollIntervalMs;
+    if (isQuiet && this.#canWatch) this.#watchOutput();
+    this.#timer?.cancel();
     this.#timer = timers.schedule(
-      isQuiet ? alignedDelayMs(clock.now(), this.#pollIntervalMs) : this.#pollIntervalMs,
+      isQuiet ? alignedDelayMs(clock.now(), periodMs) : periodMs,
       () => {
         this.flush().catch((error) => {
           // The disk is probably full. The output stays in its raw file, and the next poll retries.
@@ -157,6 +163,24 @@ export class LogPump {
         }).finally(() => this.#schedule());
       },
     );
+  }
+
+  /** Resumes polling at the next write. The watch then ends, because it would report every further write. */
+  #watchOutput(): void {
+    try {
+      this.#watch ??= this.#deps.disk.watch?.(this.#directory, () => {
+        this.#unwatch();
+        this.#pollIntervalMs = limits.logPollBusyMs;
+        this.#schedule();
+      }) ?? null;
+    } catch {
+      this.#canWatch = false;
+    }
+  }
+
+  #unwatch(): void {
+    this.#watch?.close();
+    this.#watch = null;
   }
 
   async #poll(final: boolean): Promise<void> {
@@ -227,6 +251,7 @@ export class LogPump {
     if (this.#closed) return;
     this.#closed = true;
     this.#timer?.cancel();
+    this.#unwatch();
     for (const stream of streams) this.#raw[stream]?.close();
     this.#log?.close();
     this.#state?.close();

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { fromUtf8 } from "../../../base/bytes.ts";
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
 import { parseLogLine } from "../../core/cri_log.ts";
-import { maxLogFileBytes, maxRawOutputBytes } from "../../limits.ts";
+import { logPollBusyMs, logPollWatchedMs, maxLogFileBytes, maxRawOutputBytes } from "../../limits.ts";
 import { LogPump } from "./log_pump.ts";
 
 const { timers, ...rest } = createDenoPlatform({ component: "test", logLevel: "error" });
@@ -100,3 +101,34 @@ Deno.test("LogPump pauses the container to truncate its oversized output file, a
     assert.equal(lines, Math.ceil(maxRawOutputBytes / line.length) + 1 + 4000);
     await pump.stop();
   }));
+
+Deno.test("LogPump sleeps while its container is silent, and copies the next line when the watch reports it", async () => {
+  const world = createWorld({ seed: 1 });
+  const { platform } = world.host("node");
+  const { disk, timers } = platform;
+  const watchers = new Set<() => void>();
+  let polls = 0;
+  const pump = new LogPump({ directory: "/c", interactive: false }, { pause: assert.fail, resume: assert.fail }, {
+    ...platform,
+    disk: Object.assign(disk, {
+      watch: (_: string, changed: () => void) => (watchers.add(changed), { close: () => watchers.delete(changed) }),
+    }),
+    timers: { ...timers, schedule: (delayMs, poll) => timers.schedule(delayMs, () => (polls++, poll())) },
+  });
+  async function story(): Promise<void> {
+    await disk.mkdir("/c");
+    await pump.open();
+    await timers.sleep(5_000);
+    polls = 0;
+    await timers.sleep(6 * logPollWatchedMs);
+    assert.equal(polls, 6);
+    await (await disk.open("/c/stdout", {})).writeAt(0, utf8("line\n"));
+    for (const changed of watchers) changed();
+    await timers.sleep(2 * logPollBusyMs);
+    assert.deepEqual([await textOf(pump), watchers.size], ["line\n", 0]);
+    await timers.sleep(5_000);
+    await pump.stop();
+    assert.equal(watchers.size, 0);
+  }
+  await world.complete(story(), 120_000);
+});

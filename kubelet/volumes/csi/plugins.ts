@@ -1,4 +1,4 @@
-import { alignedDelayMs } from "../../../base/aligned_delay.ts";
+import { WatchedCheck } from "../../../platform/async/mod.ts";
 import {
   type Csi,
   type CsiConnection,
@@ -7,7 +7,7 @@ import {
   hasGrpcCode,
   nodeCapability,
 } from "../../../platform/csi/mod.ts";
-import type { Platform, Timer } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { defaultKubeletRoot, driverDirectories, hostPathOf } from "../../core/csi_paths.ts";
 import { listIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
@@ -46,7 +46,7 @@ export class PluginRegistry {
   readonly #root: string;
   readonly #deps: PluginRegistryDeps;
   readonly #sockets = new Map<string, Socket>();
-  #timer: Timer | undefined;
+  #checks: WatchedCheck | undefined;
   #isAnnounced = false;
   #stopped = false;
 
@@ -59,12 +59,17 @@ export class PluginRegistry {
   async start(): Promise<void> {
     const { disk } = this.#deps;
     for (const name of driverDirectories) await disk.mkdir(`${this.#root}/${name}`);
-    void this.#poll();
+    if (this.#stopped) return;
+    this.#checks = new WatchedCheck({
+      periodMs: limits.pluginPollMs,
+      watch: (changed) => disk.watch?.(`${this.#root}/plugins_registry`, changed),
+      check: () => this.#check(),
+    }, this.#deps);
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#timer?.cancel();
+    this.#checks?.stop();
     for (const socket of this.#sockets.values()) closeConnections(socket);
   }
 
@@ -82,14 +87,15 @@ export class PluginRegistry {
     return [...new Map(plugins.map((plugin) => [plugin.name, plugin])).values()];
   }
 
-  /** Scans for sockets periodically, because Deno's watcher misses new symlinks that point outside the directory. */
-  async #poll(): Promise<void> {
-    const { clock, log, timers } = this.#deps;
-    await this.#scan().catch((error) => {
-      if (!this.#stopped) log.warn("failed to register CSI drivers, will retry", { error: String(error) });
-    });
-    if (this.#stopped) return;
-    this.#timer = timers.schedule(alignedDelayMs(clock.now(), limits.pluginPollMs), () => void this.#poll());
+  /** Scans for sockets. @return whether a registration has to be retried */
+  async #check(): Promise<boolean> {
+    try {
+      await this.#scan();
+      return this.#sockets.values().some(({ isCurrent }) => !isCurrent);
+    } catch (error) {
+      if (!this.#stopped) this.#deps.log.warn("failed to register CSI drivers, will retry", { error: String(error) });
+      return true;
+    }
   }
 
   async #scan(): Promise<void> {
@@ -125,7 +131,9 @@ export class PluginRegistry {
   #connect(path: string, socket: Socket): Csi {
     if (this.#stopped) throw new Error("the kubelet is stopping");
     const connection = this.#deps.connect(path, () => {
-      if (socket.connections.includes(connection)) socket.isCurrent = false;
+      if (!socket.connections.includes(connection)) return;
+      socket.isCurrent = false;
+      this.#checks?.wake();
     });
     socket.connections.push(connection);
     return connection;

@@ -17,8 +17,11 @@ Deno.test("CSI plugin registration reports why a driver is rejected, and tracks 
   };
   const seen = { status: "", warnings: [] as string[], announced: [] as string[], dialled: new Set<string>() };
   let [info, nodeId, lose] = [good, "first", () => {}];
+  let changed = () => {};
   const plugins = new PluginRegistry("/k", {
     ...platform,
+    // With a watch, each step below depends on an event or a retry: the next unprompted scan would come too late.
+    disk: Object.assign(platform.disk, { watch: (_: string, it: () => void) => (changed = it, { close() {} }) }),
     warn: (_, message) => seen.warnings.push(message),
     announce: async (all) => void (seen.announced = all.map((each) => each.nodeId)),
     connect(path, onLost) {
@@ -43,6 +46,7 @@ Deno.test("CSI plugin registration reports why a driver is rejected, and tracks 
     await plugins.start();
     await after({});
     await platform.disk.link("/elsewhere", socket);
+    changed();
     assert.match(await after({ type: "DRAPlugin" }), /no handler registered for plugin type: DRAPlugin/);
     assert.match(await after({ supported_versions: ["0.3.0"] }), /is CSI 1.x/);
     assert.match(await after({ name: "../up" }), /is not a driver's name/);
@@ -58,6 +62,7 @@ Deno.test("CSI plugin registration reports why a driver is rejected, and tracks 
     await after({});
     assert.deepEqual(seen.announced, ["second"]);
     await platform.disk.remove(socket);
+    changed();
     await after({});
     assert.deepEqual(seen.announced, []);
     assert.throws(() => plugins.named("d.io"), /not found in the list of registered CSI drivers/);
