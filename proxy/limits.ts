@@ -37,9 +37,10 @@ export const dnsPort = 53;
 export const maxDeniedBytes = 512;
 /** Changes to policies, pods and namespaces within this window are batched into one rule update. */
 export const policyCoalesceMs = 10;
-/** The interval between checks that the nftables tables still have a writer and their rules. */
+/** The longest delay until the loss of the nftables tables or of their writer is noticed. */
 export const kernelCheckMs = 500;
 export const kernelRetryMs = 5_000;
+/** The longest delay until a change of the machine's nodes or of the control plane's ports is noticed. */
 export const machineCheckMs = 1_000;
 /** The number of empty maps to keep, at one lookup each, since a rolling update alternates between a few sizes. */
 export const maxUnusedMaps = 8;

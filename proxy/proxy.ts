@@ -1,10 +1,10 @@
-import { alignedDelayMs } from "../base/aligned_delay.ts";
 import type { Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { pods } from "../api/resources.ts";
 import { toError } from "../base/errors.ts";
 import { createInformer, type RestClient } from "../client/mod.ts";
 import type { Informer } from "../client/types.ts";
+import { type WatchChanges, WatchedCheck } from "../platform/async/mod.ts";
 import type { Component, Platform, Timer } from "../platform/mod.ts";
 import type { NetfilterSocket } from "../platform/netfilter.ts";
 import { cidrMatcher } from "./core/addresses.ts";
@@ -19,7 +19,7 @@ import { routeSplitter } from "./core/targets.ts";
 import { DatagramDataplane } from "./dataplane/datagrams.ts";
 import { UserspaceDataplane } from "./dataplane/userspace.ts";
 import { HealthCheckServer } from "./health_ports.ts";
-import type { NftablesWriter } from "./kernel/writer.ts";
+import type { NftablesWriter, WriterEvents } from "./kernel/writer.ts";
 import * as limits from "./limits.ts";
 import { type ProxyMetrics, proxyMetrics } from "./metrics.ts";
 import { PolicyView } from "./policy_view.ts";
@@ -35,7 +35,7 @@ export interface ProxyConfig {
   readonly network?: NodeNetwork;
   /** The range of simulated pod addresses, to which no traffic is ever sent. */
   readonly simulatedCidr?: string;
-  /** Returns the control plane ports to serve. It is polled every second, and reuses its array until they change. */
+  /** Returns the control plane ports to serve. It reuses its array until they change. */
   readonly forwards?: () => readonly ControlPlaneForward[];
   readonly timers: { readonly coalesceMs?: number };
 }
@@ -48,6 +48,8 @@ export type ProxyDeps =
     readonly podClient?: RestClient;
     /** If absent, NetworkPolicies are not enforced and all connections are proxied in userspace. */
     readonly kernel?: KernelOptions;
+    /** Reports that the result of `forwards` or `readMachine` may have changed. If absent, they are polled. */
+    readonly watchMachine?: WatchChanges;
   };
 
 export interface KernelOptions {
@@ -55,6 +57,8 @@ export interface KernelOptions {
   readonly ranges: PodRanges;
   readonly open: () => Promise<NetfilterSocket>;
   readonly readMachine: () => Promise<Machine>;
+  /** If absent, the tables and the writer's role are polled. */
+  readonly events?: WriterEvents;
   /** Reports a problem to the user. An empty string clears it. */
   readonly report: (problem: string) => void;
 }
@@ -105,8 +109,7 @@ class ServiceProxy {
   #writer: NftablesWriter | null = null;
   #faults: ProxyFaults = { yieldsToOthers: false, isCut: () => false };
   #syncTimer: Timer | null = null;
-  #machineTimer: Timer | null = null;
-  #forwardsTimer: Timer | null = null;
+  #machineChecks: WatchedCheck | null = null;
   #state: "starting" | "idle" | "queued" | "stopped" = "starting";
 
   constructor(config: ProxyConfig, deps: ProxyDeps) {
@@ -152,7 +155,7 @@ class ServiceProxy {
     const policies = this.#policies?.start((problem) => this.#deps.kernel?.report(problem));
     // Wait for all inputs before the first sync, since a partial table would drop or wrongly allow connections.
     await Promise.all([this.#services.start(), policies, this.#ownPods?.synced, this.#openKernel()]);
-    this.#watchForwards();
+    this.#watchMachine();
     await this.#sync();
   }
 
@@ -160,8 +163,7 @@ class ServiceProxy {
     if (this.#state === "stopped") return;
     this.#state = "stopped";
     this.#syncTimer?.cancel();
-    this.#machineTimer?.cancel();
-    this.#forwardsTimer?.cancel();
+    this.#machineChecks?.stop();
     const parts = [this.#services, this.#policies, this.#ownPods, this.#writer, this.#healthPorts, ...this.#dataplanes];
     await Promise.all(parts.map((each) => each?.stop()));
   }
@@ -184,37 +186,41 @@ class ServiceProxy {
     const { NftablesWriter } = await import("./kernel/writer.ts");
     this.#machine = await kernel.readMachine();
     const open = () => kernel.open().catch((error) => toError(error));
-    const deps = { ...this.#deps, socket: await open(), open, report: kernel.report };
+    const deps = { ...this.#deps, socket: await open(), open, report: kernel.report, events: kernel.events };
     this.#writer = new NftablesWriter(kernel.ranges, { hasServices: kernel.mode === "nft" }, deps);
     await this.#writer.setYielding(this.#faults.yieldsToOthers);
-    if (this.#state === "stopped") this.#writer.stop();
-    this.#watchMachine(kernel);
+    if (this.#state === "stopped") await this.#writer.stop();
   }
 
-  #watchMachine(kernel: KernelOptions): void {
-    if (this.#state === "stopped") return;
-    const { clock, timers } = this.#deps;
-    this.#machineTimer = timers.schedule(alignedDelayMs(clock.now(), limits.machineCheckMs), () => {
-      kernel.readMachine().then((machine) => {
-        if (JSON.stringify(machine) === JSON.stringify(this.#machine)) return;
-        this.#machine = machine;
-        this.#changed();
-      }, (error) => this.#deps.log.warn("failed to list the host's nodes", { error: String(error) }))
-        .finally(() => this.#watchMachine(kernel));
-    });
+  #watchMachine(): void {
+    const { kernel, watchMachine, log } = this.#deps;
+    if (this.#state === "stopped" || (kernel === undefined && this.#config.forwards === undefined)) return;
+    this.#readForwards();
+    this.#machineChecks = new WatchedCheck({
+      periodMs: limits.machineCheckMs,
+      watch: watchMachine,
+      check: () =>
+        this.#readMachine().then(() => false, (error) => {
+          log.warn("failed to list the host's nodes", { error: String(error) });
+          return true;
+        }),
+    }, this.#deps);
   }
 
-  #watchForwards(): void {
+  async #readMachine(): Promise<void> {
+    this.#readForwards();
+    const machine = await this.#deps.kernel?.readMachine();
+    if (machine === undefined || JSON.stringify(machine) === JSON.stringify(this.#machine)) return;
+    this.#machine = machine;
+    this.#changed();
+  }
+
+  #readForwards(): void {
     const forwards = this.#config.forwards?.();
-    if (forwards === undefined || this.#state === "stopped") return;
-    if (forwards !== this.#forwards) {
-      this.#forwards = forwards;
-      this.#stale.carried = true;
-      this.#changed();
-    }
-    const { clock, timers } = this.#deps;
-    const delayMs = alignedDelayMs(clock.now(), limits.machineCheckMs);
-    this.#forwardsTimer = timers.schedule(delayMs, () => this.#watchForwards());
+    if (forwards === undefined || forwards === this.#forwards) return;
+    this.#forwards = forwards;
+    this.#stale.carried = true;
+    this.#changed();
   }
 
   #changed(): void {

@@ -53,6 +53,8 @@ export const clusterPaths = {
   /** The components that must be replaced for a changed spec to take effect; absent once they are. */
   staleComponents: "run/stale-components.json",
   control: "run/control.sock",
+  /** The socket of the proxy that writes the nftables tables. */
+  proxyWriter: "run/proxy-writer.sock",
   /** The working directory for changes to the whole cluster's network. */
   network: "run/network",
   /** The files of the firewall probe, and the record of a change to firewalld. */

@@ -1,6 +1,8 @@
-import { openNetfilter } from "../../platform/deno/mod.ts";
+import type { Watch } from "../../platform/async/mod.ts";
+import { openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { cidrMatcher, type KernelOptions, type Proxy, startProxy } from "../../proxy/mod.ts";
+import { clusterPaths } from "../directory/home.ts";
 import { hasCniNetwork } from "../model/runtimes.ts";
 import { podRangesOf, readMachineNetwork } from "../host/network/pod_network.ts";
 import { controlPlanePorts } from "../model/system_pods.ts";
@@ -29,11 +31,26 @@ export async function proxy(entry: EntryContext, networkSetUp = setUpWorkerNetwo
     nodeOf: (address: string) => isServed(address) ? null : nodeOfPod(spec, address),
     listenPort: (address: string, port: number) => isServed(address) ? listenPort(port) : null,
   };
-  const more = { podClient: deps.client, ...await kernelOf(entry) };
+  const more = {
+    podClient: deps.client,
+    watchMachine: (changed: () => void) => watchMachine(entry, changed),
+    ...await kernelOf(entry),
+  };
   const portsBySpec = new WeakMap<EntryContext["spec"], ReturnType<typeof controlPlanePorts>>();
   const forwards = () => portsBySpec.getOrInsertComputed(entry.currentSpec(), controlPlanePorts);
   const started = startProxy({ ...config, network: node, forwards }, { ...deps, ...more });
   return await withMetrics(entry, followingFaults(entry, started));
+}
+
+/** Watches the directories of the spec and of the files that list other machines and linked clusters. */
+function watchMachine({ dataDirectory, platform: { disk } }: EntryContext, changed: () => void): Watch | undefined {
+  if (disk.watch === undefined) return undefined;
+  using watches = new DisposableStack();
+  for (const directory of [dataDirectory, `${dataDirectory}/${clusterPaths.run}`]) {
+    watches.adopt(disk.watch(directory, changed), (watch) => watch.close());
+  }
+  const opened = watches.move();
+  return { close: () => opened.dispose() };
 }
 
 function followingFaults({ faults, instance, currentSpec }: EntryContext, proxy: Proxy): Component {
@@ -50,6 +67,10 @@ async function kernelOf({ spec, currentSpec, reportRole }: EntryContext): Promis
       ranges: await podRangesOf(spec),
       open: openNetfilter,
       readMachine: () => readMachineNetwork(currentSpec()),
+      events: {
+        watchTables: async (changed) => (await openNetlinkMonitor("nftables")).watch(changed),
+        address: `unix:${clusterPaths.proxyWriter}`,
+      },
       report: (problem) => reportRole("", problem),
     },
   };

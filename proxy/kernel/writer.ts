@@ -1,6 +1,6 @@
-import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { errorMessage } from "../../base/errors.ts";
-import type { Gauge, Platform, Timer } from "../../platform/mod.ts";
+import { type WatchChanges, WatchedCheck } from "../../platform/async/mod.ts";
+import type { Gauge, Platform } from "../../platform/mod.ts";
 import type { NetfilterSocket } from "../../platform/netfilter.ts";
 import { parseCidrRange } from "../core/addresses.ts";
 import type { Policies } from "../core/policies.ts";
@@ -9,8 +9,18 @@ import * as limits from "../limits.ts";
 import type { Machine, PodRanges } from "../types.ts";
 import { PolicyTable } from "./policy_table.ts";
 import { ServiceTable } from "./service_table.ts";
+import { WriterSocket } from "./writer_socket.ts";
 
-export type WriterDeps = Pick<Platform, "clock" | "timers" | "log" | "metrics"> & {
+/** The sources of events that spare the writer and its standbys from polling. */
+export interface WriterEvents {
+  /** Reports changes of the machine's nftables. */
+  readonly watchTables: WatchChanges;
+  /** The address of the writer's socket, which is the same for all proxies of the machine. */
+  readonly address: string;
+}
+
+export type WriterDeps = Pick<Platform, "clock" | "timers" | "network" | "log" | "metrics"> & {
+  readonly events?: WriterEvents | undefined;
   /** The netfilter socket, which the writer closes when it stops, or the error from opening it. */
   readonly socket: NetfilterSocket | Error;
   /** Opens the socket that replaces it when the writer gives up its role. */
@@ -38,13 +48,17 @@ export class NftablesWriter {
   #isElected = false;
   #isYielding = false;
   #isStopped = false;
-  #timer: Timer | null = null;
+  #checks: WatchedCheck | null = null;
+  readonly #writerSocket: WriterSocket | null;
 
   constructor(ranges: PodRanges, { hasServices }: { readonly hasServices: boolean }, deps: WriterDeps) {
     this.#ranges = ranges;
     this.#hasServices = hasServices;
     this.#deps = deps;
     this.#socket = deps.socket;
+    this.#writerSocket = deps.events === undefined
+      ? null
+      : new WriterSocket(deps.events.address, deps.network.frames, () => this.#checks?.wake());
     this.#writes = deps.metrics.gauge(
       "sauropod_proxy_kernel_writer",
       "1 for the proxy that writes its machine's tables.",
@@ -62,8 +76,6 @@ export class NftablesWriter {
     if (machine !== this.#desired?.machine) this.#services.table = this.#policies.table = null;
     const hasNewPolicies = policies !== this.#desired?.policies;
     this.#desired = { machine, policies };
-    const { clock, timers } = this.#deps;
-    this.#timer ??= timers.schedule(alignedDelayMs(clock.now(), limits.kernelCheckMs), () => this.#check());
     if (this.#elect()) {
       if (hasNewPolicies || this.#policies.table === null) {
         this.#try(this.#policies, policies !== null, (socket) => {
@@ -78,11 +90,14 @@ export class NftablesWriter {
       }
     }
     this.#changed.clear();
+    if (this.#checks === null) this.#restartChecks();
+    else if (this.#hasFailed()) this.#checks.wake();
   }
 
   /** Leaves the role to the other proxies, or competes for it again. */
   async setYielding(isYielding: boolean): Promise<void> {
     this.#isYielding = isYielding;
+    this.#checks?.wake();
     if (!isYielding || !this.#isElected) return;
     // Only closing the socket releases its claim.
     const socket = await this.#deps.open();
@@ -92,27 +107,50 @@ export class NftablesWriter {
     this.#isElected = false;
     this.#services.table = this.#policies.table = null;
     this.#writes.set(0);
+    this.#restartChecks();
+    await this.#writerSocket?.resign();
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#timer?.cancel();
+    this.#checks?.stop();
     if (!(this.#socket instanceof Error)) this.#socket.close();
+    await this.#writerSocket?.close();
   }
 
   #elect(): boolean {
     const socket = this.#socket;
     if (this.#isYielding) return false;
     if (socket instanceof Error) return true; // so that the write reports the error
+    if (this.#isElected) return true;
     // The netlink port ID is the cluster CIDR's first address. Automatic port IDs are small PIDs, so they cannot clash.
-    this.#isElected ||= socket.claim(parseCidrRange(this.#ranges.clusterCidr)?.first ?? 0);
+    this.#isElected = socket.claim(parseCidrRange(this.#ranges.clusterCidr)?.first ?? 0);
     this.#writes.set(Number(this.#isElected));
+    if (this.#isElected) this.#restartChecks();
     return this.#isElected;
   }
 
-  /** Rewrites tables that have vanished. Reloading a firewall can flush them without any notification. */
-  #check(): void {
-    this.#timer = null;
+  /** Starts the checks for the current role. Only the writer watches the tables; the others wait for its end. */
+  #restartChecks(): void {
+    this.#checks?.stop();
+    if (this.#isStopped) return;
+    this.#checks = new WatchedCheck({
+      periodMs: limits.kernelCheckMs,
+      watch: this.#isElected ? this.#deps.events?.watchTables : () => ({ close() {} }),
+      check: () => this.#check(),
+    }, this.#deps);
+  }
+
+  #hasFailed(): boolean {
+    const nowMs = this.#deps.clock.monotonic();
+    return this.#services.retryAt > nowMs || this.#policies.retryAt > nowMs;
+  }
+
+  /**
+   * Takes a vacant role, and rewrites tables that have vanished, as they do when a firewall is reloaded.
+   * @return whether the next check cannot wait for an event
+   */
+  async #check(): Promise<boolean> {
     for (const state of [this.#policies, this.#services]) {
       if (state.table === null) continue;
       this.#try(state, true, () => {
@@ -120,6 +158,9 @@ export class NftablesWriter {
       });
     }
     if (this.#desired !== null) this.write(this.#desired.machine, this.#desired.policies);
+    if (this.#isElected) this.#writerSocket?.lead();
+    else if (!this.#isYielding && !await this.#writerSocket?.follow()) return true;
+    return false;
   }
 
   /** Runs `act` and reports failures. @param isNeeded false suppresses the report, if the table is not needed */

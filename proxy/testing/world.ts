@@ -4,7 +4,7 @@ import type { Endpoint, ServiceSpec } from "../../api/gen/types.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { openLauncher, sandboxSpec } from "../../containers/launch/testing.ts";
 import { createClusterNetwork, createPodNetwork } from "../../containers/network/mod.ts";
-import { createDenoPlatform, createMetrics, openNetfilter } from "../../platform/deno/mod.ts";
+import { createDenoPlatform, createMetrics, openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { cidrMatcher, type KernelOptions, startProxy } from "../mod.ts";
 import type { LocalNode, PodRanges } from "../types.ts";
@@ -76,9 +76,13 @@ export class World {
     const deps = { ...platform, metrics: createMetrics(), client: this.objects.client };
     const readMachine = async () => ({ nodes, others: [] });
     const report = (problem: string) => void this.problems.push(problem);
+    const events = {
+      watchTables: async (changed: () => void) => (await openNetlinkMonitor("nftables")).watch(changed),
+      address: `unix:${this.#directory}/writer.sock`,
+    };
     const proxy = mode === "loopback"
       ? startProxy(config, deps)
-      : startProxy({ ...config, network }, { ...deps, kernel: { mode, ranges, open, readMachine, report } });
+      : startProxy({ ...config, network }, { ...deps, kernel: { mode, ranges, open, readMachine, events, report } });
     this.#disposables.defer(() => proxy.stop());
     await proxy.ready;
     return proxy;
