@@ -10,6 +10,9 @@ import { equalBytes } from "../../base/bytes.ts";
 import { type LaunchState, readState } from "./state.ts";
 import { LaunchError } from "./types.ts";
 
+/** The file name of the boot program, and so the name of its processes. */
+export const bootProgramName = "boot";
+
 export type SyscallRunnerPlatform = Pick<Platform, "disk" | "processes" | "timers">;
 
 export interface RunOptions {
@@ -109,7 +112,7 @@ export class SyscallListRunner {
   /** An identical boot program is kept. Another is replaced atomically, so running processes keep the old one. */
   async #writeProgram(): Promise<string> {
     const { disk } = this.#platform;
-    const path = `${this.#directory}/boot`;
+    const path = `${this.#directory}/${bootProgramName}`;
     await disk.mkdir(this.#directory);
     await disk.remove(`${this.#directory}/runs`, { recursive: true });
     const program = bootProgram(this.#processor);

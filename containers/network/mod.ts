@@ -1,4 +1,5 @@
 export { type Ipv4Cidr, overlaps, parseRange } from "./addresses.ts";
+export { type NetworkChanges, recordNetworkChanges } from "./changes.ts";
 export * from "./cni/mod.ts";
 export {
   type ClusterNetwork,
