@@ -5,6 +5,7 @@
  */
 
 import type { Network } from "./network.ts";
+import type { PauseReporter } from "./pauses.ts";
 import type { Clock, Timers } from "./time.ts";
 
 export * from "./network.ts";
@@ -248,6 +249,8 @@ export interface Platform {
   readonly processes: Processes;
   readonly log: Log;
   readonly metrics: Metrics;
+  /** It is present only while a benchmark records the pauses of the process. */
+  readonly reportPause?: PauseReporter;
 }
 
 export interface Component {

@@ -54,7 +54,7 @@ export interface Consensus {
   readonly membership?: Membership;
 }
 
-export interface FrontDeps extends Pick<Platform, "clock" | "timers" | "random"> {
+export interface FrontDeps extends Pick<Platform, "clock" | "timers" | "random" | "reportPause"> {
   readonly tracer?: Tracer;
 }
 
@@ -494,7 +494,11 @@ export class StoreFront implements Store {
   #armFree(): void {
     this.#freeTimer ??= this.#deps.timers.schedule(storeLimits.compactionStepMs, () => {
       this.#freeTimer = null;
+      const { clock, reportPause } = this.#deps;
+      const startedAt = clock.monotonic();
       if (this.#mvcc.compactStep(storeLimits.compactionStepEntries)) this.#armFree();
+      // A step is too short to be a pause, so the wait before it counts too, and the steps of a compaction add up to one.
+      reportPause?.("compaction", storeLimits.compactionStepMs + clock.monotonic() - startedAt);
     });
   }
 

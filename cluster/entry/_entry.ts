@@ -20,6 +20,7 @@ import { lockCurrentBundle } from "../directory/own_bundle.ts";
 import { parseSpec, readOwnSpec } from "../directory/spec_file.ts";
 import { timersOf } from "../model/timers.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
+import { withPauseFile } from "./_pauses.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { hostSystem } from "../system/host.ts";
 import { components } from "../model/components.ts";
@@ -51,7 +52,7 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
     nameOf: createListenerLookup(spec),
     isDiskDirect: definition.isDiskDirect === true,
   });
-  const { platform } = faultPlatform;
+  const platform = await withPauseFile(name, faultPlatform.platform);
   registerProcessMetrics(platform.metrics, spec);
   startRepeatCountFlusher(platform);
   startIdleGc(platform.timers);

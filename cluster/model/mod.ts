@@ -51,6 +51,7 @@ export {
   storeMetricsPort,
 } from "./components.ts";
 export { type ConfigurationRecord, decodeRecord, emptyRecord, encodeRecord } from "./configuration_record.ts";
+export { pauseFileOf, pauseFlushMs, pausesEnvVar } from "./pause_files.ts";
 export { cliEngineFlags, engineFlags } from "./engine_flags.ts";
 export {
   controllersOfMode,

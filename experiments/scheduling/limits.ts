@@ -20,6 +20,10 @@ export const nodeSettleMs = 500;
 /** The warm-up schedules batches until two in a row are not this much cheaper than the cheapest before. */
 export const warmUp = { batchPods: 500, gain: 0.05, maxPods: 6_000, maxMs: 25_000 };
 
+/** A pod is slow if it takes this many times the median. A pause explains it by covering this share of the excess. */
+export const slowFactor = 3;
+export const explainedShare = 1 / 3;
+
 /** The timeline has a row for each instant with a change, and is thinned evenly to stay below this many. */
 export const maxTimelineRows = 100_000;
 export const plotPoints = 400;

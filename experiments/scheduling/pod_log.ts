@@ -2,7 +2,7 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { type Demand, demandOf } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
-import type { LiveFigures, Stage } from "./report/types.ts";
+import type { LiveFigures, SlowPod, Stage } from "./report/types.ts";
 import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 
 export interface RunRecording {
@@ -33,6 +33,8 @@ export class PodLog {
   /** Each is a sparse column. */
   readonly stagesMs: Readonly<Record<Stage, number[]>> = { create: [], queue: [], filter: [], score: [], bind: [] };
   readonly usage: ClusterUsage;
+  /** The slow pods of a live run, by row. */
+  slowPods: ReadonlyMap<number, SlowPod> = new Map();
   measuredSinceMs = Infinity;
   endMs = 0;
   /** The demand of each pod that waits or runs. */

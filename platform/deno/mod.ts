@@ -7,6 +7,7 @@ import type { DialHttp2 } from "../grpc/mod.ts";
 import type { NetfilterSocket } from "../netfilter.ts";
 import type { NetlinkMonitor, NetlinkTopic } from "../netlink_monitor.ts";
 import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, TlsStreams, UpgradeHttps } from "../mod.ts";
+import type { Pause } from "../pauses.ts";
 import { createClock, createTimers } from "./clock.ts";
 import { createDatagrams } from "./datagrams.ts";
 import { withSyncFastPath } from "./direct_disk.ts";
@@ -179,6 +180,14 @@ export async function loadTlsStreams(): Promise<TlsStreams> {
 /** Lazily loads the runner for user code, which needs `node:vm`. */
 export async function loadUserModules(): Promise<UserModules> {
   return (await import("./user_modules.ts")).createUserModules();
+}
+
+/** Lazily loads the recorder of pauses, which only benchmarks use. */
+export async function recordPauses(
+  platform: Platform,
+  onPause: (pause: Pause) => void,
+): Promise<Platform & Disposable> {
+  return (await import("./pause_recorder.ts")).recordPauses(platform, onPause);
 }
 
 /** Lazily loads the meter that soak tests use to measure memory after a garbage collection. */

@@ -126,6 +126,7 @@ export class ReadyLoop<R> {
       const tookMs = deps.clock.monotonic() - startedAt;
       const { tickMs, electionTicks } = this.#state.config.timers;
       this.#persistSeconds.observe(tookMs / 1000);
+      deps.reportPause?.("disk", tookMs);
       if (tookMs > tickMs * electionTicks) deps.log.warn("the disk was slow", { tookMs: Math.round(tookMs) });
       if (save.snapshot !== null) this.#applier.install(save.snapshot); // This save included its WAL mark.
       raft.advance(save);

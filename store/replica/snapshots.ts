@@ -81,6 +81,7 @@ export class Snapshotter<R> {
   async #take(): Promise<void> {
     const state = this.#state;
     this.#inProgress = true;
+    const startedAt = state.deps.clock.monotonic();
     try {
       state.failpoint("beforeSnapshot");
       const point = this.#point();
@@ -100,6 +101,7 @@ export class Snapshotter<R> {
       await this.prune(point);
       if (state.phase === "stopped") return;
       state.raft.compact(point, Math.floor(this.#snapshotEntries * retainedEntriesFraction));
+      state.deps.reportPause?.("snapshot", state.deps.clock.monotonic() - startedAt);
       this.#inProgress = false;
     } catch (error) {
       state.fail(error);

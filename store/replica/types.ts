@@ -66,7 +66,10 @@ export interface ReplicaConfig extends RouteConfig {
   readonly logResidentBytes?: number;
 }
 
-export type ReplicaDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "network" | "log" | "metrics">;
+export type ReplicaDeps = Pick<
+  Platform,
+  "clock" | "timers" | "random" | "disk" | "network" | "log" | "metrics" | "reportPause"
+>;
 
 export type FailpointName =
   | "beforePersist"

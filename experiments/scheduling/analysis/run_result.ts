@@ -12,6 +12,7 @@ import {
   stageNames,
   type Waits,
 } from "../report/types.ts";
+import { countSlowPods } from "./slow_pods.ts";
 
 export interface FinishedRun {
   readonly result: BenchRun;
@@ -67,6 +68,7 @@ export function finishedRun(
       // The cast is safe, because every name is mapped.
       usage: Object.fromEntries(gaugeNames.map((name) => [name, usage.summaryOf(name)])) as BenchRun["usage"],
       live: live ?? null,
+      slowPods: countSlowPods(log.slowPods.values()),
       problems: problems.length > 0 && rows.length === 0 ? problems : [...problems, ...own],
     },
     waitsMs,

@@ -9,6 +9,7 @@ import {
   type Unit,
 } from "../report/types.ts";
 import { type FinishedRun, waitsOf } from "./run_result.ts";
+import { countSlowPods } from "./slow_pods.ts";
 
 interface Figure {
   readonly name: string;
@@ -92,6 +93,7 @@ export function summarize(
         ...{ workload, scheduler, runs: runs.length },
         waitMs: waitsOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
         stagesMs: Object.fromEntries(stages),
+        slowPods: countSlowPods(runs.flatMap(({ result }) => result.slowPods)),
         figures: shown.map(({ name, unit, of }) => {
           const values = runs.flatMap(({ result }) => of(result) ?? []);
           return { name, unit, value: values.length === 0 ? null : mean(values) };

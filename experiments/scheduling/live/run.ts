@@ -5,14 +5,17 @@ import { ApiError, createRestClient, createTransport, TransportError } from "../
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
 import { adminTls, cliPlatform } from "../../../cluster/host/access/mod.ts";
 import { queryComponent } from "../../../cluster/host/supervisor/mod.ts";
-import { apiServerUrls, type ClusterSpec } from "../../../cluster/model/mod.ts";
+import { apiServerUrls, type ClusterSpec, pausesEnvVar } from "../../../cluster/model/mod.ts";
 import { queryStatus } from "../../../cluster/operations/control/mod.ts";
 import { resolveVersionSettings } from "../../../cluster/options/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
+import { recordPauses } from "../../../platform/deno/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
+import type { Pause } from "../../../platform/pauses.ts";
 import type { SchedulingTiming } from "../../../scheduler/mod.ts";
 import { cpuSeconds } from "../../common/cpu_time.ts";
 import { temporaryCluster } from "../../subjects/live.ts";
+import { attributeSlowPods } from "../analysis/slow_pods.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
 import { benchmarkPod, copiesOf, defaultNode, featureGatesFor, type Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
@@ -20,6 +23,7 @@ import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { LiveFigures } from "../report/types.ts";
 import { ObjectFactory, WorkloadError } from "./object_factory.ts";
 import { startOwnScheduler } from "./own_scheduler.ts";
+import { readPauses } from "./pause_reader.ts";
 import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run.ts";
 
 export interface LiveOptions {
@@ -43,8 +47,11 @@ export async function runLive(
   options: LiveOptions,
 ): Promise<RunRecording> {
   const { controlPlanes = 1, allInOne, kubernetesVersion, onStatus } = options;
-  const platform = cliPlatform();
   await using stack = new AsyncDisposableStack();
+  const ownPauses: Pause[] = [];
+  const platform = stack.use(await recordPauses(cliPlatform(), (pause) => ownPauses.push(pause)));
+  Deno.env.set(pausesEnvVar, "1");
+  stack.defer(() => Deno.env.delete(pausesEnvVar));
   const featureGates = featureGatesFor(workload, featuresOf(resolveVersionSettings(options)));
   onStatus("starting a cluster");
   const { spec } = stack.use(
@@ -100,7 +107,9 @@ export async function runLive(
     const factory = new ObjectFactory(client, featuresOf(spec));
     const recording = await new WorkloadRun({ ...target, factory, onMeasuring, onProgress }, workload).perform();
     await timings.addTo(recording);
-    const { log, violations } = recording;
+    const { log, originMs, violations } = recording;
+    const pauses = (await readPauses(spec.name, processes.values(), platform)).set("bench", ownPauses);
+    log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
     const measured = log.isMeasured.filter(Boolean).length;
     const perPod = (seconds: number) => Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
     return {

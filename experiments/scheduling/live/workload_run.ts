@@ -37,6 +37,8 @@ export interface LiveTarget {
 
 export interface LiveRecording {
   readonly log: PodLog;
+  /** The monotonic time from which the log counts. */
+  readonly originMs: number;
   /** The row of each pod, by `namespace/name`. */
   readonly rows: ReadonlyMap<string, number>;
   /** Overfilled nodes, pods that changed their node, and unmeasured pods that the workload awaited in vain. */
@@ -123,7 +125,8 @@ export class WorkloadRun {
       await Promise.all(this.#backgroundTasks);
     }
     if (!signal?.aborted) await this.#explainWaiting();
-    return { log: this.#log, rows: this.#rows, violations: [...this.#capacityTracker.violations, ...this.#problems] };
+    const violations = [...this.#capacityTracker.violations, ...this.#problems];
+    return { log: this.#log, originMs: this.#originMs ?? NaN, rows: this.#rows, violations };
   }
 
   get #nowMs(): number {

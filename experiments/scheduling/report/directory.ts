@@ -7,6 +7,7 @@ import { benchHtml } from "./html.ts";
 import { type BenchReport, gaugeNames, type RunIdentity, stageNames } from "./types.ts";
 
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
+const liveColumns = [...stageNames.map((stage) => `${stage}_ms`), "slow_cause", "slow_process"];
 /** A million rows are written in parts, so that they are never one text. */
 const rowsPerWrite = 20_000;
 
@@ -17,7 +18,7 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
   await refuseToReplace(`${directory}/timeline.csv`, "run,at_ms,");
   await refuseToReplace(`${directory}/runs.csv`, "run,workload,");
   await writeFiles(directory, {
-    "pods.csv": csvLine([...podColumns, ...isLive ? stageNames.map((stage) => `${stage}_ms`) : []]),
+    "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
     "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
     ...{ "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
@@ -35,11 +36,15 @@ export async function appendRun(
   isLive: boolean,
 ): Promise<void> {
   await writeFiles(directory, { "runs.csv": csvLine([run, workload, scheduler, seed]) }, true);
+  const liveCells = (row: number) => {
+    const slow = log.slowPods.get(row);
+    return [...stageNames.map((stage) => rounded(log.stagesMs[stage][row])), slow?.cause ?? "", slow?.process ?? ""];
+  };
   const podLine = (row: number) =>
     csvLine([
       ...[run, log.names[row] ?? "", rounded(log.arrivedMs[row]), rounded(log.boundMs[row]), rounded(log.endedMs[row])],
       ...[log.nodes[row] ?? "", rounded(log.attempts[row]), log.preempted.has(row), log.isMeasured[row] ?? false],
-      ...isLive ? stageNames.map((stage) => rounded(log.stagesMs[stage][row])) : [],
+      ...isLive ? liveCells(row) : [],
     ]);
   const timeLine = (row: number) =>
     `${run},${Array.from(log.usage.rows[row] ?? [], (each, i) => rounded(each, i === 0 ? 3 : 6))}\n`;

@@ -57,9 +57,11 @@ export function benchHtml(report: BenchReport, finished: readonly FinishedRun[])
         result.workload === workload && result.scheduler === scheduler && result.pods > 0
       ) ?? []
     );
+    const slowPods = tables.slowPodTable(summaries);
     return [
       `<h2>${escapeHtml(tables.workloadTitle(report, workload))}</h2>`,
       htmlTable(tables.figureTable(summaries, isLive)),
+      ...slowPods === null ? [] : ["<h3>Slow pods</h3>", htmlTable(slowPods, "words")],
       ...comparisons.length > 0
         ? ["<h3>Differences</h3>", htmlTable(tables.comparisonTable(comparisons), "words")]
         : [],

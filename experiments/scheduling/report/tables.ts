@@ -1,5 +1,6 @@
 /** The words and tables that the text and the page of a benchmark share. */
 import { counted, type Table, timeText } from "../../report/tables.ts";
+import { slowFactor } from "../limits.ts";
 import { type BenchComparison, type BenchReport, type BenchSummary, stageNames, type Unit } from "./types.ts";
 
 export const virtualNote =
@@ -52,6 +53,18 @@ export function figureTable(summaries: readonly BenchSummary[], isLive: boolean)
     )
   );
   return [row("", ({ scheduler }) => scheduler), ...figures, ...waits, ...stages];
+}
+
+/** Returns a row for each cause of slow pods and its processes, or null if no pod was slow. */
+export function slowPodTable(summaries: readonly BenchSummary[]): Table | null {
+  const rows = summaries.flatMap(({ scheduler, slowPods }) =>
+    Array.from(Map.groupBy(slowPods, ({ cause }) => cause), ([cause, own]) => ({
+      cause,
+      pods: own.reduce((sum, { pods }) => sum + pods, 0),
+      where: own.flatMap(({ process, pods }) => process === null ? [] : `${process} (${pods})`).join(", "),
+    })).sort((a, b) => b.pods - a.pods).map(({ cause, pods, where }) => [scheduler, `${pods}`, cause, where || "-"])
+  );
+  return rows.length === 0 ? null : [[`over ${slowFactor} times the median`, "pods", "cause", "process"], ...rows];
 }
 
 export function comparisonTable(comparisons: readonly BenchComparison[]): Table {

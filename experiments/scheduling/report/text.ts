@@ -12,8 +12,10 @@ export function benchText(report: BenchReport): string {
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
     const figures = aligned(tables.figureTable(summaries, report.clock === "live"), (column) => column > 0);
+    const slowPods = tables.slowPodTable(summaries);
     return [
       `${oneLine(tables.workloadTitle(report, workload))}\n${figures}`,
+      slowPods === null ? "" : aligned(slowPods, (column) => column === 1),
       comparisons.length === 0 ? "" : aligned(tables.comparisonTable(comparisons), () => false),
     ];
   });

@@ -26,6 +26,27 @@ export interface GaugeSummary {
   readonly end: number;
 }
 
+export type SlowCause =
+  | "collecting"
+  | "compiling"
+  | "snapshotting"
+  | "compacting"
+  | "waiting for the disk"
+  | "waiting for a core"
+  | "working"
+  | "no pause";
+
+/** Why a live pod took over three times the median of its run. */
+export interface SlowPod {
+  readonly cause: SlowCause;
+  /** A process of the cluster, or `bench` itself. It is null if no pause explains the pod. */
+  readonly process: string | null;
+}
+
+export interface SlowPodCount extends SlowPod {
+  readonly pods: number;
+}
+
 export interface LiveFigures {
   /** CPU milliseconds for each measured pod. They are null where they cannot be told apart, or without /proc. */
   readonly schedulerCpuMs: number | null;
@@ -66,6 +87,8 @@ export interface BenchRun extends RunIdentity {
   readonly stagesMs: Partial<Record<Stage, Percentiles>>;
   readonly usage: Readonly<Record<Gauge, GaugeSummary>>;
   readonly live: LiveFigures | null;
+  /** The most frequent is first. It is empty in virtual time. */
+  readonly slowPods: readonly SlowPodCount[];
   readonly problems: readonly string[];
 }
 
@@ -85,6 +108,8 @@ export interface BenchSummary {
   readonly runs: number;
   readonly waitMs: Waits;
   readonly stagesMs: Partial<Record<Stage, Percentiles>>;
+  /** The sums over the runs. */
+  readonly slowPods: readonly SlowPodCount[];
   readonly figures: readonly { readonly name: string; readonly unit: Unit; readonly value: number | null }[];
 }
 
