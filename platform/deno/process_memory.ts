@@ -14,6 +14,36 @@ export interface ReleaseMemoryOptions {
    */
   readonly busyShare?: number;
   readonly cpuMs?: () => number;
+  readonly idleMs?: () => number;
+}
+
+/** A collection occupies two cores, and delays other processes' requests unless nearly that many are idle. */
+const idleCoresNeeded = Math.min(2, navigator.hardwareConcurrency) - 0.25;
+/** On a machine that is always busy, a collection waits for idle cores no longer than this. */
+const postponeMaxMs = 600_000;
+
+/** Returns the idle time of all cores together. It is NaN without /proc, and in add-ons, which may not read it. */
+function machineIdleMs(): number {
+  try {
+    const [, , , , idle, iowait] = Deno.readTextFileSync("/proc/stat").split(/\s+/, 6);
+    return 10 * (Number(idle) + Number(iowait));
+  } catch {
+    return NaN;
+  }
+}
+
+/** Observes the last second of a delay, and calls back with the process's share of a core and the machine's state. */
+function observeAfter(
+  delayMs: number,
+  { timers, cpuMs, idleMs }: { timers: Timers; cpuMs: () => number; idleMs: () => number },
+  done: (ownShare: number, isMachineBusy: boolean) => void,
+): void {
+  timers.schedule(delayMs - windowMs, () => {
+    const [cpuBefore, idleBefore] = [cpuMs(), idleMs()];
+    timers.schedule(windowMs, () => {
+      done((cpuMs() - cpuBefore) / windowMs, idleMs() - idleBefore < idleCoresNeeded * windowMs);
+    });
+  });
 }
 
 function ownCpuMs(): number {
@@ -24,19 +54,18 @@ function ownCpuMs(): number {
 /**
  * Runs one full GC (10 to 80 ms) to free startup code and parser memory, which an idle process would otherwise keep. It
  * does nothing without `--expose-gc`. A busy process waits until it is idle, because the GC would stall its requests
- * for 200 ms and discard hot code.
+ * for 200 ms and discard hot code. So does an idle process on a busy machine, such as a standby during a benchmark.
  */
 export function releaseStartupMemory(timers: Timers, options: ReleaseMemoryOptions = {}): void {
-  const { othersStartMs = 0, busyShare = 0.025, cpuMs = ownCpuMs } = options;
+  const { othersStartMs = 0, busyShare = 0.025, cpuMs = ownCpuMs, idleMs = machineIdleMs } = options;
   const collect: unknown = Reflect.get(globalThis, "gc");
   if (typeof collect !== "function") return;
-  timers.schedule(othersStartMs + settledMs - windowMs, () => {
-    const before = cpuMs();
-    timers.schedule(windowMs, () => {
-      if (cpuMs() - before > busyShare * windowMs) releaseStartupMemory(timers, { busyShare, cpuMs });
+  const attempt = (delayMs: number, waitedMs: number): void =>
+    observeAfter(delayMs, { timers, cpuMs, idleMs }, (ownShare, isMachineBusy) => {
+      if (ownShare > busyShare || isMachineBusy && waitedMs < postponeMaxMs) attempt(settledMs, waitedMs + settledMs);
       else collect({ type: "major", flavor: "last-resort" });
     });
-  });
+  attempt(othersStartMs + settledMs, 0);
 }
 
 const idleGcPeriodMs = 120_000;
@@ -46,17 +75,19 @@ const idleCpuFraction = 0.1;
 const idleHeapBytesMax = 64 * 1024 * 1024;
 
 /**
- * Runs a GC every two minutes while the process is idle. Otherwise V8 lets garbage accumulate for an hour, which looks
+ * Runs a GC every two minutes while the process and the machine are idle. Otherwise V8 lets garbage accumulate for an hour, which looks
  * like a leak of 30 MB an hour. It needs `--expose-gc`.
  */
 export function startIdleGc(
   timers: Timers,
-  usage = { cpuMs: ownCpuMs, heapBytes: () => Deno.memoryUsage().heapUsed },
+  usage = { cpuMs: ownCpuMs, idleMs: machineIdleMs, heapBytes: () => Deno.memoryUsage().heapUsed },
+  waitedMs = 0,
 ): void {
   const collect: unknown = Reflect.get(globalThis, "gc");
   if (typeof collect !== "function") return;
   const before = usage.cpuMs();
-  timers.schedule(idleGcPeriodMs, () => {
+  observeAfter(idleGcPeriodMs, { timers, ...usage }, (_ownShare, isMachineBusy) => {
+    if (isMachineBusy && waitedMs < postponeMaxMs) return startIdleGc(timers, usage, waitedMs + idleGcPeriodMs);
     if (usage.cpuMs() - before < idleCpuFraction * idleGcPeriodMs && usage.heapBytes() < idleHeapBytesMax) collect();
     startIdleGc(timers, usage);
   });

@@ -13,7 +13,7 @@ Deno.test("releaseStartupMemory() runs one GC when the process is idle, and does
     Reflect.set(globalThis, "gc", (options: unknown) => void calls.push(options));
     let [cpuMs, isBusy] = [0, true];
     // A process on a saturated machine gets little CPU time, however much it has to do.
-    releaseStartupMemory(time, { cpuMs: () => cpuMs += isBusy ? 40 : 10 });
+    releaseStartupMemory(time, { cpuMs: () => cpuMs += isBusy ? 40 : 10, idleMs: () => NaN });
     await time.advance(10_000);
     assert.deepEqual(calls, []);
     isBusy = false;
@@ -31,12 +31,33 @@ Deno.test("startIdleGc() runs the garbage collector every two minutes, except wh
   let [collections, cpuMs, stepMs] = [0, 0, 60_000];
   try {
     Reflect.set(globalThis, "gc", () => collections++);
-    startIdleGc(time, { cpuMs: () => cpuMs += stepMs, heapBytes: () => 20e6 });
+    startIdleGc(time, { cpuMs: () => cpuMs += stepMs, idleMs: () => NaN, heapBytes: () => 20e6 });
     await time.advance(600_000);
     assert.equal(collections, 0);
     stepMs = 1_000;
     await time.advance(600_000);
     assert.equal(collections, 5);
+  } finally {
+    if (before === undefined) Reflect.deleteProperty(globalThis, "gc");
+    else Reflect.set(globalThis, "gc", before);
+  }
+});
+
+Deno.test("an idle process postpones its optional collections while the machine is busy, for ten minutes at most", async () => {
+  const before = Reflect.get(globalThis, "gc");
+  try {
+    for (const start of [releaseStartupMemory, startIdleGc]) {
+      for (const [idleCores, withinMs] of [[2, 125_000], [0.5, 725_000]] as const) {
+        const time = new VirtualTime();
+        let [collections, idleMs] = [0, 0];
+        Reflect.set(globalThis, "gc", () => collections++);
+        start(time, { cpuMs: () => 0, idleMs: () => idleMs += 1_000 * idleCores, heapBytes: () => 20e6 });
+        await time.advance(Math.min(withinMs, 595_000));
+        assert.equal(collections, idleCores === 2 ? 1 : 0, start.name);
+        await time.advance(Math.max(0, withinMs - 595_000));
+        assert.equal(collections, 1, start.name);
+      }
+    }
   } finally {
     if (before === undefined) Reflect.deleteProperty(globalThis, "gc");
     else Reflect.set(globalThis, "gc", before);

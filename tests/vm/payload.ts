@@ -1,4 +1,5 @@
 /** The guest's /opt: this working tree as it is now, Deno with its cache, kubectl and an image. The guest downloads nothing. */
+import { engineFlags } from "../../cluster/model/engine_flags.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
 import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { type BaseImage, user } from "./base_image.ts";
@@ -18,7 +19,7 @@ exec /opt/deno/deno "$@"
 `;
 const sauropodWrapper = `#!/bin/sh
 exec /opt/bin/deno run --config /opt/sauropod/deno.json --cached-only --allow-all --quiet --no-check \\
-  --v8-flags=--expose-gc,--max-semi-space-size=8,--heap-growing-percent=120 /opt/sauropod/cluster/main.ts "$@"
+  ${engineFlags} /opt/sauropod/cluster/main.ts "$@"
 `;
 
 /**
