@@ -59,6 +59,11 @@ export interface PodBindingWatch {
   stop(): void;
 }
 
+/** Keeping whole pods would make the load generator's own garbage collections part of the latency. */
+function withIdentityOnly({ metadata: { name = "", namespace = "", uid = "", resourceVersion = "" } = {} }: Pod): Pod {
+  return { metadata: { name, namespace, uid, resourceVersion } };
+}
+
 /** Watches directly on the apiservers, as components do. Resuming after a disconnect is part of the measurement. */
 export async function watchPodBindings(cluster: Target): Promise<PodBindingWatch> {
   const boundAt = new Map<string, number>();
@@ -66,7 +71,7 @@ export async function watchPodBindings(cluster: Target): Promise<PodBindingWatch
   const informer = createInformer<Pod>(
     cluster.direct,
     podsInfo,
-    { namespace: "default", fieldSelector: "spec.nodeName!=", gatherMs: 0 },
+    { namespace: "default", fieldSelector: "spec.nodeName!=", gatherMs: 0, transform: withIdentityOnly },
     cluster.platform,
   );
   informer.subscribe({

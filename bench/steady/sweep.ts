@@ -1,8 +1,10 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { serviceAccounts } from "../../api/resources.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { createRestClient, createTransport, TransportError } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
+import { untilQuiet } from "../../experiments/common/cpu_time.ts";
 import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
 import type { LatencySummary } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
@@ -102,6 +104,7 @@ async function* measureRates(
   for (const rate of rates === "sweep" ? sweptRates : rates) {
     const pods = podsAt(rate, options);
     if (watch.boundAt.size + pods > nodes * podsPerNode) return log(`${subject}: no room for ${rate} pods/s`);
+    await untilQuiet(async () => (await cluster.cpu()).values().reduce((sum, each) => sum + each, 0), sleep);
     const cpuBefore = await cluster.cpu();
     const startedAt = performance.now();
     const run = await runPodLoad(cluster, watch, { pods, rate, concurrency }, `pod-${rate}`).catch((error) => {

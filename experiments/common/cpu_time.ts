@@ -30,3 +30,21 @@ export function groupCpuSeconds(group: number): number {
     .filter((stat) => Number(procStatField(stat, 5)) === group)
     .reduce((sum, stat) => sum + seconds(stat, 14, 15, 16, 17), 0);
 }
+
+const quiet = { windowMs: 500, busyShare: 0.3, maxWindows: 20 };
+
+/**
+ * Waits until some processes have used under 0.3 of a core for half a second, or for 10 s at most. Controllers go on
+ * writing to new nodes for seconds, and that work would delay the first measured pods.
+ */
+export async function untilQuiet(
+  spentSeconds: () => number | Promise<number>,
+  sleep: (ms: number) => Promise<void>,
+): Promise<void> {
+  for (let i = 0; i < quiet.maxWindows; i++) {
+    const before = await spentSeconds();
+    await sleep(quiet.windowMs);
+    const share = 1_000 * (await spentSeconds() - before) / quiet.windowMs;
+    if (Number.isNaN(share) || share < quiet.busyShare) return;
+  }
+}

@@ -57,10 +57,13 @@ function suspectsOf(process: string, pauses: readonly Pause[]) {
   const nearCollection = coverageOf(fullCollections.map(([fromMs, toMs]) => [fromMs - markingMs, toMs + sweepingMs]));
   const causeOf = (pause: Pause): SlowCause =>
     pause[0] === "engineThreads" && nearCollection(...spanOf(pause)) > 0 ? "collecting" : causeOfKind[pause[0]];
-  return Array.from(
-    Map.groupBy(pauses, causeOf),
-    ([cause, own]) => ({ cause, process, covered: coverageOf(own.map(spanOf)) }),
-  );
+  const coreWait = coverageOf(pauses.filter(([kind]) => kind === "core").map(spanOf));
+  return Array.from(Map.groupBy(pauses, causeOf), ([cause, own]) => {
+    const covered = coverageOf(own.map(spanOf));
+    // A sync's time includes the wait for a core after the disk has answered.
+    const lessCoreWait: typeof covered = (fromMs, toMs) => covered(fromMs, toMs) - coreWait(fromMs, toMs);
+    return { cause, process, covered: cause === "waiting for the disk" ? lessCoreWait : covered };
+  });
 }
 
 /**

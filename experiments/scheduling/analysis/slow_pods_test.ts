@@ -24,6 +24,11 @@ Deno.test("a slow pod is attributed to the pause that covers most of it, ahead o
   });
 });
 
+Deno.test("a sync that was long because the store waited for a core is not blamed on the disk", () => {
+  const store: Pause[] = [["disk", 5_250, 45], ["core", 5_250, 40]];
+  assert.deepEqual(causesOf({ 10: 60 }, { store }), { 10: "store: waiting for a core" });
+});
+
 Deno.test("V8's background threads count as collecting near a full collection, and otherwise as compiling", () => {
   const api: Pause[] = [["engineThreads", 5_240, 40], ["majorGc", 5_300, 5], ["engineThreads", 6_640, 40]];
   assert.deepEqual(causesOf({ 10: 50, 80: 50 }, { api }), { 10: "api: collecting", 80: "api: compiling" });

@@ -105,7 +105,8 @@ export async function runLive(
     using timings = new TimingReader(spec, own === null ? controlPlanes : 0, platform);
     const onProgress = (bound: number) => onStatus(`${bound} pods are bound`);
     const factory = new ObjectFactory(client, featuresOf(spec));
-    const recording = await new WorkloadRun({ ...target, factory, onMeasuring, onProgress }, workload).perform();
+    const hooks = { onMeasuring, onProgress, cpuSeconds: () => cpu().cluster };
+    const recording = await new WorkloadRun({ ...target, factory, ...hooks }, workload).perform();
     await timings.addTo(recording);
     const { log, originMs, violations } = recording;
     const pauses = (await readPauses(spec.name, processes.values(), platform)).set("bench", ownPauses);

@@ -8,6 +8,7 @@ import { createInformer, keyOf, type RestClient } from "../../../client/mod.ts";
 import { inParallel, Semaphore } from "../../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
 import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
+import { untilQuiet } from "../../common/cpu_time.ts";
 import { runOpenLoop } from "../../common/open_loop.ts";
 import { nodeLabelsAt, type Operation, type OperationOf, selects, type Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
@@ -28,6 +29,8 @@ export interface LiveTarget {
   readonly schedulerName?: string | undefined;
   /** Ends the run early. It then returns what it has. */
   readonly signal?: AbortSignal | undefined;
+  /** The CPU time of the cluster. If it is given, pods that follow a set-up wait until the cluster is quiet. */
+  readonly cpuSeconds?: (() => number) | undefined;
   /** Called when half of an operation's measured pods are created. */
   readonly halfway?: (() => Promise<void>) | undefined;
   /** Called when measuring starts and stops. */
@@ -216,13 +219,15 @@ export class WorkloadRun {
   }
 
   async #createPods(step: PodStep): Promise<void> {
-    const { client, factory, platform, halfway, seed, schedulerName } = this.#target;
+    const { client, factory, platform, halfway, seed, schedulerName, cpuSeconds } = this.#target;
     const { namespace, collectMetrics, steadyMs, pods: { count, podAt, nameAt, arrivalAt, lifetimeAt } } = step;
     await factory.namespace(namespace);
     for (let i = 0; i < count; i++) if (podAt(i).spec?.priority) await factory.priorityClassOf(podAt(i));
     // Once pods are being measured, a pause would count against the scheduler.
     if (this.#isMeasured === null || this.#log.measuredSinceMs === Infinity) {
-      await this.#sleep(Math.max(0, this.#lastSetUpAtMs + limits.nodeSettleMs - platform.clock.monotonic()));
+      const settleMs = () => Math.max(0, this.#lastSetUpAtMs + limits.nodeSettleMs - platform.clock.monotonic());
+      if (cpuSeconds !== undefined && settleMs() > 0) await untilQuiet(cpuSeconds, (ms) => this.#sleep(ms));
+      await this.#sleep(settleMs());
     }
     const originMs = this.#originMs ??= platform.clock.monotonic();
     const isThisStep: PodTest = (pod) => pod.step === step;
