@@ -34,7 +34,10 @@ Deno.test("the scheduling benchmark places pods identically on live and simulate
   const placements = (rows: typeof live) => rows.slice(0, 10).map(({ name, node }) => `${name} ${node}`);
   assert.deepEqual(placements(live), placements(virtual));
   assert.ok(Number(live[10]?.bound_ms) > Number(live[11]?.arrived_ms), "the gang's first pod waits for the second");
+  const tookMs = (row: typeof live[number]) => Number(row.bound_ms) - Number(row.arrived_ms);
+  const medianMs = live.map(tookMs).sort((a, b) => a - b)[5] ?? NaN;
   for (const row of live) {
+    assert.equal(row.slow_cause !== "", tookMs(row) > 3 * medianMs, `only a slow pod has a cause: ${row.name}`);
     assert.ok(["create", "queue", "filter", "score", "bind"].every((stage) => row[`${stage}_ms`] !== ""));
   }
   assert.equal(succeeded(await test.cluster(["list", "-o", "json"])).trim(), "[]");
