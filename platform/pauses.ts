@@ -1,6 +1,6 @@
 /**
- * What kept a process from serving requests. `engineThreads` is CPU time of V8's background threads, which compile or
- * mark. `core` is time that the main thread waited for a core, and `running` a long stretch of its own work.
+ * The reasons why a process did not serve requests. `engineThreads` is CPU time of V8's background threads, which
+ * compile or mark. `core` is time that the main thread waited for a core, and `running` a long stretch of its own work.
  */
 export type PauseKind =
   | "minorGc"
