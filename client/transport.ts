@@ -113,6 +113,8 @@ class EndpointPool {
   #current: number;
   #closed = false;
   #probeTimer: { cancel(): void } | null = null;
+  /** The monotonic time at which `#probeTimer` fires. */
+  #probeAtMs = 0;
 
   constructor(options: TransportOptions, deps: TransportDeps) {
     this.#options = options;
@@ -168,7 +170,7 @@ class EndpointPool {
         const response = (stream && await this.#streamWrite(endpoint, stream, path, init)) ??
           await this.#requestEndpoint(endpoint, path, init);
         endpoint.deadUntil = -Infinity;
-        endpoint.lastHeard = this.#deps.clock.monotonic();
+        this.#heard(endpoint);
         this.#current = index;
         return response;
       } catch (error) {
@@ -318,7 +320,7 @@ class EndpointPool {
     release: () => void,
   ): Response {
     const reader = body.getReader();
-    const clock = this.#deps.clock;
+    const heard = () => this.#heard(endpoint);
     // Cancel the reader to settle the pending read. Racing each read against an abort promise would leak one reaction
     // per chunk.
     const onAbort = () => void reader.cancel(controller.signal.reason).catch(() => {});
@@ -342,7 +344,7 @@ class EndpointPool {
             sink.close();
             return;
           }
-          endpoint.lastHeard = clock.monotonic();
+          heard();
           sink.enqueue(value);
         } catch (error) {
           end();
@@ -393,22 +395,46 @@ class EndpointPool {
     }
   }
 
-  /**
-   * Periodically probes endpoints with idle watches, since a frozen server keeps its connections open.
-   * @param skippedMs whole periods in which no probe can be due
-   */
-  #scheduleProbe(skippedMs = 0): void {
+  /** Notes a sign of life, and postpones a check that would find nothing to probe because of it. */
+  #heard(endpoint: Endpoint): void {
+    endpoint.lastHeard = this.#deps.clock.monotonic();
+    if (this.#probeTimer === null || this.#isProbeDue(this.#probeAtMs)) return;
+    this.#probeTimer.cancel();
+    while (!this.#isProbeDue(this.#probeAtMs)) this.#probeAtMs += limits.watchProbePeriodMs;
+    this.#startProbeTimer();
+  }
+
+  /** Whether a watched endpoint will have been silent for a period at that time. True if none is watched. */
+  #isProbeDue(atMs: number): boolean {
+    let isWatched = false;
+    for (const { openWatches, lastHeard } of this.#endpoints) {
+      if (openWatches > 0 && atMs - lastHeard >= limits.watchProbePeriodMs) return true;
+      isWatched ||= openWatches > 0;
+    }
+    return !isWatched;
+  }
+
+  /** Periodically probes endpoints with idle watches, since a frozen server keeps its connections open. */
+  #scheduleProbe(): void {
     if (this.#probeTimer !== null || this.#closed) return;
+    const { clock } = this.#deps;
     const periodMs = limits.watchProbePeriodMs;
-    const delayMs = this.#options.alignsProbes ? alignedDelayMs(this.#deps.clock.now(), periodMs) : periodMs;
-    this.#probeTimer = this.#deps.timers.schedule(skippedMs + delayMs, () => {
+    const delayMs = this.#options.alignsProbes ? alignedDelayMs(clock.now(), periodMs) : periodMs;
+    this.#probeAtMs = clock.monotonic() + delayMs;
+    this.#startProbeTimer();
+  }
+
+  #startProbeTimer(): void {
+    const { clock, timers } = this.#deps;
+    this.#probeTimer = timers.schedule(Math.max(0, this.#probeAtMs - clock.monotonic()), () => {
       this.#probeTimer = null;
-      const now = this.#deps.clock.monotonic();
-      const watched = this.#endpoints.filter((each) => each.openWatches > 0);
-      const silent = watched.filter((each) => now - each.lastHeard >= periodMs && !each.probing);
-      for (const endpoint of silent) void this.#probe(endpoint);
-      // An endpoint that answers this probe will have been silent for less than a period at the next check.
-      if (watched.length > 0) this.#scheduleProbe(silent.length === watched.length ? periodMs : 0);
+      // A timer can fire a moment early, which must not put off a probe that is due.
+      const now = Math.max(clock.monotonic(), this.#probeAtMs);
+      for (const endpoint of this.#endpoints) {
+        const isSilent = now - endpoint.lastHeard >= limits.watchProbePeriodMs;
+        if (endpoint.openWatches > 0 && isSilent && !endpoint.probing) void this.#probe(endpoint);
+      }
+      if (this.#endpoints.some((each) => each.openWatches > 0)) this.#scheduleProbe();
     });
   }
 
@@ -431,7 +457,7 @@ class EndpointPool {
         // Read the body, because canceling it would close an HTTP/1.1 connection.
         await response.arrayBuffer();
       }
-      endpoint.lastHeard = this.#deps.clock.monotonic();
+      this.#heard(endpoint);
     } catch (error) {
       if (this.#closed) return;
       // Ignore the failed probe if the endpoint has sent other data recently.

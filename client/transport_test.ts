@@ -16,6 +16,9 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
   const sent: string[] = [];
   const open = new Set<HttpClient>();
   let clients = 0;
+  let wakeUps = 0;
+  const schedule = (delayMs: number, fn: () => void) => time.timers.schedule(delayMs, () => (wakeUps++, fn()));
+  const timers = { ...time.timers, schedule };
   const pings: { answer?: (signal: AbortSignal) => Promise<boolean> } = {};
   const metrics = createMetrics();
   const network = {
@@ -45,7 +48,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
   };
   const transport: ClosableTransport = createTransport(
     { endpoints: ["https://a", "https://b", "https://c"], http2, ...(token !== undefined && { token }) },
-    { network, clock: time.clock, timers: time.timers, random: testRandom(seed), log: silentLog, metrics },
+    { network, clock: time.clock, timers, random: testRandom(seed), log: silentLog, metrics },
   );
   const get = () => transport("/x", { method: "GET", headers: {} });
   const post = () => transport("/x", { method: "POST", headers: {}, body: new Uint8Array([1]) });
@@ -56,7 +59,20 @@ function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" 
       stream: true,
       ...(signal === undefined ? {} : { signal }),
     });
-  return { time, transport, metrics, sent, hosts, pings, open, get, post, watch, clients: () => clients };
+  return {
+    time,
+    transport,
+    metrics,
+    sent,
+    hosts,
+    pings,
+    open,
+    get,
+    post,
+    watch,
+    clients: () => clients,
+    wakeUps: () => wakeUps,
+  };
 }
 
 const ok: Responder = () => new Response("fine");
@@ -203,13 +219,29 @@ Deno.test("createTransport() keeps an idle watch on a healthy apiserver open, an
 
 Deno.test("createTransport() probes an idle watch's apiserver by PING every other period, and leaves one that stops answering", async () => {
   const silent: Responder = () => new Response(new ReadableStream({}));
-  const { watch, pings, time, transport, sent } = setUp({ a: silent, b: silent, c: silent });
+  const { watch, pings, time, transport, sent, wakeUps } = setUp({ a: silent, b: silent, c: silent });
   let count = 0;
-  pings.answer = async () => ++count > 0;
+  pings.answer = () => time.timers.sleep(1).then(() => ++count > 0);
   const read = (await watch()).body?.getReader().read().then(() => "data", () => "failed");
-  await time.advance(19 * limits.watchProbePeriodMs);
-  assert.deepEqual([count, sent.length], [10, 1]);
+  await time.advance(19 * limits.watchProbePeriodMs + 1);
+  assert.deepEqual([count, wakeUps(), sent.length], [10, 10, 1]);
   pings.answer = (signal) => new Promise((_, reject) => signal.onabort = () => reject(signal.reason));
+  await time.advance(limits.silentApiServerMs);
+  assert.equal(await read, "failed");
+  transport.close();
+});
+
+Deno.test("createTransport() does not wake up while its apiserver keeps responding, and notices in time when it stops", async () => {
+  const { watch, get, hosts, time, transport, wakeUps } = setUp({});
+  const respond: Responder = (url) => new Response(url.includes("watch") ? new ReadableStream({}) : "ok");
+  for (const host of ["a", "b", "c"]) hosts[host] = respond;
+  const read = (await watch()).body?.getReader().read().then(() => "data", () => "failed");
+  for (let second = 0; second < 21; second++) {
+    await time.advance(1_000);
+    await get();
+  }
+  assert.equal(wakeUps(), 0);
+  for (const host of ["a", "b", "c"]) hosts[host] = () => new Promise(() => {});
   await time.advance(limits.silentApiServerMs);
   assert.equal(await read, "failed");
   transport.close();

@@ -1,3 +1,4 @@
+import { isImpaired } from "../faults/http.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { tcpAddress } from "../address.ts";
 import {
@@ -269,9 +270,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
       );
     },
     async ping(url, signal) {
-      const link = linkTo(url);
-      // Injected faults apply to requests, so a PING would get past them.
-      if (link !== null && (link.out.condition !== null || link.in.condition !== null)) return false;
+      if (isImpaired(linkTo(url))) return false;
       return await (await customClient)?.ping?.(url, signal) ?? false;
     },
     async upgrade(url, upgradeOptions) {

@@ -6,8 +6,9 @@ import type { Link, LinkFaults } from "./links.ts";
 export function faultyHttpClient(client: HttpClient, faults: LinkFaults): HttpClient {
   return {
     ...client,
-    // A PING would get past the faults, so the caller has to send a request.
-    ping: () => Promise.resolve(false),
+    async ping(url, signal) {
+      return !isImpaired(faults.to(`tcp:${url.split("/", 3)[2]}`)) && (await client.ping?.(url, signal) ?? false);
+    },
     async fetch(url, init) {
       const link = faults.to(`tcp:${url.split("/", 3)[2]}`);
       if (link === null) return await client.fetch(url, init);
@@ -23,6 +24,11 @@ export function faultyHttpClient(client: HttpClient, faults: LinkFaults): HttpCl
       return new Response(delayed(response.body, link), response);
     },
   };
+}
+
+/** Whether a fault is in effect on the link. A PING would get past it, so the caller has to send a request. */
+export function isImpaired(link: Link | null): boolean {
+  return link !== null && (link.out.condition !== null || link.in.condition !== null);
 }
 
 function delayed<T>(body: ReadableStream<T>, link: Link): ReadableStream<T> {

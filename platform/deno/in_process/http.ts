@@ -37,6 +37,11 @@ export function withInProcessHttp(http: Http, nextTurn: NextTurn): Http {
           const server = isClosed ? undefined : servers.get(url.slice(0, url.indexOf("/", "https://".length)));
           return (server === undefined ? remote : clients.getOrInsertComputed(server, connect)).fetch(url, init);
         },
+        async ping(url) {
+          const server = isClosed ? undefined : servers.get(new URL(url).origin);
+          // A server that this client has already called shares its event loop, and so is alive.
+          return server !== undefined && (clients.get(server) ?? remote) !== remote;
+        },
         webSocket: (url, webSocketOptions) => remote.webSocket(url, webSocketOptions),
         close() {
           isClosed = true;
