@@ -54,7 +54,7 @@ function idleStep(name: ClusterStep, flags: readonly string[]): Step {
     needsSauropod: true,
     async measure(subject, sized) {
       await using cluster = await subject.start(flags);
-      // Wait for the full garbage collection that V8 runs once, half a minute after start.
+      // The full garbage collections that follow a start are not part of the rest.
       await sleep(sized(45_000));
       // The span is a multiple of the components' periods of 4 and 10 s.
       const [before, spanMs] = [sum(cluster, cpuSeconds), sized(20_000)];

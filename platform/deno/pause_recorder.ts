@@ -7,6 +7,8 @@ import type { Pause, PauseKind } from "../pauses.ts";
 /** A sample costs about 30 µs, so a busy process spends under 0.5 % of its time on them. */
 const sampleMs = 8;
 const shortestPauseMs = 2;
+/** If the process has slept for longer since the last sample, the time of what happened meanwhile is unknown. */
+const sleptMaxMs = 100;
 
 /** Returns a function that reads a thread's milliseconds on a core and waiting for one. They are 0 without /proc. */
 function schedstatReader(thread: number | string, stack: DisposableStack): () => [runMs: number, waitMs: number] {
@@ -59,11 +61,13 @@ export function recordPauses(platform: Platform, onPause: (pause: Pause) => void
     last = { atMs, main: readMain(), engineMs: readEngine() };
     // Deno gives a collection's cost in nanoseconds, where Node gives microseconds.
     const gcMs = collections.reduce((sum, { cost }) => sum + cost / 1e6, 0);
+    const [runMs, waitMs] = [last.main[0] - before.main[0], last.main[1] - before.main[1]];
+    if (atMs - before.atMs - Math.max(runMs + waitMs, gcMs) > sleptMaxMs) return;
     reportPause(collections.some(({ gcType }) => gcType === "MarkSweepCompact") ? "majorGc" : "minorGc", gcMs);
     reportPause("engineThreads", Math.min(last.engineMs - before.engineMs, atMs - before.atMs));
-    reportPause("core", last.main[1] - before.main[1]);
-    const runningMs = last.main[0] - before.main[0] - gcMs;
-    if (runningMs >= sampleMs) reportPause("running", runningMs);
+    reportPause("core", waitMs);
+    // Many short tasks are sampled sooner than this, so only one long task is reported.
+    if (runMs - gcMs >= 2 * sampleMs) reportPause("running", runMs - gcMs);
   }
 
   function monotonic(): number {

@@ -17,10 +17,13 @@ export interface ReleaseMemoryOptions {
   readonly idleMs?: () => number;
 }
 
-/** A collection occupies two cores, and delays other processes' requests unless nearly that many are idle. */
-const idleCoresNeeded = Math.min(2, navigator.hardwareConcurrency) - 0.25;
+/**
+ * A collection occupies two cores, and so delays the requests of a busy machine. The margin is wide enough that the
+ * collections of a cluster's processes do not postpone each other.
+ */
+const idleCoresNeeded = Math.min(2, navigator.hardwareConcurrency) - 0.7;
 /** On a machine that is always busy, a collection waits for idle cores no longer than this. */
-const postponeMaxMs = 600_000;
+const postponeMaxMs = 300_000;
 
 /** Returns the idle time of all cores together. It is NaN without /proc, and in add-ons, which may not read it. */
 function machineIdleMs(): number {

@@ -43,18 +43,18 @@ Deno.test("startIdleGc() runs the garbage collector every two minutes, except wh
   }
 });
 
-Deno.test("an idle process postpones its optional collections while the machine is busy, for ten minutes at most", async () => {
+Deno.test("an idle process postpones its optional collections while the machine is busy, for about five minutes", async () => {
   const before = Reflect.get(globalThis, "gc");
   try {
     for (const start of [releaseStartupMemory, startIdleGc]) {
-      for (const [idleCores, withinMs] of [[2, 125_000], [0.5, 725_000]] as const) {
+      for (const [idleCores, withinMs] of [[2, 125_000], [0.2, 485_000]] as const) {
         const time = new VirtualTime();
         let [collections, idleMs] = [0, 0];
         Reflect.set(globalThis, "gc", () => collections++);
         start(time, { cpuMs: () => 0, idleMs: () => idleMs += 1_000 * idleCores, heapBytes: () => 20e6 });
-        await time.advance(Math.min(withinMs, 595_000));
+        await time.advance(Math.min(withinMs, 295_000));
         assert.equal(collections, idleCores === 2 ? 1 : 0, start.name);
-        await time.advance(Math.max(0, withinMs - 595_000));
+        await time.advance(Math.max(0, withinMs - 295_000));
         assert.equal(collections, 1, start.name);
       }
     }

@@ -52,7 +52,7 @@ export class ClusterLinks {
       const directory = dataDirectory(spec.name);
       if (isRootless(spec)) await this.#route(spec, others, before.filter((each) => !ranges.includes(each)));
       if (String(ranges) === String(before)) return;
-      // The kubelets read this file whenever they reconcile their rules, and the proxies read it every second.
+      // The kubelets read this file whenever they reconcile their rules, and the proxies watch it.
       await writeTextAtomic(`${directory}/${clusterPaths.linkedClusters}`, JSON.stringify(ranges));
       await (await clusterNetworkOf(spec, `${directory}/${clusterPaths.links}/launcher`, this.#platform))?.setUp();
       this.#platform.log.info("pods are connected to other clusters", {

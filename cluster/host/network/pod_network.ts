@@ -83,7 +83,7 @@ async function readPeers({ name }: ClusterSpec): Promise<string[]> {
 /** Reads the linked clusters' ranges, which the supervisor writes (`cluster_links.ts`). */
 export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]> {
   const path = `${dataDirectory(name)}/${clusterPaths.linkedClusters}`;
-  // Proxies call this every second and the file is usually absent. The sync check avoids starting an I/O thread.
+  // Proxies call this often, and the file is usually absent. The sync check avoids starting an I/O thread.
   return JSON.parse(exists(path) && await readTextIfPresent(path) || "[]");
 }
 

@@ -19,8 +19,8 @@ const causeOfKind: Readonly<Record<PauseKind, SlowCause>> = {
   running: "working",
 };
 
-/** Any other pause makes processes wait for a core and then catch up, so these two count only if there is none. */
-const lastResorts: readonly SlowCause[] = ["waiting for a core", "working"];
+/** A member serves requests during these, so they are the cause of its own pauses rather than pauses themselves. */
+const backgroundWork: readonly SlowCause[] = ["snapshotting", "compacting"];
 
 type Span = readonly [fromMs: number, toMs: number];
 
@@ -66,6 +66,16 @@ function suspectsOf(process: string, pauses: readonly Pause[]) {
   });
 }
 
+/** @param ranked the candidates, with the one that covers most first */
+function chooseCause(ranked: readonly SlowPod[], backlog: SlowPod | undefined): SlowPod {
+  const background = ranked.filter(({ cause }) => backgroundWork.includes(cause));
+  // Any other pause makes processes wait for a core, so that counts only if there is none.
+  const pause = ranked.find((each) => each.cause !== "waiting for a core" && !background.includes(each));
+  if (pause !== undefined) return background.find(({ process }) => process === pause.process) ?? pause;
+  if (backlog?.process) return backlog;
+  return background[0] ?? ranked[0] ?? { cause: "no pause", process: null };
+}
+
 /**
  * Returns the cause of each measured pod that was bound, and took over three times the median, by its row.
  * @param originMs the time since the epoch from which the log counts
@@ -81,16 +91,20 @@ export function attributeSlowPods(
   });
   const medianMs = quantile(Float64Array.from(pods, ({ tookMs }) => tookMs).sort(), 50);
   const suspects = [...pausesByProcess].flatMap(([process, pauses]) => suspectsOf(process, pauses));
+  const runFromMs = pods.reduce((first, { fromMs }) => Math.min(first, fromMs), Infinity);
+  const runToMs = pods.reduce((last, { toMs }) => Math.max(last, toMs), -Infinity);
+  const usualShares = suspects.map(({ covered }) => covered(runFromMs, runToMs) / (runToMs - runFromMs));
   const slowPods = new Map<number, SlowPod>();
   let previous: { readonly toMs: number; readonly tookMs: number; readonly blamed: SlowPod } | undefined;
   for (const { row, fromMs, toMs, tookMs } of pods.filter(({ tookMs }) => tookMs > limits.slowFactor * medianMs)) {
-    const ranked = suspects.map(({ covered, ...blamed }) => ({ blamed, ms: covered(fromMs, toMs) }))
+    // Routine syncs and collections cover part of any long wait, so only what exceeds their usual share counts.
+    const ranked = suspects
+      .map(({ covered, ...blamed }, i) => ({ blamed, ms: covered(fromMs, toMs) - (usualShares[i] ?? 0) * tookMs }))
       .filter(({ ms }) => ms >= limits.explainedShare * (tookMs - medianMs)).sort((a, b) => b.ms - a.ms)
       .map(({ blamed }) => blamed);
     // A pod that arrives while the backlog of a pause is shrinking was delayed by that pause too.
     const backlog = previous && fromMs < previous.toMs && tookMs < previous.tookMs ? [previous.blamed] : [];
-    const isPause = ({ cause, process }: SlowPod) => process !== null && !lastResorts.includes(cause);
-    const blamed = [...ranked, ...backlog].find(isPause) ?? ranked[0] ?? { cause: "no pause", process: null };
+    const blamed = chooseCause(ranked, backlog[0]);
     slowPods.set(row, blamed);
     previous = { toMs, tookMs, blamed };
   }

@@ -39,6 +39,17 @@ Deno.test("a short or overlapping pause does not explain a long wait, such as on
   assert.deepEqual(causesOf({ 10: 500 }, { api }), { 10: "null: no pause" });
 });
 
+Deno.test("syncs that always fill much of the time do not explain a long wait", () => {
+  const store = Array.from({ length: 200 }, (_, i): Pause => ["disk", 5_005 + 10 * i, 5]);
+  assert.deepEqual(causesOf({ 10: 600 }, { store }), { 10: "null: no pause" });
+});
+
+Deno.test("a scheduler's long task outranks shorter compiling and another process's snapshot", () => {
+  const scheduler: Pause[] = [["running", 5_245, 40], ["engineThreads", 5_245, 16]];
+  const store: Pause[] = [["snapshot", 5_400, 300]];
+  assert.deepEqual(causesOf({ 10: 50 }, { scheduler, store }), { 10: "scheduler: working" });
+});
+
 Deno.test("pods in the shrinking backlog of a pause share its cause, and those in a growing one do not", () => {
   const api: Pause[] = [["majorGc", 5_225, 25]];
   assert.deepEqual(causesOf({ 10: 70, 11: 55, 12: 40, 13: 90 }, { api }), {

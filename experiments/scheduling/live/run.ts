@@ -51,7 +51,6 @@ export async function runLive(
   const ownPauses: Pause[] = [];
   const platform = stack.use(await recordPauses(cliPlatform(), (pause) => ownPauses.push(pause)));
   Deno.env.set(pausesEnvVar, "1");
-  stack.defer(() => Deno.env.delete(pausesEnvVar));
   const featureGates = featureGatesFor(workload, featuresOf(resolveVersionSettings(options)));
   onStatus("starting a cluster");
   const { spec } = stack.use(
@@ -69,7 +68,7 @@ export async function runLive(
       },
       { waitMs: upWaitMs },
       platform,
-    ),
+    ).finally(() => Deno.env.delete(pausesEnvVar)),
   );
   const own = contender.command === undefined ? null : stack.use(
     startOwnScheduler(contender.command, `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`, platform),

@@ -225,9 +225,11 @@ export class WorkloadRun {
     for (let i = 0; i < count; i++) if (podAt(i).spec?.priority) await factory.priorityClassOf(podAt(i));
     // Once pods are being measured, a pause would count against the scheduler.
     if (this.#isMeasured === null || this.#log.measuredSinceMs === Infinity) {
-      const settleMs = () => Math.max(0, this.#lastSetUpAtMs + limits.nodeSettleMs - platform.clock.monotonic());
-      if (cpuSeconds !== undefined && settleMs() > 0) await untilQuiet(cpuSeconds, (ms) => this.#sleep(ms));
-      await this.#sleep(settleMs());
+      if (cpuSeconds !== undefined && this.#lastSetUpAtMs > -Infinity) {
+        await untilQuiet(cpuSeconds, (ms) => this.#sleep(ms));
+      }
+      await this.#sleep(Math.max(0, this.#lastSetUpAtMs + limits.nodeSettleMs - platform.clock.monotonic()));
+      this.#lastSetUpAtMs = -Infinity;
     }
     const originMs = this.#originMs ??= platform.clock.monotonic();
     const isThisStep: PodTest = (pod) => pod.step === step;
