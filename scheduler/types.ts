@@ -49,7 +49,8 @@ export interface SchedulingTiming {
   readonly bindMs: number;
 }
 
-export interface SchedulerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
+export interface SchedulerDeps
+  extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics" | "reportPause"> {
   readonly client: RestClient;
   /** A separate client for the Lease, so that renewals never queue behind binds. Defaults to `client`. */
   readonly electionClient?: RestClient;

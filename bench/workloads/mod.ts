@@ -159,7 +159,7 @@ function measurementOf({ log, violations }: LiveRecording, workload: Workload, i
 function performOn(target: Omit<LiveTarget, "seed">, workload: Workload): Promise<LiveRecording> {
   return new WorkloadRun({ ...target, seed: 1 }, workload).perform().catch((error) => {
     if (!(error instanceof WorkloadError || error instanceof ApiError)) throw error;
-    return { log: new PodLog(workload), rows: new Map(), violations: [error.message] };
+    return { log: new PodLog(workload), originMs: NaN, rows: new Map(), violations: [error.message] };
   });
 }
 

@@ -7,6 +7,8 @@ import type { Pause, PauseKind } from "../pauses.ts";
 /** A sample costs about 30 µs, so a busy process spends under 0.5 % of its time on them. */
 const sampleMs = 8;
 const shortestPauseMs = 2;
+/** Many short tasks are sampled sooner than this, so they do not count as a long one. */
+const longTaskMs = 2 * sampleMs;
 /** If the process has slept for longer since the last sample, the time of what happened meanwhile is unknown. */
 const sleptMaxMs = 100;
 
@@ -52,7 +54,8 @@ export function recordPauses(platform: Platform, onPause: (pause: Pause) => void
   let last = { atMs: performance.now(), main: readMain(), engineMs: readEngine() };
 
   function reportPause(kind: PauseKind, tookMs: number): void {
-    if (tookMs >= shortestPauseMs) onPause([kind, performance.timeOrigin + performance.now(), tookMs]);
+    if (tookMs < (kind === "running" ? longTaskMs : shortestPauseMs)) return;
+    onPause([kind, performance.timeOrigin + performance.now(), tookMs]);
   }
 
   function sample(atMs: number): void {
@@ -66,8 +69,7 @@ export function recordPauses(platform: Platform, onPause: (pause: Pause) => void
     reportPause(collections.some(({ gcType }) => gcType === "MarkSweepCompact") ? "majorGc" : "minorGc", gcMs);
     reportPause("engineThreads", Math.min(last.engineMs - before.engineMs, atMs - before.atMs));
     reportPause("core", waitMs);
-    // Many short tasks are sampled sooner than this, so only one long task is reported.
-    if (runMs - gcMs >= 2 * sampleMs) reportPause("running", runMs - gcMs);
+    reportPause("running", runMs - gcMs);
   }
 
   function monotonic(): number {

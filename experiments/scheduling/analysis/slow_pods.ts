@@ -93,11 +93,14 @@ export function attributeSlowPods(
   const suspects = [...pausesByProcess].flatMap(([process, pauses]) => suspectsOf(process, pauses));
   const runFromMs = pods.reduce((first, { fromMs }) => Math.min(first, fromMs), Infinity);
   const runToMs = pods.reduce((last, { toMs }) => Math.max(last, toMs), -Infinity);
-  const usualShares = suspects.map(({ covered }) => covered(runFromMs, runToMs) / (runToMs - runFromMs));
+  const usualShares = suspects.map(({ cause, covered }) =>
+    cause === "working" ? 0 : covered(runFromMs, runToMs) / (runToMs - runFromMs)
+  );
   const slowPods = new Map<number, SlowPod>();
   let previous: { readonly toMs: number; readonly tookMs: number; readonly blamed: SlowPod } | undefined;
   for (const { row, fromMs, toMs, tookMs } of pods.filter(({ tookMs }) => tookMs > limits.slowFactor * medianMs)) {
     // Routine syncs and collections cover part of any long wait, so only what exceeds their usual share counts.
+    // A long task is never routine.
     const ranked = suspects
       .map(({ covered, ...blamed }, i) => ({ blamed, ms: covered(fromMs, toMs) - (usualShares[i] ?? 0) * tookMs }))
       .filter(({ ms }) => ms >= limits.explainedShare * (tookMs - medianMs)).sort((a, b) => b.ms - a.ms)

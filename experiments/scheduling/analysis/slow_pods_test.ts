@@ -50,6 +50,11 @@ Deno.test("a scheduler's long task outranks shorter compiling and another proces
   assert.deepEqual(causesOf({ 10: 50 }, { scheduler, store }), { 10: "scheduler: working" });
 });
 
+Deno.test("a plug-in that is slow for most of the run is still the cause of its slow pods", () => {
+  const scheduler = Array.from({ length: 10 }, (_, i): Pause => ["running", 5_180 + 200 * i, 170]);
+  assert.deepEqual(causesOf({ 10: 190 }, { scheduler }), { 10: "scheduler: working" });
+});
+
 Deno.test("pods in the shrinking backlog of a pause share its cause, and those in a growing one do not", () => {
   const api: Pause[] = [["majorGc", 5_225, 25]];
   assert.deepEqual(causesOf({ 10: 70, 11: 55, 12: 40, 13: 90 }, { api }), {
