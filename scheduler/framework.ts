@@ -97,8 +97,8 @@ export class Framework {
         const now = clock.monotonic();
         if (point === "PreFilter" || point === "Filter") this.#times.filterMs += now - startedAt;
         if (point === "PreScore" || point === "Score") this.#times.scoreMs += now - startedAt;
-        // A plug-in that blocks uses no CPU time, so only its duration shows it.
-        deps.reportPause?.("running", now - startedAt);
+        // A plug-in that blocks uses no CPU time, so only its duration shows it. Binding waits for other processes.
+        if (point !== "PreBind" && point !== "Bind") deps.reportPause?.("running", now - startedAt);
         this.metrics.point(point, status, (now - startedAt) / 1000);
         return now;
       },
