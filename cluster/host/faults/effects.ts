@@ -99,8 +99,9 @@ export function networkFaultOf(
   const lines = targets.every(({ kind }) => kind === "component") ? describeLinks(links) : [
     `${ends} ${describeCondition(condition)}${sparesPods ? " (components only: pods' packets are not delayed)" : ""}`,
   ];
+  const unaffected = sparesPods ? [`The packets of pods are not delayed (${ends})`] : [];
   // The direction and the grouping are part of what makes two faults the same one.
-  return { targets: [...targets.map(({ name }) => name), ends], lines, links, packets, outages };
+  return { targets: [...targets.map(({ name }) => name), ends], lines, unaffected, links, packets, outages };
 }
 
 function isReal({ isSimulated }: TargetNode): boolean {

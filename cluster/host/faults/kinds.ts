@@ -145,6 +145,10 @@ function withoutPods({ name, nodes }: Target): string {
   return nodes.length === 0 ? name : `${name} (without its pods)`;
 }
 
+function unaffectedPodsOf({ name, nodes }: Target, what: "disks" | "clocks"): string[] {
+  return nodes.length === 0 ? [] : [`The ${what} of the pods on ${name} are not affected`];
+}
+
 export const faultKinds = {
   kill: onTargets({
     summary: "cut the power of a node or a zone, or SIGKILL a component or a pod's containers",
@@ -213,6 +217,7 @@ export const faultKinds = {
     options: {},
     effects: (target, _, cluster) => ({
       lines: [`${withoutPods(target)} disk full`],
+      unaffected: unaffectedPodsOf(target, "disks"),
       disks: componentsOf(target, "disk", cluster).map(({ name }) => ({ component: name, full: true })),
     }),
   }),
@@ -229,6 +234,7 @@ export const faultKinds = {
       const condition = { full: false, stalled: stall, delayMs: by ?? 0 };
       return {
         lines: [`${withoutPods(target)} disk ${stall ? "stalled" : `+${by} ms`}`],
+        unaffected: unaffectedPodsOf(target, "disks"),
         disks: componentsOf(target, "disk", cluster).map(({ name }) => ({ component: name, ...condition })),
       };
     },
@@ -254,6 +260,7 @@ export const faultKinds = {
       ];
       return {
         lines: [`${withoutPods(target)} clock ${words.join(", ")}`],
+        unaffected: unaffectedPodsOf(target, "clocks"),
         clocks: componentsOf(target, "clock", cluster).map(({ name }) => ({ component: name, offsetMs: by, drift })),
       };
     },

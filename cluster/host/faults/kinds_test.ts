@@ -148,3 +148,17 @@ Deno.test("injecting a fault that the cluster's runtime cannot carry out, such a
   await refused(/has no disk of its own/, usage, "disk-full pod/web");
   await refused(/cannot stay down/, usage, "kill pod/web", { for: 1_000 });
 });
+
+Deno.test("a fault of a node's delay, disk or clock says that it does not reach the pods", async () => {
+  const unaffected = async (...args: Parameters<typeof plan>) =>
+    (await plan(...args)).flatMap((fault) => fault.unaffected ?? []);
+  assert.deepEqual(await unaffected("delay worker-1", { by: 5 }), [
+    "The packets of pods are not delayed (worker-1 <-> all others)",
+  ]);
+  assert.deepEqual(await unaffected("disk-full worker-1"), ["The disks of the pods on worker-1 are not affected"]);
+  assert.deepEqual(await unaffected("clock worker-1", { by: 5 }), [
+    "The clocks of the pods on worker-1 are not affected",
+  ]);
+  assert.deepEqual(await unaffected("delay worker-1", { by: 5 }, { runtime: "hollow" }), []);
+  assert.deepEqual(await unaffected("slow-disk store-0", { by: 5, stall: false }), []);
+});

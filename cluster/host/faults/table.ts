@@ -30,6 +30,8 @@ export interface Fault extends Owned, Partial<FaultEffects> {
   readonly targets: readonly string[];
   /** The description that `status` and `events` print. */
   readonly lines: readonly string[];
+  /** A sentence for each part of the targets that the fault does not reach, such as their pods. */
+  readonly unaffected?: readonly string[];
   /** How long it lasts, by default until it is healed. With 0, it acts once and does not stay in the table. */
   readonly forMs?: number;
   /** When it ends, on the wall clock. The supervisor sets this. */
@@ -205,7 +207,8 @@ function isFault(value: unknown): value is Fault {
     asRecord(value);
   return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
     isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
-    isListOf(outages, isOutage) && isListOf(packets, isPacketFault);
+    isListOf(outages, isOutage) && isListOf(packets, isPacketFault) &&
+    isListOf(asRecord(value).unaffected ?? [], isText);
 }
 
 function isLinkCondition(value: unknown): boolean {
