@@ -1,13 +1,23 @@
 import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { errorMessage } from "../base/errors.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { kebabCase, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
 import type { Flag, Flags, FlagSources } from "../cluster/model/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import { CliError, exitCode, isSystemError, setCommandWait, systemFailure, usageError } from "../cluster/system/mod.ts";
+import {
+  CliError,
+  exitCode,
+  forInstalledUser,
+  isSystemError,
+  programName,
+  setCommandWait,
+  systemFailure,
+  usageError,
+} from "../cluster/system/mod.ts";
 import { defaultValues, parseFlagValue } from "../cluster/options/mod.ts";
 import { print, printFailure, printNote, printProgress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
-import { programName } from "./own_name.ts";
+import { examplesHint, lacksExample } from "./examples_hint.ts";
 
 const cluster = {
   name: programName,
@@ -24,7 +34,10 @@ export async function runVerb(
   const root = new Command(program.name)
     .description(program.summary)
     .showHelpAfterError(`(${program.name} VERB --help shows the flags)`)
-    .configureOutput({ writeOut: (text) => print(text.trimEnd()), writeErr: (text) => printProgress(text.trimEnd()) })
+    .configureOutput({
+      writeOut: (text) => print(forInstalledUser(text.trimEnd())),
+      writeErr: (text) => printProgress(text.trimEnd()),
+    })
     .enablePositionalOptions()
     .exitOverride();
   const add = (parent: Command, each: Verb | VerbGroup, elsewhere: VerbGroup["elsewhere"]) => {
@@ -33,13 +46,17 @@ export async function runVerb(
     else declare(command, each, async (...given) => status = await elsewhere?.(args) ?? await each.run(...given));
   };
   for (const each of verbs) add(root, each, undefined);
+  function withExamplesHint(code: number, message?: string): number {
+    if (code !== exitCode.ok && lacksExample(args, message)) printNote(examplesHint);
+    return code;
+  }
   try {
     const words = repairPastedArgs(args, verbs);
     if (words[0] === "--version" && verbs.some(({ name }) => name === "version")) words[0] = "version";
     await root.parseAsync(words, { from: "user" });
-    return status ?? exitCode.ok;
+    return withExamplesHint(status ?? exitCode.ok);
   } catch (error) {
-    return reportError(error);
+    return withExamplesHint(reportError(error), errorMessage(error));
   }
 }
 
@@ -131,7 +148,10 @@ function positionalOf(name: string, { help, choices, parse, optional, many }: Ar
 
 function helpFooter({ examples, notes }: Verb): string {
   const title = examples.length === 0 ? [] : ["", examples.length === 1 ? "Example:" : "Examples:"];
-  return [...title, ...examples.map((line) => `  ${line}`), ...(notes === undefined ? [] : [notes])].join("\n");
+  const source = examples.some((line) => line.includes(" examples/")) ? [`  (${examplesHint})`] : [];
+  return [...title, ...examples.map((line) => `  ${line}`), ...source, ...(notes === undefined ? [] : [notes])].join(
+    "\n",
+  );
 }
 
 function reportError(error: unknown): number {

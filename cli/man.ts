@@ -1,6 +1,6 @@
 import { kebabCase } from "../base/values/mod.ts";
 import type { Flag } from "../cluster/model/mod.ts";
-import { withOwnCommand } from "./own_name.ts";
+import { withOwnCommand } from "../cluster/system/mod.ts";
 import type { Argument, Verb, VerbGroup } from "./verb.ts";
 
 /** The parts of the man page that do not come from the verbs. */

@@ -7,6 +7,7 @@ export const manualText: Omit<ManualText, "version"> = {
   description: [
     "Sauropod runs a whole Kubernetes-compatible cluster as processes of this machine: a replicated store, apiservers, schedulers, controller managers and workers with isolated containers. kubectl, helm and other clients work against it.",
     '"sauropod up" makes a cluster and kubectl\'s current context; "sauropod down" takes both away. Every verb takes --name: any number of clusters run side by side.',
+    '"sauropod examples" writes the files that this page names under examples/, and says where the pages under docs/ are.',
   ],
   exitCodes: [
     ["0", "Success."],

@@ -1,6 +1,5 @@
 import { alignColumns } from "../base/text_table.ts";
-import { writeAll } from "../cluster/system/mod.ts";
-import { cliInvocation, withOwnCommand } from "./own_name.ts";
+import { cliInvocation, forInstalledUser, withOwnCommand, writeAll } from "../cluster/system/mod.ts";
 import { escapeForTerminal } from "./printable.ts";
 
 /**
@@ -35,7 +34,7 @@ export function print(text: string): void {
 }
 
 export function printProgress(text: string): void {
-  writeText(Deno.stderr, sanitize(text) + "\n");
+  writeText(Deno.stderr, sanitize(forInstalledUser(text)) + "\n");
 }
 
 /** Redraws the screen in place instead of clearing it first, which would flicker. */
@@ -95,7 +94,7 @@ export function ok(text: string): void {
 }
 
 export function printFailure(text: string): void {
-  writeText(Deno.stderr, ` ${paint(31, "✖")} ${sanitize(text)}\n`);
+  writeText(Deno.stderr, ` ${paint(31, "✖")} ${sanitize(forInstalledUser(text))}\n`);
 }
 
 export function printNote(text: string): void {

@@ -43,6 +43,19 @@ Deno.test("every relative link in the docs points to an existing file and headin
   assert.deepEqual(broken, []);
 });
 
+Deno.test("every link of a page that the npm package ships leads to a file that it ships", () => {
+  const { files }: { files: string[] } = JSON.parse(Deno.readTextFileSync(join(root, "package.json")));
+  const shipped = ["README.md", "LICENSE", ...files].map((each) => join(root, each));
+  const isShipped = (path: string) => shipped.some((each) => path === each || path.startsWith(`${each}/`));
+  const unshipped = pages.filter(isShipped).flatMap((page) =>
+    [...Deno.readTextFileSync(page).matchAll(/\]\((?!https?:)([^)#\s]+)/g)]
+      .filter(([, file = ""]) => !isShipped(join(dirname(page), file)))
+      .map(([, file]) => `${page}: ${file}`)
+  );
+  assert.deepEqual(unshipped, [], "add these to `files` in package.json, or do not link them");
+  assert.deepEqual(shipped.filter((path) => path !== join(root, "dist") && !exists(path)), []);
+});
+
 Deno.test("every source file path mentioned in the docs exists", () => {
   const missing = pages.flatMap((page) =>
     [...Deno.readTextFileSync(page).matchAll(/`(([a-z]+)\/[a-z\d_/]+\.ts)`/g)]

@@ -2,7 +2,7 @@
 import { kebabCase } from "../base/values/mod.ts";
 import { argumentSyntax, choicesText, flagHelpText } from "../cli/man.ts";
 import { manualText } from "../cli/man_words.ts";
-import { withOwnCommand } from "../cli/own_name.ts";
+import { withOwnCommand } from "../cluster/system/mod.ts";
 import type { Verb, VerbGroup } from "../cli/verb.ts";
 import { verbs } from "../cli/verbs/mod.ts";
 

@@ -106,7 +106,7 @@ export const chaosRun = defineVerb({
       throw usageError(
         `--${virtual ? "virtual" : out === undefined ? "against kubernetes" : "out"} needs an experiment file`,
         {
-          hint: "examples/experiments/scenarios has the scenarios as files",
+          hint: "deno task cluster examples writes the scenarios as files, into examples/experiments/scenarios",
         },
       );
     }

@@ -16,7 +16,7 @@ export const completion = (verbs: () => readonly (Verb | VerbGroup)[]): Verb =>
       const [{ completionScript }, { ownProgram }, { programName }] = await Promise.all([
         import("../completion/mod.ts"),
         import("../../cluster/directory/mod.ts"),
-        import("../own_name.ts"),
+        import("../../cluster/system/mod.ts"),
       ]);
       const { deno, file } = ownProgram;
       const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${file("deno.json")}`];

@@ -15,6 +15,7 @@ import { certificateVerbs } from "./certificates.ts";
 import { encryptionVerbs } from "./encryption.ts";
 import { envtest } from "./envtest.ts";
 import { events } from "./events.ts";
+import { examples } from "./examples.ts";
 import { explore } from "./explore.ts";
 import { federationVerbs } from "./federation.ts";
 import { imageVerbs } from "./image.ts";
@@ -48,6 +49,7 @@ import { why } from "./why.ts";
 
 export const verbs: readonly (Verb | VerbGroup)[] = [
   demo,
+  examples,
   up,
   down,
   stop,

@@ -1,5 +1,6 @@
 import { errorMessage } from "../../base/errors.ts";
 import { DiskError } from "../../platform/mod.ts";
+import { forInstalledUser } from "./manual.ts";
 
 /** Exit codes of every `cluster` verb; scripts rely on them. */
 export const exitCode = {
@@ -28,7 +29,7 @@ export class CliError extends Error {
   constructor(code: ExitCode, message: string, options: CliErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.hint = options.hint;
+    this.hint = options.hint === undefined ? undefined : forInstalledUser(options.hint);
   }
 }
 

@@ -18,6 +18,8 @@ export * from "./host.ts";
 export { parseObjectOrEmpty } from "./json.ts";
 export { controllersOf, delegationProblems, probeCgroup } from "./limits.ts";
 export { type FileLock, lockFile, withLock } from "./locks.ts";
+export { forInstalledUser, productDirectory } from "./manual.ts";
+export { cliInvocation, commandEnvVar, programName, withOwnCommand } from "./own_name.ts";
 export * from "./processes.ts";
 export { linuxHint, requireLinux, requireUnix, whyPortable } from "./requirements.ts";
 export { type Account, accountOf, chownToSudoCaller, makeCallersDirectory, sudoCaller } from "./sudo.ts";

@@ -1,6 +1,6 @@
 /**
- * Builds `dist/`, the whole content of the npm package: the program as JavaScript with unchanged line numbers, and type
- * declarations. npm runs this (`prepare`) before packing a checkout or installing from a repository.
+ * Builds `dist/`, the npm package's program: JavaScript with unchanged line numbers, and type declarations. npm runs this
+ * (`prepare`) before packing a checkout or installing from a repository. The manual and the examples ship as they are.
  */
 import { globSync } from "node:fs";
 import { addOnDefinitions } from "../../cluster/host/addons/addon_list.ts";

@@ -1,4 +1,4 @@
-import { findOnPath } from "../../system/mod.ts";
+import { findOnPath, forInstalledUser } from "../../system/mod.ts";
 
 /**
  * The ID mappings of a rootless user namespace. The administrator assigns subordinate ID ranges in /etc/subuid and
@@ -49,7 +49,9 @@ export async function lookUpIdMappings({ uid, gid, read, has }: IdLookupHost): P
 
 function explain(lacking: readonly string[]): string {
   return "Containers have one user here, so images that step down from root (postgres, redis) need runAsUser. " +
-    `More users: deno task cluster doctor --fix adds ${lacking.join(" and ")}; then stop and start the cluster`;
+    forInstalledUser(
+      `More users: deno task cluster doctor --fix adds ${lacking.join(" and ")}; then stop and start the cluster`,
+    );
 }
 
 type Range = readonly [first: number, count: number];

@@ -9,6 +9,7 @@ import {
   type StoredImage,
 } from "../../../containers/mod.ts";
 import type { FrameTransport, Listener } from "../../../platform/mod.ts";
+import { forInstalledUser } from "../../system/mod.ts";
 
 /**
  * The kubelets of a rootless cluster cannot reach registries. The port forwarder pulls for them into the shared image
@@ -61,7 +62,7 @@ export function withRemotePulls(store: ImageStore, address: string, frames: Fram
       const connection = await frames.dial(address, signal === undefined ? {} : { signal }).catch((cause) => {
         const message =
           "the cluster's port forwarder, which pulls its images, is not running: deno task cluster start restarts it";
-        throw new ImageError("unreachable", message, { cause });
+        throw new ImageError("unreachable", forInstalledUser(message), { cause });
       });
       const close = () => connection.close();
       signal?.addEventListener("abort", close, { once: true });

@@ -1,4 +1,4 @@
-import { isCompiled } from "../platform/program/mod.ts";
+import { isCompiled } from "../../platform/program/mod.ts";
 
 /** The npm package's launcher sets this variable to the command by which it was started. */
 export const commandEnvVar = "SAUROPOD_COMMAND";

@@ -4,12 +4,12 @@ import { cliInvocation, withOwnCommand } from "./own_name.ts";
 const hint = "deno task cluster stop && deno task cluster start";
 
 Deno.test("CLI hints spell the command the way it was invoked: through deno task, npx or the npm binary", () => {
-  const started = (env: Record<string, string>, module = "file:///cli/own_name.ts") =>
+  const started = (env: Record<string, string>, module = "file:///cluster/system/own_name.ts") =>
     withOwnCommand(hint, cliInvocation({ get: (name) => env[name] }, module));
   assert.equal(started({}), hint);
   assert.equal(started({ npm_command: "exec" }), "npx -y deno task cluster stop && npx -y deno task cluster start");
   assert.equal(
-    started({ npm_command: "exec" }, "file:///cli/own_name.js"),
+    started({ npm_command: "exec" }, "file:///cluster/system/own_name.js"),
     "sauropod stop && sauropod start",
   );
   assert.equal(started({ SAUROPOD_COMMAND: "npx ./a.tgz" }), "npx ./a.tgz stop && npx ./a.tgz start");
