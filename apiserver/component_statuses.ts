@@ -8,6 +8,7 @@ import { deprecationOf } from "../api/versions/apis.ts";
 import type { Clock } from "../platform/mod.ts";
 import type { ResourceCatalog } from "./catalog.ts";
 import { type Exchange, noteDeprecation } from "./exchange.ts";
+import type { QuorumCheck } from "./quorum_check.ts";
 import type { ObjectDeps, ReadDeps } from "./registry/context.ts";
 import { respondValue } from "./registry/output.ts";
 import { mapSelectorError } from "./registry/selection.ts";
@@ -15,7 +16,11 @@ import type { ResourceRequest } from "./request_info.ts";
 import { negotiateResponse } from "./resource_handler.ts";
 import { table } from "./table/table.ts";
 
-type Deps = ObjectDeps & ReadDeps & { readonly clock: Clock; readonly catalog: ResourceCatalog };
+type Deps = ObjectDeps & ReadDeps & {
+  readonly clock: Clock;
+  readonly catalog: ResourceCatalog;
+  readonly quorum: QuorumCheck;
+};
 
 const printer: Printer = {
   columns: columns("Name", "Status", "Message", "Error"),
@@ -27,7 +32,11 @@ const printer: Printer = {
 };
 
 /** Serves `kubectl get componentstatuses`. Health comes from leader Leases, where upstream probes local ports. */
-export function handleComponentStatuses(needs: Deps, exchange: Exchange, request: ResourceRequest): Response {
+export async function handleComponentStatuses(
+  needs: Deps,
+  exchange: Exchange,
+  request: ResourceRequest,
+): Promise<Response> {
   noteDeprecation(exchange, deprecationOf(needs.catalog.features, request.info));
   if (request.verb === "watch") throw methodNotAllowed(request.info, "watch");
   const negotiated = negotiateResponse(exchange);
@@ -37,11 +46,12 @@ export function handleComponentStatuses(needs: Deps, exchange: Exchange, request
     request.name !== ""
       ? name === request.name
       : matchesSelector(labels, {}) && matchesFields(fields, (field) => field === "metadata.name" ? name : "");
+  await needs.quorum.refresh();
   const found = Object.entries({
     "controller-manager": leaderProblem(needs, "kube-controller-manager"),
     // A built-in scheduler without the default profile has a Lease of its own.
     scheduler: leaderProblem(needs, "sauropod-scheduler") && leaderProblem(needs, "kube-scheduler"),
-    "etcd-0": needs.feed.synced ? "" : "the store cannot be reached",
+    "etcd-0": needs.quorum.hasQuorum ? "" : "the store cannot be reached",
   }).filter(([name]) => isSelected(name)).map(([name, problem]) => statusOf(name, problem));
   if (request.name !== "" && found.length === 0) {
     throw notFound({ group: "", resource: "componentstatus" }, request.name);

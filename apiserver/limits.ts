@@ -86,6 +86,9 @@ export const limits = {
   /** The total time and backoff for retrying a store call that finds no leader or gets no response. */
   storeRetryForMs: 10_000,
   storeRetry: { initialMs: 20, maxMs: 250 },
+  /** The timeout of the health checks' quorum read, and the least time between two reads, as in upstream. */
+  quorumCheckTimeoutMs: 2000,
+  quorumCheckIntervalMs: 1000,
   selectorLength: 16 * 1024,
 
   /** The maximum number of existing pods checked against a namespace's new PodSecurity level. */

@@ -19,6 +19,7 @@ import type { ServerConfig, ServerDeps } from "./config.ts";
 import { createEncryptingStore } from "./encryption/store.ts";
 import { FlowControl } from "./flowcontrol/control.ts";
 import { limits } from "./limits.ts";
+import { QuorumCheck } from "./quorum_check.ts";
 import { parseServiceRanges } from "./registry/cidr.ts";
 import { EventLeases } from "./registry/event_leases.ts";
 import type { Strategy } from "./registry/strategy.ts";
@@ -28,7 +29,7 @@ import { StoreAccess } from "./store_access.ts";
 import { recordTokenLastUsed } from "./token_use.ts";
 import { StoreFeed } from "./watchcache/feed.ts";
 import { WatchPacers } from "./watchcache/pacer.ts";
-import { RevisionReadBatcher } from "./watchcache/read_gate.ts";
+import { probeKey, RevisionReadBatcher } from "./watchcache/read_gate.ts";
 import type { ReviewDeps } from "./reviews/handle.ts";
 import type { ResourceDeps } from "./resource_handler.ts";
 import type { SubresourceDeps } from "./subresources/handle.ts";
@@ -42,7 +43,7 @@ export type ServerComponents =
   & ReviewDeps
   & RemoteCallDeps
   & Omit<AdmissionDeps, "podTolerationSeconds" | "createNamespace">
-  & { readonly flowControl: FlowControl };
+  & { readonly flowControl: FlowControl; readonly quorum: QuorumCheck };
 
 export function createComponents(
   config: ServerConfig,
@@ -66,6 +67,7 @@ export function createComponents(
     store,
     feed,
     gate: new RevisionReadBatcher(store),
+    quorum: new QuorumCheck(() => store.range({ key: probeKey, countOnly: true }), deps),
     pacers: new WatchPacers(deps, config.timers.watchFlushMs ?? limits.watchFlushMs),
     clock: deps.clock,
     timers: deps.timers,

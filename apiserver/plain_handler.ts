@@ -21,6 +21,7 @@ import { pageNotFound, respondBytes, respondJson } from "./respond.ts";
 import { encodeYaml } from "../api/codec/mod.ts";
 import { negotiateResponse } from "./resource_handler.ts";
 import { handleHealth, type HealthChecks } from "./health.ts";
+import type { QuorumCheck } from "./quorum_check.ts";
 
 export interface NonResourceDeps {
   readonly advertise: { readonly address: string; readonly port: number };
@@ -28,6 +29,7 @@ export interface NonResourceDeps {
   readonly features: Features;
   readonly openApi: OpenApiDocuments;
   readonly health: HealthChecks;
+  readonly quorum: QuorumCheck;
   readonly clock: Clock;
   readonly metrics: () => string;
   /** The text of /metrics/slis. */
@@ -35,7 +37,7 @@ export interface NonResourceDeps {
 }
 
 /** Serves the non-resource paths: discovery, OpenAPI, version, health and metrics. */
-export function handleNonResource(deps: NonResourceDeps, exchange: Exchange): Response {
+export function handleNonResource(deps: NonResourceDeps, exchange: Exchange): Response | Promise<Response> {
   const { request, url } = exchange;
   const path = url.pathname.length > 1 ? url.pathname.replace(/\/$/, "") : url.pathname;
   const parts = path.split("/").slice(1);
@@ -55,7 +57,7 @@ export function handleNonResource(deps: NonResourceDeps, exchange: Exchange): Re
     case "healthz":
     case "livez":
     case "readyz":
-      return handleHealth(deps.health, parts, url.searchParams);
+      return handleHealth(deps, parts, url.searchParams);
   }
   switch (path) {
     case "/":

@@ -89,6 +89,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
     metrics: () => deps.metrics.text(),
     slis: health.slis,
     health: health.checks,
+    quorum: parts.quorum,
   };
   const routed = route(parts, deps, plainDeps);
   const inner: Handler = chain(filters(parts, deps), (exchange) => {
@@ -145,6 +146,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       await drained;
       await definitions.stop();
       parts.feed.stop();
+      parts.quorum.stop();
       parts.store.stop();
       endWatches();
       parts.pacers.stop();
@@ -154,7 +156,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
 }
 
 /** Returns the health checks, under upstream's names where there is a counterpart. */
-function healthChecks({ feed }: ServerComponents, state: State): NonResourceDeps["health"] {
+function healthChecks({ feed, quorum }: ServerComponents, state: State): NonResourceDeps["health"] {
   const always = () => true;
   const started = {
     "poststarthook/start-system-namespaces-controller": () => state.ready,
@@ -163,12 +165,19 @@ function healthChecks({ feed }: ServerComponents, state: State): NonResourceDeps
     "poststarthook/priority-and-fairness-config-producer": () => state.roles,
     "poststarthook/bootstrap-controller": () => state.ready,
   };
-  const etcd = () => feed.synced;
+  const etcd = () => quorum.hasQuorum;
+  const common = { ping: always, log: always, etcd };
   return {
-    healthz: { ping: always, log: always, etcd },
-    // Liveness excludes the store, because a restart would not fix a store outage.
-    livez: { ping: always, log: always },
-    readyz: { ping: always, log: always, etcd, "informer-sync": etcd, ...started, shutdown: () => !state.stopping },
+    healthz: common,
+    // As with upstream, a probe that restarts the apiserver should ask for `/livez?exclude=etcd`.
+    livez: common,
+    readyz: {
+      ...common,
+      "etcd-readiness": etcd,
+      "informer-sync": () => feed.synced,
+      ...started,
+      shutdown: () => !state.stopping,
+    },
   };
 }
 
@@ -284,7 +293,7 @@ function route(own: ServerComponents, deps: ServerDeps, plain: NonResourceDeps):
             : pageNotFound();
         }
         if (isIssuerDiscovery(info.path)) return await handleIssuerDiscovery(parts, exchange);
-        return handleNonResource(plain, exchange);
+        return await handleNonResource(plain, exchange);
       }
       case "unserved":
         if (info.problem === "notFound") return respondToUnknownPath(parts.catalog, info.path);
@@ -294,7 +303,7 @@ function route(own: ServerComponents, deps: ServerDeps, plain: NonResourceDeps):
         if (info.subresource !== "proxy") checkTimeout(info.query);
         if (isReview(info.info)) return await handleReview(parts, exchange, info);
         if (info.info === bindings) return await handleBinding(parts, exchange, info);
-        if (info.info === componentStatuses) return handleComponentStatuses(parts, exchange, info);
+        if (info.info === componentStatuses) return await handleComponentStatuses(parts, exchange, info);
         if (info.subresource === "" || isSameKindSubresource(info.subresource)) {
           return await handleResource(parts, exchange, info);
         }

@@ -5,14 +5,17 @@ import { settle, start } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 
-Deno.test("/readyz?verbose and ?exclude match upstream's output, and /livez does not query the store", async () => {
+Deno.test("/readyz?verbose and ?exclude match upstream's output", async () => {
   await using server = await start();
   const ready = (await server.get("/readyz?verbose&exclude=etcd&exclude=nope")).body;
-  assert.match(ready, /^\[\+\]ping ok\n\[\+\]log ok\n\[\+\]etcd excluded: ok\n\[\+\]informer-sync ok\n/);
+  assert.match(
+    ready,
+    /^\[\+\]ping ok\n\[\+\]log ok\n\[\+\]etcd excluded: ok\n\[\+\]etcd-readiness ok\n\[\+\]informer-sync ok\n/,
+  );
   assert.match(ready, /\[\+\]poststarthook\/rbac\/bootstrap-roles ok\n/);
   const end = 'shutdown ok\nwarn: some health checks cannot be excluded: no matches for "nope"\nreadyz check passed\n';
   assert.ok(ready.endsWith(end), ready);
-  assert.equal((await server.get("/livez?verbose")).body, "[+]ping ok\n[+]log ok\nlivez check passed\n");
+  assert.equal((await server.get("/livez?verbose")).body, "[+]ping ok\n[+]log ok\n[+]etcd ok\nlivez check passed\n");
 });
 
 Deno.test("a stopping apiserver fails /readyz first, then ends watches, finishes in-flight requests, and refuses new ones", async () => {

@@ -1,7 +1,8 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { Store } from "../../store/types.ts";
 
-const probeKey = utf8("/registry/health");
+/** The key of reads that only ask whether a majority answers, and at which revision. */
+export const probeKey = utf8("/registry/health");
 
 /** Batches linearizable revision reads. Calls during a read share the next one, as the current one may be stale. */
 export class RevisionReadBatcher {
