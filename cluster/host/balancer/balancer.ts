@@ -35,6 +35,10 @@ interface Backend {
   /** Set if the backend was removed from the configuration but still has open connections. */
   isGone?: boolean;
   healthy: boolean;
+  /** Whether the backend responded when it was last asked, even if only to say that it is not ready. */
+  isAlive: boolean;
+  /** Since when the backend has reported that it lacks a quorum of the store while another one was healthy. */
+  isolatedSince?: number | undefined;
   /** Set while the first probe after an idle period is running, because `healthy` may be outdated. */
   isStale?: boolean;
   /** The monotonic time of the backend's last activity: any probe response, or any byte sent to a client. */
@@ -47,8 +51,10 @@ interface Session {
   readonly server: ByteConnection;
 }
 
-/** A backend's connections are closed after it sends nothing for this many health timeouts. */
-const silentTimeouts = 2;
+/** A backend's connections are closed after it has been silent, or alone without a quorum, for this many timeouts. */
+const cutOffTimeouts = 2;
+/** The line with which /readyz reports that the apiserver does not reach a majority of the store. */
+const noQuorumLine = "[-]etcd failed";
 /** After this many health periods without clients, healthy backends are probed this many times less often. */
 export const idleProbeSlowdown = 10;
 /** How long the first clients after an idle period wait for the slower probes, so that load is spread evenly. */
@@ -64,8 +70,9 @@ export const bufferBytes = 64 * 1024;
 
 /**
  * Balances TCP connections over the healthy apiservers without terminating TLS. A slow or unready backend gets no new
- * connections but keeps its watches. A completely silent one (paused, for example) has its connections closed, but only
- * if another backend is available: on an overloaded machine, disconnecting all clients would add load.
+ * connections but keeps its watches. One that is silent (paused, for example) or has no quorum has its connections
+ * closed, but only if another backend is healthy: on an overloaded machine, disconnecting all clients would add load.
+ * While none is healthy, as during an election of the store, clients go to those that respond.
  */
 export function startBalancer(
   config: BalancerConfig,
@@ -75,6 +82,7 @@ export function startBalancer(
   const newBackend = (each: BalancerConfig["backends"][number]): Backend => ({
     ...each,
     healthy: false,
+    isAlive: false,
     heardAt: clock.monotonic(),
     sessions: new Set(),
   });
@@ -105,8 +113,8 @@ export function startBalancer(
   /** Healthy backends come first, round-robin. Local ones are preferred, as they survive another machine's loss. */
   function candidates(isOutside: boolean): Backend[] {
     const roundRobinIndex = next++;
-    const rank = ({ healthy, isStale, isGone, isRemote }: Backend) =>
-      (healthy && !isStale ? 0 : 4) + (isGone ? 2 : 0) + (isRemote ? 1 : 0);
+    const rank = ({ healthy, isAlive, isStale, isGone, isRemote }: Backend) =>
+      (healthy && !isStale ? 0 : 8) + (isAlive ? 0 : 4) + (isGone ? 2 : 0) + (isRemote ? 1 : 0);
     const ranks = Map.groupBy(backends.filter(({ isRemote }) => !(isOutside && isRemote)), rank);
     return [...ranks].sort(([a], [b]) => a - b)
       .flatMap(([, equal]) => equal.map((_, i) => equal[(roundRobinIndex + i) % equal.length] as Backend));
@@ -186,6 +194,7 @@ export function startBalancer(
       try {
         return { backend, server: await withHealthTimeout((signal) => network.streams.dial(address, { signal })) };
       } catch {
+        backend.isAlive = false;
         setHealth(backend, false);
       }
     }
@@ -208,26 +217,44 @@ export function startBalancer(
 
   function cutOffSilent(backend: Backend): void {
     const silentMs = clock.monotonic() - backend.heardAt;
-    if (backend.sessions.size === 0 || silentMs < silentTimeouts * config.timers.healthTimeoutMs) return;
+    if (backend.sessions.size === 0 || silentMs < cutOffTimeouts * config.timers.healthTimeoutMs) return;
     if (!backends.some((each) => each.healthy)) return;
     log.warn("apiserver is silent: its connections are cut", { address: backend.address, silentMs });
     closeSessions(backend);
   }
 
+  /** Closes the connections of a backend on the minority's side, where requests would hang and watches go stale. */
+  function cutOffIsolated(backend: Backend, lacksQuorum: boolean): void {
+    const now = clock.monotonic();
+    const isIsolated = lacksQuorum && backends.some((each) => each.healthy);
+    backend.isolatedSince = isIsolated ? backend.isolatedSince ?? now : undefined;
+    const isolatedMs = now - (backend.isolatedSince ?? now);
+    if (backend.sessions.size === 0 || isolatedMs < cutOffTimeouts * config.timers.healthTimeoutMs) return;
+    log.warn("apiserver has no quorum: its connections are cut", { address: backend.address, isolatedMs });
+    closeSessions(backend);
+  }
+
+  /** Requests a health endpoint. Resolves to null if the backend does not respond in time. */
+  function ask(backend: Backend, path: string): Promise<{ isOk: boolean; body: string } | null> {
+    return withHealthTimeout(async (signal) => {
+      const response = await health.fetch(backend.url + path, { signal });
+      // The body is always read, because cancelling it would close the connection and cost the next probe a handshake.
+      const body = await response.text();
+      backend.heardAt = clock.monotonic();
+      return { isOk: response.ok, body };
+    }).catch(() => null);
+  }
+
   async function probe(backend: Backend): Promise<void> {
     idleBackends.delete(backend);
-    try {
-      const healthy = await withHealthTimeout(async (signal) => {
-        const response = await health.fetch(`${backend.url}/readyz`, { signal });
-        // Read the body, because cancelling it would close the connection and cost the next probe a handshake.
-        await response.arrayBuffer();
-        backend.heardAt = clock.monotonic();
-        return response.ok;
-      });
-      setHealth(backend, healthy);
-    } catch {
-      setHealth(backend, false);
-      cutOffSilent(backend);
+    const readiness = await ask(backend, "/readyz");
+    if (readiness !== null) backend.isAlive = true;
+    setHealth(backend, readiness?.isOk ?? false);
+    cutOffIsolated(backend, readiness?.body.includes(noQuorumLine) ?? false);
+    if (readiness === null && !shutdown.signal.aborted) {
+      // /readyz also hangs while the apiserver waits for the store, which must not count as the apiserver's silence.
+      backend.isAlive = await ask(backend, "/livez?exclude=etcd") !== null;
+      if (!backend.isAlive) cutOffSilent(backend);
     }
     if (shutdown.signal.aborted) return;
     updateBackends(config.currentBackends?.() ?? backends);

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { must } from "../../../base/assert.ts";
+import { until } from "../../../platform/deno/test_wait.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import type { HttpListener, Platform, TlsIdentity } from "../../../platform/mod.ts";
 import { idleProbeSlowdown, startBalancer } from "./balancer.ts";
@@ -7,15 +9,16 @@ import { createAuthority } from "../authority/mod.ts";
 
 const timers = { healthPeriodMs: 10, healthTimeoutMs: 500 };
 
-/** A backend whose /readyz does what `health` says and whose /watch sends a line whenever `say` is called. */
+/** A backend whose /readyz and /livez do what `health` says and whose /watch sends a line whenever `say` is called. */
 async function watchedBackend(platform: Platform, tls: TlsIdentity) {
-  const health = { answer: (): Promise<Response> => Promise.resolve(new Response("ok")) };
+  const health = { answer: (_path: string): Promise<Response> => Promise.resolve(new Response("ok")) };
   let sink: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>> | undefined;
   const listener = await platform.network.http.serve({
     address: "tcp:127.0.0.1:0",
     tls: { ...tls, clientCertificates: true },
     handler: (request) => {
-      if (new URL(request.url).pathname === "/readyz") return health.answer();
+      const { pathname } = new URL(request.url);
+      if (pathname === "/readyz" || pathname === "/livez") return health.answer(pathname);
       return Promise.resolve(new Response(new ReadableStream({ start: (controller) => void (sink = controller) })));
     },
   });
@@ -262,4 +265,59 @@ Deno.test("startBalancer() slows health probes while idle, and sends no new clie
     await balancer.stop();
     for (const { listener } of [hanging, serving]) await listener.close();
   }
+});
+
+/** Starts a balancer over backends with these health endpoints. Returns a function that requests on a new connection. */
+async function startPair(answers: ((path: string) => Promise<Response>)[], stack: AsyncDisposableStack) {
+  const platform = createDenoPlatform({ component: "test", logSink: () => {} });
+  const authority = await createAuthority("test-ca");
+  const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
+  const backends = await Promise.all(answers.map(() => watchedBackend(platform, { ...server, ca: authority.cert })));
+  for (const [i, { health, listener }] of backends.entries()) {
+    health.answer = (path) => must(answers[i], "an answer for each backend")(path);
+    stack.defer(() => listener.close());
+  }
+  const port = pickPort();
+  const balancer = startBalancer({
+    listen: [`tcp:127.0.0.1:${port}`],
+    backends: backends.map(({ listener, address }) => ({ url: listener.url, address })),
+    ca: authority.cert,
+    timers: { ...timers, healthTimeoutMs: 250 },
+  }, platform);
+  stack.defer(() => balancer.stop());
+  await balancer.ready;
+  return (path: string) => {
+    const http = platform.network.http.client({ tls: { ca: authority.cert }, http2: false });
+    stack.defer(() => http.close());
+    return http.fetch(`https://127.0.0.1:${port}${path}`);
+  };
+}
+
+Deno.test("startBalancer() closes the connections of an apiserver without a quorum once another one is ready", async () => {
+  await using stack = new AsyncDisposableStack();
+  let probes = 0;
+  const noQuorum = () => {
+    probes++;
+    return Promise.resolve(new Response("[-]etcd failed: reason withheld\n", { status: 500 }));
+  };
+  const answers = [noQuorum, noQuorum];
+  const connect = await startPair(answers, stack);
+  const ended: number[] = [];
+  for (const i of [0, 1]) void (await connect("/watch")).text().catch(() => ended.push(i));
+  // These probes take longer than two health timeouts.
+  await until(() => probes > 150, { description: "many probes" });
+  assert.deepEqual(ended, [], "clients have nowhere else to go");
+  answers[1] = () => Promise.resolve(new Response("ok"));
+  await until(() => ended.length > 0, { description: "the end of a watch" });
+  assert.deepEqual(ended, [0]);
+});
+
+Deno.test("startBalancer() prefers an apiserver that waits for the store to one that does not respond at all", async () => {
+  await using stack = new AsyncDisposableStack();
+  const never = Promise.withResolvers<void>();
+  const hang = () => never.promise.then(() => new Response("late"));
+  const waiting = (path: string) => path === "/readyz" ? hang() : Promise.resolve(new Response("waiting"));
+  const connect = await startPair([hang, waiting], stack);
+  stack.defer(never.resolve);
+  for (let i = 0; i < 4; i++) assert.equal(await (await connect("/livez")).text(), "waiting");
 });
