@@ -13,11 +13,11 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
     const report = await runBench(options, {
       signal,
       onStatus: (text) => progress.show(text),
-      onFinished({ run, workload, scheduler, pods, bound, problems: [problem] }, runs) {
+      onFinished({ run, workload, pods, bound, problems: [problem] }, runs, label) {
         progress.clear();
         const outcome = problem ?? `${bound} of ${pods} pods bound`;
         (problem === undefined ? ok : printFailure)(
-          oneLine(`run ${run} of ${runs}, ${workload}, ${scheduler}: ${outcome}`),
+          oneLine(`run ${run} of ${runs}, ${workload}, ${label}: ${outcome}`),
         );
       },
     }).finally(progress.clear);

@@ -4,7 +4,7 @@ import { usageError } from "../../cluster/system/mod.ts";
 import { parseColumnMapping } from "../../experiments/scheduling/input/columns.ts";
 import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/scheduling/input/flag_values.ts";
 import * as limits from "../../experiments/scheduling/limits.ts";
-import { parsePolicy, policies } from "../../experiments/scheduling/policy_names.ts";
+import { parsePolicy, policyChoices } from "../../experiments/scheduling/policy_names.ts";
 import {
   duration,
   names,
@@ -21,7 +21,13 @@ function repeatable<T>(parse: (text: string) => readonly T[]): (text: string) =>
   return (text: string, before: readonly T[] = []) => [...before, ...parse(text)];
 }
 
-const policyList = repeatable((text: string) => text.split(",").map(parsePolicy));
+/** Checks a policy's name and keeps its spelling, which the report shows. */
+function policyWord(text: string): string {
+  parsePolicy(text);
+  return text.trim();
+}
+
+const policyList = repeatable((text: string) => text.split(",").map(policyWord));
 const pathList = repeatable((text: string) => [path(text)]);
 const textList = repeatable((text: string) => [text]);
 const recordFlags = ["kubeconfig", "context", "for"];
@@ -42,7 +48,7 @@ export const bench = defineVerb({
     virtual: { help: "run only the scheduler's core, on a virtual clock" },
     policy: {
       value: "<name>",
-      help: `${policies.join(", ")}; several are compared`,
+      help: `${policyChoices}; several are compared`,
       parse: policyList,
     },
     schedulerConfig: {

@@ -7,6 +7,8 @@ import type { Policy } from "./policy_names.ts";
 /** One scheduler: the built-in one with a policy or a configuration, or somebody's program. */
 export interface Contender {
   readonly name: string;
+  /** The word that the user typed for it, if that is not its name. */
+  readonly label?: string;
   readonly policy?: Policy;
   readonly profiles?: readonly ProfileSettings[];
   readonly command?: string;

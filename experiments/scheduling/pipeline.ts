@@ -17,7 +17,7 @@ import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import * as limits from "./limits.ts";
 import type { LiveOptions } from "./live/run.ts";
 import type { RunRecording } from "./pod_log.ts";
-import { type Policy, virtualPolicies } from "./policy_names.ts";
+import { parsePolicy, virtualPolicies } from "./policy_names.ts";
 import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
 import { durationText } from "./report/tables.ts";
 import type { BenchReport, BenchRun } from "./report/types.ts";
@@ -25,7 +25,8 @@ import { runVirtually, virtualProblem } from "./virtual/run.ts";
 
 export interface BenchOptions extends InputOptions, Omit<LiveOptions, "signal" | "onStatus"> {
   readonly virtual?: boolean | undefined;
-  readonly policy?: readonly Policy[] | undefined;
+  /** The policies, in any spelling that `parsePolicy` takes. */
+  readonly policy?: readonly string[] | undefined;
   readonly schedulerConfig?: readonly string[] | undefined;
   readonly schedulerCommand?: readonly string[] | undefined;
   readonly schedulerName?: string | undefined;
@@ -39,7 +40,7 @@ export interface BenchHooks {
   readonly signal: AbortSignal;
   /** Receives a line about the present run, as often as it changes. */
   readonly onStatus: (text: string) => void;
-  readonly onFinished: (result: BenchRun, runs: number) => void;
+  readonly onFinished: (result: BenchRun, runs: number, label: string) => void;
 }
 
 /** @throws CliError for bad input, before any run */
@@ -78,7 +79,8 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
   const { signal } = hooks;
   for (const [i, { benchCase, contender, seed }] of planned.entries()) {
     if (signal.aborted) break;
-    const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${contender.name}: ${text}`);
+    const label = contender.label ?? contender.name;
+    const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${label}: ${text}`);
     const workload = benchCase.workloadFor(seed);
     const recording: RunRecording = virtual
       ? await runVirtually(workload, contender, seed, {
@@ -94,7 +96,7 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     finished.push(run);
     if (signal.aborted || recording.problems.length > 0) broken.add(run);
     if (out !== undefined) await appendRun(out, run.result, recording.log, !virtual);
-    hooks.onFinished(run.result, planned.length);
+    hooks.onFinished(run.result, planned.length, label);
   }
 
   const runs = finished.map(({ result }) => result);
@@ -119,7 +121,11 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     interrupted: signal.aborted,
     clock: virtual ? "virtual" : "live",
     ...{ version: ownVersion(), kubernetesVersion: versionSettings.kubernetesVersion, machine },
-    options: { ...given, ...given.rate === Infinity && { rate: "max" } },
+    options: {
+      ...given,
+      ...given.policy && { policy: given.policy.map(parsePolicy) },
+      ...given.rate === Infinity && { rate: "max" },
+    },
     ...{ schedulers: contenders, skipped },
     notes: [...new Set([...input.notes, ...notes, ...notesOn(runs, contenders, options)])],
     summaries,
@@ -164,12 +170,16 @@ async function contendersOf(options: BenchOptions, notes: string[]): Promise<Con
     .find((name) => options[name] !== undefined && options[name] !== false);
   if (virtual && liveOnly) throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out --virtual`);
   if (!virtual) requireUnix("A live benchmark");
-  const unfit = policy.find((each) => !virtual && virtualPolicies.includes(each));
+  const unfit = policy.find((each) => !virtual && virtualPolicies.includes(parsePolicy(each)));
   if (unfit !== undefined) throw usageError(`--policy ${unfit} needs --virtual`);
   if (schedulerName !== undefined && schedulerCommand.length === 0) {
     throw usageError("--scheduler-name goes with --scheduler-command");
   }
-  const contenders: Contender[] = policy.map((each) => ({ name: each, policy: each }));
+  const contenders: Contender[] = policy.map((label) => ({
+    name: parsePolicy(label),
+    label,
+    policy: parsePolicy(label),
+  }));
   for (const file of schedulerConfig) {
     const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
     const profiles = await readSchedulerProfiles(file, (line) => notes.push(line));
@@ -185,9 +195,20 @@ async function contendersOf(options: BenchOptions, notes: string[]): Promise<Con
     contenders.push({ name: command.trim().split(/\s/)[0]?.split("/").at(-1) || command, command, schedulerName });
   }
   if (contenders.length === 0) return [{ name: "default", policy: "default" }];
-  return contenders.map((each, i) => {
-    const before = contenders.slice(0, i).filter(({ name }) => name === each.name).length;
-    return before === 0 ? each : { ...each, name: `${each.name} (${before + 1})` };
+  const names = numberRepeats(contenders.map(({ name }) => name));
+  const labels = numberRepeats(contenders.map(({ name, label }) => label ?? name));
+  return contenders.map(({ label: _label, ...each }, i) => {
+    const name = names[i] ?? each.name;
+    const label = labels[i] ?? name;
+    return label === name ? { ...each, name } : { ...each, name, label };
+  });
+}
+
+/** Tells equal words apart: the second `a` becomes `a (2)`. */
+function numberRepeats(words: readonly string[]): string[] {
+  return words.map((word, i) => {
+    const before = words.slice(0, i).filter((each) => each === word).length;
+    return before === 0 ? word : `${word} (${before + 1})`;
   });
 }
 

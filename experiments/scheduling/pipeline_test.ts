@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { prng } from "../../base/prng.ts";
 import { pairedDifference } from "../common/statistics.ts";
 import { type BenchOptions, runBench } from "./pipeline.ts";
+import { benchText } from "./report/text.ts";
 import type { BenchReport } from "./report/types.ts";
 
 interface Outcome {
@@ -119,6 +120,17 @@ Deno.test("the benchmark is deterministic per seed, and finds that bin-packing u
   const shown = report.comparisons.filter(({ isShown }) => isShown);
   assert.ok(shown.some(({ figure, mean }) => figure.startsWith("nodes in use") && mean < 0));
   assert.ok(shown.every(({ scheduler }) => scheduler === "most-allocated"));
+});
+
+Deno.test("the text and the page call a policy by the word that was typed, and the data files by its long name", async () => {
+  const { report, files } = await bench({}, { pods: 20, nodes: 4, policy: ["spread", "pack", "most-allocated"] });
+  assert.match(benchText(report), /^ +spread +pack +most-allocated\n[^]*^against spread .*\npack /m);
+  assert.doesNotMatch(files["report.html"]?.split("What was run")[0] ?? assert.fail(), /least-allocated|\(2\)/);
+  const names = ["least-allocated", "most-allocated", "most-allocated (2)"];
+  assert.deepEqual(report.summaries.map(({ scheduler }) => scheduler), names);
+  assert.deepEqual(report.schedulers.map(({ label }) => label), ["spread", "pack", "most-allocated"]);
+  assert.deepEqual(report.options.policy, ["least-allocated", "most-allocated", "most-allocated"]);
+  assert.doesNotMatch(files["runs.csv"] ?? assert.fail(), /spread|pack/);
 });
 
 Deno.test("the fragmentation-aware policy schedules more fractional-GPU pods than best fit on a trace that fragments GPUs", async () => {

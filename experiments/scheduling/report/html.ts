@@ -2,6 +2,7 @@ import { htmlPage, htmlTable } from "../../common/page.ts";
 import { escapeHtml, linePlot } from "../../common/plot.ts";
 import { quantile } from "../../common/statistics.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
+import { labelOf, withLabels } from "./labels.ts";
 import * as tables from "./tables.ts";
 import { type BenchReport, type Gauge, gaugeNames } from "./types.ts";
 
@@ -47,7 +48,12 @@ function plotsOf(runs: readonly FinishedRun[], isLive: boolean): string[] {
   ].map((plot) => `<figure>${plot}</figure>`);
 }
 
-export function benchHtml(report: BenchReport, finished: readonly FinishedRun[]): string {
+export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): string {
+  const report = withLabels(result);
+  const finished = runs.map((run) => ({
+    ...run,
+    result: { ...run.result, scheduler: labelOf(result, run.result.scheduler) },
+  }));
   const paragraph = (words: string, kind = "") => `<p class="${kind}">${escapeHtml(words)}</p>`;
   const isLive = report.clock === "live";
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {

@@ -1,6 +1,7 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import type { Table } from "../../report/tables.ts";
 import { oneLine } from "../../report/text.ts";
+import { withLabels } from "./labels.ts";
 import * as tables from "./tables.ts";
 import type { BenchReport } from "./types.ts";
 
@@ -8,7 +9,8 @@ function aligned(table: Table, isRightAligned: (column: number) => boolean): str
   return alignColumns(table.map((row) => row.map(oneLine)), { gap: "   ", isRightAligned }).join("\n");
 }
 
-export function benchText(report: BenchReport): string {
+export function benchText(result: BenchReport): string {
+  const report = withLabels(result);
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
     const figures = aligned(tables.figureTable(summaries, report.clock === "live"), (column) => column > 0);

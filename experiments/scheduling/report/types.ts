@@ -133,8 +133,8 @@ export interface BenchReport {
   readonly options: Readonly<Record<string, unknown>>;
   /** It is null in virtual time, whose result does not depend on the machine. */
   readonly machine: { readonly cores: number; readonly loadAverage: number } | null;
-  /** Each has its `policy`, its `profiles` or its `command`. */
-  readonly schedulers: readonly { readonly name: string }[];
+  /** Each has its `policy`, its `profiles` or its `command`, and a `label` if it was typed as another word than its name. */
+  readonly schedulers: readonly { readonly name: string; readonly label?: string }[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
   readonly summaries: readonly BenchSummary[];
