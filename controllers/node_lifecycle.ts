@@ -1,3 +1,4 @@
+import { findCondition } from "../api/conditions.ts";
 import type { Lease, Node, Taint } from "../api/gen/types.ts";
 import { leases as leasesInfo } from "../api/resources.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
@@ -7,13 +8,15 @@ import { type Action, makeDecision, minDelay } from "./core/action.ts";
 import {
   addsNoExecuteTaint,
   evictionCancelledEvents,
+  isEvictionTaint,
   isNodeReady as isReady,
   nodeRegistrationEvent,
   type NodeTimers,
   reconcileNode,
   taintText,
 } from "./core/node_lifecycle.ts";
-import { computeZoneHealth, evictionIntervalMs, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
+import { MonitorPasses, TaintQueue } from "./core/node_monitor.ts";
+import { computeZoneHealth, evictionIntervalMs, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { getLiveObject } from "./look_up.ts";
@@ -35,6 +38,9 @@ interface NodeRecord {
   seenAt: number;
   /** The Lease's renewTime when it was last read from the API. */
   liveRenewTime?: string | undefined;
+  /** The status of the Ready condition, and when it last changed. */
+  ready: string | undefined;
+  readyChangedAt: number;
   /** The multiplier for this node's grace period. */
   slowness: number;
   /** The node is unhealthy or tainted, and so is checked in every period. */
@@ -42,7 +48,10 @@ interface NodeRecord {
   taintedAt: Map<string, number>;
 }
 
-/** @param timers `periodMs` is how often an unhealthy or tainted node is rechecked */
+/**
+ * Marks silent nodes as not ready, taints them and evicts their pods. As upstream, heartbeats, their absence and changes
+ * of the Ready condition are noticed only once in `timers.periodMs`, counted from the start of the leadership.
+ */
 export function nodeLifecycleController(
   informers: Informers,
   client: RestClient,
@@ -57,10 +66,12 @@ export function nodeLifecycleController(
   const { leases, nodes, pods } = informers;
   const nodeRecords = new Map<string, NodeRecord>();
   const zoneMetrics = nodeMetrics(metrics, { list: () => nodes.list(), isReady });
-  /** When each zone last tainted a node for eviction. */
-  const lastEvictionAt = new Map<string, number>();
+  const taintIntervalMs = timers.evictionIntervalMs ?? timers.graceMs * limits.evictionIntervalFraction;
+  const taintQueues = new Map<string, TaintQueue>();
+  let passes = new MonitorPasses(clock.monotonic(), timers.periodMs);
+  let leadership: AbortSignal | undefined;
   let lastHeartbeatAt = clock.monotonic();
-  let zoneCache: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
+  let judged: { readonly pass: number; readonly isFullDisruption: boolean } | undefined;
   let enqueueNode: Enqueue = () => {};
   /** The events to record in each node's next sync. */
   const pendingEvents = new Map<string, Action[]>();
@@ -75,12 +86,15 @@ export function nodeLifecycleController(
     if (node === undefined) return;
     const now = clock.monotonic();
     const heartbeat = heartbeatOf(node, leases.get(`${leaseNamespace}/${name}`));
+    const ready = findCondition(node, "Ready")?.status;
     const record = nodeRecords.getOrInsertComputed(
       name,
       () => ({
         sign: "",
         signAt: now,
         seenAt: now,
+        ready,
+        readyChangedAt: ready === "True" ? -Infinity : now,
         slowness: 1,
         isTroubled: false,
         taintedAt: new Map<string, number>(),
@@ -94,6 +108,8 @@ export function nodeLifecycleController(
       record.sign = heartbeat;
       record.signAt = record.seenAt = now;
     }
+    if (record.ready !== ready) record.readyChangedAt = now;
+    record.ready = ready;
     const taints = new Set(evictingTaints(node).map(taintText));
     for (const taint of taints) if (!record.taintedAt.has(taint)) record.taintedAt.set(taint, now);
     for (const taint of [...record.taintedAt.keys()]) if (!taints.has(taint)) record.taintedAt.delete(taint);
@@ -102,6 +118,24 @@ export function nodeLifecycleController(
   function restartGrace(): void {
     const now = clock.monotonic();
     for (const each of nodeRecords.values()) each.seenAt = now;
+  }
+
+  /** A new leader counts grace periods, tolerations and eviction rates from its own start, as upstream's does. */
+  function startLeading(signal: AbortSignal): void {
+    const now = clock.monotonic();
+    leadership = signal;
+    passes = new MonitorPasses(now, timers.periodMs);
+    judged = undefined;
+    taintQueues.clear();
+    for (const record of nodeRecords.values()) {
+      record.seenAt = now;
+      for (const taint of record.taintedAt.keys()) record.taintedAt.set(taint, now);
+    }
+  }
+
+  /** Returns the time until the pass that finds the node's grace period expired, or 0 from then on. */
+  function remainingGraceMs({ seenAt, slowness }: NodeRecord, now: number): number {
+    return passes.msUntilKnownFor(seenAt, timers.graceMs * slowness, now);
   }
 
   /** Reads the Lease live before marking a node unhealthy, because the watch may be stalled (kubernetes#138698). */
@@ -123,7 +157,7 @@ export function nodeLifecycleController(
   /** Gives a slow but running kubelet more time, up to upstream's grace period. */
   function extendGraceIfRunning(name: string, memory: NodeRecord, now: number): void {
     const heartbeatAgeMs = now - memory.signAt;
-    if (now - memory.seenAt < timers.graceMs * memory.slowness || heartbeatAgeMs >= limits.runningKubeletGraceMs) {
+    if (remainingGraceMs(memory, now) > 0 || heartbeatAgeMs >= limits.runningKubeletGraceMs) {
       return;
     }
     // A node that is already not ready gets no extension and must send a heartbeat.
@@ -131,27 +165,44 @@ export function nodeLifecycleController(
     if (node !== undefined && isReady(node) && timers.isKubeletRunning?.(name, heartbeatAgeMs)) memory.seenAt = now;
   }
 
-  /** Returns zone health, cached briefly because recounting for each failed node would be quadratic. */
-  function zones(now: number): ReadonlyMap<string, ZoneHealth> {
-    if (zoneCache === undefined || now - zoneCache.at >= timers.periodMs / 2) {
-      zoneCache = { at: now, zones: computeZoneHealth(nodes.list(), (node) => isLost(node, now)) };
+  /**
+   * Counts the zones' healthy nodes and sets their eviction rates, once in a pass.
+   * @returns whether no node is healthy, which more likely means that this process is partitioned
+   */
+  function judgeZones(now: number): boolean {
+    const pass = passes.latest(now);
+    if (judged?.pass === pass) return judged.isFullDisruption;
+    const zones = computeZoneHealth(nodes.list(), (node) => isLost(node, now));
+    const isFullDisruption = zones.values().every(({ ready }) => ready === 0);
+    for (const zone of new Set([...zones.keys(), ...taintQueues.keys()])) {
+      const health = zones.get(zone) ?? { ready: 0, lost: 0 };
+      taintQueueOf(zone).setInterval(isFullDisruption ? Infinity : evictionIntervalMs(health, taintIntervalMs), now);
     }
-    return zoneCache.zones;
+    judged = { pass, isFullDisruption };
+    return isFullDisruption;
   }
 
-  /** Returns whether no node is healthy, which more likely means that this process is partitioned. */
-  function areAllNodesUnhealthy(now: number): boolean {
-    return zones(now).values().every(({ ready }) => ready === 0);
+  function taintQueueOf(zone: string): TaintQueue {
+    return taintQueues.getOrInsertComputed(zone, () => new TaintQueue(taintIntervalMs));
+  }
+
+  /** Takes a node out of every zone's queue but `except`, and wakes the node behind it. */
+  function leaveTaintQueues(name: string, except?: TaintQueue): void {
+    for (const queue of taintQueues.values()) {
+      if (queue === except) continue;
+      const wasFirst = queue.first === name;
+      queue.remove(name);
+      if (wasFirst && queue.first !== undefined) enqueueNode(queue.first);
+    }
   }
 
   /** Requeues the nodes whose grace period has expired. @returns the ms until the next one can expire */
   function checkAllNodes(): number {
     const now = clock.monotonic();
     let nextMs = timers.graceMs;
-    zoneCache = undefined;
     for (const [name, memory] of nodeRecords) {
       extendGraceIfRunning(name, memory, now);
-      const remainingMs = memory.seenAt + timers.graceMs * memory.slowness - now;
+      const remainingMs = remainingGraceMs(memory, now);
       if (remainingMs > 0) nextMs = Math.min(nextMs, remainingMs);
       else if (!memory.isTroubled) enqueueNode(name);
     }
@@ -160,17 +211,7 @@ export function nodeLifecycleController(
 
   function isLost(node: Readonly<Node>, now: number): boolean {
     const memory = nodeRecords.get(node.metadata?.name ?? "");
-    return !isReady(node) || (memory !== undefined && now - memory.seenAt >= timers.graceMs * memory.slowness);
-  }
-
-  function isEvictionRateLimited(node: Readonly<Node>, now: number): boolean {
-    const zone = zoneOf(node);
-    const last = lastEvictionAt.get(zone);
-    const interval = evictionIntervalMs(
-      zones(now).get(zone) ?? { ready: 0, lost: 0 },
-      timers.evictionIntervalMs ?? timers.graceMs * limits.evictionIntervalFraction,
-    );
-    return interval === Infinity || (last !== undefined && now - last < interval);
+    return !isReady(node) || (memory !== undefined && remainingGraceMs(memory, now) === 0);
   }
 
   return {
@@ -200,6 +241,7 @@ export function nodeLifecycleController(
         },
         deleted(node) {
           nodeRecords.delete(keyOf(node));
+          leaveTaintQueues(keyOf(node));
           queueEvents(node, [nodeRegistrationEvent(node, "RemovingNode")]);
         },
       });
@@ -209,6 +251,7 @@ export function nodeLifecycleController(
       onLatestState(leases, onLease);
     },
     async sync(key, context) {
+      if (context.signal !== leadership) startLeading(context.signal);
       if (key === checkAllKey) return await context.execute(makeDecision([], checkAllNodes()));
       const events = pendingEvents.get(key);
       if (events !== undefined && pendingEvents.delete(key)) await context.execute(makeDecision(events));
@@ -221,31 +264,49 @@ export function nodeLifecycleController(
       const node = nodes.get(key);
       if (node === undefined) return;
       const lost = isLost(node, now);
-      const evictionHeld = lost && areAllNodesUnhealthy(now);
-      const isUnhealthy = lost || memory.taintedAt.size > 0;
+      const isChangeUnnoticed = passes.msUntilKnownFor(memory.readyChangedAt, 0, now) > 0;
+      const isUnhealthy = lost || isChangeUnnoticed || memory.taintedAt.size > 0;
+      // The pass after a node's recovery judges the zones too, because their rates may change with it.
+      const isFullDisruption = (isUnhealthy || memory.isTroubled) && judgeZones(now);
       memory.isTroubled = isUnhealthy;
-      const silentForMs = Math.max(0, now - memory.seenAt) / memory.slowness;
+      const queue = !isChangeUnnoticed && lacksEvictionTaint(node) ? taintQueueOf(zoneOf(node)) : undefined;
+      leaveTaintQueues(key, queue);
+      const turnMs = queue?.wait(key, now) ?? Infinity;
       const decision = reconcileNode(
         {
           node,
           pods: isUnhealthy ? pods.byIndex(index.node, key) : [],
-          silentForMs,
+          silentForMs: passes.knownForMs(memory.seenAt, now) / memory.slowness,
           taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
-          evictionHeld,
-          taintingHeld: !isReady(node) && isEvictionRateLimited(node, now),
+          evictionHeld: lost && isFullDisruption,
+          taintingHeld: turnMs > 0,
+          isChangeUnnoticed,
         },
         timers,
         context.now,
       );
       const addsEvictionTaint = decision.actions.some((action) => addsNoExecuteTaint(node, action));
-      if (addsEvictionTaint) lastEvictionAt.set(zoneOf(node), now);
-      await context.execute(
-        makeDecision(decision.actions, isUnhealthy ? minDelay(decision.requeueAfterMs, timers.periodMs) : undefined),
-      );
-      if (addsEvictionTaint) zoneMetrics.tainted(node);
+      const recheckMs = Math.min(passes.msUntilNext(clock.monotonic()), turnMs > 0 ? turnMs : Infinity);
+      const requeueAfterMs = isUnhealthy ? minDelay(decision.requeueAfterMs, recheckMs) : undefined;
+      try {
+        await context.execute(makeDecision(decision.actions, requeueAfterMs));
+        if (addsEvictionTaint) {
+          queue?.tainted(now);
+          zoneMetrics.tainted(node);
+        }
+      } finally {
+        // A node whose write fails goes to the back of the queue, so that it cannot hold up the others.
+        if (turnMs === 0) leaveTaintQueues(key);
+      }
       zoneMetrics.updated((clock.monotonic() - now) / 1000);
     },
   };
+}
+
+function lacksEvictionTaint(node: Readonly<Node>): boolean {
+  const ready = findCondition(node, "Ready")?.status;
+  return (ready === "False" || ready === "Unknown") && node.metadata?.deletionTimestamp === undefined &&
+    !node.spec?.taints?.some(isEvictionTaint);
 }
 
 function evictingTaints({ spec }: Readonly<Node>): Taint[] {

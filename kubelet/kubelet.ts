@@ -22,6 +22,7 @@ import { allocatableOf, type MachineFacts, nodeVersions, readHostFacts, userName
 import * as limits from "./limits.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
+import type { NodeStatusTimers } from "./node_status_manager.ts";
 import { createPodFiles } from "./pod_files.ts";
 import type { SimulatedFaults } from "./simulated_faults.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
@@ -47,6 +48,8 @@ export interface KubeletTimers {
   readonly heartbeatMs: number;
   /** Aligns the heartbeats of one host's workers, so that they share a store write. Simulated nodes ignore it. */
   readonly alignsHeartbeats?: boolean;
+  /** Sends the second heartbeat after a random part of the interval, so that nodes that start together drift apart. */
+  readonly hasRandomPhase?: boolean;
   /** The node monitor grace period. The Lease duration is 80% of it. */
   readonly monitorGraceMs: number;
   readonly restartBackoffMs?: number;
@@ -129,8 +132,10 @@ export function timingsOf(timers: KubeletTimers): LifecycleTimings {
   };
 }
 
-export function statusTimersOf(timers: KubeletTimers): { heartbeatMs: number; leaseDurationMs: number } {
-  return { heartbeatMs: timers.heartbeatMs, leaseDurationMs: timers.monitorGraceMs * 0.8 };
+export function statusTimersOf(
+  { heartbeatMs, monitorGraceMs, hasRandomPhase = false }: KubeletTimers,
+): NodeStatusTimers {
+  return { heartbeatMs, leaseDurationMs: monitorGraceMs * 0.8, hasRandomPhase };
 }
 
 /** Starts a kubelet, which registers its node, reconciles pods and serves logs and exec. Containers survive `stop`. */

@@ -22,6 +22,8 @@ type NodeObject = Node & KubeObject;
 type LeaseObject = Lease & KubeObject;
 
 const leaseNamespace = "kube-node-lease";
+/** A heartbeat is late by up to this part of its interval, as upstream (component-helpers, apimachinery/lease). */
+const heartbeatJitter = 0.04;
 
 export interface NodeStatusDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   /** The clock step detector. Each heartbeat polls it, so it needs no timer of its own. */
@@ -37,6 +39,8 @@ export interface NodeStatusTimers {
   readonly firstBeatMs?: number;
   /** Sends heartbeats at fixed times of the wall clock, without jitter. */
   readonly alignsHeartbeats?: boolean;
+  /** Sends the second heartbeat after a random part of the interval. */
+  readonly hasRandomPhase?: boolean;
 }
 
 /** Registers the Node, keeps its status up to date and renews its Lease (KEP-589). */
@@ -65,9 +69,10 @@ export class NodeStatusManager {
 
   start(): void {
     void this.#register().then(() => {
-      const { firstBeatMs = 0 } = this.#periods;
-      if (firstBeatMs === 0 || this.#abort.signal.aborted) return void this.#heartbeat();
-      this.#timer = this.#deps.timers.schedule(firstBeatMs, () => void this.#heartbeat());
+      const { firstBeatMs = 0, hasRandomPhase = false } = this.#periods;
+      const intervalFraction = hasRandomPhase ? this.#deps.random.next() : 1;
+      if (firstBeatMs === 0 || this.#abort.signal.aborted) return void this.#heartbeat(intervalFraction);
+      this.#timer = this.#deps.timers.schedule(firstBeatMs, () => void this.#heartbeat(intervalFraction));
     });
   }
 
@@ -150,7 +155,8 @@ export class NodeStatusManager {
     }
   }
 
-  async #heartbeat(): Promise<void> {
+  /** @param intervalFraction the part of the interval after which the next heartbeat follows */
+  async #heartbeat(intervalFraction = 1): Promise<void> {
     const { timers, clock, log, random } = this.#deps;
     if (this.#abort.signal.aborted) return;
     const { heartbeatMs, alignsHeartbeats = false } = this.#periods;
@@ -167,7 +173,7 @@ export class NodeStatusManager {
     // Jitter keeps thousands of kubelets from sending heartbeats at the same moment.
     const delayMs = alignsHeartbeats && retryMs === undefined
       ? renewalDelayMs(clock.now(), heartbeatMs)
-      : (retryMs ?? heartbeatMs) * (0.95 + random.next() * 0.1);
+      : (retryMs ?? heartbeatMs * intervalFraction) * (1 + random.next() * heartbeatJitter);
     const dueAtMs = clock.monotonic() + delayMs;
     this.#timer = timers.schedule(delayMs, () => {
       const lateMs = Math.round(clock.monotonic() - dueAtMs);

@@ -18,6 +18,8 @@ export interface ClusterTimers {
   };
   readonly node: {
     readonly heartbeatMs: number;
+    /** As on machines that booted at different times, each node sends its heartbeats at moments of its own. */
+    readonly hasRandomPhase?: boolean;
     readonly monitorPeriodMs: number;
     readonly monitorGraceMs: number;
     /** The time between the NoExecute taints of two lost nodes in one zone. */

@@ -56,6 +56,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
     leaderElection: { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000, waitsForExpiry: true },
     node: {
       heartbeatMs: 10_000,
+      hasRandomPhase: true,
       monitorPeriodMs: 5_000,
       monitorGraceMs: 50_000,
       evictionIntervalMs: 10_000,

@@ -49,6 +49,6 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     localVolumesDirectory: `${dataDirectory}/${clusterPaths.volumes}`,
     clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],
     tls: identity(worker.node),
-    timers: { ...timers.node, alignsHeartbeats: alignsPeriodicRequests(spec) },
+    timers: { ...timers.node, alignsHeartbeats: !timers.node.hasRandomPhase && alignsPeriodicRequests(spec) },
   };
 }

@@ -25,7 +25,7 @@ const heartbeatConditions = ["Ready", "MemoryPressure", "DiskPressure", "PIDPres
 export interface NodeView {
   readonly node: Readonly<Node>;
   readonly pods: readonly Readonly<Pod>[];
-  /** The time since the node's Lease or status last changed, on this process's clock. */
+  /** For how long the node monitor has seen no change of the node's Lease or status, on this process's clock. */
   readonly silentForMs: number;
   /** The time since each NoExecute taint was first seen, on this process's clock, keyed by {@linkcode taintText}. */
   readonly taintedForMs: ReadonlyMap<string, number>;
@@ -33,6 +33,8 @@ export interface NodeView {
   readonly evictionHeld: boolean;
   /** Tainting the node must wait, because its zone is rate-limited or has too many unhealthy nodes. */
   readonly taintingHeld: boolean;
+  /** The node monitor has yet to notice a change of the Ready condition, so the NoExecute taint stays as it is. */
+  readonly isChangeUnnoticed?: boolean;
 }
 
 export interface NodeTimers {
@@ -47,7 +49,7 @@ export function isNodeReady(node: Readonly<Node>): boolean {
 }
 
 /** Returns whether a taint is the NoExecute taint of an unreachable or not-ready node. */
-function isEvictionTaint({ key, effect }: Readonly<Taint>): boolean {
+export function isEvictionTaint({ key, effect }: Readonly<Taint>): boolean {
   return effect === "NoExecute" && (key === unreachableTaint || key === notReadyTaint);
 }
 
@@ -127,16 +129,17 @@ export function nodeRegistrationEvent(node: Readonly<Node>, reason: "RegisteredN
 }
 
 /** Returns the taints that the node's conditions require, or null if nothing changes. Other taints are kept. */
-function desiredTaints({ node, evictionHeld, taintingHeld }: NodeView, now: number): Taint[] | null {
+function desiredTaints({ node, evictionHeld, taintingHeld, isChangeUnnoticed }: NodeView, now: number): Taint[] | null {
   const before = node.spec?.taints ?? [];
   const desired: Taint[] = [];
   const ready = findCondition(node, "Ready")?.status;
   const taintKey = ready === "Unknown" ? unreachableTaint : ready === "False" ? notReadyTaint : undefined;
+  if (isChangeUnnoticed && !evictionHeld && ready !== undefined) desired.push(...before.filter(isEvictionTaint));
   if (taintKey !== undefined) {
     desired.push({ key: taintKey, effect: "NoSchedule" });
     // A node that already has an eviction taint bypasses the rate limit when it goes from not ready to unreachable.
     const hasTurn = !taintingHeld || before.some(isEvictionTaint);
-    if (hasTurn && !evictionHeld) desired.push({ key: taintKey, effect: "NoExecute" });
+    if (hasTurn && !evictionHeld && !isChangeUnnoticed) desired.push({ key: taintKey, effect: "NoExecute" });
   } else if (ready === undefined) {
     // The node has not posted a status yet, so keep the not-ready taint that it registered with.
     desired.push(...before.filter((taint) => taint.key === notReadyTaint));
