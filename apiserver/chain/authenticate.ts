@@ -10,8 +10,9 @@ import type { Exchange, Filter } from "../exchange.ts";
 export type TokenReviewer = (token: string) => Promise<User | null>;
 
 /**
- * Authenticates by front proxy headers, then bearer token, then client certificate. An invalid token is rejected even
- * where anonymous access is allowed. A front proxy's certificate alone identifies no user.
+ * Authenticates by front proxy headers, then client certificate, then bearer token, as upstream. An invalid token
+ * without a certificate is rejected even where anonymous access is allowed.
+ * A front proxy's certificate alone identifies no user.
  * @param proxyNames the allowed common names of a front proxy; empty allows any
  */
 export function authenticate(
@@ -34,6 +35,8 @@ async function identify(
   review: TokenReviewer,
   anonymousConfig: AnonymousAuthConfig | undefined,
 ): Promise<User | null> {
+  const { peer } = exchange.context;
+  if (peer !== null) return userOfCertificate(peer);
   const header = exchange.request.headers.get("authorization");
   if (header !== null && header.trim() !== "") {
     const token = /^bearer ([^\s]+)$/i.exec(header.trim())?.[1];
@@ -41,8 +44,6 @@ async function identify(
   }
   const token = webSocketToken(exchange.request.headers);
   if (token !== null) return token === "" ? null : await review(token);
-  const { peer } = exchange.context;
-  if (peer !== null) return userOfCertificate(peer);
   return mayBeAnonymous(exchange.url.pathname, anonymousConfig) ? anonymous : null;
 }
 

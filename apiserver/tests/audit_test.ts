@@ -191,7 +191,7 @@ Deno.test("batched and multiplexed API writes appear in the audit log, also when
   const { server, events } = await audited([{ level: "Metadata", omitStages: ["RequestReceived"] }]);
   await using _ = server;
   for (const [method, path] of [["POST", batchPath], ["GET", writeStreamPath]] as const) {
-    await server.raw(method, path, { headers: { authorization: "Bearer wrong" } });
+    await server.raw(method, path, { as: null, headers: { authorization: "Bearer wrong" } });
   }
   const json = "application/json";
   const write = { method: "DELETE", path: `${configMaps}/c`, contentType: json, accept: json, body: new Uint8Array() };

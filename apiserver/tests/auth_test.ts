@@ -403,3 +403,15 @@ Deno.test("a kubelet may not give its Node an invalid address or a pod range", a
   assert.match((await server.patch("/api/v1/nodes/n1", { spec }, { as })).body.message, /modify podCIDR/);
   assert.equal((await server.patch("/api/v1/nodes/n1", at("192.0.2.10"), { as })).code, 200);
 });
+
+Deno.test("a client certificate decides who the user is, whatever bearer token the request also has", async () => {
+  await using server = await start();
+  await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
+  const made = await server.post("/api/v1/namespaces/default/serviceaccounts/robot/token", { spec: {} });
+  const as = { commonName: "jane", organizations: [] };
+  for (const authorization of [`Bearer ${made.body.status.token}`, "Bearer meant-for-a-backend", "Basic YTpi"]) {
+    const call = { as, headers: { authorization } };
+    const { body } = await server.post("/apis/authentication.k8s.io/v1/selfsubjectreviews", {}, call);
+    assert.equal(body.status.userInfo.username, "jane", authorization);
+  }
+});

@@ -335,7 +335,7 @@ Deno.test("upgraded connections are proxied to an extension apiserver with the c
     assert.equal(socket.status, 101);
     socket.connection?.close();
     const handshake = lastProxied(api)?.headers;
-    assert.deepEqual(handshake?.["x-remote-user"], ["browser"]);
+    assert.deepEqual(handshake?.["x-remote-user"], ["kubernetes-admin"], "the certificate wins over the token");
     assert.deepEqual(handshake?.["sec-websocket-protocol"], ["v5.channel.k8s.io"]);
     assert.deepEqual(handshake?.["sec-websocket-key"], ["dGhlIHNhbXBsZSBub25jZQ=="]);
   });

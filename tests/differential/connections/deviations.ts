@@ -23,11 +23,6 @@ export const connectionDeviations: readonly KnownDifference[] = [
     reason: "The query of a proxied request belongs to the backend.",
   },
   {
-    cases: /^proxy requests: .*authorization=Bearer/,
-    detail: / 401 Unauthorized$/,
-    reason: "A bearer token takes precedence over a client certificate.",
-  },
-  {
     cases: /^proxy targets: GET services\/(named|manual)\//,
     detail: /^503 no endpoints available /,
     reason: "A Service's proxy needs no name for its only port, and also reaches endpoints that are not pods.",
