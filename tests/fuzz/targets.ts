@@ -5,6 +5,7 @@ import { CorefileError } from "../../addons/dns/core/corefile.ts";
 import { decodeMessage, encodeMessage, MessageError } from "../../addons/dns/core/wire.ts";
 import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { formatRequestHead, parseResponseHead, readRequest } from "../../addons/ingress/core/http1.ts";
+import { rootUpperDirectory } from "../../base/mountinfo.ts";
 import { readPem, writePem } from "../../base/pem.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
 import { isAmbiguousPath, normalizePath } from "../../addons/ingress/core/paths.ts";
@@ -489,6 +490,13 @@ const texts: readonly Target[] = [
   target("netlink answers", bytesLike([deleteTableMessage("table")]), (input) => {
     deleteUdpConntrackFlows({ maxBytes: 4096, exchange: () => input }, () => true);
   }, [NetlinkError]),
+  target(
+    "mountinfo",
+    bytesLike([utf8("8 6 0:5 / / rw - overlay overlay rw,upperdir=/a\\040b,workdir=/w\n")]),
+    (input) => {
+      rootUpperDirectory(fromUtf8(input));
+    },
+  ),
   target("PEM", bytesLike([utf8("a\n-----BEGIN A-----\nB: c\n\nAAAA\n-----END A-----\n")]), (input) => {
     const written = readPem(fromUtf8(input)).map(writePem).join("");
     equal(readPem(written).map(writePem).join(""), written);

@@ -17,6 +17,10 @@ export const promises: Readonly<Record<string, string>> = {
     If the command is interrupted, run it again => tests/sim/reshape_interruption_test.ts => a killed upgrade of the Kubernetes version
     refused, as in Kubernetes => api/feature_gates_test.ts => refuses an unknown, removed or locked gate
   `,
+  "containers.md": `
+    only then applies the restart policy => kubelet/runtime/container/killed_shim_test.ts => has no process when its exit is reported
+    still find the container => cluster/operations/control/cleanup_test.ts => kills a container whose shim was killed
+  `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject

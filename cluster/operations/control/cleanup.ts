@@ -1,3 +1,4 @@
+import { rootUpperDirectory } from "../../../base/mountinfo.ts";
 import { procStatField } from "../../../base/proc_stat.ts";
 import { readText } from "../../../platform/files.ts";
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
@@ -19,20 +20,23 @@ import { workerNetworkOf } from "../../host/network/mod.ts";
 import {
   hostBuild,
   identifyProcess,
+  isAlive,
   listDirectory,
   resolveSymlinks,
   runningPids,
   signalProcess,
   terminateProcesses,
   tryRead,
+  waitForExit,
 } from "../../system/mod.ts";
 
 const endGraceMs = 6_000;
+const maxKillRounds = 20;
 
 /**
  * Stops the containers of a cluster whose kubelets have exited, which containers outlive by design. Shims, sandboxes
  * and process-runtime containers are found by the cluster's data directory in their environment, and image containers
- * as their children. Idempotent.
+ * as their children, or by their root if their shim has died. Idempotent.
  * @param options.graceMs the time between SIGTERM and SIGKILL, or 0 to kill immediately
  * @param startedIn the cluster's original directories, if it may have been moved
  */
@@ -42,17 +46,55 @@ export async function stopLeftoverContainers(
   startedIn: readonly string[] = [],
 ): Promise<void> {
   const { parents, marked } = readProcessTable(name, startedIn);
+  const findContained = () => isPlain ? new Set<number>() : findContainerProcesses(directoriesOf(name, startedIn));
+  const contained = findContained();
   const found: ProcessId[] = [];
   for (const [pid, parent] of parents) {
-    if (!marked.has(pid) && !marked.has(parent)) continue;
+    // Only a container's first process gets SIGTERM, and passes it on as it sees fit.
+    const isFirst = contained.has(pid) && !contained.has(parent);
+    if (!marked.has(pid) && !marked.has(parent) && !isFirst) continue;
     const process = identifyProcess(pid);
     if (process !== null) found.push(process);
   }
   // The shim of an isolated container is spared at first, so that it can record the exit status.
   const programs = found.filter(({ pid }) => isPlain || !marked.has(pid));
   if (graceMs > 0) await terminateProcesses(programs, graceMs);
-  for (const { pid } of found) signalProcess(pid, "SIGKILL");
+  for (const { pid } of found.filter(isAlive)) signalProcess(pid, "SIGKILL");
   await terminateProcesses(found, endGraceMs);
+  // In the host's PID namespace, a container's other processes outlive its first.
+  if (contained.size > 0) await killUntilGone(findContained);
+}
+
+/** Kills what `find` returns until it returns nothing, since a process may fork just before it dies. */
+export async function killUntilGone(find: () => ReadonlySet<number>): Promise<void> {
+  for (let round = 0; round < maxKillRounds; round++) {
+    const processes = [...find()].flatMap((pid) => identifyProcess(pid) ?? []);
+    if (processes.length === 0) return;
+    for (const { pid } of processes) signalProcess(pid, "SIGKILL");
+    if (!await waitForExit(processes, endGraceMs)) return;
+  }
+}
+
+/**
+ * Returns the processes whose root is the overlay of a container that is stored below one of `directories`. That holds
+ * whatever their user, parent and environment, without cgroups, and after the directory has been deleted.
+ */
+export function findContainerProcesses(directories: readonly string[]): Set<number> {
+  const upperDirectoryOf = (pid: number | "self") => rootUpperDirectory(tryRead(`/proc/${pid}/mountinfo`) ?? "");
+  // This command may itself run in a container of an outer cluster that has the same path.
+  const own = upperDirectoryOf("self");
+  return new Set(
+    runningPids().filter((pid) => {
+      const upper = upperDirectoryOf(pid);
+      return upper !== null && upper !== own && /\/pods\/[^/]+\/containers\/[^/]+\/\d+\/upper$/.test(upper) &&
+        directories.some((directory) => upper.startsWith(`${directory}/`));
+    }),
+  );
+}
+
+/** Returns the paths by which a cluster's processes may know its directory. Kubelets resolve symlinks. */
+function directoriesOf(name: string, startedIn: readonly string[]): string[] {
+  return [dataDirectory(name), resolveSymlinks(dataDirectory(name)), ...startedIn];
 }
 
 /** Returns each process's parent, and the processes with the cluster's mark (see {@linkcode stopLeftoverContainers}). */
@@ -60,9 +102,7 @@ export function readProcessTable(
   name: string,
   startedIn: readonly string[] = [],
 ): { parents: Map<number, number>; marked: Set<number> } {
-  // Kubelets record the directory with symlinks resolved.
-  const directories = [dataDirectory(name), resolveSymlinks(dataDirectory(name)), ...startedIn];
-  return readMarkedProcesses(directories.map((each) => `SAUROPOD_CONTAINER_OF=${each}\0`));
+  return readMarkedProcesses(directoriesOf(name, startedIn).map((each) => `SAUROPOD_CONTAINER_OF=${each}\0`));
 }
 
 /** Returns each process's parent, and the processes whose environment contains one of `marks`. */

@@ -1,6 +1,8 @@
-import { strictEqual as equal } from "node:assert/strict";
+import { deepStrictEqual, strictEqual as equal } from "node:assert/strict";
+import { containerTest } from "../../../containers/launch/testing.ts";
+import { identifyProcess } from "../../system/mod.ts";
 import { dataDirectory } from "../../directory/home.ts";
-import { stopLeftoverContainers } from "./cleanup.ts";
+import { findContainerProcesses, stopLeftoverContainers } from "./cleanup.ts";
 
 /** A program of a container, which says how it ended. */
 async function containerOf(cluster: string, directory: string): Promise<Deno.ChildProcess> {
@@ -35,3 +37,28 @@ Deno.test({
     }
   },
 });
+
+containerTest(
+  "stopLeftoverContainers() kills a container whose shim was killed, and spares another cluster's",
+  async (world) => {
+    // These characters are escaped in mount options.
+    const home = `${world.directory}/a b,c:d`;
+    async function startOrphan(cluster: string): Promise<number> {
+      const directory = `${home}/${cluster}/data/kubelet-worker-1/pods/1/containers/main/0`;
+      const { pid, shimPid, ended } = await world.launcher.start(world.spec(["sleep", "60"], { directory }));
+      Deno.kill(shimPid, "SIGKILL");
+      await ended;
+      return pid;
+    }
+    const ours = await startOrphan("one");
+    const theirs = await startOrphan("one-more");
+    const name = `sweep-${crypto.randomUUID().slice(0, 8)}`;
+    try {
+      deepStrictEqual([...findContainerProcesses([`${home}/one`])], [ours]);
+      await stopLeftoverContainers(name, undefined, [`${home}/one`]);
+      deepStrictEqual([ours, theirs].map((pid) => identifyProcess(pid) !== null), [false, true]);
+    } finally {
+      await stopLeftoverContainers(name, undefined, [`${home}/one`, `${home}/one-more`]);
+    }
+  },
+);

@@ -6,8 +6,14 @@ import type { PacketFault } from "../../host/faults/mod.ts";
 import { clusterNetworkOf } from "../../host/network/mod.ts";
 import type { NodeControl } from "../../host/supervisor/mod.ts";
 import { type ClusterSpec, hasOwnPodNetwork, probeSourceAddress, runtimeOf, workersOf } from "../../model/mod.ts";
-import { identifyProcess, signalProcess, waitForExit } from "../../system/mod.ts";
-import { endProcessSandboxes, readMarkedProcesses, removeLimitsAndMounts } from "./cleanup.ts";
+import { identifyProcess, resolveSymlinks, signalProcess, waitForExit } from "../../system/mod.ts";
+import {
+  endProcessSandboxes,
+  findContainerProcesses,
+  killUntilGone,
+  readMarkedProcesses,
+  removeLimitsAndMounts,
+} from "./cleanup.ts";
 
 const exitTimeoutMs = 5_000;
 
@@ -16,7 +22,13 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
   const hasProcesses = (node: string) =>
     runtimeOf(currentSpec()).images !== "none" && workersOf(currentSpec()).some((worker) => worker.node === node);
 
-  /** Finds the processes that the kubelet marked with a sandbox's ID, and their descendants. */
+  function findContained(node: string, podUid?: string): Set<number> {
+    if (!runtimeOf(currentSpec()).managesContainers) return new Set();
+    const directories = [directoryOf(node), resolveSymlinks(directoryOf(node))];
+    return findContainerProcesses(directories.map((each) => podUid === undefined ? each : `${each}/pods/${podUid}`));
+  }
+
+  /** Finds the processes that the kubelet marked with a sandbox's ID, and their descendants, even of a dead shim. */
   async function find(node: string, podUid?: string): Promise<{ marked: ProcessId[]; descendants: ProcessId[] }> {
     if (!hasProcesses(node)) return { marked: [], descendants: [] };
     const { readPods } = await import("../../../kubelet/records/mod.ts");
@@ -24,7 +36,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
     const chosen = sandboxes.filter((sandbox) => podUid === undefined || sandbox.podUid === podUid);
     const { parents, marked } = readMarkedProcesses(chosen.map(({ id }) => `SAUROPOD_SANDBOX_ID=${id}\0`));
     const children = Map.groupBy(parents.keys(), (pid) => parents.get(pid));
-    const all = new Set(marked);
+    const all = marked.union(findContained(node, podUid));
     for (const pid of all) for (const child of children.get(pid) ?? []) all.add(child);
     const identify = (pids: ReadonlySet<number>) => [...pids].flatMap((pid) => identifyProcess(pid) ?? []);
     return { marked: identify(marked), descendants: identify(all.difference(marked)) };
@@ -42,6 +54,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
       const all = [...marked, ...descendants];
       for (const { pid } of all) signalProcess(pid, "SIGKILL");
       await waitForExit(all, exitTimeoutMs);
+      await killUntilGone(() => findContained(node));
       await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
       await endProcessSandboxes(currentSpec(), node, platform);
     },

@@ -15,7 +15,7 @@ import {
 } from "../../../containers/mod.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import type { Archives, Disk, Platform } from "../../../platform/mod.ts";
-import { isAlive, type ProcessId, readProcessId } from "../../../platform/process_id.ts";
+import { isAlive, readProcessId } from "../../../platform/process_id.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { HostMounts, SandboxStats, UsageStats } from "../host_types.ts";
@@ -26,6 +26,7 @@ import type {
   ContainerProcess,
   Driver,
   SandboxRecord,
+  StartedSandbox,
 } from "../local/driver.ts";
 import { LocalRuntime, type LocalRuntimeConfig } from "../local/runtime.ts";
 import type { ImageHost, Program } from "../process/images.ts";
@@ -45,6 +46,7 @@ import { BuiltInRootfsCache } from "./built_in.ts";
 import { createSeccompFilterLookup } from "./filters.ts";
 import { type AvailableUserIds, diagnoseSingleUidFailure, podUserMapping } from "./id_ranges.ts";
 import { builtInImageInfo, findImage, type ResolvedImage, toImageInfo } from "./images.ts";
+import { findPidsByRoot, killUntilGone } from "../local/proc.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
 import { devicesOf, mountsOf, startWithMounts } from "./mounts.ts";
 import { NodeNetworkNamespace } from "./node_namespace.ts";
@@ -138,7 +140,7 @@ class ContainerDriver implements Driver {
     sandbox: Sandbox,
     config: SandboxConfig,
     podDirectory: string,
-  ): Promise<ProcessId & { readonly ip?: string }> {
+  ): Promise<StartedSandbox> {
     const { disk, launcher, network, cgroups } = this.#deps;
     const directory = sandboxDirectory(podDirectory, sandbox);
     const isolation = config.isolation;
@@ -168,13 +170,13 @@ class ContainerDriver implements Driver {
         marks: this.#markerEnv(sandbox.id),
       });
     try {
-      const { pid } = await run().catch(async (error) => {
+      const { pid, ended } = await run().catch(async (error) => {
         if (!(error instanceof LaunchError && error.code === "EEXIST")) throw error;
         // A stale veth has this address, left by a crashed kubelet or still being deleted by the kernel.
         await network.release(sandbox.ip);
         return await run();
       });
-      const holder = await readProcessId(disk, pid);
+      const holder = { ...await readProcessId(disk, pid), ended };
       const { plugins } = network;
       if (plugins === undefined || config.hostNetwork) return holder;
       const args = argumentsOf(sandbox);
@@ -237,7 +239,10 @@ class ContainerDriver implements Driver {
     const { disk, cgroups, images } = this.#deps;
     const { config, sandbox, directory } = instance;
     const { isolation } = config;
-    if (sandbox.holder === undefined) throw new RuntimeError("failed", "the pod's sandbox has ended");
+    // The container joins the namespaces of this PID, so it must still be the sandbox's.
+    if (sandbox.holder === undefined || !await isAlive(disk, sandbox.holder)) {
+      throw new RuntimeError("failed", "the pod's sandbox has ended");
+    }
     const image = await findImage(config.image, images, this.#imageHost);
     if (image.builtIn === null) await images.hold(image.id, directory);
     const { root, mounts } = image.builtIn === null ? { ...image, mounts: [] } : await this.#builtIn.of(image.builtIn);
@@ -274,10 +279,11 @@ class ContainerDriver implements Driver {
         maxOutputBytes: limits.maxRawOutputBytes,
         marks: { ...this.#markerEnv(sandbox.id), SAUROPOD_CONTAINER_ID: instance.id },
       });
-      const process = { ...await readProcessId(disk, shimPid), first: pid, boundsOutput: true };
+      const [shim, first] = await Promise.all([readProcessId(disk, shimPid), readProcessId(disk, pid)]);
+      const process = { ...shim, first: pid, firstStartTime: first.startTime, boundsOutput: true };
       return this.#handle(instance, process, ended.then(() => sigkillExitCode), group, { ...program, image });
     } catch (error) {
-      await group.kill();
+      await this.#sweep(instance, group, null);
       await group.remove();
       throw startError(error);
     }
@@ -294,7 +300,26 @@ class ContainerDriver implements Driver {
   }
 
   async sweepUnstarted(instance: ContainerInstance): Promise<void> {
-    await this.#deps.cgroups.open(this.#cgroupOf(instance.sandbox, instance.sandbox.config, instance.id)).kill();
+    const group = this.#deps.cgroups.open(this.#cgroupOf(instance.sandbox, instance.sandbox.config, instance.id));
+    await this.#sweep(instance, group, null);
+  }
+
+  /** Kills all processes of a container and waits for them. It needs neither a shim nor a cgroup. */
+  async #sweep(instance: ContainerInstance, group: Cgroup, process: ContainerProcess | null): Promise<void> {
+    if (group.directories.length > 0) return await group.kill();
+    const { disk, launcher, log } = this.#deps;
+    const init = process?.first === undefined || process.firstStartTime === undefined
+      ? null
+      : { pid: process.first, startTime: process.firstStartTime };
+    // The kernel ends a PID namespace with its init process, which saves the search through /proc.
+    const hasOwnPids = pidNamespaceOf(instance.sandbox.config) === "own" &&
+      instance.config.isolation?.processesOf === undefined;
+    const find = async () => [
+      ...init !== null && await isAlive(disk, init) ? [init.pid] : [],
+      ...init !== null && hasOwnPids ? [] : await findPidsByRoot(disk, this.writableDirectory(instance)),
+    ];
+    const pids = await killUntilGone(this.#deps, find, (pids) => launcher.signal(pids, "SIGKILL"));
+    if (pids.length > 0) log.warn("timed out waiting for a container's processes to exit", { id: instance.id, pids });
   }
 
   writableDirectory({ directory }: ContainerInstance): string {
@@ -384,7 +409,7 @@ class ContainerDriver implements Driver {
           : null;
         return { exitCode, ...(cause === null ? {} : { cause }) };
       },
-      sweep: () => group.kill(),
+      sweep: () => this.#sweep(instance, group, process),
       updateResources: (resources) => group.update(resources),
       stats: async () => {
         const cgroupUsage = usageOf(await group.stats());

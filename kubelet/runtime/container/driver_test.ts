@@ -1,90 +1,9 @@
 import assert from "node:assert/strict";
-import {
-  CniError,
-  type CniNetwork,
-  createLauncher,
-  createPodNetwork,
-  type ImageStore,
-  openCgroups,
-  podCgroup,
-} from "../../../containers/mod.ts";
+import { CniError, type CniNetwork } from "../../../containers/mod.ts";
 import { makeBusyboxRoot } from "../../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
-import { createDenoPlatform, loadArchives } from "../../../platform/deno/mod.ts";
 import { containerConfig, registerRuntimeContractTests, sandboxConfig } from "../contract.ts";
-import type { LocalRuntime } from "../local/runtime.ts";
-import { createContainerRuntime } from "./driver.ts";
-
-const image = "docker.io/library/busybox:1";
-const under = { image, longCommand: ["sh", "-c", 'trap "exit 143" TERM; echo started; while :; do sleep 0.05; done'] };
-
-/** A store that has one image. */
-function storeOf(layer: string): ImageStore {
-  const stored = {
-    id: "sha256:b0",
-    names: [image],
-    sizeBytes: 1,
-    config: {
-      env: ["GREETING=hello"],
-      entrypoint: [],
-      cmd: ["sh"],
-      workingDir: "",
-      user: "",
-      stopSignal: "",
-      exposedPorts: [],
-      volumes: [],
-      labels: {},
-    },
-    layers: [layer],
-    createdAtMs: 0,
-    lastUsedAtMs: 0,
-  };
-  const find = (name: string) => Promise.resolve(name === image ? stored : null);
-  return { find, hold: () => Promise.resolve(), list: () => Promise.resolve([stored]) } as unknown as ImageStore;
-}
-
-interface Made {
-  readonly runtime: LocalRuntime;
-  cleanUp(): Promise<void>;
-}
-
-/** @param plugins who connects pods; absent: the network's bridge does */
-async function make(directory: string, plugins?: CniNetwork): Promise<Made> {
-  const platform = createDenoPlatform({ component: "test", logLevel: "error" });
-  const launcher = createLauncher(platform, { directory: `${directory}/launcher`, processor: Deno.build.arch });
-  const podCidr = "10.250.1.0/24";
-  const network = createPodNetwork(
-    {
-      clusterCidr: "10.250.0.0/16",
-      podCidr,
-      serviceCidr: "10.250.240.0/20",
-      ...(plugins === undefined ? {} : { plugins }),
-    },
-    { launcher, disk: platform.disk },
-  );
-  await network.setUp();
-  const cgroups = await openCgroups({ ...platform, signal: (pids, name) => launcher.signal(pids, name) });
-  const images = storeOf(`${directory}/busybox`);
-  const cluster = directory.slice(directory.lastIndexOf("/") + 1);
-  const runtime = createContainerRuntime({
-    dataDirectory: `${directory}/node`,
-    // A dozen of the worker's addresses: enough to run out of.
-    podCidr: "10.250.1.0/28",
-    nodeAddress: network.nodeAddress,
-    cluster,
-    node: "w1",
-    owner: directory,
-    denoPath: Deno.execPath(),
-    processor: Deno.build.arch,
-  }, { ...platform, launcher, images, cgroups, network, archives: await loadArchives() });
-  return {
-    runtime,
-    async cleanUp() {
-      await cgroups.removeTree(podCgroup({ cluster }));
-      await Deno.remove(directory, { recursive: true });
-    },
-  };
-}
+import { make, under } from "./testing.ts";
 
 inOwnNetwork(import.meta.url, () => {
   registerRuntimeContractTests("container", async () => {
@@ -163,7 +82,7 @@ inOwnNetwork(import.meta.url, () => {
       findFault: () => Promise.resolve(fault),
       disconnect: (sandbox) => Promise.resolve(void connected.delete(sandbox)),
     };
-    const { runtime, cleanUp } = await make(directory, plugins);
+    const { runtime, cleanUp } = await make(directory, { plugins });
     try {
       await runtime.start();
       const { id, ip } = await runtime.runPodSandbox(sandboxConfig());
@@ -175,7 +94,7 @@ inOwnNetwork(import.meta.url, () => {
       await runtime.stop();
       for (const [found, state] of [[null, "ready"], ["CHECK: eth0 not found", "notReady"]] as const) {
         fault = found;
-        const { runtime: next } = await make(directory, plugins);
+        const { runtime: next } = await make(directory, { plugins });
         await next.start();
         const sandboxes = await next.listPodSandboxes();
         assert.deepEqual(sandboxes.map((each) => [each.id, each.ip, each.state]), [[id, "192.0.2.7", state]]);

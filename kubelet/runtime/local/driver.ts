@@ -36,11 +36,21 @@ export interface ContainerInstance {
 export interface ContainerProcess extends ProcessId {
   /** The PID of the container's init process, if a shim waits for it. */
   readonly first?: number;
+  /** The start time of that process, which identifies it when its shim is gone. Earlier releases did not record it. */
+  readonly firstStartTime?: string;
   /**
    * Whether raw output files stop growing at `maxRawOutputBytes`, so that they can be truncated while the container
    * runs.
    */
   readonly boundsOutput?: boolean;
+}
+
+/** The process that holds a new sandbox's namespaces. */
+export interface StartedSandbox extends ProcessId {
+  /** The sandbox's address, if that is not the reserved one. */
+  readonly ip?: string;
+  /** Resolves when the spawned process exits, which is the holder or its parent. */
+  readonly ended: Promise<void>;
 }
 
 export interface ContainerExit {
@@ -66,7 +76,7 @@ export interface ContainerHandle {
   resizeTerminal?(size: TerminalSize): Promise<void>;
   /** Returns how the container exited, or null if that was not recorded. */
   end(): Promise<ContainerExit | null>;
-  /** Kills the processes that the container left behind. */
+  /** Kills the processes that the container left behind, which are all of them if only its shim has died. */
   sweep(): Promise<void>;
   updateResources(resources: Resources): Promise<void>;
   /** Returns resource usage, if the driver measures it. */
@@ -87,13 +97,13 @@ export interface Driver {
   /**
    * Starts a sandbox.
    * @param directory the pod's directory
-   * @return the process that holds its namespaces, if any, and its address if that is not the reserved one
+   * @return the process that holds its namespaces, if it has any
    */
   runSandbox(
     sandbox: Sandbox,
     config: SandboxConfig,
     directory: string,
-  ): Promise<ProcessId & { readonly ip?: string } | null>;
+  ): Promise<StartedSandbox | null>;
   /** Returns why a sandbox of an earlier kubelet is unusable, or null if it can be adopted. */
   findFault?(sandbox: Readonly<SandboxRecord>, directory: string): Promise<string | null>;
   /** Releases a sandbox's resources, after its containers have been killed. */

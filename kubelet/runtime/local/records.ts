@@ -65,12 +65,13 @@ function isSandbox(value: Record<string, unknown> | null): value is Record<strin
 
 function processOf(value: unknown): ContainerProcess | null {
   if (typeof value !== "object" || value === null) return null;
-  const { pid, startTime, first, boundsOutput } = value as Record<string, unknown>;
+  const { pid, startTime, first, firstStartTime, boundsOutput } = value as Record<string, unknown>;
   if (typeof pid !== "number" || typeof startTime !== "string") return null;
   return {
     pid,
     startTime,
     ...(typeof first === "number" ? { first } : {}),
+    ...(typeof firstStartTime === "string" ? { firstStartTime } : {}),
     ...(boundsOutput === true ? { boundsOutput } : {}),
   };
 }

@@ -35,7 +35,9 @@ import type {
   ContainerProcess,
   Driver,
   SandboxRecord,
+  StartedSandbox,
 } from "./driver.ts";
+import { SandboxWatch } from "./sandbox_watch.ts";
 import { LogPump } from "./log_pump.ts";
 import { containerDirectory, podDirectory, readPods, saveContainer, saveProcess, saveSandbox } from "./records.ts";
 
@@ -96,7 +98,8 @@ export class LocalRuntime implements ContainerRuntime {
   readonly #mutex = new KeyedMutex();
   readonly #sandboxes = new Map<string, Mutable<SandboxRecord>>();
   readonly #containers = new Map<string, TrackedContainer>();
-  /** The container exits that are still being recorded. */
+  readonly #sandboxWatch: SandboxWatch;
+  /** The exits of containers and sandboxes that are still being recorded. */
   readonly #pendingExits = new Set<Promise<void>>();
   #stopped = false;
 
@@ -112,6 +115,7 @@ export class LocalRuntime implements ContainerRuntime {
     this.#addresses = createAddressPool(config.podCidr);
     this.#logs = new PodLogs(config.dataDirectory, deps.disk);
     this.#meter = createDiskMeter(deps.disk, deps.clock);
+    this.#sandboxWatch = new SandboxWatch(deps, (id) => this.#onSandboxLost(id));
   }
 
   async start(): Promise<void> {
@@ -142,6 +146,7 @@ export class LocalRuntime implements ContainerRuntime {
 
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#sandboxWatch.stop();
     await Promise.all(this.#pendingExits);
     for (const live of this.#containers.values()) {
       live.poll?.cancel();
@@ -152,6 +157,8 @@ export class LocalRuntime implements ContainerRuntime {
   }
 
   async runPodSandbox(config: SandboxConfig): Promise<Sandbox> {
+    // The pod's sandboxes share a cgroup, which the release of an earlier one kills.
+    for (const { id } of await this.listPodSandboxes(config.podUid)) await this.#mutex.run(id, async () => {});
     const ip = config.hostNetwork ? this.#config.nodeAddress : this.#addresses.take();
     if (ip === null) throw new RuntimeError("exhausted", `no address is free in ${this.#config.podCidr}`);
     const sandbox: Sandbox = {
@@ -167,12 +174,13 @@ export class LocalRuntime implements ContainerRuntime {
     const { disk } = this.#deps;
     const root = this.#config.dataDirectory;
     let record: SandboxRecord = { ...sandbox, config };
+    let made: StartedSandbox | null;
     try {
       // Save the record first, so that the sandbox can be cleaned up if the kubelet crashes now.
       await saveSandbox(disk, root, record);
-      const made = await this.#driver.runSandbox(sandbox, config, podDirectory(root, config.podUid));
+      made = await this.#driver.runSandbox(sandbox, config, podDirectory(root, config.podUid));
       if (made !== null) {
-        const { ip: given = ip, ...holder } = made;
+        const { ip: given = ip, ended: _, ...holder } = made;
         record = { ...record, holder, ip: given, ...(given === ip ? {} : { reserved: ip }) };
         await saveSandbox(disk, root, record);
       }
@@ -184,6 +192,7 @@ export class LocalRuntime implements ContainerRuntime {
       throw new RuntimeError("failed", errorMessage(error), { cause: error });
     }
     this.#sandboxes.set(sandbox.id, { ...record });
+    if (made !== null) this.#sandboxWatch.add(sandbox.id, made, made.ended);
     return { ...sandbox, ip: record.ip };
   }
 
@@ -199,10 +208,33 @@ export class LocalRuntime implements ContainerRuntime {
       await live.handle?.signal("SIGKILL");
       await this.#waitForExit(live);
     }
+    await this.#releaseSandbox(sandbox);
+  }
+
+  async #releaseSandbox(sandbox: Mutable<SandboxRecord>): Promise<void> {
     await this.#driver.endSandbox(sandbox, podDirectory(this.#config.dataDirectory, sandbox.podUid));
+    this.#sandboxWatch.remove(sandbox.id);
     sandbox.state = "notReady";
     if (sandbox.ip !== this.#config.nodeAddress) this.#addresses.free(sandbox.reserved ?? sandbox.ip);
     await saveSandbox(this.#deps.disk, this.#config.dataDirectory, sandbox);
+  }
+
+  /** Releases a sandbox whose process has died. No container can join it any more, so its pod starts over in a new one. */
+  #onSandboxLost(id: string): void {
+    const releasing = this.#mutex.run(id, async () => {
+      const sandbox = this.#sandboxes.get(id);
+      if (sandbox?.state !== "ready") return;
+      const { log } = this.#deps;
+      const pod = `${sandbox.namespace}/${sandbox.name}`;
+      log.warn("the process of a pod sandbox has died, so the sandbox will be re-created", { pod });
+      // The state changes first, so that the containers that die now are not restarted in this sandbox.
+      sandbox.state = "notReady";
+      await this.#releaseSandbox(sandbox).catch((error) => {
+        log.warn("failed to release a pod sandbox", { pod, error: String(error) });
+      });
+      this.onChange(sandbox.podUid);
+    }).finally(() => this.#pendingExits.delete(releasing));
+    this.#pendingExits.add(releasing);
   }
 
   async removePodSandbox(id: string): Promise<void> {
@@ -488,7 +520,10 @@ export class LocalRuntime implements ContainerRuntime {
     const root = this.#config.dataDirectory;
     if (sandbox.holder === undefined || await isAlive(this.#deps.disk, sandbox.holder)) {
       const fault = await this.#driver.findFault?.(sandbox, podDirectory(root, sandbox.podUid)) ?? null;
-      if (fault === null) return void this.#addresses.take(sandbox.reserved ?? sandbox.ip);
+      if (fault === null) {
+        if (sandbox.holder !== undefined) this.#sandboxWatch.add(sandbox.id, sandbox.holder, Promise.resolve());
+        return void this.#addresses.take(sandbox.reserved ?? sandbox.ip);
+      }
       this.#deps.log.warn("pod sandbox is unusable and will be re-created", {
         pod: `${sandbox.namespace}/${sandbox.name}`,
         why: fault,
@@ -527,7 +562,8 @@ export class LocalRuntime implements ContainerRuntime {
       return await this.#deps.disk.remove(instance.directory, { recursive: true });
     }
     try {
-      if (process !== null) live.handle = await this.#driver.adopt(instance, process);
+      if (process === null) await this.#driver.sweepUnstarted(instance);
+      else live.handle = await this.#driver.adopt(instance, process);
     } catch (error) {
       // The image may have been removed. Without a handle the container counts as killed, and may be restarted.
       log.warn("failed to adopt a container: killing it", { id: container.id, error: String(error) });

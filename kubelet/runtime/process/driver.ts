@@ -1,13 +1,11 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { poll } from "../../../platform/async/mod.ts";
 import type { ChildProcess, Disk, Platform } from "../../../platform/mod.ts";
 import { ProcessError } from "../../../platform/mod.ts";
 import { isAlive, readProcessId } from "../../../platform/process_id.ts";
 import { normalizeContainerPath, readIfPresent } from "../../files.ts";
-import * as limits from "../../limits.ts";
 import type { ContainerHandle, ContainerInstance, ContainerProcess, Driver } from "../local/driver.ts";
-import { findPidsByEnv, signalProcesses } from "../local/proc.ts";
+import { findPidsByEnv, killUntilGone, signalProcesses } from "../local/proc.ts";
 import { LocalRuntime, type LocalRuntimeConfig } from "../local/runtime.ts";
 import {
   type ContainerConfig,
@@ -80,15 +78,19 @@ class ProcessDriver implements Driver {
   async endSandbox(sandbox: Readonly<Sandbox>): Promise<void> {
     this.#groups.delete(sandbox.id);
     if (!this.#usedSandboxes.delete(sandbox.id)) return;
-    const { log, disk, processes } = this.#deps;
     // A killed process takes a moment to exit, and its address must not go to another pod before that.
-    let pids: number[] = [];
-    const isEmpty = await poll(this.#deps, { timeoutMs: limits.killWaitMs, intervalMs: 10 }, async () => {
-      pids = await findPidsByEnv(disk, "SAUROPOD_SANDBOX_ID", sandbox.id);
-      await signalProcesses(processes, pids, "KILL");
-      return pids.length === 0;
-    });
-    if (!isEmpty) log.warn("timed out waiting for a pod's processes to exit", { pod: sandbox.name, pids });
+    await this.#killMarked("SAUROPOD_SANDBOX_ID", sandbox.id);
+  }
+
+  /** Kills the processes that have this variable in their environment, and waits for them to exit. */
+  async #killMarked(variable: string, id: string): Promise<void> {
+    const { log, disk, processes } = this.#deps;
+    const pids = await killUntilGone(
+      this.#deps,
+      () => findPidsByEnv(disk, variable, id),
+      (pids) => signalProcesses(processes, pids, "KILL"),
+    );
+    if (pids.length > 0) log.warn("timed out waiting for a pod's processes to exit", { id, pids });
   }
 
   sandboxStats({ id }: Readonly<Sandbox>) {
@@ -128,8 +130,7 @@ class ProcessDriver implements Driver {
   }
 
   async sweepUnstarted({ id }: ContainerInstance): Promise<void> {
-    const { disk, processes } = this.#deps;
-    await signalProcesses(processes, await findPidsByEnv(disk, "SAUROPOD_CONTAINER_ID", id), "KILL");
+    await this.#killMarked("SAUROPOD_CONTAINER_ID", id);
   }
 
   writableDirectory({ directory }: ContainerInstance): string {
@@ -200,10 +201,11 @@ class ProcessDriver implements Driver {
         const exitCode = await readExitCode(disk, instance.directory);
         return exitCode === null ? null : { exitCode };
       },
-      // An adopted container's PID may have been reused, so its leftovers are killed by `endSandbox` instead.
-      async sweep() {
+      sweep: async () => {
         groups.delete(process.pid);
         child?.kill("SIGKILL");
+        // An adopted container's group ID may have been reused. Its program still runs if only the wrapper was killed.
+        if (child === null) await this.#killMarked("SAUROPOD_CONTAINER_ID", instance.id);
       },
       async updateResources() {
         throw new RuntimeError("unsupported", `container ${instance.id} is a plain process: it has no limits`);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
+import { isAlive, readProcessId } from "../../../platform/process_id.ts";
 import { containerConfig, registerRuntimeContractTests, sandboxConfig } from "../contract.ts";
 import { RuntimeError } from "../types.ts";
 import { markSandboxesLost } from "../local/records.ts";
@@ -196,6 +197,28 @@ Deno.test("the process runtime adopts running containers after a kubelet restart
   await second.removePodSandbox(sandbox.id);
   await second.stop();
   await Deno.remove(directory, { recursive: true });
+});
+
+Deno.test("the process runtime kills a program whose wrapper was killed while no kubelet ran", async () => {
+  const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
+  const first = make(directory);
+  await first.start();
+  const id = await started(first, ["sh", "-c", "echo $$ $PPID; exec sleep 1000"]);
+  const [, program, wrapper] = await logged(first, id, /F (\d+) (\d+)$/m);
+  const { disk } = createDenoPlatform({ component: "test" });
+  const process = await readProcessId(disk, Number(program));
+  await first.stop();
+  const shell = await readProcessId(disk, Number(wrapper));
+  Deno.kill(shell.pid, "SIGKILL");
+  await until(async () => (await readProcessId(disk, shell.pid)).startTime === "");
+  const second = make(directory);
+  await second.start();
+  await exited(second, id);
+  const survives = await isAlive(disk, process);
+  for (const sandbox of await second.listPodSandboxes()) await second.removePodSandbox(sandbox.id);
+  await second.stop();
+  await Deno.remove(directory, { recursive: true });
+  assert.equal(survives, false);
 });
 
 Deno.test("the process runtime reports a sandbox as not ready after a restart if it was marked as lost", () =>
