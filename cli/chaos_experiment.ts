@@ -10,6 +10,7 @@ import {
 import { readExperiment } from "../experiments/file/read.ts";
 import { maxRuns } from "../experiments/limits.ts";
 import { experimentHtml } from "../experiments/report/html.ts";
+import { standardInput } from "../experiments/report/junit.ts";
 import { runTitle, timeText } from "../experiments/report/tables.ts";
 import { experimentText, oneLine } from "../experiments/report/text.ts";
 import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/pipeline.ts";
@@ -28,7 +29,7 @@ export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" 
 
 /** @return the exit code */
 export async function chaosExperiment(path: string, options: ChaosExperimentOptions): Promise<number> {
-  const file = path === "-" ? "standard input" : path;
+  const file = path === "-" ? standardInput : path;
   const source = path === "-"
     ? decodeUserText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFile(path);

@@ -21,3 +21,5 @@ export const recoveryMarginMs = 60_000;
 export const endpointLagMs = 200;
 /** The connections that traffic with `keepAlive` uses in turn. A single one would meet only one pod. */
 export const keptConnections = 16;
+/** The modelled clients of a Service with `sessionAffinity`, which take turns. */
+export const affinityClients = 256;

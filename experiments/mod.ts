@@ -29,7 +29,7 @@ const optionsShape = shape.object<ExperimentOptions>({}, {
 });
 
 /**
- * Runs an experiment as `chaos run` does, and resolves with its report, whose `green` is the verdict. It rejects if the
+ * Runs an experiment as `chaos run` does, and resolves with its report, with its `verdict`. It rejects if the
  * experiment is invalid or its cluster does not start.
  * @param experiment the path of a file, or its fields, in which `apiVersion` and `kind` may be left out
  * @example

@@ -71,7 +71,8 @@ spec:
           image: sauropod.dev/echo:1
           ports: [{ name: http, containerPort: 8080 }]
           readinessProbe: { httpGet: { path: /healthz, port: http }, periodSeconds: 2 }
-          lifecycle: { preStop: { sleep: { seconds: 2 } } }
+          # The Service is headless, so the pod must outlast its clients' cached DNS answers, whose TTL is 5 s.
+          lifecycle: { preStop: { sleep: { seconds: 6 } } }
           volumeMounts: [{ name: data, mountPath: /data }]
   volumeClaimTemplates:
     - metadata: { name: data }

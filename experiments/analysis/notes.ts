@@ -1,14 +1,14 @@
 /** The caveats that a reader needs before taking a report's figures for those of a real cluster. */
 import { readTimer, type TimerName, timersOf } from "../../cluster/model/mod.ts";
 import type { Setup, TimelineEvent } from "../recording/rows.ts";
-import { timerText } from "./causes.ts";
+import { controlPlaneLease, timerText } from "./causes.ts";
 import type { RunResult } from "./run_result.ts";
 
 export const virtualNote = "Virtual time: the control plane and the kubelets are real code, but no container runs.";
 
 export const modelNote =
   "Requests to simulated pods are modelled. The model knows Kubernetes's reactions, and not the " +
-  "application's code, its dependencies, image pulls, volume attachment, load balancers or the Ingress controller.";
+  "application's code, its dependencies, image pulls, volume attachment, NetworkPolicies or load balancers.";
 
 const sharedNote = "The runs shared a cluster, so each met the pods where the last had left them. A target such as " +
   "node-of/deployment/NAME follows them, and a cluster in the file makes the runs independent.";
@@ -18,9 +18,14 @@ const waits: readonly (readonly [what: string, timer: TimerName, isShownBy: (eve
   ["before a lost node is NotReady", "nodeMonitorGrace", ({ event }) => event === "last heartbeat"],
   ["before its pods are evicted", "podEviction", ({ cause }) => cause.startsWith("podEviction")],
   [
+    "between the taints of two lost nodes",
+    "nodeEvictionInterval",
+    ({ cause }) => cause.includes("nodeEvictionInterval"),
+  ],
+  [
     "before a new scheduler or controller manager leads",
     "leaseDuration",
-    ({ event, object }) => event === "leader elected" && object.startsWith("lease/kube-system/kube-"),
+    ({ event, object }) => event === "leader elected" && controlPlaneLease.test(object),
   ],
   [
     "before the store has a new leader",
@@ -30,15 +35,17 @@ const waits: readonly (readonly [what: string, timer: TimerName, isShownBy: (eve
 ];
 
 export function notesOf(runs: readonly RunResult[]): string[] {
-  const isModelled = runs.some(({ setup, traffic }) =>
-    (setup.runtime === "simulated" || setup.hollowNodes > 0) && traffic.some(({ history }) => history === undefined)
-  );
+  const isModelled = runs.some(({ traffic }) => traffic.some(({ isModelled }) => isModelled));
   const byVariant = [...Map.groupBy(runs, ({ variant }) => variant).values()];
+  const upstream = byVariant.flatMap((own) => upstreamNote(own).map((note) => ({ note, variant: own[0]?.variant })));
   const isShared = runs.length > 1 && runs.some(({ setup }) => setup.isShared);
   return [
     ...isModelled ? [modelNote] : [],
+    ...new Set(runs.flatMap(({ notes }) => notes)),
     ...isShared ? [sharedNote] : [],
-    ...new Set(byVariant.flatMap(upstreamNote)),
+    ...[...Map.groupBy(upstream, ({ note }) => note)].map(([note, own]) =>
+      own.length === byVariant.length ? note : `${own.map(({ variant }) => variant).join(" and ")}: ${note}`
+    ),
   ];
 }
 
@@ -51,8 +58,10 @@ function upstreamNote(runs: readonly RunResult[]): string[] {
   const met = waits.filter(([, timer, isShownBy]) =>
     differs(timer) && runs.some(({ timeline }) => timeline.some(isShownBy))
   );
-  const all = met.length > 0 || setup.timerProfile === "upstream" ? met : waits;
-  const parts = all.map(([what, timer]) => additionText(what, timer, setup, readTimer(defaults, timer)));
+  if (met.length === 0 && setup.timerProfile !== "upstream") {
+    return [`The timers (${setup.timerProfile}) are not Kubernetes's defaults, which timers: upstream selects.`];
+  }
+  const parts = met.map(([what, timer]) => additionText(what, timer, setup, readTimer(defaults, timer)));
   return parts.length === 0 ? [] : [`With Kubernetes's defaults (timers: upstream), expect ${parts.join("; ")}.`];
 }
 

@@ -12,6 +12,7 @@ import type { Group } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { notesOf } from "./notes.ts";
 import type { RunResult, TrafficResult } from "./run_result.ts";
+import { failedShareOf, windowOf } from "./window.ts";
 
 /** The record of what was run, and where. */
 export interface Provenance {
@@ -30,7 +31,11 @@ export interface TrafficSummary {
   readonly name: string;
   readonly requests: number;
   readonly failed: number;
+  /** The share of the requests in the report's window that failed, as the mean over the runs. */
+  readonly failedShare: number;
   /** The mean and the maximum over the runs. */
+  readonly outageCount: { readonly mean: number; readonly max: number };
+  readonly outageSumMs: { readonly mean: number; readonly max: number };
   readonly outageMs: { readonly mean: number; readonly max: number };
   readonly gapMs: { readonly mean: number; readonly max: number };
   readonly hasRecovered: boolean;
@@ -51,6 +56,7 @@ export interface Comparison {
   readonly baseline: string;
   readonly traffic: string;
   readonly outageMs: Difference;
+  readonly outageSumMs: Difference;
   readonly gapMs: Difference;
   readonly failedShare: Difference;
 }
@@ -62,12 +68,24 @@ export interface ExpectationResult {
   readonly limit: number;
   /** The figure of the worst run, or null if nothing was measured. */
   readonly worst: number | null;
+  /** Whether the limit held under faults that reached the application. */
   readonly ok: boolean;
+  /** It is `inconclusive` if the limit held, but a caveat says that the figure does not measure the fault. */
+  readonly verdict: Exclude<ExperimentVerdict, "no expectations">;
+  /** The caveats say what the runs of this variant did not test. */
+  readonly caveats: readonly string[];
 }
 
+export type ExperimentVerdict = "green" | "red" | "inconclusive" | "no expectations";
+
 export interface ExperimentReport extends Provenance {
-  /** Whether every run did what the file says, and every expectation held. */
+  /** Whether every run did what the file says, and every expectation is ok. That is also so without expectations. */
   readonly green: boolean;
+  readonly verdict: ExperimentVerdict;
+  /** The caveats say what the runs did not test. `notes` begins with them too. */
+  readonly caveats: readonly string[];
+  /** The time from the start of each run over which shares of failed requests are taken. It holds every failure. */
+  readonly windowMs: number;
   readonly notes: readonly string[];
   readonly variants: readonly VariantSummary[];
   readonly comparisons: readonly Comparison[];
@@ -81,10 +99,21 @@ export interface FinishedRun {
   readonly latenciesMs: readonly Float32Array[];
 }
 
-const figures: Readonly<Record<keyof Expectations, (traffic: TrafficResult) => number>> = {
+/** One traffic in one run, with its share of failures in the report's window. */
+interface Measured extends TrafficResult {
+  readonly failedShare: number;
+}
+
+interface Runs {
+  readonly runs: readonly RunResult[];
+  readonly windowMs: number;
+}
+
+const figures: Readonly<Record<keyof Expectations, (traffic: Measured) => number>> = {
   outage: ({ outageMs }) => outageMs,
+  outageSum: ({ outageSumMs }) => outageSumMs,
   gap: ({ gapMs }) => gapMs,
-  failed: ({ failed, requests }) => failed / requests,
+  failed: ({ failedShare }) => failedShare,
   // With too few samples for the percentile, the maximum must meet the limit.
   p99: ({ latencyMs }) => latencyMs.p99 ?? latencyMs.max ?? 0,
 };
@@ -95,42 +124,68 @@ export function reportOf(
   finished: readonly FinishedRun[],
 ): ExperimentReport {
   const runs = finished.map(({ result }) => result).toSorted((a, b) => a.run - b.run);
-  const expectations = groups.flatMap((group) => verdictsOf(group, runs));
+  const windowMs = windowOf(runs);
+  const expectations = groups.flatMap((group) => verdictsOf(group, { runs, windowMs }));
   const [baseline, ...others] = groups;
+  const isComplete = !provenance.interrupted && runs.length > 0 && runs.every(({ problems }) => problems.length === 0);
+  const caveats = groups.flatMap((group) =>
+    caveatTexts(group, runs).map((text) => group.name === "" ? text : `${group.name}: ${text}`)
+  );
   return {
     ...provenance,
-    green: !provenance.interrupted && runs.length > 0 && runs.every(({ problems }) => problems.length === 0) &&
-      expectations.every(({ ok }) => ok),
-    notes: notesOf(runs),
+    green: isComplete && expectations.every(({ ok }) => ok),
+    verdict: isComplete ? worstVerdict(expectations) : "red",
+    caveats,
+    notes: [...caveats, ...notesOf(runs)],
+    windowMs,
     variants: groups.flatMap((group) =>
-      summaryOf(group, finished.filter(({ result }) => result.variant === group.name)) ?? []
+      summaryOf(group, finished.filter(({ result }) => result.variant === group.name), { runs, windowMs }) ?? []
     ),
-    comparisons: others.flatMap((group) => baseline === undefined ? [] : comparisonsOf(baseline, group, runs)),
+    comparisons: others.flatMap((group) =>
+      baseline === undefined ? [] : comparisonsOf(baseline, group, { runs, windowMs })
+    ),
     expectations,
     runs,
   };
 }
 
+function worstVerdict(expectations: readonly ExpectationResult[]): ExperimentVerdict {
+  const worstFirst = ["red", "inconclusive", "green"] as const;
+  return worstFirst.find((each) => expectations.some(({ verdict }) => verdict === each)) ?? "no expectations";
+}
+
+function caveatsOfGroup(group: Group, runs: readonly RunResult[]): RunResult["caveats"] {
+  return runs.filter(({ variant }) => variant === group.name).flatMap(({ caveats }) => caveats);
+}
+
+function caveatTexts(group: Group, runs: readonly RunResult[]): string[] {
+  return [...new Set(caveatsOfGroup(group, runs).map(({ text }) => text))];
+}
+
 /** Returns one traffic's results by seed, leaving out runs that sent nothing. */
-function resultsOf(group: Group, traffic: string, runs: readonly RunResult[]): Map<number, TrafficResult> {
+function resultsOf(group: Group, traffic: string, { runs, windowMs }: Runs): Map<number, Measured> {
   return new Map(
     runs.filter(({ variant }) => variant === group.name).flatMap((run) =>
       run.traffic.filter(({ name, requests }) => name === traffic && requests > 0).map((each) =>
-        [run.seed, each] as const
+        [run.seed, { ...each, failedShare: failedShareOf(each, run, { runs, windowMs }) }] as const
       )
     ),
   );
 }
 
-function summaryOf(group: Group, finished: readonly FinishedRun[]): VariantSummary | undefined {
+function summaryOf(group: Group, finished: readonly FinishedRun[], all: Runs): VariantSummary | undefined {
   const runs = finished.map(({ result }) => result);
   const traffic = group.variant.traffic.flatMap(({ name }, i): TrafficSummary[] => {
-    const results = [...resultsOf(group, name, runs).values()];
+    const results = [...resultsOf(group, name, all).values()];
     const spread = (values: number[]) => ({ mean: Math.round(mean(values)), max: Math.max(...values) });
+    const counts = results.map(({ outages }) => outages.length);
     return results.length === 0 ? [] : [{
       name,
       requests: results.reduce((sum, { requests }) => sum + requests, 0),
       failed: results.reduce((sum, { failed }) => sum + failed, 0),
+      failedShare: mean(results.map(figures.failed)),
+      outageCount: { mean: mean(counts), max: Math.max(...counts) },
+      outageSumMs: spread(results.map(figures.outageSum)),
       outageMs: spread(results.map(figures.outage)),
       gapMs: spread(results.map(figures.gap)),
       hasRecovered: results.every(({ hasRecovered }) => hasRecovered),
@@ -140,37 +195,38 @@ function summaryOf(group: Group, finished: readonly FinishedRun[]): VariantSumma
   return runs[0] && { name: group.name, setup: runs[0].setup, runs: runs.length, traffic };
 }
 
-function comparisonsOf(baseline: Group, group: Group, runs: readonly RunResult[]): Comparison[] {
+function comparisonsOf(baseline: Group, group: Group, all: Runs): Comparison[] {
   return group.variant.traffic.flatMap(({ name }, i) => {
     // A varied item of `traffic` may have another name, so its place decides.
-    const first = resultsOf(baseline, baseline.variant.traffic[i]?.name ?? "", runs);
-    const [outageMs, gapMs, failedShare] = [figures.outage, figures.gap, figures.failed].map((figure) =>
-      pairedDifference([...resultsOf(group, name, runs)].flatMap(([seed, result]) => {
+    const first = resultsOf(baseline, baseline.variant.traffic[i]?.name ?? "", all);
+    const compared = [figures.outage, figures.outageSum, figures.gap, figures.failed];
+    const [outageMs, outageSumMs, gapMs, failedShare] = compared.map((figure) =>
+      pairedDifference([...resultsOf(group, name, all)].flatMap(([seed, result]) => {
         const other = first.get(seed);
         return other === undefined ? [] : [[figure(other), figure(result)] as const];
       }))
     );
     const names = { variant: group.name, baseline: baseline.name, traffic: name };
-    return outageMs && gapMs && failedShare ? [{ ...names, outageMs, gapMs, failedShare }] : [];
+    return outageMs && outageSumMs && gapMs && failedShare
+      ? [{ ...names, outageMs, outageSumMs, gapMs, failedShare }]
+      : [];
   });
 }
 
-function verdictsOf(group: Group, runs: readonly RunResult[]): ExpectationResult[] {
+function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
   const limits = Object.entries(group.variant.expect) as [keyof Expectations, number][];
+  const caveats = caveatTexts(group, all.runs);
   return group.variant.traffic.flatMap(({ name }) => {
-    const results = [...resultsOf(group, name, runs).values()];
+    const results = [...resultsOf(group, name, all).values()];
+    const isUntested = caveatsOfGroup(group, all.runs).some(({ inconclusive }) => inconclusive.includes(name));
     return limits.map(([figure, limit]) => {
       const worst = results.length === 0 ? null : Math.max(...results.map(figures[figure]));
       // An outage that has not ended has no length to be judged by.
-      const isKnown = figure !== "outage" || results.every(({ hasRecovered }) => hasRecovered);
-      return {
-        variant: group.name,
-        traffic: name,
-        figure,
-        limit,
-        worst,
-        ok: isKnown && worst !== null && worst <= limit,
-      };
+      const isKnown = figure !== "outage" && figure !== "outageSum" ||
+        results.every(({ hasRecovered }) => hasRecovered);
+      const holds = isKnown && worst !== null && worst <= limit;
+      const verdict = !holds ? "red" : isUntested ? "inconclusive" : "green";
+      return { variant: group.name, traffic: name, figure, limit, worst, ok: verdict === "green", verdict, caveats };
     });
   });
 }

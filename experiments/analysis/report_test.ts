@@ -34,7 +34,8 @@ function recordingOf(outageMs: number, { isFailing = false, count = 100, error =
   return {
     setup,
     durationMs: 10_000,
-    traffic: [{ name: "a", rate: 10, requests, isFailing }],
+    traffic: [{ name: "a", kind: "api", rate: 10, requests, isFailing }],
+    steps: [],
     timeline,
     podsBefore: [],
     podsAfter: [],
@@ -100,4 +101,19 @@ Deno.test("experiment reports escape error messages in HTML, terminal output and
   assert.doesNotMatch(experimentHtml(report), /<script|<\/pre>.*<\/pre>/s);
   assert.doesNotMatch(experimentText(report), /^ok +all is well/m);
   assert.equal(csvLine([-1, '=a,"b"', true]), `-1,"'=a,""b""",true\n`);
+});
+
+Deno.test("variants that fail equally have equal shares, although one runs longer, and the report names the window", () => {
+  const long = { ...recordingOf(2_000, { count: 400 }), durationMs: 40_000 };
+  const report = reportFor({ failed: 0.1 }, [long], [recordingOf(2_000)]);
+  assert.deepEqual(report.expectations.map(({ worst }) => worst), [0.21, 0.21]);
+  assert.equal(report.comparisons[0]?.failedShare.mean, 0);
+  assert.match(experimentText(report), /in the first 10\.0 s of each run/);
+});
+
+Deno.test("the window holds the failures of a variant whose outage outlasts the whole run of another", () => {
+  const long = { ...recordingOf(19_000, { count: 400 }), durationMs: 40_000 };
+  const report = reportFor({ failed: 1 }, [long], [recordingOf(2_000)]);
+  assert.deepEqual([report.windowMs, ...report.expectations.map(({ worst }) => worst)], [20_000, 191 / 200, 21 / 200]);
+  assert.match(experimentText(report), /For 1 run that ended sooner/);
 });

@@ -1,14 +1,22 @@
 /** Reduces the recording of one run to its figures. */
 import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
 import { analyse, type Report } from "../consistency/analysis.ts";
-import type { RequestRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import type { RequestRow, RunRecording, Setup, StepRow, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import { type Caveat, caveatsOf } from "./caveats.ts";
+import { type Outage, outagesOf } from "./outages.ts";
 
 export interface TrafficResult {
   readonly name: string;
+  /** The requests a second that the file asks for. */
+  readonly rate: number;
   readonly requests: number;
   readonly failed: number;
-  /** The time from the first failed request to the last. */
+  /** The time from the first failed request to the last, including any time between two outages. */
   readonly outageMs: number;
+  readonly outages: readonly Outage[];
+  readonly outageSumMs: number;
+  /** Whether any request was modelled rather than sent. */
+  readonly isModelled: boolean;
   /** False if requests were still failing when the run ended, so that the outage is only a lower bound. */
   readonly hasRecovered: boolean;
   /** The longest time between two successful responses; for the API and the store, between two writes. */
@@ -32,7 +40,11 @@ export interface RunResult {
   readonly setup: Setup;
   readonly durationMs: number;
   readonly traffic: readonly TrafficResult[];
+  readonly steps: readonly Omit<StepRow, "reach">[];
   readonly timeline: readonly TimelineEvent[];
+  /** The caveats say what the run did not test, and the notes how its traffic treated the Services. */
+  readonly caveats: readonly Caveat[];
+  readonly notes: readonly string[];
   readonly problems: readonly string[];
 }
 
@@ -40,21 +52,32 @@ const bucketsMax = 150;
 
 export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, recording: RunRecording): RunResult {
   const { setup, durationMs } = recording;
-  const traffic = recording.traffic.map((each) => trafficResult(each, durationMs));
-  const timeline = [...recording.timeline, ...recording.traffic.flatMap(failureEvents)]
+  const traffic = recording.traffic.map((each) => trafficResult(each, recording));
+  const timeline = [...recording.timeline, ...recording.traffic.flatMap((each) => failureEvents(each, recording.steps))]
     .map((each) => ({ ...each, atMs: Math.round(each.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
   const problems = [...recording.problems, ...traffic.flatMap(historyProblems)];
-  const hasReaction = timeline.some(({ event }) => !["fault", "step", "healed"].includes(event));
+  const hasReaction = timeline.some(({ event }) => !["fault", "step", "affected", "healed"].includes(event));
   if (problems.length === 0 && traffic.length === 0 && !hasReaction) {
     problems.push("nothing was measured: there is no traffic, and the run ended before the cluster reacted");
   }
-  return { ...identity, setup, durationMs: Math.round(durationMs), traffic, timeline, problems };
+  return {
+    ...identity,
+    setup,
+    durationMs: Math.round(durationMs),
+    traffic,
+    steps: recording.steps.map(({ atMs, kind, line, text }) => ({ atMs: Math.round(atMs), kind, line, text })),
+    timeline,
+    caveats: caveatsOf(recording),
+    notes: recording.traffic.flatMap(({ notes = [] }) => notes),
+    problems,
+  };
 }
 
 function trafficResult(
-  { name, rate, requests, isFailing, history }: TrafficRecording,
-  durationMs: number,
+  { name, rate, requests, isFailing, isModelled = false, history }: TrafficRecording,
+  { durationMs, steps }: RunRecording,
 ): TrafficResult {
+  const outages = outagesOf(requests, steps).map(({ outage }) => outage);
   const failures = requests.filter(hasFailed);
   const bucketMs = 10 ** Math.ceil(Math.log10(Math.max(100, 2_000 / rate, durationMs / bucketsMax / 3)));
   const counts = (rows: readonly RequestRow[]) => {
@@ -66,9 +89,13 @@ function trafficResult(
   };
   return {
     name,
+    rate,
     requests: requests.length,
     failed: failures.length,
     outageMs: Math.round((failures.at(-1)?.dueMs ?? 0) - (failures[0]?.dueMs ?? 0)),
+    outages,
+    outageSumMs: outages.reduce((sum, { durationMs }) => sum + durationMs, 0),
+    isModelled,
     hasRecovered: !isFailing || failures.length === 0,
     gapMs: Math.round(longestGap(requests, durationMs)),
     latencyMs: supportedOnly(percentiles(requests.map(({ latencyMs }) => latencyMs))),
@@ -92,19 +119,20 @@ function longestGap(requests: readonly RequestRow[], durationMs: number): number
   return [...ends, durationMs].reduce((longest, atMs, i) => Math.max(longest, atMs - (ends[i - 1] ?? 0)), 0);
 }
 
-function failureEvents({ name, requests, isFailing }: TrafficRecording): TimelineEvent[] {
-  const [first, last] = [requests.find(hasFailed), requests.findLast(hasFailed)];
-  if (first === undefined || last === undefined) return [];
+function failureEvents({ name, requests, isFailing }: TrafficRecording, steps: readonly StepRow[]): TimelineEvent[] {
   const causeOf = ({ error, pod }: RequestRow) => pod === "" ? error : `${error} (${pod})`;
-  return [
-    { atMs: first.dueMs, event: "first failure", object: name, cause: causeOf(first) },
-    {
-      atMs: last.dueMs,
-      event: "last failure",
-      object: name,
-      cause: causeOf(last) + (isFailing ? "; the run ended before they did" : ""),
-    },
-  ];
+  return outagesOf(requests, steps).flatMap(({ first, last }, i, all): TimelineEvent[] => {
+    const isLast = i === all.length - 1;
+    return [
+      { atMs: first.dueMs, event: i === 0 ? "first failure" : "failures resume", object: name, cause: causeOf(first) },
+      {
+        atMs: last.dueMs,
+        event: isLast ? "last failure" : "failures end",
+        object: name,
+        cause: causeOf(last) + (isLast && isFailing ? "; the run ended before they did" : ""),
+      },
+    ];
+  });
 }
 
 function checkHistory(history: NonNullable<TrafficRecording["history"]>): NonNullable<TrafficResult["history"]> {

@@ -10,22 +10,36 @@ export function csvLine(cells: readonly (string | number | boolean)[]): string {
 export interface TestCase {
   readonly classname: string;
   readonly name: string;
+  /** Real time, which CI servers add up and chart. A run in virtual time has none. */
   readonly seconds?: number;
+  /** Why the case was not judged. */
+  readonly skipped?: string;
+  /** Lines that a CI server shows with the case, even if it passed. */
+  readonly output?: readonly string[];
   readonly failure?: { readonly message: string; readonly text: string };
 }
 
+/**
+ * Formats a suite. Jenkins merges suites of one name, and cases of one class and name, across all files of a job. So the
+ * name must tell the input apart from others, and it becomes the package of every class, which ends at a dot.
+ */
 export function junitSuite(suite: string, cases: readonly TestCase[]): string {
   // deno-lint-ignore no-control-regex -- XML 1.0 cannot hold these characters, even escaped
   const escape = (text: string) => escapeHtml(text.toWellFormed().replace(/[\x00-\x08\x0b-\x1f\ufffe\uffff]/g, "?"));
-  const lines = cases.map(({ classname, name, seconds, failure }) => {
-    const start = `  <testcase classname="${escape(classname)}" name="${escape(name)}"${
+  const prefix = suite.replaceAll(".", "_");
+  const lines = cases.map(({ classname, name, seconds, failure, skipped, output = [] }) => {
+    const start = `  <testcase classname="${escape(`${prefix}.${classname}`)}" name="${escape(name)}"${
       seconds === undefined ? "" : ` time="${seconds.toFixed(3)}"`
     }`;
-    return failure === undefined
-      ? `${start}/>`
-      : `${start}><failure message="${escape(failure.message)}">${escape(failure.text)}</failure></testcase>`;
+    const content = [
+      failure === undefined ? "" : `<failure message="${escape(failure.message)}">${escape(failure.text)}</failure>`,
+      skipped === undefined ? "" : `<skipped message="${escape(skipped)}"/>`,
+      output.length === 0 ? "" : `<system-out>${escape(output.join("\n"))}</system-out>`,
+    ].join("");
+    return content === "" ? `${start}/>` : `${start}>${content}</testcase>`;
   });
-  const failures = cases.filter(({ failure }) => failure !== undefined).length;
-  const head = `<testsuite name="${escape(suite)}" tests="${cases.length}" failures="${failures}" errors="0">`;
+  const count = (outcome: "failure" | "skipped") => cases.filter((each) => each[outcome] !== undefined).length;
+  const counts = `tests="${cases.length}" failures="${count("failure")}" errors="0" skipped="${count("skipped")}"`;
+  const head = `<testsuite name="${escape(suite)}" ${counts}>`;
   return ['<?xml version="1.0" encoding="UTF-8"?>', head, ...lines, "</testsuite>", ""].join("\n");
 }

@@ -67,7 +67,7 @@ export class Story implements AsyncDisposable {
     this.narrator = new Narrator(this.#originMs);
     this.#model = new ServiceModel(this.view, platform);
     this.timeline = new Timeline(this.view, timersOf(spec.timers, spec.timerOverrides), platform.clock, {
-      showsSystemPods: false,
+      systemObjects: "none",
     });
   }
 

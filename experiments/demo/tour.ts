@@ -136,7 +136,8 @@ export class Tour implements AsyncDisposable {
       if (step.kind === "wait") await requireObject(step.object);
       const command = commandOf(step);
       if (command !== null) announce(command);
-      await by.run(step);
+      // The runner needs the words as they were given, so that a later step can refer to the same target.
+      await by.run(given);
     };
     const cordoned = () =>
       new Set(view.nodes.list().filter(({ spec }) => spec?.unschedulable).map(({ metadata }) => metadata?.name));

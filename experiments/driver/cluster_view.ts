@@ -2,6 +2,7 @@ import type {
   ContainerStatus,
   DaemonSet,
   Deployment,
+  Endpoint,
   EndpointSlice,
   Ingress,
   Node,
@@ -10,7 +11,7 @@ import type {
 } from "../../api/gen/types.ts";
 import { matchesLabelSelector, matchesSelector, selectorFromLabels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { isMirrorPod, isPodReady, podCondition } from "../../api/pods.ts";
+import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../api/pods.ts";
 import * as resources from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../client/mod.ts";
@@ -27,6 +28,13 @@ export function objectText(
   { namespace = "default", name }: NonNullable<KubeObject["metadata"]> = {},
 ): string {
   return `${kind}/${namespace === "default" ? "" : `${namespace}/`}${name}`;
+}
+
+/** The Service of the cluster's DNS. */
+export const dnsService = { resource: "services", namespace: "kube-system", name: "kube-dns" } as const;
+
+export function isDnsPod({ metadata }: Readonly<Pod>): boolean {
+  return metadata?.namespace === dnsService.namespace && metadata.labels?.["k8s-app"] === dnsService.name;
 }
 
 /** A run's view of its cluster: a cache of its objects, and the table of faults. */
@@ -46,7 +54,9 @@ export class ClusterView implements Disposable {
   constructor(subject: Subject) {
     this.#subject = subject;
     this.nodes = this.#inform(resources.nodes);
-    this.pods = this.#inform(resources.pods);
+    this.pods = this.#inform<Pod>(resources.pods, {
+      ip: (pod) => pod.status?.podIP && !pod.spec?.hostNetwork && !isPodTerminal(pod) ? [pod.status.podIP] : [],
+    });
     this.services = this.#inform(resources.services);
     this.slices = this.#inform<EndpointSlice>(resources.endpointSlices, { service: (slice) => [serviceOf(slice)] });
     this.ingresses = this.#inform(resources.ingresses);
@@ -122,8 +132,36 @@ export class ClusterView implements Disposable {
     );
   }
 
-  /** Returns a pod itself, or the pods that a Service or workload selects, without those that are terminating. */
+  /** Returns the endpoints in all EndpointSlices of a Service. @param key `NAMESPACE/NAME` */
+  endpointsOf(key: string): Endpoint[] {
+    return this.slices.byIndex("service", key).flatMap(({ endpoints }) => endpoints ?? []);
+  }
+
+  /** Returns the pod that an endpoint names, or else the one that has its address. */
+  podOfEndpoint({ targetRef, addresses }: Endpoint, namespace: string): Readonly<Pod> | undefined {
+    return targetRef?.name && (targetRef.kind ?? "Pod") === "Pod"
+      ? this.pods.get(`${targetRef.namespace ?? namespace}/${targetRef.name}`)
+      : this.pods.byIndex("ip", addresses[0] ?? "")[0];
+  }
+
+  /** Whether a Service chooses its pods itself. Otherwise a program such as Patroni writes its endpoints. */
+  hasSelector(key: string): boolean {
+    return Object.keys(this.services.get(key)?.spec?.selector ?? {}).length > 0;
+  }
+
+  /** Returns the pods of a Service's ready endpoints, or of all its endpoints if none is ready. */
+  #podsOfEndpoints({ namespace, name }: ObjectName): Readonly<Pod>[] {
+    const all = this.endpointsOf(`${namespace}/${name}`);
+    const ready = all.filter(({ conditions }) => conditions?.ready !== false);
+    const pods = (ready.length > 0 ? ready : all).flatMap((each) => this.podOfEndpoint(each, namespace) ?? []);
+    return [...new Set(pods)].filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  }
+
+  /** Returns a pod itself, or the pods of a Service or workload, without those that are terminating. */
   podsOf(name: ObjectName): Readonly<Pod>[] {
+    if (name.resource === "services" && !this.hasSelector(`${name.namespace}/${name.name}`)) {
+      return this.#podsOfEndpoints(name);
+    }
     const object = this.get(name);
     const selects = ({ metadata }: Readonly<Pod>) => {
       if (name.resource === "pods") return metadata?.name === name.name;

@@ -77,7 +77,7 @@ export function startLeaseTraffic(
           requests.push({ dueMs, latencyMs: 0, pod: renewal.holder, error: dueMs < untilMs ? "" : noLeader });
         }
       }
-      return { requests };
+      return { requests, isHeldByPod: namespace !== "kube-system" };
     },
   };
 }

@@ -1,4 +1,5 @@
 /** One run: it applies the manifests, starts the traffic, takes the steps, waits for recovery and heals. */
+import { must } from "../../base/assert.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { ApiError, TransportError } from "../../client/mod.ts";
 import { describeFaults } from "../../cluster/host/faults/mod.ts";
@@ -13,6 +14,7 @@ import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } fro
 import type { Subject } from "../subjects/subject.ts";
 import { startApplicationTraffic } from "./application_traffic.ts";
 import { ClusterView } from "./cluster_view.ts";
+import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { ServiceModel } from "./service_model.ts";
@@ -64,11 +66,14 @@ class Run {
     const { spec } = subject.cluster;
     this.#timers = timersOf(spec.timers, spec.timerOverrides);
     this.#signal = AbortSignal.any([options.signal, this.#tooLong.signal]);
-    const showsSystemPods = variant.traffic.some((each) =>
+    const needsSystemPods = variant.traffic.some((each) =>
       each.kind === "ingress" || each.kind === "service" && each.namespace === "kube-system"
     );
-    const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, { showsSystemPods });
-    this.#steps = new StepRunner({ subject, view, timeline, containers: variant.containers, signal: this.#signal });
+    // Simulated pods look up no names and call no API.
+    const systemObjects = needsSystemPods ? "all" : subject.dial === null ? "none" : "dependencies";
+    const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, { systemObjects });
+    const { containers, traffic } = variant;
+    this.#steps = new StepRunner({ subject, view, timeline, containers, traffic, signal: this.#signal });
   }
 
   get #nowMs(): number {
@@ -96,6 +101,7 @@ class Run {
       setup,
       durationMs: end.atMs - originMs,
       traffic,
+      steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
       timeline: this.#originMs === Infinity ? [] : timeline,
       podsBefore: this.#podsBefore ?? end.pods,
       podsAfter: end.pods,
@@ -123,7 +129,7 @@ class Run {
       this.#workloads(),
       (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
     );
-    const model = new ServiceModel(this.#view, platform);
+    const model = new ServiceModel(this.#view, platform, await dnsTtlMsOf(this.#subject.client));
     for (const [i, each] of this.#variant.traffic.entries()) {
       this.#sources.push(await this.#startTraffic(each, model, i));
     }
@@ -241,13 +247,14 @@ class Run {
     }
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
-    return finished.map(({ requests, history }, i) => ({
+    return finished.map(({ requests, ...rest }, i) => ({
+      ...rest,
+      kind: must(this.#variant.traffic[i], "an item for each source").kind,
       name: this.#variant.traffic[i]?.name ?? "",
       rate: this.#variant.traffic[i]?.rate ?? 0,
       isFailing: failing[i] ?? false,
       requests: requests.filter(({ dueMs }) => dueMs >= this.#originMs)
         .map((row) => ({ ...row, dueMs: row.dueMs - this.#originMs })).sort((a, b) => a.dueMs - b.dueMs),
-      ...history && { history },
     }));
   }
 

@@ -9,11 +9,13 @@ import { routesOf, serviceOf } from "../../proxy/mod.ts";
 import * as limits from "../limits.ts";
 import { requestErrors, type RequestRow } from "../recording/rows.ts";
 import type { ClusterView } from "./cluster_view.ts";
+import { defaultDnsTtlMs } from "./dns_ttl.ts";
 
 export interface Backend {
   readonly ip: string;
   readonly port: number;
   readonly node: string;
+  readonly namespace: string;
   readonly pod: string;
   readonly uid: string;
 }
@@ -24,11 +26,18 @@ export interface Frontend {
   readonly port: number;
   /** Null for a headless Service, whose clients connect to the pods. */
   readonly clusterIP: string | null;
-  readonly hasAffinity: boolean;
+  /** How long a client stays with its pod after its last request, or 0 without `sessionAffinity`. */
+  readonly affinityMs: number;
   readonly backends: readonly Backend[];
 }
 
 export type Outcome = Omit<RequestRow, "dueMs">;
+
+/** The ports of a Service, from the time at which proxies and the DNS learnt of them. */
+interface Version {
+  readonly sinceMs: number;
+  readonly frontends: readonly Frontend[];
+}
 
 /** The latency of a modelled request without faults, and Linux's first timeouts for a lost SYN and lost data. */
 const baseLatencyMs = 1;
@@ -37,12 +46,16 @@ const retransmitsMs = [1_000, 200];
 export class ServiceModel {
   readonly #view: ClusterView;
   readonly #platform: Platform;
-  /** The ports of each Service that has been asked for, as a proxy knows them. */
-  readonly #frontends = new Map<string, readonly Frontend[]>();
+  /** How long a client keeps the addresses of a headless Service. */
+  readonly dnsTtlMs: number;
+  /** The versions of each Service that has been asked for, as far back as a client's DNS cache may reach. */
+  readonly #versions = new Map<string, readonly Version[]>();
   #conditions: { readonly table: FaultTable; readonly of: ConnectionCondition } | undefined;
 
-  constructor(view: ClusterView, platform: Platform) {
-    [this.#view, this.#platform] = [view, platform];
+  constructor(view: ClusterView, platform: Platform, dnsTtlMs = defaultDnsTtlMs) {
+    this.#view = view;
+    this.#platform = platform;
+    this.dnsTtlMs = dnsTtlMs;
     const follow = <T>(keyOf: (object: T) => string) => {
       const changed = (object: T) => this.#changed(keyOf(object));
       return { added: changed, updated: (_: T, object: T) => changed(object), deleted: changed };
@@ -52,45 +65,68 @@ export class ServiceModel {
   }
 
   #changed(key: string): void {
-    if (!this.#frontends.has(key)) return;
+    if (!this.#versions.has(key)) return;
     const frontends = this.#read(key);
-    this.#platform.timers.schedule(limits.endpointLagMs, () => this.#frontends.set(key, frontends));
+    this.#platform.timers.schedule(limits.endpointLagMs, () => {
+      const sinceMs = this.#platform.clock.monotonic();
+      const versions = [...this.#versions.get(key) ?? [], { sinceMs, frontends }];
+      const oldest = versions.findLastIndex((each) => each.sinceMs <= sinceMs - this.dnsTtlMs);
+      this.#versions.set(key, versions.slice(Math.max(0, oldest)));
+    });
   }
 
   #read(key: string): Frontend[] {
     const [service, slices] = [this.#view.services.get(key), this.#view.slices.byIndex("service", key)];
     if (service === undefined) return [];
+    const { namespace = "default" } = service.metadata ?? {};
     const isHeadless = service.spec?.clusterIP === "None";
-    // The DNS records of a headless Service follow its ready endpoints, as the table of any other Service does.
+    // The DNS records of a headless Service follow its endpoints, as the table of any other Service does.
     const proxied = isHeadless ? { ...service, spec: { ...service.spec, clusterIP: "192.0.2.1" } } : service;
     const routes = routesOf(proxied, slices, { zones: new Map(), isSimulated: () => false, isGivenOut: () => false });
-    const targets = new Map(
-      slices.flatMap(({ endpoints }) => endpoints ?? []).map((each) => [each.addresses[0], each.targetRef]),
-    );
+    const byAddress = new Map(this.#view.endpointsOf(key).map((each) => [each.addresses[0], each]));
+    const backendOf = ({ ip, port, node }: Pick<Backend, "ip" | "port" | "node">): Backend[] => {
+      const endpoint = byAddress.get(ip);
+      // Unlike a proxy, the DNS does not fall back on terminating pods.
+      if (isHeadless && endpoint?.conditions?.ready === false) return [];
+      // Endpoints that a program writes may have nothing but an address.
+      const { metadata, spec } = (endpoint && this.#view.podOfEndpoint(endpoint, namespace)) ?? {};
+      return [{
+        ip,
+        port,
+        node: node || (spec?.nodeName ?? ""),
+        namespace: metadata?.namespace ?? namespace,
+        pod: endpoint?.targetRef?.name ?? metadata?.name ?? "",
+        uid: endpoint?.targetRef?.uid ?? metadata?.uid ?? "",
+      }];
+    };
     return routes.filter(({ protocol }) => protocol === "TCP").map((
       { name, port, clusterIP, affinityMs, endpoints },
     ) => ({
       name: name.slice(name.lastIndexOf(":") + 1),
       port,
       clusterIP: isHeadless ? null : clusterIP,
-      hasAffinity: affinityMs > 0,
-      backends: endpoints.map((each) => ({
-        ...each,
-        pod: targets.get(each.ip)?.name ?? "",
-        uid: targets.get(each.ip)?.uid ?? "",
-      })),
+      affinityMs: isHeadless ? 0 : affinityMs,
+      backends: endpoints.flatMap(backendOf),
     }));
   }
 
-  /** @param port a number or a name; by default the first TCP port */
-  frontend(namespace: string, service: string, port: string | undefined): Frontend | undefined {
-    return this.#frontends.getOrInsertComputed(`${namespace}/${service}`, (key) => this.#read(key))
-      .find((each) => port === undefined || port === each.name || port === `${each.port}`);
+  /**
+   * @param port a number or a name; by default the first TCP port
+   * @param ageMs how long ago the client looked the Service up, at most the TTL
+   */
+  frontend(namespace: string, service: string, port: string | undefined, ageMs = 0): Frontend | undefined {
+    const versions = this.#versions.getOrInsertComputed(
+      `${namespace}/${service}`,
+      (key) => [{ sinceMs: -Infinity, frontends: this.#read(key) }],
+    );
+    const atMs = this.#platform.clock.monotonic() - ageMs;
+    const { frontends = [] } = versions.findLast(({ sinceMs }) => sinceMs <= atMs) ?? {};
+    return frontends.find((each) => port === undefined || port === each.name || port === `${each.port}`);
   }
 
   /** Returns what becomes of a request that is sent to a simulated pod now. */
-  outcome(namespace: string, backend: Backend, timeoutMs: number, random: Prng): Outcome {
-    const { pod: name } = backend;
+  outcome(backend: Backend, timeoutMs: number, random: Prng): Outcome {
+    const { namespace, pod: name } = backend;
     const timedOut = { latencyMs: timeoutMs, pod: name, error: requestErrors.timeout };
     const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = this.#condition(backend.ip) ?? {};
     if (cut || this.#view.isStopped(backend.node)) return timedOut;

@@ -3,14 +3,7 @@ import { rolloutHistory } from "../../addons/dashboard/core/rollout.ts";
 import type { Deployment, Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
-import {
-  addition,
-  type Fault,
-  isHealedBy,
-  namesIn,
-  planFaults,
-  resolveTargets,
-} from "../../cluster/host/faults/mod.ts";
+import { addition, type Fault, faultKinds, isHealedBy, namesIn, planFaults } from "../../cluster/host/faults/mod.ts";
 import { isReady, type ManifestObject, timersOf } from "../../cluster/model/mod.ts";
 import { applyObjects } from "../../cluster/operations/lifecycle/mod.ts";
 import { drain } from "../../cluster/operations/reshape/mod.ts";
@@ -18,13 +11,15 @@ import { parseTarget } from "../../cluster/sim/readiness.ts";
 import { notReadyError } from "../../cluster/system/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { ofStoreElection, timerText } from "../analysis/causes.ts";
-import { hostTarget, parseObjectReference, placedResources } from "../file/steps.ts";
-import type { ContainerTimes, ObjectName, Step } from "../file/types.ts";
+import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts";
+import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { lostNodesOf } from "./node_faults.ts";
+import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
+import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";
 
 const pollMs = 250;
@@ -39,6 +34,8 @@ export interface StepContext {
   readonly view: ClusterView;
   readonly timeline: Timeline;
   readonly containers: ContainerTimes;
+  /** The traffic whose pods the steps may reach. */
+  readonly traffic?: readonly Traffic[];
   readonly signal: AbortSignal;
   readonly onEvictionRefused?: (reason: string) => void;
 }
@@ -50,10 +47,20 @@ export class StepRunner {
   readonly #watchesEnd = new AbortController();
   /** The nodes that faults have hit. */
   readonly hitNodes = new Set<string>();
+  /** The steps so far. The times are those of the monotonic clock. */
+  readonly rows: StepRow[] = [];
+  readonly #targets: StepTargets;
+  /** The meanings of the words of each drain, and those of each fault, by the key of the fault. */
+  readonly #drained: Meaning[] = [];
+  readonly #faulted = new Map<string, readonly Meaning[]>();
   #storeLeader = "";
+  /** The last fault of a member of the store. */
+  #storeFault = { atMs: 0, closesConnections: false };
+  #healedAtMs = -Infinity;
 
   constructor(context: StepContext) {
     this.#context = context;
+    this.#targets = new StepTargets(context.view, context.subject.cluster);
     this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
     const { client, isShared, platform: { disk }, cluster: { spec } } = context.subject;
     this.#nodeChanges = new NodeChanges(client, isShared ? { disk, cluster: spec.name, owner: this.#owner } : null);
@@ -63,6 +70,7 @@ export class StepRunner {
   async run(given: Step): Promise<void> {
     const step = given.kind === "delete" ? this.resolved(given) : given;
     const { subject: { client, platform }, timeline, signal } = this.#context;
+    this.rows.push({ atMs: platform.clock.monotonic(), kind: step.kind, line: step.line, text: step.text });
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     switch (step.kind) {
       case "fault":
@@ -75,7 +83,10 @@ export class StepRunner {
       case "wait":
         return await this.awaitReady([step.object], step.timeoutMs, steadyMs, step.replicas);
       case "drain": {
-        const names = await this.#nodesOf(step.target);
+        const meanings = await this.#targets.meaningsOf(step.target);
+        const names = requireNodes(step.target, meanings[0].targets);
+        this.#drained.push(...meanings);
+        this.#noteReach([meanings[0].targets]);
         announce(names.join(", "));
         for (const name of names) {
           if (!this.#context.view.nodes.get(name)?.spec?.unschedulable) await this.#nodeChanges.willCordon(name);
@@ -85,14 +96,20 @@ export class StepRunner {
           onRefused: this.#context.onEvictionRefused,
         });
       }
-      case "uncordon":
-        announce();
-        for (const name of await this.#nodesOf(step.target)) await this.#nodeChanges.uncordon(name);
+      case "uncordon": {
+        const names = requireNodes(step.target, this.#recalled(step) ?? await this.#targets.resolve(step.target));
+        announce(names.join(", "));
+        for (const name of names) await this.#nodeChanges.uncordon(name);
         return;
-      case "taint":
-        announce(`${step.taint.key}:${step.taint.effect}`);
-        for (const node of await this.#nodesOf(step.target)) await this.#nodeChanges.taint(node, step.taint);
+      }
+      case "taint": {
+        const targets = this.#recalled(step) ?? await this.#targets.resolve(step.target);
+        const names = requireNodes(step.target, targets);
+        if (step.taint.effect === "NoExecute") this.#noteReach([targets]);
+        announce(`${step.taint.key}:${step.taint.effect} on ${names.join(", ")}`);
+        for (const node of names) await this.#nodeChanges.taint(node, step.taint);
         return;
+      }
       case "apply":
         announce();
         return await this.apply(step.objects);
@@ -116,15 +133,36 @@ export class StepRunner {
   /** Returns the step with a name in the place of `node-of/`, `zone-of/` or `pod-of/`. @throws CliError if that selects nothing */
   resolved(step: Step): Step {
     if (step.kind === "fault") {
-      return { ...step, request: { ...step.request, targets: step.request.targets.map((each) => this.#placed(each)) } };
+      const targets = step.request.targets.map((each) => this.#targets.placed(each));
+      return { ...step, request: { ...step.request, targets } };
     }
-    if (step.kind === "drain" || step.kind === "uncordon" || step.kind === "taint") {
-      return { ...step, target: this.#placed(step.target) };
+    if ("target" in step && step.target !== undefined) {
+      const recalled = this.#recalled(step)?.map(({ name }) => name).join(",");
+      return { ...step, target: recalled ?? this.#targets.placed(step.target) };
     }
     if (step.kind !== "delete" || step.object.resource === "pods") return step;
     const [name] = this.#context.view.podsOf(step.object).map(({ metadata }) => metadata?.name ?? "").sort();
     if (name === undefined) throw notReadyError(`${nameText(step.object)} has no pod`);
     return { ...step, object: { ...step.object, resource: "pods", name } };
+  }
+
+  /** Returns what the step's words meant in a drain that it undoes, or in a fault that still lasts. */
+  #recalled({ kind, target = "" }: Step & { target: string | undefined }): Target[] | undefined {
+    if (kind === "drain") return undefined;
+    return (kind === "uncordon" ? recall(target, this.#drained) : undefined) ?? recall(target, this.#lastingMeanings());
+  }
+
+  /** The faults of one step share their meanings, and a selector may stand for thousands of faults. */
+  #lastingMeanings(): Meaning[] {
+    return [...new Set(this.#context.view.faults.faults.flatMap((each) => this.#faulted.get(keyOf(each)) ?? []))];
+  }
+
+  /** Completes the row of the step that is about to act. */
+  #noteReach(sides: readonly (readonly Target[])[], faults: readonly Fault[] = []): StepReach {
+    const { subject, view, traffic = [] } = this.#context;
+    const reach = reachOf(sides, faults, { view, traffic });
+    this.rows.push({ ...must(this.rows.pop(), "a step has begun"), atMs: subject.platform.clock.monotonic(), reach });
+    return reach;
   }
 
   async apply(objects: readonly ManifestObject[]): Promise<void> {
@@ -162,10 +200,18 @@ export class StepRunner {
   #isReady(name: ObjectName): boolean {
     const { subject, view } = this.#context;
     const object = view.get(name);
-    if (object === undefined || !parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
+    if (object === undefined) return false;
     const lost = lostNodesOf(view.faults, subject.cluster.instances);
     const isRunning = (pod: Readonly<Pod>) =>
       !lost.has(pod.spec?.nodeName ?? "") && view.runningSince(pod, pod.spec?.containers[0]?.name ?? "") !== undefined;
+    if (name.resource === "services") {
+      const ready = view.endpointsOf(`${name.namespace}/${name.name}`).filter((each) =>
+        each.conditions?.ready !== false
+      );
+      const pods = ready.flatMap((each) => view.podOfEndpoint(each, name.namespace) ?? []);
+      return ready.length > 0 && pods.every(isRunning);
+    }
+    if (!parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
     return name.resource === "nodes" ? !lost.has(name.name) : view.podsOf(name).filter(isReady).every(isRunning);
   }
 
@@ -198,50 +244,39 @@ export class StepRunner {
     await this.#context.subject.client.patch(info, { name, namespace }, "merge", patch);
   }
 
-  /** Replaces `node-of/` and `zone-of/` by the node or zone that has most of the object's pods. */
-  #placed(targets: string): string {
-    const { view } = this.#context;
-    return targets.replace(hostTarget, (whole, kind: string, reference: string) => {
-      const nodes = view.podsOf(parseObjectReference(reference, "default", placedResources)).flatMap(({ spec }) =>
-        spec?.nodeName ?? []
-      );
-      const places = Map.groupBy(nodes.toSorted(), (node) => kind === "node" ? node : view.zoneOf(node));
-      const [place] = [...places].toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [];
-      if (!place) {
-        throw notReadyError(`${whole} selects nothing: it has no pod ${kind === "node" ? "on a node" : "in a zone"}`);
-      }
-      return kind === "node" ? `node/${place}` : `zone=${place}`;
-    });
-  }
-
-  #resolve(target: string) {
-    return resolveTargets(this.#placed(target), this.#context.subject.cluster, {
-      namespace: "default",
-      kindMeans: "all",
-    });
-  }
-
-  async #nodesOf(target: string): Promise<string[]> {
-    const names = (await this.#resolve(target)).flatMap(({ nodes }) => nodes.map(({ name }) => name));
-    if (names.length === 0) throw notReadyError(`${target} is not a node or a zone`);
-    return names;
-  }
-
   /** Returns a node that a fault will hit, if there is one. The step itself reports a target that selects nothing. */
   async firstNodeOf(step: Step | undefined): Promise<string | undefined> {
     if (step?.kind !== "fault") return undefined;
     const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));
-    return (await this.#nodesOf(side).catch(() => []))[0];
+    return nodeNamesOf(await this.#targets.resolve(side).catch(() => []))[0];
   }
 
   async #inject({ request }: Step & { kind: "fault" }): Promise<void> {
-    const { subject, view, timeline, signal } = this.#context;
-    const targets = request.targets.map((each) => this.#placed(each));
-    const faults = await planFaults({ ...request, targets }, this.#owner, subject.cluster);
+    const { subject, view, timeline, signal, traffic = [] } = this.#context;
+    const targets = request.targets.map((each) => this.#targets.placed(each));
+    const namespace = typeof request.options.namespace === "string" ? request.options.namespace : undefined;
+    const planning = planFaults({ ...request, targets }, this.#owner, subject.cluster);
+    const resolving = Promise.all(
+      request.targets.flatMap((each) => each.split("|")).map((side) => this.#targets.meaningsOf(side, namespace)),
+    );
+    // Both see the same placement of the pods. The plan has the better message for a target that is wrong.
+    await Promise.allSettled([planning, resolving]);
+    const faults = await planning;
+    const meanings = await resolving;
+    for (const fault of faults) this.#faulted.set(keyOf(fault), meanings.flat());
+    const listed = meanings.map(([whole]) => whole.targets);
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
     const hitsStore = subject.cluster.instances.some(({ name, kind }) => kind === "store" && reached.has(name));
     if (hitsStore) this.#storeLeader = (await this.#storeLeaders())[0] ?? "";
     signal.throwIfAborted();
+    const { unaffected } = this.#noteReach(
+      faultKinds[request.verb].takes === "sides" ? listed : [listed.flat()],
+      faults,
+    );
+    if (hitsStore) {
+      const closesConnections = request.verb === "kill" && listed.flat().some(({ kind }) => kind === "component");
+      this.#storeFault = { atMs: subject.platform.clock.monotonic(), closesConnections };
+    }
     for (const { targets, lines, outages = [] } of faults) {
       timeline.add(
         "fault",
@@ -250,6 +285,11 @@ export class StepRunner {
       );
       for (const { scope, name } of outages) if (scope === "node") this.hitNodes.add(name);
     }
+    const dependencies = [
+      ...unaffected.length > 0 ? [] : podDependenciesOf(listed.flat(), { view, traffic }),
+      ...controlPlanesOf(listed.flat(), view, this.#storeLeader),
+    ];
+    for (const { object, cause } of dependencies) timeline.add("affected", object, cause);
     const { table, silent } = await subject.changeFaults(addition(faults));
     view.faults = table;
     if (hitsStore) this.#watchElection().catch(() => {});
@@ -284,7 +324,6 @@ export class StepRunner {
 
   async #watchElection(): Promise<void> {
     const { subject: { platform, cluster: { spec } }, timeline } = this.#context;
-    const startedAtMs = platform.clock.monotonic();
     let wasVacant = false;
     await poll(platform, { ...election, signal: this.#watchesEnd.signal }, async () => {
       const leaders = await this.#storeLeaders();
@@ -293,11 +332,10 @@ export class StepRunner {
       wasVacant ||= leaders.length === 0;
       if (leader === undefined) return false;
       this.#storeLeader = leader;
-      timeline.add(
-        "leader elected",
-        leader,
-        ofStoreElection(timersOf(spec.timers, spec.timerOverrides), platform.clock.monotonic() - startedAtMs),
-      );
+      const { atMs, closesConnections } = this.#storeFault;
+      const nowMs = platform.clock.monotonic();
+      const evidence = { waitedMs: nowMs - atMs, closesConnections, sinceHealMs: nowMs - this.#healedAtMs };
+      timeline.add("leader elected", leader, ofStoreElection(timersOf(spec.timers, spec.timerOverrides), evidence));
       return true;
     });
   }
@@ -307,17 +345,18 @@ export class StepRunner {
       each.owner === this.#owner && (verb ?? each.verb) === each.verb
     );
     if (target === undefined) return await this.#end(own, cause);
-    // A role such as `leader` has moved since the fault, so only a name can be healed.
+    // Pods and roles such as `leader` have moved since the fault, so its own words mean what they meant then.
     const isKnown = own.some(({ targets }) => targets.includes(target));
-    const names = isKnown ? [target] : (await this.#resolve(target)).map(({ name }) => name);
-    const chosen = own.filter(({ targets }) => targets.some((name) => names.includes(name)));
-    if (chosen.length === 0) throw notReadyError(`this run has no such fault of ${names.join(", ")}`);
+    const meant = recall(target, this.#lastingMeanings()) ?? (isKnown ? [] : await this.#targets.resolve(target));
+    const names = new Set([...isKnown ? [target] : [], ...meant.map(({ name }) => name)]);
+    const chosen = own.filter(({ targets }) => targets.some((name) => names.has(name)));
+    if (chosen.length === 0) throw notReadyError(`this run has no such fault of ${[...names].join(", ")}`);
     await this.#end(chosen, cause);
   }
 
   async #end(faults: readonly Fault[], cause: string): Promise<void> {
     const { subject, view, timeline } = this.#context;
-    const atMs = subject.platform.clock.monotonic();
+    const atMs = this.#healedAtMs = subject.platform.clock.monotonic();
     for (const [verb, some] of Map.groupBy(faults, ({ verb }) => verb)) {
       const change = { kind: "heal", owner: this.#owner, verb } as const;
       // A selector may stand for thousands of faults, which one change can end.
@@ -339,6 +378,17 @@ export class StepRunner {
   undo(): Promise<void> {
     return this.#nodeChanges.undo();
   }
+}
+
+/** The table has one fault for each owner, verb and list of targets. */
+function keyOf({ owner, verb, targets }: Fault): string {
+  return JSON.stringify([owner, verb, targets]);
+}
+
+function requireNodes(words: string, targets: readonly Target[]): string[] {
+  const names = nodeNamesOf(targets);
+  if (names.length === 0) throw notReadyError(`${words} is not a node or a zone`);
+  return names;
 }
 
 function nameText(name: ObjectName): string {

@@ -12,5 +12,5 @@ export interface TrafficSource {
   /** Ends the requests, and waits for those in flight. */
   stop(): Promise<void>;
   /** Returns what was recorded. It is called after the faults are healed, so that a history can be completed. */
-  finish(): Promise<Pick<TrafficRecording, "requests" | "history">>;
+  finish(): Promise<Omit<TrafficRecording, "name" | "kind" | "rate" | "isFailing">>;
 }

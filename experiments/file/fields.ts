@@ -119,6 +119,7 @@ export const trafficFields = {
 
 export const expectFields = {
   outage: { value: "<duration>", help: "longest time from the first failed request to the last", parse: duration },
+  outageSum: { value: "<duration>", help: "largest sum of the lengths of all outages", parse: duration },
   gap: { value: "<duration>", help: "longest time without a successful request", parse: duration },
   failed: { value: "<share>", help: "largest share of failed requests", parse: parseLimitShare },
   p99: { value: "<duration>", help: "largest 99th percentile of the latency", parse: duration },

@@ -67,7 +67,7 @@ Deno.test("an invalid experiment file is rejected with the line number and the c
     ["kill: worker-2", "kill: node-of/deploy/helo", /line 8: .*has no Deployment default\/helo/],
     ["kill: worker-2", "kill: proxy", /line 8: kill proxy: No component "proxy"/, "virtual"],
     [", by: 75ms", "", /line 9: steps\[1\]: needs by/],
-    ["deploy/hello", "service/hello", /line 11: .*Not one of deployment\/NAME/],
+    ["deploy/hello", "ingress/hello", /line 11: .*Not one of deployment\/NAME/],
     ["[20s, 50s]", "[20s, 5s]", /nodeMonitorGrace \(5s\) must be at least 2 times nodeHeartbeat/],
     ["[20s, 50s]", "[20s, 20s]", /line 12: .*has a value twice/],
     ["- heal", "- apply: missing.yaml", /line 10: apply: There is no file/],

@@ -26,7 +26,7 @@ export const stepFields = {
   resume: { resume: { value: "<target>", help: "end the pause of a target, or all", parse: trimSpaceAndQuotes } },
   sleep: { sleep: { value: "<duration>", help: "let time pass", parse: parseFaultDuration, required: true } },
   wait: {
-    wait: text("wait until a workload, pod or node is ready"),
+    wait: text("wait until a workload, Service, pod or node is ready"),
     replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
     namespace: namespaceField,
     timeout,
@@ -45,7 +45,10 @@ export const stepFields = {
   },
   restart: { restart: text("begin a rolling restart of a workload"), namespace: namespaceField },
   rollback: { rollback: text("return a Deployment to its previous revision"), namespace: namespaceField },
-  delete: { delete: text("delete pod/NAME, or with pod-of/WORKLOAD one of its pods"), namespace: namespaceField },
+  delete: {
+    delete: text("delete pod/NAME, or with pod-of/OBJECT one pod of a workload or Service"),
+    namespace: namespaceField,
+  },
 } as const satisfies Record<string, Flags>;
 
 const verbs = [...faultVerbs, ...Object.keys(stepFields) as (keyof typeof stepFields)[]];
@@ -53,7 +56,7 @@ const verbs = [...faultVerbs, ...Object.keys(stepFields) as (keyof typeof stepFi
 export const workloadResources = ["deployments", "statefulsets", "daemonsets"] as const;
 
 /** Matches a target such as `node-of/deployment/shop`, which stands for where the object's pods are. */
-export const hostTarget = /\b(node|zone)-of\/([^,|\s]*)/g;
+export const hostTarget = /\b(node|zone|pod)-of\/([^,|\s]*)/g;
 export const placedResources = [...workloadResources, "services", "pods"] as const;
 
 /** Parses `deploy/web` or `deployment/NAMESPACE/web`. @throws ValueError */
@@ -132,7 +135,7 @@ function readAction(
     }
     case "wait": {
       const given = readFields(reader, item, stepFields.wait);
-      const object = objectOf(given, ...workloadResources, "replicasets", "pods", "nodes");
+      const object = objectOf(given, ...workloadResources, "replicasets", "services", "pods", "nodes");
       return given && object &&
         { kind, object, timeoutMs: given.timeout, ...omitUndefined({ replicas: given.replicas }) };
     }
@@ -168,7 +171,7 @@ function readAction(
         return parseObjectReference(
           owner ?? text.trim(),
           given.namespace,
-          owner === undefined ? ["pods"] : workloadResources,
+          owner === undefined ? ["pods"] : [...workloadResources, "services"],
         );
       });
       return object && { kind, object };

@@ -107,6 +107,7 @@ export type Step = Action & {
 /** Upper limits, which hold for each traffic in each run. Times are milliseconds, and `failed` is a share. */
 export interface Expectations {
   readonly outage?: number;
+  readonly outageSum?: number;
   readonly gap?: number;
   readonly failed?: number;
   readonly p99?: number;

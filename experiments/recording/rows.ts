@@ -1,6 +1,7 @@
 /** The recording of a run, which is all that analysis and reports read. Times are milliseconds since the run began. */
 import type { TimerName, TimerProfile } from "../../cluster/model/mod.ts";
 import type { Recording as History } from "../consistency/analysis.ts";
+import type { Step, Traffic } from "../file/types.ts";
 
 /** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
 export type System = "live" | "virtual" | "kubernetes";
@@ -30,7 +31,10 @@ export type EventName =
   | "fault"
   | "healed"
   | "step"
+  | "affected"
   | "first failure"
+  | "failures end"
+  | "failures resume"
   | "last failure"
   | "last heartbeat"
   | "NotReady"
@@ -53,7 +57,7 @@ export interface TimelineEvent {
   readonly event: EventName;
   /** Such as `node/worker-2` or `pod/shop-1`. The namespace is left out if it is `default`. */
   readonly object: string;
-  /** The timer, probe or setting that governs the wait for this event, or else what happened. */
+  /** The timer, probe or setting that explains the wait for this event, or else what was observed. It may be empty. */
   readonly cause: string;
 }
 
@@ -75,12 +79,39 @@ export interface Setup {
   readonly standingFaults: readonly string[];
 }
 
+/** A step that the run began. */
+export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
+  readonly atMs: number;
+  /** The reach of a fault, a drain or a NoExecute taint. */
+  readonly reach?: StepReach;
+}
+
+export interface StepReach {
+  /** A sentence for each part of the targets that the fault leaves as it is. */
+  readonly unaffected: readonly string[];
+  /** A fault of the network may lie between several sides. Every other step has one. */
+  readonly sides: number;
+  /** The sides that have nodes or pods, rather than components alone. */
+  readonly sidesWithPods: number;
+  /** The pods among the targets that get the traffic, and the others. */
+  readonly servingPods: number;
+  readonly otherPods: number;
+}
+
 export interface TrafficRecording {
   readonly name: string;
+  readonly kind: Traffic["kind"];
   readonly rate: number;
   readonly requests: readonly RequestRow[];
   /** Whether requests were still failing when the run ended. */
   readonly isFailing: boolean;
+  /** Whether any request was modelled rather than sent. */
+  readonly isModelled?: boolean;
+  /** For a Lease, whether it belongs to the application rather than to the control plane. */
+  readonly isHeldByPod?: boolean;
+  /** How the traffic treated its Service, and the settings of that Service which it did not test. */
+  readonly notes?: readonly string[];
+  readonly caveats?: readonly string[];
   /** For traffic to the API or the store, the operations and watch events to be checked. */
   readonly history?: Pick<History, "operations" | "watches" | "replayed">;
 }
@@ -102,6 +133,7 @@ export interface RunRecording {
   readonly setup: Setup;
   readonly durationMs: number;
   readonly traffic: readonly TrafficRecording[];
+  readonly steps: readonly StepRow[];
   readonly timeline: readonly TimelineEvent[];
   /** The pods just before the first fault or drain, and when the traffic ended. */
   readonly podsBefore: readonly PodRow[];

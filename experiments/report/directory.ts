@@ -1,11 +1,11 @@
 /** Writes the files of `--out`. */
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { csvLine, junitSuite, type TestCase } from "../common/formats.ts";
+import { csvLine } from "../common/formats.ts";
 import { writeFiles } from "../common/output_files.ts";
 import type { TrafficRecording } from "../recording/rows.ts";
 import { experimentHtml } from "./html.ts";
-import { runTitle, verdictText } from "./tables.ts";
+import { experimentJunit } from "./junit.ts";
 
 export const csvHeads = {
   "requests.csv": csvLine(["run", "traffic", "due_ms", "latency_ms", "ok", "pod", "error"]),
@@ -33,25 +33,9 @@ export function appendRun(directory: string, { run, timeline }: RunResult, reque
 }
 
 export function finishDirectory(directory: string, report: ExperimentReport): Promise<void> {
-  const failureOf = (lines: readonly string[]) =>
-    lines[0] === undefined ? {} : { failure: { message: lines[0], text: lines.join("\n") } };
-  const cases: TestCase[] = [
-    ...report.runs.map((run) => ({
-      classname: "run",
-      name: runTitle(run),
-      seconds: run.durationMs / 1_000,
-      ...failureOf(run.problems),
-    })),
-    ...report.expectations.map((verdict) => ({
-      classname: "expect",
-      name: [verdict.variant, verdict.traffic, verdict.figure].filter((part) => part !== "").join(": "),
-      ...failureOf(verdict.ok ? [] : [verdictText(verdict)]),
-    })),
-    ...report.interrupted ? [{ classname: "run", name: "all runs", ...failureOf(["interrupted"]) }] : [],
-  ];
   return writeFiles(directory, {
     "report.json": JSON.stringify(report, null, 2) + "\n",
     "report.html": experimentHtml(report),
-    "junit.xml": junitSuite(report.file, cases),
+    "junit.xml": experimentJunit(report),
   });
 }

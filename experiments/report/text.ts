@@ -5,6 +5,7 @@ import * as tables from "./tables.ts";
 
 const timelinesMax = 3;
 const timelineRowsMax = 50;
+const outageRowsMax = 20;
 
 /** Cells may hold the text of users' objects, which must not be able to begin a line. */
 export function oneLine(text: string): string {
@@ -21,11 +22,18 @@ export function tableText(
   ).join("\n");
 }
 
+/** Formats the first rows of a table, and says how many it leaves out. */
+function shortTableText(table: tables.Table, rowsMax: number, isRightAligned: (column: number) => boolean): string {
+  const more = table.length - 1 - rowsMax;
+  return tableText(table.slice(0, rowsMax + 1), isRightAligned) +
+    (more > 0 ? `\nand ${more} more rows, which --out writes` : "");
+}
+
 export function experimentText(report: ExperimentReport): string {
   const setups = new Set(report.variants.map(({ setup }) => tables.setupText(setup)));
   const worst = tables.worstRuns(report).filter(({ timeline }) => timeline.length > 0);
   const timelines = worst.slice(0, timelinesMax).map((run) => {
-    const table = tables.timelineTable(run.timeline);
+    const outages = tables.outageTable(run);
     const errors = run.traffic.filter(({ failed }) => failed > 0).map(({ name, errors }) =>
       oneLine(
         `${name} failed with: ${
@@ -35,10 +43,8 @@ export function experimentText(report: ExperimentReport): string {
     );
     return [
       `Timeline of ${oneLine(tables.runTitle(run))}${report.repeat > 1 ? ", the worst" : ""}:`,
-      tableText(table.slice(0, timelineRowsMax + 1), (column) => column < 2),
-      ...table.length > timelineRowsMax + 1
-        ? [`and ${table.length - timelineRowsMax - 1} more rows, which --out writes`]
-        : [],
+      shortTableText(tables.timelineTable(run.timeline), timelineRowsMax, (column) => column < 2),
+      ...outages.length > 1 ? ["", shortTableText(outages, outageRowsMax, () => false)] : [],
       ...errors,
     ].join("\n");
   });
@@ -51,9 +57,12 @@ export function experimentText(report: ExperimentReport): string {
     worst.length > timelinesMax
       ? `--out writes the timelines of the other ${worst.length - timelinesMax} variants.`
       : "",
-    traffic.length > 1 ? tableText(traffic) : "",
+    traffic.length > 1 ? `${tableText(traffic)}\n${tables.windowText(report)}` : "",
     report.comparisons.length > 0 ? tableText(tables.comparisonTable(report.comparisons)) : "",
-    report.notes.join("\n"),
-    tables.findingsOf(report).map(([ok, text]) => `${ok ? "ok    " : "FAILED"} ${oneLine(text)}`).join("\n"),
+    tables.otherNotes(report).map(oneLine).join("\n"),
+    [
+      ...tables.findingsOf(report).map(([label, text]) => `${label.padEnd(6)} ${oneLine(text)}`),
+      `Verdict: ${report.verdict}. ${tables.verdictReason(report)}`,
+    ].join("\n"),
   ].filter((part) => part !== "").join("\n\n");
 }

@@ -1,6 +1,7 @@
 /** Finds the cause in the manifests of what a loss did to a Service. A weakness needs evidence from the run. */
 import type { Deployment, PersistentVolumeClaim, PodDisruptionBudget, StatefulSet } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
 import { type PodRow, requestErrors, type RunRecording, type TrafficRecording } from "../recording/rows.ts";
 import {
   type Application,
@@ -11,17 +12,23 @@ import {
   type Workload,
 } from "./losses.ts";
 
-export type Cause =
-  | "single replica"
-  | "replicas on one node"
-  | "replicas in one zone"
-  | "no readiness probe"
-  | "no preStop"
-  | "volume blocks"
-  | "budget blocks"
-  | "rollout stops all replicas"
-  | "no replica left"
-  | "step fails";
+/** The causes that traffic to a workload can show. */
+const trafficCauses = [
+  "single replica",
+  "replicas on one node",
+  "replicas in one zone",
+  "no readiness probe",
+  "no preStop",
+  "volume blocks",
+  "rollout stops all replicas",
+  "no replica left",
+] as const;
+
+export type Cause = typeof trafficCauses[number] | "budget blocks" | "step fails";
+
+export type Check = Pick<Weakness, "object" | "cause">;
+
+const allManifests = "the manifests";
 
 export interface Weakness {
   readonly cause: Cause;
@@ -34,6 +41,22 @@ export interface Weakness {
   readonly traffic: string;
   /** The workload whose node or zone a live run must lose. */
   readonly workload: string;
+}
+
+/** Returns every weakness that `diagnose` can find in an application. */
+export function checksOf({ objects, workloads, services }: Application): Check[] {
+  const served = workloads.filter((each) => services.some((service) => service.workloads.includes(each)));
+  const budgets = objects.filter(({ object }) => object.kind === "PodDisruptionBudget");
+  return [
+    ...served.flatMap(({ name }) => trafficCauses.map((cause) => ({ object: name, cause }))),
+    ...[...new Set(budgets.map(({ object }) => budgetName(object)))]
+      .map((object): Check => ({ object, cause: "budget blocks" })),
+    ...[...workloads.map(({ name }) => name), allManifests].map((object): Check => ({ object, cause: "step fails" })),
+  ];
+}
+
+function budgetName({ metadata }: KubeObject): string {
+  return `poddisruptionbudget/${metadata?.name}`;
 }
 
 export function diagnose(application: Application, loss: Loss, run: RunRecording): Weakness[] {
@@ -92,7 +115,9 @@ function refusals(
   if (errors.has(requestErrors.stopped) && wasTerminated && !wasLast) {
     found.push({
       cause: "no preStop",
-      explanation: "A terminating pod stops before the proxies have removed its endpoint.",
+      explanation: service.isHeadless
+        ? "A terminating pod stops while clients still have its address in their DNS caches."
+        : "A terminating pod stops before the proxies have removed its endpoint.",
       remedy: hasHook
         ? "Lengthen its preStop hook, and terminationGracePeriodSeconds with it."
         : "Add lifecycle.preStop.sleep, or keep serving for a while after SIGTERM and say so in sauropod.dev/stop-time.",
@@ -221,7 +246,7 @@ function stuckStep({ objects, workloads, services }: Application, loss: Loss, ru
       const limit = minAvailable === undefined ? `maxUnavailable ${maxUnavailable}` : `minAvailable ${minAvailable}`;
       return workload === undefined ? [] : [{
         cause: "budget blocks" as const,
-        object: `poddisruptionbudget/${object.metadata?.name}`,
+        object: budgetName(object),
         file,
         explanation: `Its ${limit} still keeps a pod of ${workload.name} on a draining node after ${
           drainTimeoutOf(workloads)
@@ -235,7 +260,7 @@ function stuckStep({ objects, workloads, services }: Application, loss: Loss, ru
   const workload = workloads.find(({ name }) => problem.includes(`${name} is not ready`));
   return [{
     cause: "step fails",
-    object: workload?.name ?? "the manifests",
+    object: workload?.name ?? allManifests,
     file: workload?.file ?? objects[0]?.file ?? "",
     explanation: `The ${loss.kind} does not finish: ${problem.replace(/^line \d+: [^:]*: /, "")}`,
     remedy: loss.kind === "rollout"

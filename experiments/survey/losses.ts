@@ -21,6 +21,7 @@ export interface SurveyedService {
   readonly name: string;
   /** The Service's item of `traffic`. */
   readonly traffic: Fields;
+  readonly isHeadless: boolean;
   readonly workloads: readonly Workload[];
 }
 
@@ -101,7 +102,7 @@ function surveyedService(service: Service, all: readonly Workload[]): SurveyedSe
     ...path !== undefined ? { path: path.replace(/^\/?/, "/") } : !isHttp && { protocol: "tcp" },
     rate: `${requestsPerSecond}rps`,
   };
-  return { name, traffic, workloads };
+  return { name, traffic, isHeadless: service.spec?.clusterIP === "None", workloads };
 }
 
 /** Returns the steps of a loss, with `target` for its place. */

@@ -1,6 +1,6 @@
 /** The survey's report as text and as files. */
 import { modelNote, virtualNote } from "../analysis/notes.ts";
-import { junitSuite } from "../common/formats.ts";
+import { junitSuite, type TestCase } from "../common/formats.ts";
 import { htmlPage, htmlTable } from "../common/page.ts";
 import { escapeHtml } from "../common/plot.ts";
 import { counted, setupText, type Table, timeText } from "../report/tables.ts";
@@ -27,7 +27,7 @@ function headOf({ files, losses, seed, setup }: SurveyReport): string[] {
   ];
 }
 
-function notesOf({ unmeasured, skippedKinds, outages }: SurveyReport): string[] {
+function notesOf({ unmeasured, skippedKinds, outages, notes }: SurveyReport): string[] {
   return [
     ...outages.some(({ causes }) => causes.length === 0)
       ? [
@@ -42,6 +42,7 @@ function notesOf({ unmeasured, skippedKinds, outages }: SurveyReport): string[] 
       ]
       : [],
     ...skippedKinds.length > 0 ? [`Left out, since no operator runs: ${skippedKinds.join(", ")}.`] : [],
+    ...notes,
     modelNote,
   ];
 }
@@ -89,19 +90,28 @@ export function surveyFiles(report: SurveyReport, out: string): Record<string, s
     htmlTable(outageTable(report.outages), "words"),
     ...notesOf(report).map(paragraph),
   ];
-  const cases = report.findings.map((finding) => ({
-    classname: finding.object,
-    name: finding.cause,
-    failure: { message: finding.explanation, text: findingLines(finding, out).join("\n") },
-  }));
-  const whole = {
-    classname: "survey",
-    name: "every loss was tried",
-    ...report.interrupted && { failure: { message: "interrupted", text: "" } },
-  };
   return {
     "report.json": JSON.stringify(report, null, 2) + "\n",
     "report.html": htmlPage("Survey", html.join("\n")),
-    "junit.xml": junitSuite("survey", [whole, ...cases]),
+    "junit.xml": surveyJunit(report, out),
   };
+}
+
+/** Every check is a case, so that a finding which is mended turns green in a CI server instead of vanishing. */
+function surveyJunit(report: SurveyReport, out: string): string {
+  const { files, seed, setup, findings, checks, interrupted } = report;
+  const cases = checks.map(({ object, cause }): TestCase => {
+    const finding = findings.find((each) => each.object === object && each.cause === cause);
+    const names = { classname: object, name: cause };
+    if (finding === undefined) return { ...names, ...interrupted && { skipped: "the survey was interrupted" } };
+    return { ...names, failure: { message: finding.explanation, text: findingLines(finding, out).join("\n") } };
+  });
+  const whole = {
+    classname: "survey",
+    name: "every loss was tried",
+    output: notesOf(report),
+    ...interrupted && { failure: { message: "interrupted", text: "" } },
+  };
+  const cluster = setup === null ? "" : `${setupText(setup)}, `;
+  return junitSuite(`survey ${files.join(", ")} (${cluster}seed ${seed})`, [whole, ...cases]);
 }

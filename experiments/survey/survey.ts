@@ -14,7 +14,7 @@ import * as limits from "../limits.ts";
 import { groupsOf } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { requireSound } from "../pipeline.ts";
-import { diagnose, type Weakness } from "./diagnose.ts";
+import { type Check, checksOf, diagnose, type Weakness } from "./diagnose.ts";
 import { adaptManifests } from "./manifests.ts";
 import {
   type Application,
@@ -66,6 +66,10 @@ export interface SurveyReport {
   /** Whether every loss was tried, and none showed a weakness. */
   readonly green: boolean;
   readonly findings: readonly Finding[];
+  /** Every weakness that the survey looks for, whether or not it found it. */
+  readonly checks: readonly Check[];
+  /** How the traffic treated the Services, and which of their settings it did not test. */
+  readonly notes: readonly string[];
   /** Every loss in which a request failed, for each Service, with the worst first. */
   readonly outages: readonly Outage[];
   /** The workloads and Services that got no traffic, which needs a Service with a TCP port that selects a workload. */
@@ -78,6 +82,7 @@ interface Trial {
   readonly loss: Loss;
   readonly weaknesses: readonly Weakness[];
   readonly outages: readonly Outage[];
+  readonly notes: readonly string[];
 }
 
 /** @throws CliError if the manifests are invalid, have no Service, or do not become ready */
@@ -120,7 +125,8 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
       throw usageError(`The application does not start: ${recording.problems[0]?.replace(/^[^:]*: /, "")}`);
     }
     const weaknesses = diagnose(application, loss, recording);
-    const outages = resultOf({ run: 0, variant: "", seed }, recording).traffic.map(
+    const { traffic, notes } = resultOf({ run: 0, variant: "", seed }, recording);
+    const outages = traffic.map(
       ({ name, requests, failed, outageMs, gapMs, hasRecovered }) => {
         const causes = [...new Set(weaknesses.filter(({ traffic }) => traffic === name).map(({ cause }) => cause))];
         const reasons = losesQuorum(loss, options) ? [...causes, "the control plane is lost too"] : causes;
@@ -128,7 +134,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
       },
     );
     setup = { ...recording.setup, controlPlanes: options.controlPlanes };
-    options.onProgress(trials.push({ loss, weaknesses, outages }), losses.length);
+    options.onProgress(trials.push({ loss, weaknesses, outages, notes }), losses.length);
   });
   // Threads finish in any order, and the report must not depend on it.
   trials.sort((a, b) => losses.indexOf(a.loss) - losses.indexOf(b.loss));
@@ -145,6 +151,8 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
     } as const,
     green: findings.length === 0 && !signal.aborted,
     findings,
+    checks: checksOf(application),
+    notes: [...new Set(trials.flatMap(({ notes }) => notes))],
     outages: trials.flatMap(({ outages }) => outages).filter(({ failed }) => failed > 0).sort(worseFirst),
     unmeasured: [
       ...workloads.filter((each) => !services.some((service) => service.workloads.includes(each))).map(({ name }) =>

@@ -1,18 +1,11 @@
 import assert from "node:assert/strict";
-import { stringify } from "yaml";
 import type { ExperimentReport } from "../../experiments/analysis/report.ts";
-import { experimentFormat } from "../../experiments/file/fields.ts";
 import { readExperiment } from "../../experiments/file/read.ts";
-import { runPipeline } from "../../experiments/pipeline.ts";
+import { surveyFiles } from "../../experiments/survey/report.ts";
 import { survey } from "../../experiments/survey/survey.ts";
+import { examples, run } from "./virtual_experiment.ts";
 
-const examples = new URL("../../examples/", import.meta.url).pathname;
 const small = { controlPlanes: 1, workers: 3, manifests: ["hello.yaml"] };
-
-async function run(fields: object): Promise<ExperimentReport> {
-  const experiment = await readExperiment(stringify({ ...experimentFormat, ...fields }), `${examples}a.yaml`);
-  return await runPipeline(experiment, { virtual: true }, () => Promise.reject(new Error("no image is needed")));
-}
 
 function secondsAfterFault({ runs: [run] }: ExperimentReport, name: string): number {
   const at = (wanted: string) => run?.timeline.find(({ event }) => event === wanted)?.atMs ?? NaN;
@@ -73,12 +66,17 @@ Deno.test("with Kubernetes's default timers, failover waits for the scheduler's 
 
 /** Returns the findings of a survey on a small cluster, as `object: cause`. */
 async function findingsIn(path: string): Promise<string[]> {
-  const { findings } = await survey({
+  const report = await survey({
     ...{ paths: [path], controlPlanes: 1, workers: 4, zones: 2, timers: "fast", seed: 1, out: examples },
     only: ["rollout", "loss of worker-1", "loss of zone-b", "drain of worker-2", "drain of worker-4"],
     signal: new AbortController().signal,
     onProgress: () => {},
   });
+  const { findings } = report;
+  const junit = surveyFiles(report, examples)["junit.xml"] ?? "";
+  assert.match(junit, RegExp(`<testsuite name="survey ${RegExp.escape(path)} .* failures="${findings.length}"`));
+  // A weakness that is absent, or has been mended, is a case that passes.
+  assert.match(junit, /deployment\/no-hook" name="no readiness probe"\/>/);
   for (const { experiment } of findings) await readExperiment(experiment.text, examples + experiment.name);
   assert.match(
     findings.find(({ cause }) => cause === "no readiness probe")?.experiment.text ?? "",

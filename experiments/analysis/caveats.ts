@@ -1,0 +1,55 @@
+/** Says what a run's faults and traffic did not test. These caveats stand beside the verdict. */
+import type { RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
+
+export interface Caveat {
+  readonly text: string;
+  /** The traffic whose figures say nothing about the step, so that an expectation of it cannot be met. */
+  readonly inconclusive: readonly string[];
+}
+
+/** These steps change the pods themselves, wherever they run. */
+const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", "rollback", "delete"];
+
+export function caveatsOf({ steps, traffic }: Pick<RunRecording, "steps" | "traffic">): Caveat[] {
+  const requested = traffic.filter(({ kind }) => kind === "service" || kind === "ingress");
+  // The Lease of an operator is held by a pod, so it too depends on what reaches the pods.
+  const ofPods = traffic.filter((each) => requested.includes(each) || each.isHeldByPod);
+  const modelled = requested.filter(({ isModelled }) => isModelled);
+  // Real pods may depend on any other pod, whereas the model knows only those behind the traffic.
+  const hasRealPods = modelled.length < requested.length;
+  const reaches = ({ kind, reach }: StepRow) =>
+    reach === undefined ? workloadSteps.includes(kind) : reach.servingPods > 0 || hasRealPods && reach.otherPods > 0;
+  const wasReached = steps.some(reaches) || requested.some(({ requests }) => requests.some(({ error }) => error));
+
+  function ofStep(text: string, { unaffected, sides, sidesWithPods, servingPods, otherPods }: StepReach): Caveat[] {
+    const caveat = (words: string, inconclusive: readonly TrafficRecording[] = []) => ({
+      text: `${text}: ${words}.`,
+      inconclusive: namesOf(inconclusive),
+    });
+    if (unaffected.length > 0) {
+      const more = unaffected.length > 3 ? [`The same holds for ${unaffected.length - 3} more targets`] : [];
+      return [caveat([...unaffected.slice(0, 3), ...more].join(". "), ofPods)];
+    }
+    if (requested.length === 0) return [];
+    const behind = `no pod behind ${namesOf(requested).join(" or ")}`;
+    if (sidesWithPods === 0) return [caveat(`It hit components of the cluster, and ${behind}`)];
+    const missed = hasRealPods && otherPods > 0
+      ? caveat(`It hit ${behind}, but ${otherPods} that those may depend on`)
+      : caveat(`It hit ${behind}`, wasReached ? [] : requested);
+    const uncrossed = caveat(
+      "The requests came from outside the nodes, and so did not cross between the sides. Traffic from one side to " +
+        "the other was not measured",
+      sidesWithPods > 1 ? modelled : [],
+    );
+    return [...servingPods === 0 ? [missed] : [], ...sides > 1 ? [uncrossed] : []];
+  }
+
+  return [
+    ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
+    ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
+  ];
+}
+
+function namesOf(traffic: readonly TrafficRecording[]): string[] {
+  return traffic.map(({ name }) => name);
+}

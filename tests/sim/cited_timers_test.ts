@@ -1,0 +1,72 @@
+/** A timeline may cite a timer only if that timer has an effect. Each case varies one, and sees its event move. */
+import assert from "node:assert/strict";
+import { type CitedTimer, citedTimers } from "../../experiments/analysis/causes.ts";
+import type { EventName, TimelineEvent } from "../../experiments/recording/rows.ts";
+import { run } from "./virtual_experiment.ts";
+
+interface Scenario {
+  readonly cluster: object;
+  readonly timers: object;
+  readonly steps: readonly object[];
+}
+
+/** Two nodes of one zone are lost, so that one has to wait for its taint. */
+const lostNodes: Scenario = {
+  cluster: { controlPlanes: 1, workers: 5, manifests: ["hello.yaml"] },
+  timers: {
+    nodeHeartbeat: "2s",
+    nodeMonitorGrace: "8s",
+    nodeMonitorPeriod: "1s",
+    nodeEvictionInterval: "5s",
+    podEviction: "2s",
+  },
+  steps: [{ kill: "node-of/deploy/hello,worker-4" }, { sleep: "30s" }],
+};
+const lostScheduler: Scenario = {
+  cluster: { workers: 1 },
+  timers: { leaseDuration: "8s", renewDeadline: "7s", retryPeriod: "500ms" },
+  steps: [{ kill: "scheduler", leader: true, for: "25s" }],
+};
+const pausedLeader: Scenario = { cluster: { workers: 1 }, timers: {}, steps: [{ pause: "leader", for: "8s" }] };
+
+interface Case {
+  readonly scenario: Scenario;
+  readonly value: string;
+  /** The wait from the first event of one kind to the event that cites the timer. */
+  readonly from: EventName;
+  readonly to: EventName;
+  /** The least and the greatest change of that wait, in seconds. */
+  readonly change: readonly [least: number, most: number];
+}
+
+const cases: Readonly<Record<CitedTimer, Case>> = {
+  nodeHeartbeat: { scenario: lostNodes, value: "4s", from: "fault", to: "last heartbeat", change: [-4, -0.5] },
+  nodeMonitorGrace: { scenario: lostNodes, value: "16s", from: "last heartbeat", to: "NotReady", change: [7, 9] },
+  nodeMonitorPeriod: { scenario: lostNodes, value: "7s", from: "last heartbeat", to: "NotReady", change: [1, 14] },
+  nodeEvictionInterval: { scenario: lostNodes, value: "12s", from: "tainted", to: "tainted", change: [6, 8] },
+  podEviction: { scenario: lostNodes, value: "8s", from: "tainted", to: "evicted", change: [5, 7] },
+  leaseDuration: { scenario: lostScheduler, value: "16s", from: "last renewal", to: "leader elected", change: [6, 10] },
+  retryPeriod: { scenario: lostScheduler, value: "5s", from: "last renewal", to: "leader elected", change: [1, 22] },
+  storeElection: { scenario: pausedLeader, value: "4s", from: "fault", to: "leader elected", change: [2, 6] },
+};
+
+async function timelineOf({ cluster, timers, steps }: Scenario, changed = {}): Promise<readonly TimelineEvent[]> {
+  const report = await run({ cluster: { ...cluster, timers: { profile: "upstream", ...timers, ...changed } }, steps });
+  return report.runs[0]?.timeline ?? [];
+}
+
+const baselines = new Map<Scenario, Promise<readonly TimelineEvent[]>>();
+
+for (const timer of citedTimers) {
+  Deno.test(`the event that cites ${timer} moves when that timer is changed`, async () => {
+    const { scenario, value, from, to, change: [least, most] } = cases[timer] ?? assert.fail(`${timer} has no case`);
+    const waitSeconds = (timeline: readonly TimelineEvent[], citation: string) => {
+      const end = timeline.find(({ event, cause }) => event === to && cause.includes(citation));
+      assert.ok(end, `no ${to} cites ${citation}: ${JSON.stringify(timeline)}`);
+      return (end.atMs - (timeline.find(({ event }) => event === from)?.atMs ?? NaN)) / 1_000;
+    };
+    const before = waitSeconds(await baselines.getOrInsertComputed(scenario, () => timelineOf(scenario)), timer);
+    const after = waitSeconds(await timelineOf(scenario, { [timer]: value }), `${timer} ${value}`);
+    assert.ok(after - before >= least && after - before <= most, `from ${before} s to ${after} s`);
+  });
+}

@@ -1,0 +1,4 @@
+apiVersion: v1
+kind: Endpoints
+metadata: { name: db }
+subsets: []

@@ -1,0 +1,13 @@
+import { stringify } from "yaml";
+import type { ExperimentReport } from "../../experiments/analysis/report.ts";
+import { experimentFormat } from "../../experiments/file/fields.ts";
+import { readExperiment } from "../../experiments/file/read.ts";
+import { runPipeline } from "../../experiments/pipeline.ts";
+
+export const examples = new URL("../../examples/", import.meta.url).pathname;
+
+/** Runs the fields of an experiment file in virtual time. Paths are relative to `examples/`. */
+export async function run(fields: object): Promise<ExperimentReport> {
+  const experiment = await readExperiment(stringify({ ...experimentFormat, ...fields }), `${examples}a.yaml`);
+  return await runPipeline(experiment, { virtual: true }, () => Promise.reject(new Error("no image is needed")));
+}
