@@ -99,7 +99,7 @@ export async function exploreOperator(request: ExploreFlags): Promise<number> {
     print(findingText(finding));
     printFailure(`Found a bug (${runSummary})`);
   }
-  if (junit !== undefined) await writeText(junit, junitXml(report));
+  if (junit !== undefined) await writeText(junit, junitXml(report, request.setup));
   if (finding !== null && replay === null) {
     const saved = JSON.stringify({ format: failureFormat, faults: finding.faults });
     await writeText(save, `${saved}\n`).then(

@@ -100,7 +100,7 @@ Deno.test("junitXml() escapes XML special characters and replaces control codes 
     masked: [],
     untried: 0,
     finding: { faults: [], result, failed: 1, tried: 1 },
-  });
+  }, "setup.yaml");
   assert.match(xml, /failures="1".*&lt;\/failure&gt;\?&amp;/s);
 });
 

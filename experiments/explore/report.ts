@@ -93,7 +93,7 @@ export function findingText(finding: Finding): string {
 }
 
 /** Formats the report as JUnit XML, with one test case per run and the finding as the only failure. */
-export function junitXml({ records, finding }: Report): string {
+export function junitXml({ records, finding, seed }: Report, setup: string): string {
   const nameOf = (faults: readonly Fault[]) => faults.map(faultText).join(", ") || "no faults";
   const cases = records.filter(({ hasFailed, phase }) => !hasFailed && phase !== "shrink").map((
     each,
@@ -107,5 +107,5 @@ export function junitXml({ records, finding }: Report): string {
     const failure = { message: verdictOf(finding), text: findingText(finding) };
     cases.push({ classname: "explore.failure", name: nameOf(finding.faults), failure });
   }
-  return junitSuite("explore", cases);
+  return junitSuite(`explore ${setup} (seed ${seed})`, cases);
 }

@@ -1,4 +1,5 @@
 /** Writes the files of `bench --out`. */
+import { createHash } from "node:crypto";
 import { csvLine, junitSuite } from "../../common/formats.ts";
 import { refuseToReplace, writeFiles } from "../../common/output_files.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
@@ -62,6 +63,13 @@ export async function appendRun(
   }
 }
 
+/** Names the suite after what was run. The digest stands for the other options, by which two benchmarks may differ too. */
+function suiteName({ runs, clock, options }: BenchReport): string {
+  const workloads = [...new Set(runs.map(({ workload }) => workload))];
+  const digest = createHash("sha256").update(JSON.stringify(options)).digest("hex").slice(0, 8);
+  return `bench ${workloads.slice(0, 3).join(", ")}${workloads.length > 3 ? " and others" : ""} (${clock}, ${digest})`;
+}
+
 export function finishDirectory(
   directory: string,
   report: BenchReport,
@@ -77,7 +85,7 @@ export function finishDirectory(
   return writeFiles(directory, {
     "report.json": json(report),
     "report.html": benchHtml(report, finished),
-    "junit.xml": junitSuite("bench", [...cases, ...report.interrupted ? [interruption] : []]),
+    "junit.xml": junitSuite(suiteName(report), [...cases, ...report.interrupted ? [interruption] : []]),
     "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
   });
 }
