@@ -209,6 +209,7 @@ function controllersBySource(
           periodMs,
           graceMs,
           podEvictionMs,
+          taintsAtOnce: (config.features ?? defaultFeatures).has("lostNodesAreTaintedAtOnce"),
           hollowSlowness,
           isKubeletRunning,
           evictionIntervalMs: config.timers.nodeEvictionIntervalMs,

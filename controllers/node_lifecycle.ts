@@ -38,7 +38,7 @@ interface NodeRecord {
   seenAt: number;
   /** The Lease's renewTime when it was last read from the API. */
   liveRenewTime?: string | undefined;
-  /** The status of the Ready condition, and when it last changed. */
+  /** The status of the Ready condition, and the time of a change that a pass has to notice. */
   ready: string | undefined;
   readyChangedAt: number;
   /** The multiplier for this node's grace period. */
@@ -57,6 +57,8 @@ export function nodeLifecycleController(
   client: RestClient,
   timers: NodeTimers & {
     readonly periodMs: number;
+    /** Whether a silent node is tainted in the pass that marks it Unknown, and not in the next one. */
+    readonly taintsAtOnce: boolean;
     readonly evictionIntervalMs?: number | undefined;
     readonly hollowSlowness?: (() => number) | undefined;
     readonly isKubeletRunning?: ((node: string, silentMs: number) => boolean) | undefined;
@@ -108,7 +110,8 @@ export function nodeLifecycleController(
       record.sign = heartbeat;
       record.signAt = record.seenAt = now;
     }
-    if (record.ready !== ready) record.readyChangedAt = now;
+    // The monitor itself writes Unknown, and so need not notice it first.
+    if (record.ready !== ready) record.readyChangedAt = ready === "Unknown" && timers.taintsAtOnce ? -Infinity : now;
     record.ready = ready;
     const taints = new Set(evictingTaints(node).map(taintText));
     for (const taint of taints) if (!record.taintedAt.has(taint)) record.taintedAt.set(taint, now);

@@ -47,6 +47,10 @@ export const ungatedChanges = {
   jobTableShowsSuccessCriteria: { since: "1.34", source: "pkg/printers/internalversion/printers.go" },
   labelErrorsAreReworded: { since: "1.35", source: "apimachinery/pkg/api/validate/content/kube.go" },
   listsHaveShardSelector: { since: "1.36", source: "apimachinery/pkg/apis/meta/v1/types.go" },
+  lostNodesAreTaintedAtOnce: {
+    since: "1.34",
+    source: "pkg/controller/nodelifecycle/node_lifecycle_controller.go, #120816",
+  },
   memoryLimitsMayShrink: { since: "1.34", source: "pkg/apis/core/validation/validation.go" },
   metricsApiHasV1: { since: "1.37", source: "metrics/pkg/apis/metrics/v1/types.go" },
   monitoringRoleReadsNodeMetrics: {
