@@ -3,7 +3,13 @@ import * as limits from "./limits.ts";
 import type { Secret, ServiceAccount } from "../api/gen/types.ts";
 import { getPath, text } from "../api/json_value.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { accountNameOf, isTokenOfAccount, populateTokenSecret, removeSecretReference } from "./core/account_token.ts";
+import {
+  accountNameOf,
+  isTokenOfAccount,
+  populateTokenSecret,
+  removeSecretReference,
+  validFromMs,
+} from "./core/account_token.ts";
 import { makeDecision } from "./core/action.ts";
 import { index, type Informers } from "./informers.ts";
 import { getLiveObject } from "./look_up.ts";
@@ -35,6 +41,17 @@ export function accountTokenController(
     );
   }
 
+  /** Returns a new token if the Secret has none, or one that was issued while the clock was ahead. */
+  async function missingToken(secret: Readonly<Secret>, account: string, now: number): Promise<{ token?: string }> {
+    const present = atob(secret.data?.["token"] ?? "");
+    if (present === "") return { token: await issueToken(secret, account) };
+    const isAheadOf = (timeMs: number) => validFromMs(present, secret) > timeMs + limits.tokenSkewMs;
+    if (!isAheadOf(now)) return {};
+    // The issuer's clock has the last word, or a manager whose own is behind would replace the token without end.
+    const token = await issueToken(secret, account);
+    return isAheadOf(validFromMs(token, secret)) ? { token } : {};
+  }
+
   return {
     name: "serviceaccount-token",
     queueName: "serviceaccount_tokens_secret",
@@ -64,7 +81,7 @@ export function accountTokenController(
       if (!isTokenOfAccount(secret, account)) {
         return await context.execute(makeDecision([{ kind: "delete", info: resources.secrets, objects: [secret] }]));
       }
-      const token = secret.data?.["token"] ? {} : { token: await issueToken(secret, name) };
+      const token = await missingToken(secret, name, context.now);
       await context.execute(populateTokenSecret(secret, account, { "ca.crt": clusterCaPem, namespace, ...token }));
     },
   };

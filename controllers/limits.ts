@@ -91,6 +91,8 @@ export const orphanPodDelayMs = 1_000;
 export const loadBalancerRetryMs = 300_000;
 /** The delay before comparing a Service with its IPAddress, so that both informers have seen the change. */
 export const addressRepairDelayMs = 1_000;
+/** A Secret's token that is not valid until later than this from now is issued again. */
+export const tokenSkewMs = 60_000;
 /** The lifetime of a Secret's token, the maximum that the API allows. Deleting the Secret revokes it. */
 export const secretTokenTtlSeconds = 2 ** 32;
 /** The requeue delay for a decision whose deadline has already passed, which avoids a busy loop. */

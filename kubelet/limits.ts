@@ -143,6 +143,8 @@ export const pluginPollMs = 1_000;
 export const pendingPollDelaysMs = [50, 100, 200, 400, 800, 1_600] as const;
 /** An event is emitted if a certificate is still not renewed this long after its signer's refresh time. */
 export const certificateOverdueMs = 600_000;
+/** The API lets a signer date a pod's certificate ahead by this much. One that is further ahead is issued again. */
+export const certificateSkewMs = 300_000;
 /** How often a remote kubelet reads the API server's clock, and the smallest change that counts as a step. */
 export const serverClockCheckMs = 15_000;
 export const serverClockStepMs = 20_000;

@@ -1,7 +1,8 @@
 import { encodeBase64 } from "../../base/base64.ts";
 import type { Secret, ServiceAccount } from "../../api/gen/types.ts";
 import { secrets, serviceAccounts } from "../../api/resources.ts";
-import { utf8 } from "../../base/bytes.ts";
+import { getPath, numberOrZero } from "../../api/json_value.ts";
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type Decision, makeDecision } from "./action.ts";
 
 const nameAnnotation = "kubernetes.io/service-account.name";
@@ -18,6 +19,18 @@ export function isTokenOfAccount(
 ): account is Readonly<ServiceAccount> {
   const uid = secret.metadata?.annotations?.[uidAnnotation] ?? "";
   return account !== undefined && (uid === "" || uid === account.metadata?.uid);
+}
+
+/** Returns from when a token is valid, in ms since the epoch, or 0 unless it is a JWT that is bound to this Secret. */
+export function validFromMs(token: string, { metadata }: Readonly<Secret>): number {
+  try {
+    const payload = Uint8Array.fromBase64(token.split(".")[1] ?? "", { alphabet: "base64url" });
+    const claims: unknown = JSON.parse(fromUtf8(payload));
+    const isOwn = getPath(claims, "kubernetes.io", "secret", "uid") === metadata?.uid;
+    return isOwn ? numberOrZero(getPath(claims, "nbf")) * 1000 : 0;
+  } catch {
+    return 0;
+  }
 }
 
 /** Patches the Secret if any entry of `texts` is missing or different. */

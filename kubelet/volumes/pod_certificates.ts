@@ -22,8 +22,8 @@ export interface PodCertificatesDeps {
 
 /** The state of one podCertificate source of one pod. */
 interface CertificateState {
-  issued?: KeyPair & { readonly refreshAtMs: number };
-  /** Whether the certificate must be reissued because a clock has stepped since it was issued. */
+  issued?: KeyPair & { readonly notBeforeMs: number; readonly refreshAtMs: number };
+  /** Whether the certificate must be reissued because a clock has stepped, or it is from the future. */
   isStale?: boolean;
   /** The pending key, which is reused until a certificate is issued, because RSA key generation takes seconds. */
   next?: Awaited<ReturnType<Certificates["makeKey"]>>;
@@ -58,9 +58,9 @@ export class PodCertificates {
     const podSlots = this.#slots.get(uid) ?? new Map<string, CertificateState>();
     const slot = podSlots.get(id) ?? {};
     this.#slots.set(uid, podSlots.set(id, slot));
-    if (slot.issued !== undefined && !slot.isStale && this.#deps.clock.now() < slot.issued.refreshAtMs) {
-      return slot.issued;
-    }
+    const now = this.#deps.clock.now();
+    if (slot.issued !== undefined && now < slot.issued.notBeforeMs - limits.certificateSkewMs) slot.isStale = true;
+    if (slot.issued !== undefined && !slot.isStale && now < slot.issued.refreshAtMs) return slot.issued;
     try {
       return await this.#obtain(pod, source, slot);
     } catch (error) {
@@ -98,7 +98,8 @@ export class PodCertificates {
         delete slot.requestName;
         break;
       }
-      const { conditions: [verdict] = [], certificateChain = "", beginRefreshAt = "" } = found.status ?? {};
+      const { conditions: [verdict] = [], certificateChain = "", notBefore = "", beginRefreshAt = "" } = found.status ??
+        {};
       if (verdict === undefined) continue;
       if (verdict.type !== "Issued") {
         slot.refusal = `PodCertificateRequest ${name} is ${verdict.type}: ${verdict.reason}: ${verdict.message}`;
@@ -110,6 +111,7 @@ export class PodCertificates {
       slot.issued = {
         key,
         cert: readPem(certificateChain).map(writePem).join(""),
+        notBeforeMs: parseTime(notBefore) ?? 0,
         refreshAtMs: parseTime(beginRefreshAt) ?? 0,
       };
       return slot.issued;

@@ -284,6 +284,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       const last = known.get(pod.metadata?.uid ?? "");
       // A running pod without an entry was started by an earlier kubelet.
       if (last === undefined) return pod.status?.podIP !== undefined;
+      if (tokens.forgetInvalidated(pod.metadata?.uid ?? "")) {
+        // The volumes stay stale until a refresh succeeds.
+        known.set(pod.metadata?.uid ?? "", { ...last, at: -Infinity });
+        return true;
+      }
       const fromApi = (pod.spec?.volumes ?? []).some(({ configMap, secret, downwardAPI, projected }) =>
         (configMap ?? secret ?? downwardAPI ?? projected) !== undefined
       );

@@ -23,6 +23,25 @@ Deno.test("a ServiceAccount token Secret gets a working token, and is deleted wi
   await until(look, ({ code }) => code === 404);
 });
 
+Deno.test("a token Secret that was filled while the clock was ahead gets a working token once the clock is set back", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  const base = "/api/v1/namespaces/default";
+  await server.post(`${base}/serviceaccounts`, { metadata: { name: "robot" } });
+  const rightNow = server.time.now.bind(server.time);
+  server.time.now = () => rightNow() + 7_200_000;
+  await server.post(`${base}/secrets`, {
+    metadata: { name: "key", annotations: { "kubernetes.io/service-account.name": "robot" } },
+    type: "kubernetes.io/service-account-token",
+  });
+  const look = () => world.pass(500).then(() => server.get(`${base}/secrets/key`));
+  const future = (await until(look, ({ body }) => body.data !== undefined)).body.data.token;
+  server.time.now = rightNow;
+  const token = atob((await until(look, ({ body }) => body.data.token !== future)).body.data.token);
+  const { body } = await server.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token } });
+  assert.equal(body.status.authenticated, true);
+});
+
 Deno.test("an unused legacy ServiceAccount token is invalidated after a year and deleted after two; other tokens stay", async () => {
   await using world = await World.begin();
   const { server } = world;

@@ -247,6 +247,13 @@ Deno.test("ClusterTrustBundles and PodCertificateRequests are validated, publish
     },
   );
 
+  await t.step("a certificate from the future is issued again, although no step of the clock was noticed", async () => {
+    aheadMs = 0;
+    const { key } = await kubelet.get(web, "ED25519", source);
+    aheadMs = -hourMs;
+    await eventually(async () => assert.notEqual((await kubelet.get(web, "ED25519", source)).key, key));
+  });
+
   await t.step("PodCertificateRequests are deleted after 15 minutes", async () => {
     await time.advance(hourMs / 4);
     await eventually(async () => assert.deepEqual((await client.list(r.podCertificateRequests)).items, []));
