@@ -7,6 +7,7 @@ export {
   dropFormerKeys,
   endRotation,
   readRotationStep,
+  readSwitchTime,
   rollRotationForward,
   switchToNewKeys,
   trustNewKeys,

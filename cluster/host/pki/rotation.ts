@@ -22,6 +22,8 @@ type Files = Record<string, string>;
 
 interface Journal {
   readonly step: RotationStep;
+  /** In `overlap`, since when the kubelets have had only the new key's tokens, in ms since the epoch. */
+  readonly switchedAtMs?: number;
   /** The new CAs and ServiceAccount key, until they sign. */
   readonly next?: Files;
   /** The step's files, and the replacements in kubeconfigs, until all are written. */
@@ -95,8 +97,14 @@ export async function switchToNewKeys(site: RotationSite): Promise<void> {
 }
 
 /** Records that every component uses the new keys. */
-export function beginOverlap({ root, disk }: RotationSite): Promise<void> {
-  return writeJournal(root, disk, { step: "overlap" });
+export function beginOverlap({ root, disk }: RotationSite, switchedAtMs: number): Promise<void> {
+  return writeJournal(root, disk, { step: "overlap", switchedAtMs });
+}
+
+/** Returns the time that {@linkcode beginOverlap} recorded. Earlier releases recorded none. */
+export async function readSwitchTime({ root, disk }: RotationSite): Promise<number | undefined> {
+  const { switchedAtMs } = await readJournal(root, disk) ?? {};
+  return Number.isFinite(switchedAtMs) ? switchedAtMs : undefined;
 }
 
 /** Leaves only the signers trusted. */

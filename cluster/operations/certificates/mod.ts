@@ -12,16 +12,18 @@ import {
   endRotation,
   findUnusablePkiFiles,
   readRotationStep,
+  readSwitchTime,
   requireIntactPki,
   rollRotationForward,
   switchToNewKeys,
   trustNewKeys,
 } from "../../host/pki/mod.ts";
 import { ownVersions } from "../../host/supervisor/mod.ts";
-import { definitionOf } from "../../model/mod.ts";
+import { definitionOf, runtimeOf } from "../../model/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { storeAlarmProblems } from "../control/mod.ts";
 import { type ReconfigureContext, replaceComponents, rollAddOns } from "../reshape/mod.ts";
+import { waitForCachedTokens } from "./cached_tokens.ts";
 import { publishTrust } from "./published.ts";
 
 /** @returns whether the former keys are still trusted @throws CliError */
@@ -49,15 +51,19 @@ export async function rotateCertificates(
   }
   if (step === "switch") {
     await restartComponents(current());
+    const switchedAtMs = platform.clock.now();
     await publishTrust(current(), warn);
     // Add-ons read the CAs only when they start.
     if (spec.storeOnly !== true) await rollAddOns(current());
-    await beginOverlap(site);
+    await beginOverlap(site, switchedAtMs);
     report("components, kubeconfigs and tokens use the new keys");
     step = "overlap";
   }
   if (step === "overlap") {
     if (!dropsOldKeys) return true;
+    if (spec.storeOnly !== true && runtimeOf(spec).images !== "none") {
+      await waitForCachedTokens(current(), await readSwitchTime(site), warn);
+    }
     await dropFormerKeys(site);
   }
   await restartComponents(current());
