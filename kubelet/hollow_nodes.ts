@@ -61,6 +61,8 @@ interface SimulatedNode {
 const sharedEventSeries = 30_000;
 /** The per-node minimum, which is enough for ten pods starting at once. */
 const eventSeriesMin = 32;
+/** More nodes than this record no Events of their start, which would more than double its writes. */
+const nodesThatRecordStartMax = 100;
 const registrationsAtOnce = 256;
 const defaultCapacity = { cpu: "32", memory: "256Gi", "ephemeral-storage": "100Gi" };
 
@@ -132,9 +134,10 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       }, deps);
       return [name, { name, index, runtime }];
     }));
-    const createAgent = ({ name, index, runtime }: SimulatedNode) =>
+    const createAgent = ({ name, index, runtime }: SimulatedNode, recordsStart: boolean) =>
       new NodeAgent({
         features,
+        recordsStart,
         node: {
           name,
           address: config.address,
@@ -143,6 +146,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
           ...resourcesOf(index),
           podCidr: config.podCidrOf(index),
           isDualStack: config.isDualStack,
+          powerLostAtMs: deps.simulatedFaults?.powerLostAtMs(name),
           info: { ...facts.info, ...nodeVersions(features, runtime) },
         },
         statusManager: {
@@ -167,7 +171,11 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       });
     let silentNodes: ReadonlySet<string> = new Set();
     deps.simulatedFaults?.follow((faults) => silentNodes = faults.silentNodes)();
-    for (const node of simulated.values()) if (!silentNodes.has(node.name)) agents.set(node.name, createAgent(node));
+    for (const node of simulated.values()) {
+      if (!silentNodes.has(node.name)) {
+        agents.set(node.name, createAgent(node, config.count <= nodesThatRecordStartMax));
+      }
+    }
     closers.push(async () => {
       for (const agent of agents.values()) agent.stop();
       for (const { runtime } of simulated.values()) await runtime.stop();
@@ -189,7 +197,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
 
     /** A node that was silent has missed events, so it gets a new agent, which starts from the informers' state. */
     async function revive(node: SimulatedNode, own: readonly Readonly<PodObject>[]): Promise<void> {
-      const agent = createAgent(node);
+      const agent = createAgent(node, false);
       agents.set(node.name, agent);
       agent.start();
       const object = nodeInformer.get(node.name);

@@ -351,6 +351,7 @@ class Kubelet {
       allocatable: allocatableOf(capacity, thresholds, this.#config.reserved),
       podCidr,
       taints,
+      powerLostAtMs: this.#deps.simulatedFaults?.powerLostAtMs(nodeName),
       info: {
         ...facts.info,
         ...nodeVersions(this.#features, runtime),

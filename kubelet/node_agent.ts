@@ -10,7 +10,7 @@ import type { DiskSpace, Platform } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { minimumGraceSeconds } from "./core/lifecycle.ts";
-import { type NodeDescription, pressureEvents } from "./core/node.ts";
+import type { NodeDescription } from "./core/node.ts";
 import type { SeccompSettings } from "./core/security.ts";
 import { probeMetrics } from "./core/probe_metrics.ts";
 import { podParseError } from "./core/readable.ts";
@@ -23,11 +23,12 @@ import { type CopyImage, createImagePuller } from "./image_puller.ts";
 import * as limits from "./limits.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
+import { NodeEvents } from "./node_events.ts";
 import { NodeStatusManager, type NodeStatusTimers } from "./node_status_manager.ts";
 import { admitPod } from "./pod_admission.ts";
 import type { PodFiles } from "./pod_files.ts";
 import { PodWorker } from "./pod_worker.ts";
-import type { Observations, Pressure } from "./core/eviction/thresholds.ts";
+import type { Observations } from "./core/eviction/thresholds.ts";
 import { podMeters } from "./eviction/eviction.ts";
 import { type EvictablePod, type EvictionConfig, EvictionManager } from "./eviction/eviction_manager.ts";
 import { removePod } from "./remove_pod.ts";
@@ -45,6 +46,8 @@ export interface NodeAgentConfig extends SeccompSettings {
   readonly statusManager: NodeStatusTimers;
   /** The size of the Event series cache and queue, which is reduced when many agents share a process. */
   readonly eventSeries?: number;
+  /** False leaves out the Node's Events for the agent's start, unless the node has rebooted. */
+  readonly recordsStart?: boolean;
   readonly timings: LifecycleTimings;
   readonly clusterDomain: string;
   /** The per-pod PID limit, if any. */
@@ -86,6 +89,7 @@ export class NodeAgent {
   readonly #workers = new Map<string, PodWorker>();
   readonly #refreshing = new Set<string>();
   readonly #events: EventRecorder;
+  readonly #nodeEvents: NodeEvents;
   readonly #images: ImageGcManager | null;
   readonly #static: StaticPods;
   readonly #eviction: EvictionManager | null;
@@ -104,6 +108,7 @@ export class NodeAgent {
       random,
       log,
     }, config.eventSeries);
+    this.#nodeEvents = new NodeEvents(this.#events, config.recordsStart ?? true);
     const steps = new ClockSteps(clock);
     this.#context = {
       features: config.features,
@@ -143,6 +148,7 @@ export class NodeAgent {
     };
     runtime.onChange = (podUid) => this.#workers.get(podUid)?.poke();
     this.#statusManager = new NodeStatusManager(node, config.statusManager, {
+      onWritten: (before, written) => this.#nodeEvents.statusWritten(before, written),
       steps,
       client,
       clock,
@@ -186,7 +192,7 @@ export class NodeAgent {
       pods: () => this.#evictable(),
       onEvicted: deps.metrics.evicted,
       reclaimDisk: (isEnough) => this.#reclaimDisk(isEnough),
-      onPressures: (pressures, before) => this.#pressuresChanged(pressures, before),
+      onPressures: (pressures) => this.#statusManager.changed({ pressures }),
       warn: (reason, message) => this.warn(reason, message),
     });
   }
@@ -212,6 +218,7 @@ export class NodeAgent {
   nodeChanged(node: Readonly<Node & KubeObject>): void {
     const before = this.#statusManager.registeredNode?.metadata?.uid;
     this.#statusManager.nodeChanged(node);
+    this.#nodeEvents.nodeChanged(node);
     if (before !== node.metadata?.uid) this.#static.nodeChanged();
   }
 
@@ -353,14 +360,6 @@ export class NodeAgent {
       });
     }
     await this.#images?.reclaim(isEnough);
-  }
-
-  #pressuresChanged(pressures: readonly Pressure[], before: readonly Pressure[]): void {
-    this.#statusManager.changed({ pressures });
-    for (const reason of pressureEvents(before, pressures)) {
-      const message = `Node ${this.name} status is now: ${reason}`;
-      this.#events.event(referenceTo(nodes, this.#statusManager.node), "Normal", reason, message);
-    }
   }
 
   pods(): Readonly<PodObject>[] {

@@ -29,6 +29,8 @@ export interface NodeStatusDeps extends Pick<Platform, "clock" | "timers" | "ran
   /** The clock step detector. Each heartbeat polls it, so it needs no timer of its own. */
   readonly steps?: ClockSteps;
   readonly client: RestClient;
+  /** Called after each write of the status, with null as `before` if it created the Node. */
+  readonly onWritten: (before: Readonly<Node> | null, node: Readonly<Node>) => void;
 }
 
 export interface NodeStatusTimers {
@@ -116,6 +118,7 @@ export class NodeStatusManager {
       try {
         this.#current = await client.create<NodeObject>(nodes, nodeObject(this.#node, clock.now()));
         this.#reportedAtMs = clock.monotonic();
+        this.#deps.onWritten(null, this.#current);
       } catch (error) {
         if (!isAlreadyExists(error)) throw error;
         this.#current = await client.get<NodeObject>(nodes, this.#node.name);
@@ -141,6 +144,7 @@ export class NodeStatusManager {
     // The Node may have been deleted since this response was sent.
     if (this.#current !== null) this.#current = patched;
     this.#reportedAtMs = clock.monotonic();
+    this.#deps.onWritten(current, patched);
   }
 
   async #report(): Promise<void> {

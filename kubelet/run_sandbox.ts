@@ -18,6 +18,10 @@ export async function runPodSandbox(
   if (await setUpVolumes(node, pod, "") === null) {
     return { kind: "config", reason: "ContainerCreating", message: "" };
   }
+  if (attempt > 0) {
+    const text = "Pod sandbox changed, it will be killed and re-created.";
+    node.events.event(referenceTo(pods, pod), "Normal", "SandboxChanged", text);
+  }
   const { clock, metrics } = node;
   const startedAt = clock.monotonic();
   const seconds = () => (clock.monotonic() - startedAt) / 1000;

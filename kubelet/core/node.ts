@@ -2,6 +2,7 @@ import { addressesPerFamily } from "../../api/simulated.ts";
 import { transitionTime } from "../../api/conditions.ts";
 import type { ContainerImage, Node, NodeCondition, NodeStatus, NodeSystemInfo, Taint } from "../../api/gen/types.ts";
 import { formatTime } from "../../api/time.ts";
+import { bootIdOf } from "./boot_id.ts";
 import type { Pressure } from "./eviction/thresholds.ts";
 import { sameJson } from "./status_patch.ts";
 
@@ -14,7 +15,10 @@ export interface NodeDescription {
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
+  /** The host's facts. The node reports a boot ID of its own, which is derived from the host's. */
   readonly info: NodeSystemInfo;
+  /** When an injected fault last took the node's power, if that is known. */
+  readonly powerLostAtMs?: number | undefined;
   readonly podCidr: string;
   /** Gives a simulated node and its pods IPv6 addresses too. */
   readonly isDualStack?: boolean | undefined;
@@ -80,15 +84,6 @@ const pressureConditions: Readonly<Record<Pressure, readonly [enough: ConditionT
   ],
 };
 
-/** Returns an event reason, such as `NodeHasDiskPressure`, for each pressure condition that changed. */
-export function pressureEvents(before: readonly Pressure[], now: readonly Pressure[]): string[] {
-  const changed = [...new Set([...before, ...now])].filter((each) => before.includes(each) !== now.includes(each));
-  return changed.map((each) => {
-    const [, reason] = pressureConditions[each][now.includes(each) ? 1 : 0];
-    return reason.replace("Kubelet", "Node");
-  });
-}
-
 /** Builds the node conditions with upstream's wording. A transition time changes only with the status. */
 function conditions(before: readonly NodeCondition[], pressures: readonly Pressure[], now: number): NodeCondition[] {
   const facts: readonly (readonly [type: string, ...ConditionTuple])[] = [
@@ -115,6 +110,11 @@ export function nodeStatus(
 ): NodeStatus {
   const others = Object.entries(before?.capacity ?? {})
     .filter(([name]) => name.includes("/") && node.capacity[name] === undefined);
+  const boot = {
+    node: `${node.name} ${node.address}`,
+    hostBootId: node.info.bootID,
+    powerLostAtMs: node.powerLostAtMs,
+  };
   return {
     addresses: [...addressesPerFamily(node.address, node).map((address) => ({ type: "InternalIP", address })), {
       type: "Hostname",
@@ -124,7 +124,7 @@ export function nodeStatus(
     allocatable: { ...Object.fromEntries(others), ...node.allocatable },
     conditions: conditions(before?.conditions ?? [], pressures, now),
     daemonEndpoints: { kubeletEndpoint: { Port: node.port } },
-    nodeInfo: { ...node.info },
+    nodeInfo: { ...node.info, bootID: bootIdOf(boot, before?.nodeInfo?.bootID) },
     ...(images.length === 0 && (before?.images ?? []).length === 0 ? {} : { images: [...images] }),
   };
 }

@@ -6,7 +6,6 @@ import { formatGoDuration } from "./backoff.ts";
 import { formatLog, parseLogLine } from "./cri_log.ts";
 import { buildEnv, type EnvSources, expand } from "./env.ts";
 import { parseImage, pullPolicyOf, shouldPull } from "./image.ts";
-import { pressureEvents } from "./node.ts";
 import { createProbe, mayRun, recordProbeResult } from "./probes.ts";
 import { resourceFieldText } from "./resources.ts";
 import { statusPatch } from "./status_patch.ts";
@@ -204,9 +203,4 @@ Deno.test("createAddressPool() allocates each pod IP once, honours a requested I
   for (const bad of ["127.0.0.0", "a/24", "127.0.0.0/31", "300.0.0.0/24"]) {
     assert.throws(() => createAddressPool(bad), RangeError, bad);
   }
-});
-
-Deno.test("pressureEvents() returns a Node Event reason for each pressure condition that was set or cleared", () => {
-  assert.deepEqual(pressureEvents([], ["MemoryPressure"]), ["NodeHasInsufficientMemory"]);
-  assert.deepEqual(pressureEvents(["DiskPressure", "PIDPressure"], ["PIDPressure"]), ["NodeHasNoDiskPressure"]);
 });

@@ -49,7 +49,7 @@ export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk"
   readonly usageOf: (resource: StarvedResource) => Promise<((pod: Readonly<Pod>) => PodUsage | null) | null>;
   /** Frees disk space without evicting pods, stopping once `isEnough` returns true. */
   readonly reclaimDisk: (isEnough: () => Promise<boolean>) => Promise<void>;
-  readonly onPressures: (pressures: readonly Pressure[], before: readonly Pressure[]) => void;
+  readonly onPressures: (pressures: readonly Pressure[]) => void;
   /** Emits a Warning event on the node. */
   readonly warn: (reason: string, message: string) => void;
 }
@@ -133,9 +133,8 @@ export class EvictionManager {
     const metThresholds = thresholdsMet(thresholds, observations);
     const pressures = pressuresOf(metThresholds, this.#seenAtMs, clock.monotonic(), transitionMs);
     if (pressures.join() !== this.#pressures.join()) {
-      const before = this.#pressures;
       this.#pressures = pressures;
-      onPressures(pressures, before);
+      onPressures(pressures);
     }
     return { met: metThresholds, observations };
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../api/meta.ts";
 import { endpointSlices, events, leases, nodes, pods, services } from "../../api/resources.ts";
 import type { CoreV1Event, EndpointSlice, Lease, Node, Service } from "../../api/gen/types.ts";
-import { startHollowNodes } from "../../kubelet/mod.ts";
+import { type SimulatedFaults, startHollowNodes } from "../../kubelet/mod.ts";
 import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
 import { startProxy } from "../../proxy/mod.ts";
 import {
@@ -215,6 +215,58 @@ Deno.test("startHollowNodes() runs pods of any image on many nodes; their logs s
     assert.match(await log.text(), /simulated container main of image nginx:1\.27/);
     await world.client.delete(pods, "p-7", "default");
     await untilGone(world, "p-7");
+    await hollow.stop();
+  }));
+
+Deno.test("a simulated node that lost power records its reboot and gets a new boot ID, and one that was paused does not", () =>
+  withWorld(async (world) => {
+    const healthy = {
+      silentNodes: new Set<string>(),
+      nodesWithoutPower: new Set<string>(),
+      killedPods: new Set<string>(),
+    };
+    const powerLostAtMs = new Map<string, number>();
+    let publish: Parameters<SimulatedFaults["follow"]>[0] = () => {};
+    const simulatedFaults: SimulatedFaults = {
+      powerLostAtMs: (node) => powerLostAtMs.get(node),
+      follow(follower) {
+        publish = follower;
+        follower(healthy);
+        return () => {};
+      },
+    };
+    const hollow = world.run(startHollowNodes({
+      count: 2,
+      prefix: "hollow",
+      address: nodeAddress,
+      port: 0,
+      tls: world.nodeTls,
+      timers: { heartbeatMs: 1000, monitorGraceMs: 4000 },
+      podCidrOf: (i) => `127.249.${100 + i}.0/24`,
+      startDelayMs: 1,
+    }, { ...world.platform, client: world.client, simulatedFaults }));
+    await hollow.ready;
+    await world.client.create(pods, podOf("p", { nodeName: "hollow-1", containers: [{ name: "c", image: "pause" }] }));
+    await until(() => getPod(world, "p"), (pod) => condition(pod, "Ready") === "True");
+    const bootIds = async () =>
+      (await world.client.list<Node>(nodes)).items.map(({ status }) => status?.nodeInfo?.bootID);
+    const before = await bootIds();
+
+    powerLostAtMs.set("hollow-1", world.platform.clock.now());
+    publish({ ...healthy, silentNodes: new Set(["hollow-1", "hollow-2"]), nodesWithoutPower: new Set(["hollow-1"]) });
+    publish(healthy);
+    const recorded = async () =>
+      (await world.client.list<CoreV1Event>(events)).items
+        .filter(({ reason = "" }) => ["Starting", "Rebooted", "SandboxChanged"].includes(reason))
+        .map(({ involvedObject, reason, count }) => `${involvedObject.name} ${reason} ${count}`).sort();
+    assert.deepEqual(await until(recorded, (all) => all.length >= 5), [
+      "hollow-1 Rebooted 1",
+      "hollow-1 Starting 1",
+      "hollow-1 Starting 1",
+      "hollow-2 Starting 1",
+      "p SandboxChanged 1",
+    ]);
+    assert.deepEqual((await bootIds()).map((id, i) => id === before[i]), [false, true]);
     await hollow.stop();
   }));
 
