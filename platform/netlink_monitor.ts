@@ -7,7 +7,7 @@ export type NetlinkTopic = "links" | "routes" | "settings" | "nftables";
 export interface NetlinkMonitor {
   /** Returns the netlink messages since the last call, or null if some were lost. */
   take(): Uint8Array[] | null;
-  /** Calls `changed` after notifications, at most ten times a second. Closing the result closes the monitor. */
-  watch(changed: () => void): Watch;
+  /** Calls `changed` with what `take` would return, at most ten times a second. Closing the result closes the monitor. */
+  watch(changed: (messages: readonly Uint8Array[] | null) => void): Watch;
   close(): void;
 }

@@ -37,7 +37,7 @@ export const dnsPort = 53;
 export const maxDeniedBytes = 512;
 /** Changes to policies, pods and namespaces within this window are batched into one rule update. */
 export const policyCoalesceMs = 10;
-/** The longest delay until the loss of the nftables tables or of their writer is noticed. */
+/** The longest delay until damage to the nftables tables, or the loss of their writer, is noticed. */
 export const kernelCheckMs = 500;
 export const kernelRetryMs = 5_000;
 /** The longest delay until a change of the machine's nodes or of the control plane's ports is noticed. */

@@ -90,8 +90,15 @@ export function decodeMessages(bytes: Uint8Array): [type: number, body: Uint8Arr
 
 /** Decodes attributes into a map by type, masking off the nested and byte-order flags. @throws {NetlinkError} */
 export function decodeAttributes(bytes: Uint8Array = emptyBytes): Map<number, Uint8Array> {
-  return new Map(
-    split(bytes, attributeHeaderBytes, (view, at) => [view.getUint16(at, true), view.getUint16(at + 2, true) & 0x3fff]),
+  return new Map(decodeAttributeList(bytes));
+}
+
+/** Like {@linkcode decodeAttributes}, for a list whose items have the same type. @throws {NetlinkError} */
+export function decodeAttributeList(bytes: Uint8Array = emptyBytes): [type: number, value: Uint8Array][] {
+  return split(
+    bytes,
+    attributeHeaderBytes,
+    (view, at) => [view.getUint16(at, true), view.getUint16(at + 2, true) & 0x3fff],
   );
 }
 

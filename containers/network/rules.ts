@@ -19,6 +19,7 @@ export const messageTypes = {
   newSet: 9,
   deleteSet: 11,
   newElements: 12,
+  getElements: 13,
   deleteElements: 14,
 } as const;
 const batch = { begin: 0x10, end: 0x11 } as const;

@@ -26,18 +26,22 @@ export function openNetlinkMonitor(topic: NetlinkTopic): NetlinkMonitor {
 
   function take(): Uint8Array[] | null {
     const parts: Uint8Array[] = [];
-    // After an overflow the first read fails with ENOBUFS, although the queue is full.
-    const first = events.read();
-    let part = first ?? events.read();
-    const hasOverflowed = first === null && part !== null;
-    for (; part !== null && parts.length < maxReads; part = events.read()) parts.push(part.slice());
-    return hasOverflowed || part !== null ? null : parts;
+    let hasOverflowed = false;
+    while (parts.length < maxReads) {
+      // After an overflow one read fails with ENOBUFS, although the queue is full.
+      const first = events.read();
+      const part = first ?? events.read();
+      if (part === null) return hasOverflowed ? null : parts;
+      hasOverflowed ||= first === null;
+      parts.push(part.slice());
+    }
+    return null;
   }
-  async function follow(changed: () => void): Promise<void> {
+  async function follow(changed: (messages: readonly Uint8Array[] | null) => void): Promise<void> {
     if (!await events.readable()) return;
-    take();
+    const messages = take();
     pause = setTimeout(() => void follow(changed), pauseMs);
-    changed();
+    changed(messages);
   }
   function close(): void {
     clearTimeout(pause);

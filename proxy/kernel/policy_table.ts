@@ -27,8 +27,11 @@ export class PolicyTable {
     this.#name = nft.nftTableNames(nft.parseRange(ranges.clusterCidr)).policies;
   }
 
-  isIntact(): boolean {
-    return this.#written === null || nft.hasRules(this.#session, this.#name, "senders");
+  /** Reads the table back, and returns whether no rule or set element is missing. */
+  isComplete(): boolean {
+    if (this.#written === null) return true;
+    const { layout, sets } = this.#written;
+    return nft.isComplete(this.#session, this.#name, layout, (set) => sets.get(set)?.keys.size ?? 0);
   }
 
   write(policies: Policies | null): void {

@@ -37,8 +37,11 @@ export class ServiceTable {
     this.#name = nft.nftTableNames(nft.parseRange(ranges.clusterCidr)).services;
   }
 
-  isIntact(): boolean {
-    return nft.hasRules(this.#session, this.#name, "output");
+  /** Reads the table back, and returns whether no rule or set element is missing. */
+  isComplete(): boolean {
+    const sizeOf = (set: string) =>
+      set === "pods" ? podElements(this.#nodes).length : this.#maps.get(set)?.elements ?? 0;
+    return nft.isComplete(this.#session, this.#name, this.#layout, sizeOf);
   }
 
   /** Writes the targets at the `changed` addresses. The first call writes all of them. */

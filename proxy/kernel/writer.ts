@@ -1,5 +1,6 @@
 import { errorMessage } from "../../base/errors.ts";
-import { type WatchChanges, WatchedCheck } from "../../platform/async/mod.ts";
+import { nftTableNames, parseRange, tablesChangedByOthers } from "../../containers/network/nftables/mod.ts";
+import { type Watch, WatchedCheck } from "../../platform/async/mod.ts";
 import type { Gauge, Platform } from "../../platform/mod.ts";
 import type { NetfilterSocket } from "../../platform/netfilter.ts";
 import { parseCidrRange } from "../core/addresses.ts";
@@ -13,8 +14,8 @@ import { WriterSocket } from "./writer_socket.ts";
 
 /** The sources of events that spare the writer and its standbys from polling. */
 export interface WriterEvents {
-  /** Reports changes of the machine's nftables. */
-  readonly watchTables: WatchChanges;
+  /** Reports the kernel's notifications about the machine's nftables, or null if some were lost. */
+  readonly watchTables: (changed: (notifications: readonly Uint8Array[] | null) => void) => Watch | Promise<Watch>;
   /** The address of the writer's socket, which is the same for all proxies of the machine. */
   readonly address: string;
 }
@@ -41,14 +42,21 @@ export class NftablesWriter {
   readonly #writes: Gauge;
   readonly #addressOwners = new AddressOwners();
   readonly #changed = new Set<string>();
-  readonly #services: TableState<ServiceTable> = { lack: "Services are not served", ...initialState };
-  readonly #policies: TableState<PolicyTable> = { lack: "NetworkPolicies are not enforced", ...initialState };
+  readonly #services: TableState<ServiceTable> = { name: "services", lack: "Services are not served", ...initialState };
+  readonly #policies: TableState<PolicyTable> = {
+    name: "policies",
+    lack: "NetworkPolicies are not enforced",
+    ...initialState,
+  };
   #desired: { readonly machine: Machine; readonly policies: Policies | null } | null = null;
   #socket: NetfilterSocket | Error;
   #isElected = false;
   #isYielding = false;
   #isStopped = false;
   #checks: WatchedCheck | null = null;
+  #isWatching = false;
+  /** Whether a change by another program may have gone unseen since the tables were last read back. */
+  #hasMissedChanges = false;
   readonly #writerSocket: WriterSocket | null;
 
   constructor(ranges: PodRanges, { hasServices }: { readonly hasServices: boolean }, deps: WriterDeps) {
@@ -118,13 +126,17 @@ export class NftablesWriter {
     await this.#writerSocket?.close();
   }
 
+  /** The netlink port ID is the cluster CIDR's first address. Automatic port IDs are small PIDs, so they cannot clash. */
+  get #portId(): number {
+    return parseCidrRange(this.#ranges.clusterCidr)?.first ?? 0;
+  }
+
   #elect(): boolean {
     const socket = this.#socket;
     if (this.#isYielding) return false;
     if (socket instanceof Error) return true; // so that the write reports the error
     if (this.#isElected) return true;
-    // The netlink port ID is the cluster CIDR's first address. Automatic port IDs are small PIDs, so they cannot clash.
-    this.#isElected = socket.claim(parseCidrRange(this.#ranges.clusterCidr)?.first ?? 0);
+    this.#isElected = socket.claim(this.#portId);
     this.#writes.set(Number(this.#isElected));
     if (this.#isElected) this.#restartChecks();
     return this.#isElected;
@@ -133,12 +145,45 @@ export class NftablesWriter {
   /** Starts the checks for the current role. Only the writer watches the tables; the others wait for its end. */
   #restartChecks(): void {
     this.#checks?.stop();
+    this.#isWatching = false;
     if (this.#isStopped) return;
     this.#checks = new WatchedCheck({
       periodMs: limits.kernelCheckMs,
-      watch: this.#isElected ? this.#deps.events?.watchTables : () => ({ close() {} }),
+      watch: this.#isElected ? (wake) => this.#watchTables(wake) : () => ({ close() {} }),
       check: () => this.#check(),
     }, this.#deps);
+  }
+
+  async #watchTables(wake: () => void): Promise<Watch | undefined> {
+    const watch = await this.#deps.events?.watchTables((notifications) => {
+      if (this.#noteChanges(notifications)) wake();
+    });
+    this.#isWatching = watch !== undefined;
+    // The first write precedes the watch.
+    this.#hasMissedChanges = true;
+    return watch;
+  }
+
+  /** Marks the tables that another program has changed for rewriting. @return whether a check is needed */
+  #noteChanges(notifications: readonly Uint8Array[] | null): boolean {
+    let changed: ReadonlySet<string> | null = null;
+    try {
+      if (notifications !== null) changed = tablesChangedByOthers(notifications, this.#portId);
+    } catch {
+      // A truncated notification counts as lost.
+    }
+    // Rewriting after a loss would overflow the queue of another cluster's writer, which would then do the same.
+    if (changed === null) return this.#hasMissedChanges = true;
+    const { services, policies } = nftTableNames(parseRange(this.#ranges.clusterCidr));
+    if (changed.has(services)) this.#discard(this.#services);
+    if (changed.has(policies)) this.#discard(this.#policies);
+    return changed.has(services) || changed.has(policies);
+  }
+
+  #discard(state: TableState<unknown>): void {
+    if (state.table === null) return;
+    this.#deps.log.warn("another program changed an nftables table: rewriting it", { table: state.name });
+    state.table = null;
   }
 
   #hasFailed(): boolean {
@@ -147,14 +192,16 @@ export class NftablesWriter {
   }
 
   /**
-   * Takes a vacant role, and rewrites tables that have vanished, as they do when a firewall is reloaded.
+   * Takes a vacant role, and rewrites tables that another program has changed, as the reload of a firewall does.
    * @return whether the next check cannot wait for an event
    */
   async #check(): Promise<boolean> {
+    const mustReadBack = this.#hasMissedChanges || !this.#isWatching;
+    this.#hasMissedChanges = false;
     for (const state of [this.#policies, this.#services]) {
-      if (state.table === null) continue;
+      if (state.table === null || !mustReadBack) continue;
       this.#try(state, true, () => {
-        if (state.table?.isIntact() === false) state.table = null;
+        if (state.table?.isComplete() === false) this.#discard(state);
       });
     }
     if (this.#desired !== null) this.write(this.#desired.machine, this.#desired.policies);
@@ -190,6 +237,7 @@ export class NftablesWriter {
 }
 
 interface TableState<Table> {
+  readonly name: "services" | "policies";
   /** Describes the consequence of failing to write the table. */
   readonly lack: string;
   /** Null if the table must be rewritten from scratch. */

@@ -4,6 +4,7 @@ import type { Endpoint, ServiceSpec } from "../../api/gen/types.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { openLauncher, sandboxSpec } from "../../containers/launch/testing.ts";
 import { createClusterNetwork, createPodNetwork } from "../../containers/network/mod.ts";
+import type { WriterEvents } from "../kernel/writer.ts";
 import { createDenoPlatform, createMetrics, openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { cidrMatcher, type KernelOptions, startProxy } from "../mod.ts";
@@ -76,8 +77,8 @@ export class World {
     const deps = { ...platform, metrics: createMetrics(), client: this.objects.client };
     const readMachine = async () => ({ nodes, others: [] });
     const report = (problem: string) => void this.problems.push(problem);
-    const events = {
-      watchTables: async (changed: () => void) => (await openNetlinkMonitor("nftables")).watch(changed),
+    const events: WriterEvents = {
+      watchTables: async (changed) => (await openNetlinkMonitor("nftables")).watch(changed),
       address: `unix:${this.#directory}/writer.sock`,
     };
     const proxy = mode === "loopback"

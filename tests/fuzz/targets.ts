@@ -5,6 +5,7 @@ import { CorefileError } from "../../addons/dns/core/corefile.ts";
 import { decodeMessage, encodeMessage, MessageError } from "../../addons/dns/core/wire.ts";
 import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { formatRequestHead, parseResponseHead, readRequest } from "../../addons/ingress/core/http1.ts";
+import { tablesChangedByOthers } from "../../containers/network/nftables/damage.ts";
 import { rootUpperDirectory } from "../../base/mountinfo.ts";
 import { readPem, writePem } from "../../base/pem.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
@@ -497,6 +498,9 @@ const texts: readonly Target[] = [
       rootUpperDirectory(fromUtf8(input));
     },
   ),
+  target("nftables notifications", bytesLike([deleteTableMessage("table")]), (input) => {
+    tablesChangedByOthers([input], 1);
+  }, [NetlinkError]),
   target("PEM", bytesLike([utf8("a\n-----BEGIN A-----\nB: c\n\nAAAA\n-----END A-----\n")]), (input) => {
     const written = readPem(fromUtf8(input)).map(writePem).join("");
     equal(readPem(written).map(writePem).join(""), written);

@@ -18,6 +18,7 @@ export {
   protocolNumbers,
 } from "../rules.ts";
 export * from "./changes.ts";
+export * from "./damage.ts";
 export * from "./fields.ts";
 export * from "./flows.ts";
 export { commit, hasRules, type Session } from "./session.ts";
