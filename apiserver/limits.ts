@@ -89,6 +89,8 @@ export const limits = {
   /** The timeout of the health checks' quorum read, and the least time between two reads, as in upstream. */
   quorumCheckTimeoutMs: 2000,
   quorumCheckIntervalMs: 1000,
+  /** Watches end once that read has been pending for this long, which an election or a busy machine should not cause. */
+  watchesWithoutQuorumMs: 5000,
   selectorLength: 16 * 1024,
 
   /** The maximum number of existing pods checked against a namespace's new PodSecurity level. */

@@ -4,9 +4,11 @@ import { limits } from "./limits.ts";
 /**
  * Tells whether this apiserver reaches a majority of the store, by a linearizable read, as upstream's `etcd` health
  * check does (k8s.io/apiserver, storagebackend/factory/etcd3.go). It reads only when it is asked, at most once in
- * `limits.quorumCheckIntervalMs`, so an apiserver that nobody probes does not wake the store.
+ * `limits.quorumCheckIntervalMs`, so a healthy apiserver that nobody probes does not wake the store.
  */
 export class QuorumCheck {
+  /** Called once in each outage, after `limits.watchesWithoutQuorumMs`. */
+  onOutage: () => void = () => {};
   readonly #read: () => Promise<unknown>;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   readonly #shutdown = new AbortController();
@@ -38,8 +40,10 @@ export class QuorumCheck {
       this.#hasQuorum = false;
       verdict.resolve();
     });
+    const outage = timers.schedule(limits.watchesWithoutQuorumMs, () => this.onOutage());
     void this.#readUntilAnswered().then((isAnswered) => {
       timeout.cancel();
+      outage.cancel();
       if (isAnswered && !this.#hasQuorum) log.info("The store answers quorum reads again");
       this.#hasQuorum = isAnswered;
       this.#verdict = null;

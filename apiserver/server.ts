@@ -105,6 +105,10 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   const policies = new PolicyStatusController(parts);
   const flows = new FlowSchemaStatus(parts);
   const bookmarks = startBookmarks(parts, () => [...caches, ...definitions.caches()]);
+  // As upstream, watches end without a leader. Their clients would otherwise take the silence for a quiet cluster.
+  parts.quorum.onOutage = () => {
+    for (const cache of [...caches, ...definitions.caches()]) cache.endWatches();
+  };
   const endpoints = new EndpointReconciler(parts);
   const ready = start(parts, { endpoints, definitions, aggregation, policies, flows }, state);
   // Avoid an unhandled rejection if the caller does not await `ready`.

@@ -82,6 +82,8 @@ interface Endpoint {
   /** The last seen server instance ID, used to detect restarts. */
   instance: string | null;
   probing: boolean;
+  /** Set by a slow request or the end of a watch, so that the next probe also asks whether the store answers. */
+  mayLackQuorum: boolean;
 }
 
 /**
@@ -89,7 +91,8 @@ interface Endpoint {
  * failure a GET is retried on the next one. A write is retried only if it was certainly not sent; otherwise it rejects
  * with {@linkcode TransportError} "unknown". 429 and 503 responses with Retry-After are retried a few times. Watches
  * (`init.stream`) use separate connections, except the first ones with `http2: "only"`. An apiserver with idle watches
- * or a slow response is probed, and if that fails, all its in-flight requests are aborted.
+ * or a slow response is probed, and if that fails, or it alone has no quorum of the store, all its in-flight requests
+ * are aborted.
  * @example
  * ```ts
  * import { openKubeconfig } from "sauropod/kubeconfig";
@@ -133,6 +136,7 @@ class EndpointPool {
       lastHeard: -Infinity,
       instance: null,
       probing: false,
+      mayLackQuorum: false,
     }));
     // Start at a random endpoint to spread clients across the apiservers.
     this.#current = options.endpoints.length > 0 ? deps.random.int(options.endpoints.length) : 0;
@@ -247,6 +251,7 @@ class EndpointPool {
 
   /** If failover is possible, probes the endpoint to distinguish a slow request from a dead apiserver. */
   #probeSlow(endpoint: Endpoint): void {
+    endpoint.mayLackQuorum = true;
     if (!endpoint.probing && this.#endpoints.length > 1) void this.#probe(endpoint);
   }
 
@@ -340,6 +345,7 @@ class EndpointPool {
           // A canceled read looks like a clean end, so surface the abort as an error.
           controller.signal.throwIfAborted();
           if (done) {
+            endpoint.mayLackQuorum = true;
             end();
             sink.close();
             return;
@@ -440,40 +446,70 @@ class EndpointPool {
 
   async #probe(endpoint: Endpoint): Promise<void> {
     endpoint.probing = true;
+    try {
+      const others = this.#endpoints.filter((each) => each !== endpoint);
+      if (!endpoint.mayLackQuorum || others.length === 0) return await this.#requireAlive(endpoint);
+      endpoint.mayLackQuorum = !await this.#hasQuorum(endpoint);
+      if (!endpoint.mayLackQuorum) return;
+      // While the whole store has no leader, no other apiserver is better.
+      const asked = others.map(async (other) => await this.#hasQuorum(other) || Promise.reject());
+      if (await Promise.any(asked).catch(() => false)) this.#leave(endpoint, "has no quorum");
+    } catch (error) {
+      // Ignore the failed probe if the endpoint has sent other data recently.
+      if (this.#deps.clock.monotonic() - endpoint.lastHeard < limits.watchProbeTimeoutMs) return;
+      this.#leave(endpoint, "stopped answering", error);
+    } finally {
+      endpoint.probing = false;
+    }
+  }
+
+  #requireAlive(endpoint: Endpoint): Promise<void> {
+    return this.#withProbeTimeout(endpoint, async (controller) => {
+      // A server that answers on an existing connection has not restarted, so its instance needs no check.
+      if (await (endpoint.unary ??= this.#client()).ping?.(endpoint.url, controller.signal)) return;
+      await this.#healthStatus(endpoint, "/livez?exclude=etcd", controller);
+    });
+  }
+
+  /** Asks /livez, which fails after 2 s without a quorum, as in Kubernetes. Rejects if there is no response. */
+  async #hasQuorum(endpoint: Endpoint): Promise<boolean> {
+    return await this.#withProbeTimeout(endpoint, (own) => this.#healthStatus(endpoint, "/livez", own)) !== 500;
+  }
+
+  async #healthStatus(endpoint: Endpoint, path: string, controller: AbortController): Promise<number> {
+    const init = this.#init({ method: "GET", headers: {} }, controller.signal);
+    const response = await (endpoint.unary ??= this.#client()).fetch(endpoint.url + path, init);
+    this.#noteInstance(endpoint, response, controller);
+    // Read the body, because canceling it would close an HTTP/1.1 connection.
+    await response.arrayBuffer();
+    return response.status;
+  }
+
+  async #withProbeTimeout<T>(endpoint: Endpoint, ask: (controller: AbortController) => Promise<T>): Promise<T> {
+    if (this.#closed) throw new NetworkError("The transport was closed");
     const controller = new AbortController();
     endpoint.underWay.add(controller);
     const timer = this.#deps.timers.schedule(limits.watchProbeTimeoutMs, () => {
       controller.abort(new NetworkError(`${endpoint.url} does not answer`));
     });
     try {
-      const client = endpoint.unary ??= this.#client();
-      // A server that answers on an existing connection has not restarted, so its instance needs no check.
-      if (!await client.ping?.(endpoint.url, controller.signal)) {
-        const response = await client.fetch(
-          `${endpoint.url}/livez`,
-          this.#init({ method: "GET", headers: {} }, controller.signal),
-        );
-        this.#noteInstance(endpoint, response, controller);
-        // Read the body, because canceling it would close an HTTP/1.1 connection.
-        await response.arrayBuffer();
-      }
+      const answer = await ask(controller);
       this.#heard(endpoint);
-    } catch (error) {
-      if (this.#closed) return;
-      // Ignore the failed probe if the endpoint has sent other data recently.
-      if (this.#deps.clock.monotonic() - endpoint.lastHeard < limits.watchProbeTimeoutMs) return;
-      this.#deps.log.warn("apiserver stopped responding; moving to another", {
-        endpoint: endpoint.url,
-        error: String(error),
-      });
-      endpoint.deadUntil = this.#deps.clock.monotonic() + limits.endpointCooldownMs;
-      if (this.#endpoints[this.#current] === endpoint) this.#advance();
-      this.#drop(endpoint, new NetworkError(`${endpoint.url} stopped answering`, { cause: error }));
+      return answer;
     } finally {
       timer.cancel();
       endpoint.underWay.delete(controller);
-      endpoint.probing = false;
     }
+  }
+
+  /** Aborts the endpoint's requests and watches, and prefers the others for a while. */
+  #leave(endpoint: Endpoint, reason: string, cause?: unknown): void {
+    if (this.#closed) return;
+    const error = cause === undefined ? reason : String(cause);
+    this.#deps.log.warn("apiserver stopped responding; moving to another", { endpoint: endpoint.url, error });
+    endpoint.deadUntil = this.#deps.clock.monotonic() + limits.endpointCooldownMs;
+    if (this.#endpoints[this.#current] === endpoint) this.#advance();
+    this.#drop(endpoint, new NetworkError(`${endpoint.url} ${reason}`, { cause }));
   }
 
   /**

@@ -304,3 +304,22 @@ Deno.test("createTransport() adds its token only to a call without an Authorizat
   for (const name of ["authorization", "Authorization"]) assert.equal(await sent({ [name]: "Bearer x" }), "Bearer x");
   transport.close();
 });
+
+Deno.test("createTransport() leaves an apiserver without a quorum after a slow request, but only for one that has it", async () => {
+  const withoutQuorum: Responder = (url) =>
+    url.endsWith("/livez") ? new Response("", { status: 500 }) : new Promise(() => {});
+  const { time, hosts, get, sent, transport } = setUp({ a: withoutQuorum, b: withoutQuorum, c: withoutQuorum });
+  let status: number | undefined;
+  get().then((response) => status = response.status, () => {});
+  await settle();
+  const first = sent[0]?.slice(-1);
+  await time.advance(limits.watchProbePeriodMs);
+  assert.deepEqual([status, sent.length], [undefined, 4], "the request stays, after a probe of each apiserver");
+
+  for (const host of Object.keys(hosts)) if (host !== first) hosts[host] = () => new Response("ok");
+  const second = get();
+  await settle();
+  await time.advance(limits.watchProbePeriodMs);
+  assert.deepEqual([status, (await second).status], [200, 200]);
+  transport.close();
+});

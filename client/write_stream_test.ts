@@ -16,7 +16,7 @@ async function busyTransport({ refusesStreams = false, isFrozen = false } = {}) 
   const client: HttpClient = {
     fetch: (url, init) =>
       new Promise((resolve, reject) => {
-        if (!url.endsWith("/livez")) requests.push(url);
+        if (!url.includes("/livez")) requests.push(url);
         else if (isFrozen) return init?.signal?.addEventListener("abort", reject);
         resolve(new Response());
       }),

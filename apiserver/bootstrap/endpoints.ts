@@ -8,6 +8,7 @@ import { type LeaseId, StoreError } from "../../store/types.ts";
 import { equalJson, isRecord, numberOrZero, text } from "../../api/json_value.ts";
 import type { ServerConfig } from "../config.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
+import type { QuorumCheck } from "../quorum_check.ts";
 import { create } from "../registry/create.ts";
 import { modifyWithRetry, type WriteIntent } from "../registry/write.ts";
 import { loopbackUser } from "../authn/user.ts";
@@ -20,6 +21,7 @@ type Deps = WriteDeps & {
   readonly log: Log;
   readonly timers: Timers;
   readonly feed: StoreFeed;
+  readonly quorum: QuorumCheck;
 };
 
 const prefix = "/registry/masterleases/";
@@ -68,6 +70,8 @@ export class EndpointReconciler {
       if (!this.#isPublished()) await this.#publish();
     } catch (error) {
       this.#registry.log.warn("Cannot reconcile the kubernetes endpoints", { error: String(error) });
+      // An apiserver that nobody probes learns of a lost quorum only here.
+      if (!this.#stopped) void this.#registry.quorum.refresh();
     }
     if (this.#stopped) return;
     const { clock, timers } = this.#registry;

@@ -59,3 +59,20 @@ Deno.test("health checks read from the store at most once a second, never write,
   assert.equal(store.reads, 3);
   assert.equal((await server.store.status()).revision, revision);
 });
+
+Deno.test("an apiserver ends its watches after 5 s without a quorum, and keeps those that are opened afterwards", async () => {
+  await using server = await start();
+  const path = "/api/v1/namespaces/default/configmaps?watch=1&resourceVersion=0";
+  const watch = await server.watch(path);
+  const store = interceptReads(server);
+  store.isCut = true;
+  void server.get("/readyz");
+  await settle();
+  await server.time.advance(limits.watchesWithoutQuorumMs);
+  assert.equal(await watch.next(), null);
+  const resumed = await server.watch(path);
+  await server.time.advance(20_000);
+  store.isCut = false;
+  await server.post("/api/v1/namespaces/default/configmaps", { metadata: { name: "later" } });
+  assert.equal((await resumed.next())?.object.metadata.name, "later");
+});

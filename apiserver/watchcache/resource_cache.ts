@@ -69,6 +69,11 @@ export class ResourceCache {
     this.#endSubscribers();
   }
 
+  /** Ends the open watches, which their clients may resume. */
+  endWatches(): void {
+    this.#endSubscribers();
+  }
+
   detach(revision: number): void {
     this.#isClosed = this.#isDetached = true;
     this.reset(revision);

@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { stringify } from "yaml";
+import { experimentFormat } from "../../experiments/file/fields.ts";
+import { readExperiment } from "../../experiments/file/read.ts";
+import { runPipeline } from "../../experiments/pipeline.ts";
+
+Deno.test("kubelets leave an apiserver that is cut off from the store's majority before their nodes are NotReady", async () => {
+  const file = {
+    ...experimentFormat,
+    cluster: { controlPlanes: 3, workers: 6, timers: { profile: "fast", nodeMonitorGrace: "7s" } },
+    steps: [{ partition: ["control-plane-1", "control-plane-0,control-plane-2"], for: "12s" }],
+    seed: 2,
+  };
+  const experiment = await readExperiment(stringify(file), "a.yaml");
+  const { runs: [run] } = await runPipeline(experiment, { virtual: true }, () => Promise.resolve());
+  assert.deepEqual(run?.timeline.filter(({ event }) => event === "NotReady"), []);
+});
