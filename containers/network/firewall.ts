@@ -13,8 +13,12 @@ const labels = {
   output: "connect from the host",
   forward: "connect to another pod",
 } as const;
+const allHooks = ["input", "output", "forward"] as const;
 
-type ProbeConfig = ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks">;
+type ProbeConfig = ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks"> & {
+  /** The connections to try, by their hook. The default is all three. */
+  readonly hooks?: readonly (keyof typeof labels)[] | undefined;
+};
 type ProbeDeps = NetworkDeps & {
   readonly launcher: Pick<Launcher, "runSandbox" | "signal">;
   readonly disk: Pick<Disk, "remove">;
@@ -40,7 +44,7 @@ async function probeOnPort(
   config: ProbeConfig,
   deps: ProbeDeps,
 ): Promise<keyof typeof labels | null> {
-  const { clusterCidr, directory, marks } = config;
+  const { clusterCidr, directory, marks, hooks = allHooks } = config;
   const block = `${clusterCidr.split(".", 2).join(".")}.${probeBlock}`;
   const network = createPodNetwork({ ...config, podCidr: `${block}.0/24` }, deps);
   const [client, server] = [`${block}.2`, `${block}.3`];
@@ -63,13 +67,16 @@ async function probeOnPort(
     await run(client, [
       { side: "host", kind: "listen", label: "listen on the host", address: host },
       { side: "sandbox", kind: "listen", label: "listen in another pod", address: pod, networkOf },
-      { side: "sandbox", kind: "reach", label: labels.input, address: host },
-      { side: "host", kind: "reach", label: labels.output, address: pod },
-      { side: "sandbox", kind: "reach", label: labels.forward, address: pod },
+      ...hooks.map((hook): NetworkCall => ({
+        side: hook === "output" ? "host" : "sandbox",
+        kind: "reach",
+        label: labels[hook],
+        address: hook === "input" ? host : pod,
+      })),
     ]);
     return null;
   } catch (error) {
-    for (const hook of ["input", "output", "forward"] as const) {
+    for (const hook of hooks) {
       if (error instanceof LaunchError && error.step === labels[hook]) return hook;
     }
     throw error;

@@ -8,6 +8,7 @@ import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { clusterCidr, type ClusterSpec, hasOtherMachines, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
 import { exists, findOnPath, runCommand, tryRead } from "../../system/mod.ts";
 import { acceptCommands, type Hook } from "./firewall_advice.ts";
+import { acceptRules, addCommands, type IptablesRule } from "./iptables_rules.ts";
 import { clusterNetworkOf, createNetworkLauncher, networkConfigOf } from "./pod_network.ts";
 
 export interface FirewallProblem {
@@ -35,8 +36,14 @@ export async function probeFirewall(spec: ClusterSpec, platform: Platform): Prom
   const directory = `${owner}/${clusterPaths.firewall}`;
   const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
   const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
-  const blocked = await findFirewall({ ...networkConfigOf(spec), ...sandboxes }, { launcher, disk: platform.disk });
-  if (blocked !== null) return await describeBlock(range, blocked, platform);
+  const probe = (hooks?: readonly Hook[]) =>
+    findFirewall({ ...networkConfigOf(spec), ...sandboxes, hooks }, { launcher, disk: platform.disk });
+  const blocked = await probe();
+  if (blocked !== null) {
+    // The probe ends at its first failure, and the advice must open all that is blocked.
+    const blocksForwarding = blocked === "forward" || await probe(["forward"]) !== null;
+    return await describeBlock(range, { blocked, blocksForwarding }, platform);
+  }
   // The probe's own links are new, and so forward even if those of running pods no longer do.
   const [link] = await linksWithoutForwarding(platform.disk, linkPrefixOf(parseRange(range)));
   return link === undefined ? null : {
@@ -46,9 +53,15 @@ export async function probeFirewall(spec: ClusterSpec, platform: Platform): Prom
   };
 }
 
-async function describeBlock(range: string, blocked: Hook, platform: Platform): Promise<FirewallProblem> {
+async function describeBlock(
+  range: string,
+  { blocked, blocksForwarding }: { readonly blocked: Hook; readonly blocksForwarding: boolean },
+  platform: Platform,
+): Promise<FirewallProblem> {
+  const hooks: Hook[] = blocked === "forward" ? [] : [blocked];
   // A connection to the host also fails if its replies are dropped.
-  const hooks = blocked === "input" ? ["input", "output"] as const : [blocked];
+  if (blocked === "input") hooks.push("output");
+  if (blocksForwarding) hooks.push("forward");
   const commands = acceptCommands(range, hooks, {
     chains: await run("nft", ["--json", "list", "chains"], platform),
     iptables: await listIptables(platform),
@@ -77,7 +90,7 @@ export async function allowPodTraffic(spec: ClusterSpec, platform: Platform): Pr
 /** Removes what {@linkcode allowPodTraffic} added. Idempotent. */
 export async function removeFirewallRules(spec: ClusterSpec, platform: Platform): Promise<void> {
   if (!isBehindHostFirewall(spec)) return;
-  const own = new Map((await iptablesRules(spec)).map((rule) => [`-A ${rule.join(" ")}`, rule]));
+  const own = new Map((await iptablesRules(spec)).map(({ words }) => [`-A ${words.join(" ")}`, words]));
   for (const [program, listing] of await listIptables(platform)) {
     // A rule is listed twice if a kubelet and `start` added it at the same time.
     for (const line of listing.split("\n")) {
@@ -91,14 +104,15 @@ export async function removeFirewallRules(spec: ClusterSpec, platform: Platform)
   await platform.disk.remove(firewalldRecord(spec));
 }
 
-/** Docker and ufw set a chain's policy to DROP. The rules are appended, so all explicit rules stay in force. */
+/** Docker and ufw set a chain's policy to DROP. The rules go just before the policy, so explicit rules stay in force. */
 export async function addIptablesRules(spec: ClusterSpec, platform: Platform, onlyChain?: "FORWARD"): Promise<boolean> {
-  const rules = (await iptablesRules(spec)).filter(([chain]) => onlyChain === undefined || chain === onlyChain);
+  const rules = (await iptablesRules(spec)).filter(({ words }) => onlyChain === undefined || words[0] === onlyChain);
   let hasAdded = false;
   for (const [program, listing] of await listIptables(platform)) {
-    const missing = rules.filter((rule) => listing.includes(`-P ${rule[0]} DROP\n`) && !hasRule(listing, rule));
-    for (const rule of missing) await iptables(program, ["-A", ...rule], platform);
-    hasAdded ||= missing.length > 0;
+    for (const args of addCommands(listing, rules)) {
+      await iptables(program, args, platform);
+      hasAdded = true;
+    }
   }
   return hasAdded;
 }
@@ -119,21 +133,13 @@ async function listIptables(platform: Platform): Promise<Map<string, string>> {
   return listings;
 }
 
-/** Returns the rules as `iptables -S` prints them. Their comment proves that they are ours. */
-async function iptablesRules(spec: ClusterSpec): Promise<string[][]> {
+async function iptablesRules(spec: ClusterSpec): Promise<IptablesRule[]> {
   const { linkPrefixOf, ownCidrs, parseRange } = await import("../../../containers/mod.ts");
-  const links = `${linkPrefixOf(parseRange(clusterCidr(spec)))}+`;
-  // Other machines' traffic arrives by any link. The cluster's own table rejects it from all but the cluster's machines.
-  const from = hasOtherMachines(spec) ? [] : ["-i", links];
-  const local = ownCidrs(networkConfigOf(spec)).flatMap((
-    cidr,
-  ) => [["INPUT", "-d", cidr, ...from], ["OUTPUT", "-d", cidr]]);
-  return [["FORWARD", "-i", links], ["FORWARD", "-o", links], ...local]
-    .map((match) => [...match, "-m", "comment", "--comment", "sauropod", "-j", "ACCEPT"]);
-}
-
-function hasRule(listing: string, rule: readonly string[]): boolean {
-  return listing.includes(`-A ${rule.join(" ")}\n`);
+  return acceptRules({
+    links: `${linkPrefixOf(parseRange(clusterCidr(spec)))}+`,
+    cidrs: ownCidrs(networkConfigOf(spec)),
+    hasOtherMachines: hasOtherMachines(spec),
+  });
 }
 
 function iptables(program: string, args: readonly string[], platform: Platform): Promise<string | null> {

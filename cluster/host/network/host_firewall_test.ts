@@ -68,6 +68,26 @@ inOwnNetwork(import.meta.url, () => {
     assert.equal(await iptables("-S"), before);
   });
 
+  test("allowPodTraffic() passes ufw's default reject and its early ports, but not the administrator's rules", async () => {
+    // These chains are in the order of ufw 0.36.
+    await shell(`for hook in input forward; do
+      chain=$(echo $hook | tr a-z A-Z); iptables -P $chain DROP
+      for stage in before after after-logging reject; do iptables -N ufw-$stage-$hook; iptables -A $chain -j ufw-$stage-$hook; done
+      iptables -A ufw-before-$hook -m conntrack --ctstate ESTABLISHED -j ACCEPT
+      iptables -A ufw-reject-$hook -j REJECT
+    done`);
+    const before = await iptables("-S");
+    assert.match((await probeFirewall(spec, platform))?.cure ?? "", /-I INPUT .* -I FORWARD /);
+    assert.equal(await allowPodTraffic(spec, platform), null);
+    assert.match(await iptables("-S INPUT"), /before-input\n.*67,68,137,138.*\n.*139,445.*\n.*after-input\n.*sauropod/);
+    assert.equal(await addIptablesRules(spec, platform), false);
+    await iptables("-A ufw-after-forward -j REJECT");
+    assert.equal((await allowPodTraffic(spec, platform))?.blocked, "forward");
+    await iptables("-F ufw-after-forward");
+    await removeFirewallRules(spec, platform);
+    assert.equal(await iptables("-S"), before);
+  });
+
   test("with iptables-legacy, a DROP policy is overridden automatically, and a REJECT rule gets a working suggested fix", async () => {
     await using cleanUp = new AsyncDisposableStack();
     cleanUp.defer(async () => void await shell("iptables-legacy -F; iptables-legacy -P FORWARD ACCEPT"));
