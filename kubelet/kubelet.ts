@@ -113,6 +113,8 @@ export interface KubeletDeps extends Platform {
   readonly certificates?: Certificates;
   /** The clients for probes and hooks. They are required if the runtime's pods are reachable. */
   readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
+  /** The start of each container waits for this. The pod's status has the address of its present sandbox. */
+  readonly beforeContainerStart?: ((pod: Readonly<Pod>) => Promise<void>) | undefined;
   /** Serves the paths below `/machine/`, and authorizes their requests itself. */
   readonly machineHandler?: HttpHandler;
   /** The processes of the cluster that this node shows as mirror pods. */
@@ -270,6 +272,7 @@ class Kubelet {
       metrics: kubeletMetrics(metrics, () => agents[0]?.observed() ?? []),
       runtime,
       handlers: this.#handlers(runtime),
+      beforeContainerStart: this.#deps.beforeContainerStart,
       volumes,
       observe: async () => sizedNodeSignals(await readSignals(disk, dataDirectory), size, await nodeStats()),
       space: runtime.reachable ? () => disk.space(dataDirectory) : null,

@@ -62,6 +62,7 @@ export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly runtime: ContainerRuntime;
   /** The dependencies of probes and hooks. If null, they are not run. */
   readonly handlers: HandlerDeps | null;
+  readonly beforeContainerStart?: NodeContext["beforeContainerStart"];
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
   readonly copyImage?: CopyImage | undefined;
@@ -139,6 +140,7 @@ export class NodeAgent {
       metrics: deps.metrics,
       timings: config.timings,
       starts: new Semaphore(limits.maxStartsAtOnce),
+      beforeContainerStart: deps.beforeContainerStart,
       prober: { steps, clock, timers, log, handlers, semaphore: new Semaphore(limits.maxProbesAtOnce) },
       services: deps.services,
       refuseResize: (pod) => {

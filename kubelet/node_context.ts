@@ -38,6 +38,8 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   /** Limits concurrent container starts. */
   readonly starts: Semaphore;
   readonly prober: ProberDeps;
+  /** The start of each container waits for this. The pod's status has the address of its present sandbox. */
+  readonly beforeContainerStart?: ((pod: Readonly<Pod>) => Promise<void>) | undefined;
   /** Returns why the node cannot grant the resources in a pod's current spec, or null if it can. */
   refuseResize(pod: Readonly<Pod>): ResizeRejection | null;
   /** Returns the Services for a pod's environment variables; none on hollow nodes. */

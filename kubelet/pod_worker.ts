@@ -389,6 +389,7 @@ export class PodWorker {
       const container = allContainers(pod.spec).find((each) => each.name === name);
       const podIP = this.#observed.sandboxes.find((each) => each.id === sandboxId)?.ip ?? "";
       if (container === undefined) return;
+      await this.#node.beforeContainerStart?.({ ...pod, status: { ...pod.status, podIP } });
       // The eviction manager must see the container during its hook, or it would evict another pod in its place.
       const onPostStart = () => this.poke();
       const kill = (id: string, graceSeconds: number, message: string) =>
