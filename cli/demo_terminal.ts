@@ -4,7 +4,7 @@ import { isMirrorPod, isPodReady } from "../api/pods.ts";
 import { alignColumns } from "../base/text_table.ts";
 import { instancesOf, isReady } from "../cluster/model/mod.ts";
 import type { Demo } from "../experiments/demo/demo.ts";
-import { lostNodesOf } from "../experiments/driver/node_faults.ts";
+import { lostNodesOf } from "../cluster/host/faults/mod.ts";
 import { oneLine } from "../experiments/report/text.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";

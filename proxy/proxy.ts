@@ -5,6 +5,7 @@ import { toError } from "../base/errors.ts";
 import { createInformer, type RestClient } from "../client/mod.ts";
 import type { Informer } from "../client/types.ts";
 import { type WatchChanges, WatchedCheck } from "../platform/async/mod.ts";
+import type { LinkCondition } from "../platform/faults/mod.ts";
 import type { Component, Platform, Timer } from "../platform/mod.ts";
 import type { NetfilterSocket } from "../platform/netfilter.ts";
 import { cidrMatcher } from "./core/addresses.ts";
@@ -70,8 +71,13 @@ export interface ProxyFaults {
    * leaves both to the others, and keeps only its node's ports.
    */
   readonly yieldsToOthers: boolean;
-  /** Whether no packet gets from a client to an endpoint. */
-  readonly isCut: (client: string, endpoint: string) => boolean;
+  /** Returns the faults of a round trip between two addresses. The proxy applies them to what it relays. */
+  readonly conditionOf: (client: string, server: string) => LinkCondition | null;
+  /**
+   * The proxy also serves clients on the endpoint's side of a fault that lies between the proxy and the endpoint. This
+   * returns the source address whose packets pass the kernel's rules then, and otherwise undefined.
+   */
+  readonly exemptSourceFor: (endpoint: string) => string | undefined;
 }
 
 export interface Proxy extends Component {
@@ -107,7 +113,7 @@ class ServiceProxy {
   #enforced: Policies | null = null;
   #permits: ConnectionFilter | null = null;
   #writer: NftablesWriter | null = null;
-  #faults: ProxyFaults = { yieldsToOthers: false, isCut: () => false };
+  #faults: ProxyFaults = { yieldsToOthers: false, conditionOf: () => null, exemptSourceFor: () => undefined };
   #syncTimer: Timer | null = null;
   #machineChecks: WatchedCheck | null = null;
   #state: "starting" | "idle" | "queued" | "stopped" = "starting";
@@ -126,14 +132,21 @@ class ServiceProxy {
     this.#splitRoutes = kernel?.mode === "nft" ? routeSplitter(kernel.ranges) : null;
     const own = nodeAddress === undefined ? null : { name: nodeName, address: nodeAddress };
     const permits: ConnectionFilter = (connection) => this.#permits?.(connection) ?? true;
+    const exemptSourceFor = (ip: string) => this.#faults.exemptSourceFor(ip);
     // Set the source explicitly: the kernel would pick the other cluster's node IP, which bypasses its policies.
-    const sourceFor = (ip: string) => cidrMatcher(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : undefined;
+    const sourceFor = (ip: string) =>
+      cidrMatcher(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : exemptSourceFor(ip);
     const addressOf = ({ ip, port }: Endpoint) => dialAddress(this.#forwards, ip, port);
-    const isCut = (client: string, endpoint: string) => this.#faults.isCut(client, endpoint);
-    const permitsDatagrams: ConnectionFilter = (flow) => !isCut(flow.from, flow.to) && permits(flow);
+    const conditionOf = (client: string, server: string) => this.#faults.conditionOf(client, server);
+    function lossOf(client: string, endpoint: string): number {
+      const condition = conditionOf(client, endpoint);
+      return condition?.cut ? 1 : condition?.lossRate ?? 0;
+    }
+    const permitsDatagrams: ConnectionFilter = (flow) => lossOf(flow.from, flow.to) < 1 && permits(flow);
+    const { streams, datagrams } = network;
     this.#dataplanes = [
-      new UserspaceDataplane(own, { ...deps, node, permits, isCut, sourceFor, addressOf, streams: network.streams }),
-      new DatagramDataplane(own, { ...deps, node, permits: permitsDatagrams, datagrams: network.datagrams }),
+      new UserspaceDataplane(own, { ...deps, node, permits, conditionOf, sourceFor, addressOf, streams }),
+      new DatagramDataplane(own, { ...deps, node, permits: permitsDatagrams, lossOf, exemptSourceFor, datagrams }),
     ];
     this.#healthPorts = own === null ? null : new HealthCheckServer(own.address, deps);
     this.#ownPods = podClient === undefined || own === null
@@ -172,8 +185,7 @@ class ServiceProxy {
     const hasChanged = faults.yieldsToOthers !== this.#faults.yieldsToOthers;
     this.#faults = faults;
     if (this.#state === "stopped") return;
-    this.#dataplanes[0].closeCutConnections();
-    this.#dataplanes[1].judgeAgain();
+    for (const dataplane of this.#dataplanes) dataplane.applyFaults();
     if (!hasChanged) return;
     await this.#writer?.setYielding(faults.yieldsToOthers);
     if (this.#state !== "starting") await this.#listen();

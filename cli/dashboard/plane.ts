@@ -6,7 +6,7 @@ import { isStoreScenario, type Scenario, scenarios } from "../../experiments/con
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls, readElectionLease } from "../../cluster/host/access/mod.ts";
 import { type ComponentStatus, isPaused } from "../../cluster/host/supervisor/mod.ts";
-import { describeFaults, type FaultTable, namesIn } from "../../cluster/host/faults/mod.ts";
+import { describeFaults, type FaultTable, lostNodesOf, namesIn } from "../../cluster/host/faults/mod.ts";
 import {
   type ClusterSpec,
   definitionOf,
@@ -27,7 +27,6 @@ import { chaosHeal } from "../chaos.ts";
 import { printNote } from "../output.ts";
 import type { Demo } from "../../experiments/demo/demo.ts";
 import { Story } from "../../experiments/demo/story.ts";
-import { lostNodesOf } from "../../experiments/driver/node_faults.ts";
 import { liveSubject } from "../../experiments/subjects/live.ts";
 import type { RunningTrial } from "./trial.ts";
 

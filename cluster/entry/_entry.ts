@@ -7,7 +7,7 @@ import {
   startIdleGc,
   startRepeatCountFlusher,
 } from "../../platform/deno/mod.ts";
-import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
+import type { Component, Metrics, Platform, Streams, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../system/files.ts";
 import { onSignals, registerProcess } from "../system/processes.ts";
 import { decodeTable } from "../host/faults/publisher.ts";
@@ -34,6 +34,8 @@ const hostBusyShare = 0.15;
 export interface EntryContext extends InstanceContext {
   /** The faults that apply to `platform.disk`. */
   readonly diskFaults: DiskFaults;
+  /** The streams that the faults of this component's links do not reach. */
+  readonly directStreams: Streams;
 }
 
 /** Runs the component named in argv: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. */
@@ -47,11 +49,14 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
   const instance = processesOf(spec).find((each) => each.name === name);
   if (instance === undefined) throw new Error(`No component "${name}" in ${clusterPaths.spec}`);
   const definition = components[instance.kind];
+  const lookups = new WeakMap<ClusterSpec, ReturnType<typeof createListenerLookup>>();
   const faultPlatform = createFaultInjectablePlatform({
     component: name,
-    nameOf: createListenerLookup(spec),
+    // The faults of links also apply to the nodes that are added while this process runs.
+    nameOf: (address): string | null => lookups.getOrInsertComputed(currentSpec(), createListenerLookup)(address),
     isDiskDirect: definition.isDiskDirect === true,
   });
+  const currentSpec = createSpecReader(spec, faultPlatform.platform);
   const platform = await withPauseFile(name, faultPlatform.platform);
   registerProcessMetrics(platform.metrics, spec);
   startRepeatCountFlusher(platform);
@@ -67,12 +72,13 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
 
   const component = await start({
     spec,
-    currentSpec: createSpecReader(spec, platform),
+    currentSpec,
     instance,
     timers: timersOf(spec.timers, spec.timerOverrides),
     platform,
     faults,
     diskFaults: faultPlatform.disk,
+    directStreams: faultPlatform.directStreams,
     dataDirectory: Deno.cwd(),
     identity: readIdentity,
     reportRole(role, detail = "") {

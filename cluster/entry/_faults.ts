@@ -1,5 +1,7 @@
+import type { Pod } from "../../api/gen/types.ts";
 import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { utf8 } from "../../base/bytes.ts";
+import { raceTimeout } from "../../platform/async/mod.ts";
 import type { ClockFaults, DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
 import type { FrameConnection, Platform, Timer } from "../../platform/mod.ts";
 import { parseObjectOrEmpty } from "../system/json.ts";
@@ -7,11 +9,14 @@ import { type ControlRequest, encodeControlMessage, sendControlRequest } from ".
 import { clusterPaths } from "../directory/home.ts";
 import { heartbeatMs } from "../host/supervisor/watchdog.ts";
 import { FaultFeed } from "../host/faults/feed.ts";
-import { clockConditionOf } from "../host/faults/queries.ts";
+import { clockConditionOf, selectsPods } from "../host/faults/queries.ts";
 import { asFaultTable } from "../host/faults/table.ts";
+import { selectableFieldsOf } from "../host/faults/targets.ts";
 
 /** The delay before a component reconnects to the supervisor. */
 const redialMs = 1_000;
+/** A container waits this long for the faults of its pod, so that a supervisor which hangs cannot stop all starts. */
+const admitTimeoutMs = 10_000;
 
 export interface FaultTargets {
   readonly links: LinkFaults;
@@ -84,4 +89,20 @@ export function listenForFaults(
     if (pinged !== null) pinged.send(encodeControlMessage(report));
     else void sendControlRequest(deps.network, `unix:${clusterPaths.control}`, report);
   };
+}
+
+/** Resolves once the faults that select a pod reach it, so that not even its first packet escapes a partition. */
+export async function admitPod(
+  pod: Readonly<Pod>,
+  feed: FaultFeed,
+  { network, timers }: Pick<Platform, "network" | "timers">,
+): Promise<void> {
+  if (!selectsPods(feed.table)) return;
+  const request = { op: "admit", pod: selectableFieldsOf(pod) } as const;
+  await raceTimeout(
+    timers,
+    admitTimeoutMs,
+    sendControlRequest(network, `unix:${clusterPaths.control}`, request),
+    () => null,
+  );
 }

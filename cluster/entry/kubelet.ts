@@ -20,6 +20,7 @@ import { packetFaultsOf } from "../host/faults/queries.ts";
 import { simulatedFaultsOf } from "../wiring/faults.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
+import { admitPod } from "./_faults.ts";
 import { type EntryContext, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork, setUpWorkerNetwork } from "./_network.ts";
 import { mirrorPodSource } from "./_system_pods.ts";
@@ -76,6 +77,7 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
     connectCsi: csiConnector(entry),
     components: mirrorPodSource(entry),
     probes: podAccess,
+    beforeContainerStart: (pod) => admitPod(pod, entry.faults, platform),
     ...hasOtherMachines(spec) && await machineDeps(entry, { client, tls, images: containers?.images }),
   });
   return {

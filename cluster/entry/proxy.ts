@@ -3,7 +3,7 @@ import { openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { cidrMatcher, type KernelOptions, type Proxy, startProxy } from "../../proxy/mod.ts";
 import { clusterPaths } from "../directory/home.ts";
-import { hasCniNetwork } from "../model/runtimes.ts";
+import { hasCniNetwork, hasOwnPodNetwork } from "../model/runtimes.ts";
 import { podRangesOf, readMachineNetwork } from "../host/network/pod_network.ts";
 import { controlPlanePorts } from "../model/system_pods.ts";
 import { controlPlaneCidr, loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
@@ -33,6 +33,8 @@ export async function proxy(entry: EntryContext, networkSetUp = setUpWorkerNetwo
   };
   const more = {
     podClient: deps.client,
+    // A pod's connection to the API has the faults of that pod, and not those of the proxy that happens to relay it.
+    ...hasOwnPodNetwork(spec) && { network: { ...platform.network, streams: entry.directStreams } },
     watchMachine: (changed: () => void) => watchMachine(entry, changed),
     ...await kernelOf(entry),
   };

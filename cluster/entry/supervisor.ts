@@ -10,7 +10,7 @@ import { superviseEgressRelay } from "../host/rootless/relay.ts";
 import { engineFlags, largeHeapV8Flags } from "../model/engine_flags.ts";
 import { consumeHandoverFile } from "../host/supervisor/handover.ts";
 import { clusterPaths } from "../directory/home.ts";
-import { instancesOfKind, processesOf } from "../model/topology.ts";
+import { instancesOf, instancesOfKind, processesOf } from "../model/topology.ts";
 import { ClusterLinks } from "../host/network/cluster_links.ts";
 import { clusterNetworkOf } from "../host/network/pod_network.ts";
 import { identifyProcess, onSignals, recordProcess, registerProcess } from "../system/processes.ts";
@@ -19,6 +19,7 @@ import { denoRunCommand, ownProgram } from "../directory/program.ts";
 import type { renewCertificates } from "../host/pki/renewal.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { changeSpec, readOwnSpec } from "../directory/spec_file.ts";
+import type { NodeControl } from "../host/supervisor/fault_enforcer.ts";
 import { startSupervisor } from "../host/supervisor/supervisor.ts";
 import { components, entryModuleName } from "../model/components.ts";
 import { estimateClientStartupMs } from "../model/supervision.ts";
@@ -41,6 +42,7 @@ void superviseEgressRelay(spec, Deno.cwd(), platform);
 const links = new ClusterLinks(readOwnSpec, platform);
 links.reconcileAfter(0);
 
+let nodeControl: Promise<NodeControl> | undefined;
 const entries = new EntryFileResolver(ownProgram);
 const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
@@ -55,7 +57,24 @@ const supervisor = startSupervisor({
     // A removed machine's pods are rescheduled elsewhere, so all its containers are deleted.
     await (current.isRemoved ? stopLeftoverContainers(current.name) : removeFormerWorkers(current, platform));
   },
-  nodes: async () => (await import("../operations/control/node_faults.ts")).createNodeControl(readOwnSpec, platform),
+  nodes: loadNodeControl,
+  faultTargets: {
+    topology() {
+      const current = readOwnSpec();
+      return { spec: current, instances: [...instancesOf(current), ...current.allInOne ? processesOf(current) : []] };
+    },
+    async watchObjects(onChange) {
+      const { TargetObjectCache } = await import("../operations/control/fault_targets.ts");
+      const { adminClient } = await import("../host/access/api_access.ts");
+      const nodes = await loadNodeControl();
+      return new TargetObjectCache(onChange, {
+        ...platform,
+        client: adminClient(readOwnSpec(), platform),
+        hasProcesses: async (pod) =>
+          (await nodes.containerProcesses(pod.spec?.nodeName ?? "", pod.metadata?.uid ?? "")).length > 0,
+      });
+    },
+  },
   relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
     // Imported lazily, because membership changes are rare.
@@ -102,6 +121,11 @@ const certificates = startCertificateRenewal(
   platform,
   await renewalOf(spec),
 );
+
+function loadNodeControl(): Promise<NodeControl> {
+  return nodeControl ??= import("../operations/control/node_faults.ts")
+    .then(({ createNodeControl }) => createNodeControl(readOwnSpec, platform));
+}
 
 /**
  * Waits for the cluster-wide restart lock, because machines that joined together renew together. The old certificates

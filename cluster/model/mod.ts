@@ -1,6 +1,7 @@
 /** The pure model of a cluster: its spec, and everything that is derived from it. */
 export { type AddOn, addOns } from "./add_ons.ts";
 export {
+  apiServerHost,
   apiServerPort,
   balancerUrl,
   cgroupNameOf,
@@ -16,6 +17,7 @@ export {
   kubernetesServiceAddress,
   loadBalancerCidr,
   maxStoreNumber,
+  nodeOfPod,
   podFacingHost,
   podPrefix,
   probeSourceAddress,

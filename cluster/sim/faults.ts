@@ -37,7 +37,7 @@ export class SimFaultEnforcer implements FaultEnforcer {
     for (const { cut, delayMs, jitterMs, lossRate, ...ends } of table.links) {
       const [from, to] = [hostOf(ends.from)?.name, hostOf(ends.to)?.name];
       if (from === undefined || to === undefined) continue;
-      if (cut || lossRate >= 1) network.partitionOneWay([from], [to]);
+      if (cut) network.partitionOneWay([from], [to]);
       else network.setLink(from, to, { lossRate, ...delayMs + jitterMs > 0 && { delayMs, jitterMs } });
     }
     for (const [name, { host }] of processes) {

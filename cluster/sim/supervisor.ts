@@ -48,6 +48,7 @@ export class SimSupervisor {
       issueCertificates: async () => {}, // `identity` issues them on demand.
       processesOf: simulatedInstances,
       status: async () => ({ components: this.pool.statuses(), versions: ownVersions }),
+      faults: async () => this.#faults,
       reload: () => changeMutex.run(() => this.pool.reconcile(simulatedInstances(this.spec))),
       replace: (name) => changeMutex.run(() => this.pool.replace(name)),
       inDirectory: (work) => work(),

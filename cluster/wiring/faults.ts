@@ -1,14 +1,16 @@
 /** Tells kubelets and proxies what the table of faults means for them. */
 import type { SimulatedFaults } from "../../kubelet/mod.ts";
 import type { ProxyFaults } from "../../proxy/mod.ts";
+import { connectionConditionOf, type FaultFeed, type FaultTable, namesIn, servingProxies } from "../host/faults/mod.ts";
 import {
-  connectionConditionOf,
-  type FaultFeed,
-  type FaultTable,
-  impairedComponents,
-  namesIn,
-} from "../host/faults/mod.ts";
-import { type ClusterSpec, type Instance, instancesOf } from "../model/mod.ts";
+  type ClusterSpec,
+  hasOwnPodNetwork,
+  type Instance,
+  instancesOf,
+  nodeOfPod,
+  probeSourceAddress,
+  workersOf,
+} from "../model/mod.ts";
 
 export function simulatedFaultsOf(feed: FaultFeed): SimulatedFaults {
   return {
@@ -24,14 +26,16 @@ export function simulatedFaultsOf(feed: FaultFeed): SimulatedFaults {
   };
 }
 
-export function proxyFaultsOf(table: FaultTable, { name }: Instance, spec: ClusterSpec): ProxyFaults {
-  const instances = instancesOf(spec);
-  const proxies = instances.filter(({ kind }) => kind === "proxy").map((each) => each.name);
-  const impaired = impairedComponents(table, instances);
+export function proxyFaultsOf(table: FaultTable, { name, worker }: Instance, spec: ClusterSpec): ProxyFaults {
+  const serving = servingProxies(table, instancesOf(spec));
   const conditionOf = connectionConditionOf(table);
-  return {
-    // If every proxy has a fault, they serve what they last knew, as in Kubernetes.
-    yieldsToOthers: impaired.has(name) && proxies.some((each) => !impaired.has(each)),
-    isCut: (client, endpoint) => conditionOf(client, endpoint)?.cut === true,
-  };
+  function exemptSourceFor(endpoint: string): string | undefined {
+    // The kernel counts a proxy's connections as the host's, and its datagrams as those of its node.
+    const isBehindFault = conditionOf(null, endpoint) !== null ||
+      conditionOf(worker?.address ?? null, endpoint) !== null;
+    if (!isBehindFault || !hasOwnPodNetwork(spec)) return undefined;
+    const isOwnPod = workersOf(spec).some(({ node }) => node === nodeOfPod(spec, endpoint));
+    return isOwnPod ? probeSourceAddress(spec) : undefined;
+  }
+  return { yieldsToOthers: serving.length > 0 && !serving.includes(name), conditionOf, exemptSourceFor };
 }

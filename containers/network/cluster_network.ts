@@ -11,7 +11,7 @@ import {
   routeMessage,
 } from "./links.ts";
 import { linkIndexFromName, linkNamePrefix, networkName, tunnelLink, tunnelPort } from "./own_links.ts";
-import { type PacketLoss, packetLossMessage } from "./packet_loss.ts";
+import { type PacketLoss, type PacketLossExemptions, packetLossMessage } from "./packet_loss.ts";
 import {
   accept,
   address,
@@ -76,8 +76,8 @@ export interface ClusterNetwork {
    */
   addUnreachableRoutes(): Promise<void>;
   setUp(): Promise<NetworkCapabilities>;
-  /** Replaces the simulated losses of packets. @param kubeletAddress a source address that is exempt from them */
-  dropPackets(losses: readonly PacketLoss[], kubeletAddress: string): Promise<void>;
+  /** Replaces the simulated losses of packets. */
+  dropPackets(losses: readonly PacketLoss[], exemptions: Omit<PacketLossExemptions, "relay">): Promise<void>;
   /** Removes everything except the unreachable routes, including the leftover links of pods. */
   tearDown(): Promise<void>;
   removeUnreachableRoutes(): Promise<void>;
@@ -120,8 +120,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       const made = await makeTable(forwarding);
       return { ...made, lacking: [...lacking, ...made.lacking] };
     },
-    dropPackets(losses, kubeletAddress) {
-      const message = packetLossMessage(tables.faults, losses, { kubeletAddress, relay: config.relay });
+    dropPackets(losses, exemptions) {
+      const message = packetLossMessage(tables.faults, losses, { ...exemptions, relay: config.relay });
       return launcher.changeNetwork([nftablesCall(`write table ${tables.faults}`, message)]);
     },
     async tearDown() {

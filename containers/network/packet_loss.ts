@@ -11,6 +11,7 @@ import {
   encodeTransaction,
   jump,
   leaveChain,
+  matchDirection,
   matchDnatted,
   matchProtocol,
 } from "./rules.ts";
@@ -25,8 +26,10 @@ export interface PacketLoss {
 }
 
 export interface PacketLossExemptions {
-  /** The address from which kubelets reach their own pods, which no network lies between. */
+  /** The address from which kubelets and proxies reach pods when no network lies between them. */
   readonly kubeletAddress: string;
+  /** The addresses at which proxies listen. Every node has them, so they are not among "all other addresses". */
+  readonly relayedRanges: readonly string[];
   /** The egress relay, which listens at one node's address but serves the pods of all. */
   readonly relay?: { readonly address: string; readonly port: number } | undefined;
 }
@@ -41,7 +44,7 @@ const hooks = ["input", "forward", "output"] as const;
 export function packetLossMessage(
   table: string,
   losses: readonly PacketLoss[],
-  { kubeletAddress, relay }: PacketLossExemptions,
+  { kubeletAddress, relayedRanges, relay }: PacketLossExemptions,
 ): Uint8Array<ArrayBuffer> {
   if (losses.length === 0) return encodeTransaction(dropTable(table));
   const chains = new Map<string, Chain>();
@@ -56,27 +59,28 @@ export function packetLossMessage(
   losses.forEach(({ from, to, share }, index) => {
     const [name, lose] = [`loss-${index}`, lossOf(share)];
     const [side, ranges] = from === null ? ["to", to ?? []] as const : ["from", from] as const;
-    const otherSide = side === "from" ? "to" : "from";
-    chains.set(name, {
-      rules: from !== null && to !== null
-        ? to.map((cidr) => [...matches("to", cidr), ...lose])
-        : [...ranges.map((cidr) => [...matches(otherSide, cidr), ...leaveChain()]), lose],
-    });
+    if (from !== null && to !== null) {
+      const rules = to.flatMap((cidr) => [[...matches("to", cidr), ...lose], [...viaNodePort(cidr), ...lose]]);
+      chains.set(name, { rules });
+    } else {
+      for (const entry of isolationChains(name, side, { ranges, relayedRanges }, lose)) chains.set(...entry);
+    }
     for (const cidr of ranges) {
       const enter = [...matches(side, cidr), ...jump(name)];
       base.input.push(enter);
       base.forward.push(enter);
-      // The host is outside every node, although it sends to a node's pods from that node's address.
-      base.output.push(from === null ? [...matches("to", cidr), ...lose] : enter);
+      // The host is outside every node, although it connects to a node's pods from that node's address.
+      if (from !== null) base.output.push(enter);
+      else {
+        base.output.push([...matchDirection("original"), ...matches("to", cidr), ...lose]);
+        base.output.push([...matchDirection("reply"), ...enter]);
+      }
       if (to === null) {
         beforeExemptions.push(...relayEnd("to").map((end) => [...matches("from", cidr), ...end, ...lose]));
       }
       if (from !== null) continue;
-      // A node port leads to the pods of other nodes too, but only through its own node.
-      const dialled = matchRange(originalDestination, "in", parseIpv4Range(cidr) ?? { first: 0, last: 0 });
-      const viaNode = [...matchDnatted(), ...dialled, ...jump(name)];
-      base.forward.push(viaNode);
-      base.output.push([...matchDnatted(), ...dialled, ...address("to", "outside", parseRange(cidr)), ...lose]);
+      base.forward.push([...viaNodePort(cidr), ...jump(name)]);
+      base.output.push([...matchDirection("original"), ...viaNodePort(cidr), ...lose]);
     }
   });
   const exemptions = (["from", "to"] as const)
@@ -94,8 +98,40 @@ export function packetLossMessage(
   ]);
 }
 
+/**
+ * Returns the chains for a packet that has one end in `ranges`. They lose it unless its other end is there too, or is a
+ * proxy that was dialled. A translated connection must also have been dialled at such an address.
+ */
+function isolationChains(
+  name: string,
+  side: "from" | "to",
+  { ranges, relayedRanges }: { readonly ranges: readonly string[]; readonly relayedRanges: readonly string[] },
+  lose: Rule,
+): [string, Chain][] {
+  const otherSide = side === "from" ? "to" : "from";
+  // The host sends from a Service's address when it dials that Service, and is no proxy then.
+  const withProxy = matchDirection(otherSide === "to" ? "original" : "reply");
+  const dialledRules = [...ranges, ...relayedRanges].map((cidr) => [...matchDialled(cidr), ...leaveChain()]);
+  const rules = [
+    [...matchDnatted(), ...jump(`${name}-dialled`)],
+    ...ranges.map((cidr) => [...matches(otherSide, cidr), ...leaveChain()]),
+    ...relayedRanges.map((cidr) => [...withProxy, ...matches(otherSide, cidr), ...leaveChain()]),
+    lose,
+  ];
+  return [[`${name}-dialled`, { rules: [...dialledRules, lose] }], [name, { rules }]];
+}
+
+function matchDialled(cidr: string): Attribute[] {
+  return matchRange(originalDestination, "in", parseIpv4Range(cidr) ?? { first: 0, last: 0 });
+}
+
 function matches(side: "from" | "to", cidr: string): Attribute[] {
   return address(side, "in", parseRange(cidr));
+}
+
+/** A node port leads to the pods of other nodes too, but only through its own node, which lies in this range. */
+function viaNodePort(cidr: string): Attribute[] {
+  return [...matchDnatted(), ...matchDialled(cidr), ...address("to", "outside", parseRange(cidr))];
 }
 
 const lots = 0x10000;

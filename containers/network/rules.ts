@@ -149,6 +149,15 @@ export function matchDnatted(): Attribute[] {
   return connectionHas(status, receiverTranslated);
 }
 
+/** Matches the packets that go the way in which their connection was opened, or those that answer (`ct direction`). */
+export function matchDirection(direction: "original" | "reply"): Attribute[] {
+  const directionKey = 1;
+  return [
+    expression("ct", [[1, valueRegister], [2, directionKey]]),
+    compareExpression(equal, Uint8Array.of(direction === "original" ? 0 : 1)),
+  ];
+}
+
 function connectionHas(key: number, anyOfBits: number): Attribute[] {
   return [
     expression("ct", [[1, valueRegister], [2, key]]),

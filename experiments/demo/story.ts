@@ -1,12 +1,11 @@
 /** Follows a running cluster for the map: its timeline, its faults and any traffic, as a running account. */
 import type { StoryView, TrafficView } from "../../addons/dashboard/mod.ts";
 import type { Pod } from "../../api/gen/types.ts";
-import { namesIn } from "../../cluster/host/faults/mod.ts";
+import { lostNodesOf, namesIn } from "../../cluster/host/faults/mod.ts";
 import { isReady, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { startApplicationTraffic } from "../driver/application_traffic.ts";
 import { ClusterView } from "../driver/cluster_view.ts";
-import { lostNodesOf } from "../driver/node_faults.ts";
 import { startRegisterTraffic } from "../driver/register_traffic.ts";
 import { ServiceModel } from "../driver/service_model.ts";
 import { Timeline } from "../driver/timeline.ts";

@@ -15,11 +15,12 @@ import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../api/
 import * as resources from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../client/mod.ts";
-import { type FaultTable, noFaults, outagesOf } from "../../cluster/host/faults/mod.ts";
+import { type FaultTable, noFaults, outagesOf, selectsPods } from "../../cluster/host/faults/mod.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
 import { serviceOf } from "../../proxy/mod.ts";
 import type { ObjectName } from "../file/types.ts";
 import type { PodRow } from "../recording/rows.ts";
+import type { Timer } from "../../platform/mod.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 /** Returns a name such as `pod/web` or `pod/shop/web`, as steps and reports write it. */
@@ -37,6 +38,9 @@ export function isDnsPod({ metadata }: Readonly<Pod>): boolean {
   return metadata?.namespace === dnsService.namespace && metadata.labels?.["k8s-app"] === dnsService.name;
 }
 
+/** This is less than the time that a new pod needs to get requests. */
+const faultPollMs = 100;
+
 /** A run's view of its cluster: a cache of its objects, and the table of faults. */
 export class ClusterView implements Disposable {
   readonly nodes: Informer<Node>;
@@ -45,7 +49,9 @@ export class ClusterView implements Disposable {
   readonly slices: Informer<EndpointSlice>;
   readonly ingresses: Informer<Ingress>;
   readonly leases: Informer<LeaseObject>;
-  faults: FaultTable = noFaults;
+  #faults = noFaults;
+  #faultPoll: Timer | null = null;
+  #isDisposed = false;
   readonly #subject: Subject;
   readonly #informers = new Map<string, Pick<Informer<KubeObject>, "get" | "list" | "start" | "stop" | "synced">>();
   /** When each container was first seen running, by its ID, on the wall clock. */
@@ -71,6 +77,21 @@ export class ClusterView implements Disposable {
     });
   }
 
+  get faults(): FaultTable {
+    return this.#faults;
+  }
+
+  /** A fault that selects pods changes with them, so the table is read again for as long as it has one. */
+  set faults(table: FaultTable) {
+    if (table.version !== this.#faults.version) this.#faults = table;
+    if (this.#isDisposed || !selectsPods(table)) return;
+    this.#faultPoll ??= this.#subject.platform.timers.schedule(faultPollMs, async () => {
+      const read = await this.#subject.changeFaults(null).catch(() => null);
+      this.#faultPoll = null;
+      this.faults = read !== null && read.table.version > this.#faults.version ? read.table : this.#faults;
+    });
+  }
+
   #inform<T extends KubeObject>(
     info: resources.ResourceInfo,
     indexers: Record<string, (object: Readonly<T>) => string[]> = {},
@@ -86,6 +107,8 @@ export class ClusterView implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#isDisposed = true;
+    this.#faultPoll?.cancel();
     for (const informer of this.#informers.values()) informer.stop();
   }
 

@@ -3,7 +3,15 @@ import { rolloutHistory } from "../../addons/dashboard/core/rollout.ts";
 import type { Deployment, Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
-import { addition, type Fault, faultKinds, isHealedBy, namesIn, planFaults } from "../../cluster/host/faults/mod.ts";
+import {
+  addition,
+  type Fault,
+  faultKinds,
+  isHealedBy,
+  lostNodesOf,
+  namesIn,
+  planFaults,
+} from "../../cluster/host/faults/mod.ts";
 import { isReady, type ManifestObject, timersOf } from "../../cluster/model/mod.ts";
 import { applyObjects } from "../../cluster/operations/lifecycle/mod.ts";
 import { drain } from "../../cluster/operations/reshape/mod.ts";
@@ -17,7 +25,6 @@ import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import { NodeChanges } from "./node_changes.ts";
-import { lostNodesOf } from "./node_faults.ts";
 import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";

@@ -135,7 +135,11 @@ export async function kubernetesSubject(
   await applyNodeSettings(spec, request.nodes ?? [], client);
 
   const enforce = (table: FaultTable) => Promise.all([plane.enforce(table), feed.publish(table)]).then(() => {});
-  const changeFaults = inProcessFaults({ prepare: async () => new Set(), enforce }, platform);
+  const changeFaults = inProcessFaults(
+    { prepare: async () => new Set(), enforce },
+    { spec, instances, client },
+    platform,
+  );
   // Healing cancels the timers of faults that are not over.
   stack.defer(async () => void await changeFaults({ kind: "heal", owner: null }));
   const { major, minor } = await (await transport("/version", { method: "GET", headers: {} })).json();

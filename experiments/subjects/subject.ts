@@ -6,7 +6,9 @@ import {
   type FaultChange,
   type FaultEnforcer,
   type PublishResult,
+  type TargetSource,
 } from "../../cluster/host/faults/mod.ts";
+import { TargetObjectCache } from "../../cluster/operations/control/mod.ts";
 import type { ByteConnection, Platform } from "../../platform/mod.ts";
 import type { RegisterUsers } from "../consistency/subject.ts";
 import type { System } from "../recording/rows.ts";
@@ -36,8 +38,16 @@ export interface Subject extends AsyncDisposable {
 }
 
 /** Returns the `changeFaults` of a subject whose table of faults lives in this process. */
-export function inProcessFaults(enforcer: FaultEnforcer, platform: Platform): Subject["changeFaults"] {
-  const publisher = createFaultPublisher({ save: async () => {}, enforcer }, {
+export function inProcessFaults(
+  enforcer: FaultEnforcer,
+  { client, ...topology }: Pick<FaultableCluster, "spec" | "instances"> & { readonly client: RestClient },
+  platform: Platform,
+): Subject["changeFaults"] {
+  const targets: TargetSource = {
+    topology: () => topology,
+    watchObjects: async (onChange) => new TargetObjectCache(onChange, { ...platform, client }),
+  };
+  const publisher = createFaultPublisher({ save: async () => {}, enforcer, targets }, {
     ...platform,
     encode: () => new Uint8Array(),
   });

@@ -110,7 +110,11 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     cluster,
     dial: null,
     isSimulated: () => true,
-    changeFaults: inProcessFaults(new SimFaultEnforcer(world, supervisor, fleet.admin), platform),
+    changeFaults: inProcessFaults(
+      new SimFaultEnforcer(world, supervisor, fleet.admin),
+      { ...cluster, client },
+      platform,
+    ),
     registers: (kind) =>
       kind === "api"
         ? apiUsers(apiServerUrls(spec), tls, platform)

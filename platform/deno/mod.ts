@@ -52,6 +52,8 @@ function writeStderr(line: string): void {
 
 /** The real platform, with handles to inject network, disk and clock faults at run time. */
 export interface FaultInjectablePlatform {
+  /** The streams without the faults of this process's links, for connections that it makes on behalf of others. */
+  readonly directStreams: Platform["network"]["streams"];
   readonly platform: Platform;
   readonly links: LinkFaults;
   readonly disk: DiskFaults;
@@ -77,7 +79,7 @@ export function createFaultInjectablePlatform(
     },
   };
   const platform = { ...real, clock: clock.clock, timers: clock.timers, disk: faultyDisk(real.disk, disk), network };
-  return { platform, links, disk, clock };
+  return { platform, links, disk, clock, directStreams: streams };
 }
 
 /** Creates the real platform. Its parts are independent, and open no resources until they are used. */

@@ -5,7 +5,15 @@
 export { type ClockCondition, ClockFaults } from "./clock.ts";
 export { type DiskCondition, DiskFaults, faultyDisk } from "./disk.ts";
 export { faultyHttpClient } from "./http.ts";
-export { combineConditions, type LinkCondition, LinkFaults, type LinkFaultsConfig, type LinkRule } from "./links.ts";
+export {
+  combineConditions,
+  type Link,
+  type LinkCondition,
+  LinkDirection,
+  LinkFaults,
+  type LinkFaultsConfig,
+  type LinkRule,
+} from "./links.ts";
 export { lossyDisk } from "./lossy_disk.ts";
 export { rulesMax } from "./limits.ts";
-export { faultyFrames, faultyStreams } from "./network.ts";
+export { awaitRoundTrip, faultyByteConnection, faultyFrames, faultyStreams } from "./network.ts";

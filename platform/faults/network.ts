@@ -1,4 +1,4 @@
-import { type FrameConnection, type FrameTransport, NetworkError, type Streams } from "../mod.ts";
+import { type ByteConnection, type FrameConnection, type FrameTransport, NetworkError, type Streams } from "../mod.ts";
 import { DelayQueue } from "./lane.ts";
 import { lingerMs } from "./limits.ts";
 import type { Link, LinkFaults } from "./links.ts";
@@ -23,25 +23,29 @@ export function faultyStreams(streams: Streams, faults: LinkFaults): Streams {
       const link = faults.to(address);
       if (link === null) return await streams.dial(address, options);
       await awaitRoundTrip(link, options?.signal);
-      const inner = await streams.dial(address, options);
-      return {
-        remote: inner.remote,
-        async read(into) {
-          const count = await inner.read(into);
-          if (link.in.condition !== null) await link.in.pass();
-          return count;
-        },
-        async write(bytes) {
-          if (link.out.condition !== null) await link.out.pass();
-          await inner.write(bytes);
-        },
-        async closeWrite() {
-          if (link.out.condition !== null) await link.out.pass();
-          await inner.closeWrite();
-        },
-        close: () => inner.close(),
-      };
+      return faultyByteConnection(await streams.dial(address, options), link);
     },
+  };
+}
+
+/** Wraps a dialed connection, whose bytes and end wait while the link is cut. */
+export function faultyByteConnection(inner: ByteConnection, link: Link): ByteConnection {
+  return {
+    remote: inner.remote,
+    async read(into) {
+      const count = await inner.read(into);
+      if (link.in.condition !== null) await link.in.pass();
+      return count;
+    },
+    async write(bytes) {
+      if (link.out.condition !== null) await link.out.pass();
+      await inner.write(bytes);
+    },
+    async closeWrite() {
+      if (link.out.condition !== null) await link.out.pass();
+      await inner.closeWrite();
+    },
+    close: () => inner.close(),
   };
 }
 

@@ -28,6 +28,10 @@ export interface DatagramDataplaneDeps extends Pick<Platform, "clock" | "timers"
   readonly datagrams: Datagrams;
   readonly node: NodeNetwork;
   readonly permits: ConnectionFilter;
+  /** Returns the share of the datagrams between a client and an endpoint that injected faults drop. */
+  readonly lossOf?: (client: string, endpoint: string) => number;
+  /** Returns the address from which to send to an endpoint while a fault would drop this node's own packets. */
+  readonly exemptSourceFor?: (endpoint: string) => string | undefined;
 }
 
 interface BoundSocket {
@@ -97,6 +101,17 @@ export class DatagramDataplane {
     for (const { key, datagram, client, cameAt } of this.#denied.splice(0)) {
       if (cameAt > since) this.#received(key, datagram, client, cameAt);
     }
+  }
+
+  /** Ends the flows that a change of the injected faults concerns. The client's next datagram opens a new one. */
+  applyFaults(): void {
+    const { lossOf, exemptSourceFor } = this.#deps;
+    this.#drop(
+      this.#flows.retain(({ client, endpoint }) =>
+        lossOf?.(client.host, endpoint.ip) !== 1 && exemptSourceFor?.(endpoint.ip) === undefined
+      ),
+    );
+    this.judgeAgain();
   }
 
   async stop(): Promise<void> {
@@ -180,6 +195,8 @@ export class DatagramDataplane {
       return;
     }
     if (flow === null) return this.#datagramsTotal.add(1, { outcome: "no_endpoint" });
+    const loss = this.#deps.lossOf?.(client.host, flow.endpoint.ip) ?? 0;
+    if (loss > 0 && this.#deps.random.next() < loss) return;
     this.#datagramsTotal.add(1, { outcome: "forwarded" });
     if (flow.questions !== null && flow.questions.push(datagram) > limits.maxRetainedDnsQueries) flow.questions = null;
     if (flow.socket !== null) flow.socket.send(datagram, addressOf(flow.endpoint));
@@ -227,7 +244,8 @@ export class DatagramDataplane {
     const wanted = endpointKey(flow.endpoint);
     // A Service IP is local on every machine, so replies from remote pods would never return. Use the node's IP.
     const { ip, port } = bound.binding;
-    const host = node.listenPort(ip, port) === null ? ip : this.#own?.address ?? ip;
+    const host = this.#deps.exemptSourceFor?.(flow.endpoint.ip) ??
+      (node.listenPort(ip, port) === null ? ip : this.#own?.address ?? ip);
     let socket: DatagramSocket;
     try {
       socket = await datagrams.bind({ host, port: 0 }, (datagram, { host, port }) => {

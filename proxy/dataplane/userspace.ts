@@ -1,5 +1,12 @@
 import { parseAddress, tcpAddress } from "../../platform/address.ts";
 import { abortAfter, Mutex } from "../../platform/async/mod.ts";
+import {
+  awaitRoundTrip,
+  faultyByteConnection,
+  type Link,
+  type LinkCondition,
+  LinkDirection,
+} from "../../platform/faults/mod.ts";
 import type { ByteConnection, Counter, Platform, StreamListener, Streams, Timer } from "../../platform/mod.ts";
 import { NetworkError, splice } from "../../platform/mod.ts";
 import { type AffinityMap, chooseEndpoint, createAffinityMap, endpointKey } from "../core/choose.ts";
@@ -20,8 +27,8 @@ export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly streams: Streams;
   readonly node: NodeNetwork;
   readonly permits: ConnectionFilter;
-  /** Whether an injected fault drops the packets between a client and an endpoint, which the proxy must not relay. */
-  readonly isCut?: (client: string, endpoint: string) => boolean;
+  /** Returns the injected faults between two addresses, which the proxy applies to what it relays. */
+  readonly conditionOf?: (client: string, server: string) => LinkCondition | null;
   /** The address from which to connect to an endpoint. Undefined: the kernel chooses. */
   readonly sourceFor?: (endpoint: string) => string | undefined;
   /** The address to dial for an endpoint. Default: its own. */
@@ -31,6 +38,15 @@ export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "rand
 interface BoundListener {
   binding: ListenAddress;
   readonly listener: StreamListener;
+}
+
+/** The way of one relayed connection, on which faults are injected. */
+interface RelayPath {
+  readonly client: string;
+  /** The node whose port the client dialled, if it did not dial the Service's own address. */
+  readonly node: string | null;
+  readonly endpoint: string;
+  readonly link: Link;
 }
 
 /**
@@ -46,8 +62,7 @@ export class UserspaceDataplane {
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
   readonly #bound = new Map<string, BoundListener>();
   readonly #open = new Set<ByteConnection>();
-  /** The addresses of the client and the endpoint, for each connection to an endpoint. */
-  readonly #relayed = new Map<ByteConnection, readonly [client: string, endpoint: string]>();
+  readonly #paths = new Set<RelayPath>();
   readonly #connections: Counter;
   /** Addresses that failed to bind, so that each failure is logged only once. */
   readonly #failedAddresses = new Set<string>();
@@ -72,8 +87,19 @@ export class UserspaceDataplane {
     return this.#mutex.run(() => this.#listen());
   }
 
-  closeCutConnections(): void {
-    for (const [backend, ends] of this.#relayed) if (this.#deps.isCut?.(...ends)) backend.close();
+  /** Applies a change of the injected faults to the open connections. */
+  applyFaults(): void {
+    for (const path of this.#paths) this.#applyFaultsTo(path);
+  }
+
+  #applyFaultsTo({ client, node, endpoint, link }: RelayPath): void {
+    const { conditionOf } = this.#deps;
+    const direct = conditionOf?.(client, endpoint) ?? null;
+    const viaNode = node === null ? null : conditionOf?.(node, endpoint) ?? null;
+    const condition = viaNode?.cut ? viaNode : direct ?? viaNode;
+    // The condition is that of a round trip, so its delay and loss are applied in one direction only.
+    link.out.set(condition);
+    link.in.set(condition?.cut ? condition : null);
   }
 
   async stop(): Promise<void> {
@@ -84,6 +110,8 @@ export class UserspaceDataplane {
     for (const { listener } of this.#bound.values()) await listener.close();
     this.#bound.clear();
     for (const connection of this.#open) connection.close();
+    // A relay that waits for the end of a cut has to run on to notice that its connections are closed.
+    for (const { link } of this.#paths) for (const direction of [link.out, link.in]) direction.set(null);
   }
 
   /** Opens the missing listeners, and closes those that the table no longer has. */
@@ -159,20 +187,20 @@ export class UserspaceDataplane {
       const clientIP = hostOf(client.remote);
       const endpoints = await this.#endpointsFor(route, binding, clientIP);
       if (endpoints === "denied") return this.#connections.add(1, { outcome: "denied" });
-      const backend = await this.#dial(route, endpoints, clientIP);
-      if (backend === null) {
+      const dialled = await this.#dial(route, endpoints, clientIP, binding.at === "node" ? binding.ip : null);
+      if (dialled === null) {
         this.#connections.add(1, { outcome: "no_endpoint" });
         return;
       }
-      if (this.#stopped) return backend.close();
+      const { backend, path } = dialled;
       this.#open.add(backend);
-      this.#relayed.set(backend, [clientIP, hostOf(backend.remote)]);
-      this.#connections.add(1, { outcome: "connected" });
       try {
+        if (this.#stopped) return backend.close();
+        this.#connections.add(1, { outcome: "connected" });
         await splice(client, backend, { bufferBytes: limits.spliceBufferBytes, until: "both" });
       } finally {
         this.#open.delete(backend);
-        this.#relayed.delete(backend);
+        this.#paths.delete(path);
       }
     } finally {
       this.#open.delete(client);
@@ -195,7 +223,12 @@ export class UserspaceDataplane {
   }
 
   /** Connects to an endpoint, trying others on failure. Retrying is safe because no data has been sent yet. */
-  async #dial(route: Route, endpoints: readonly Endpoint[], clientIP: string): Promise<ByteConnection | null> {
+  async #dial(
+    route: Route,
+    endpoints: readonly Endpoint[],
+    clientIP: string,
+    node: string | null,
+  ): Promise<{ backend: ByteConnection; path: RelayPath } | null> {
     const { clock, random, timers, streams, sourceFor, addressOf, log } = this.#deps;
     const tried = new Set<string>();
     for (let i = 0; i < limits.maxDialTries && !this.#stopped; i++) {
@@ -207,13 +240,19 @@ export class UserspaceDataplane {
       );
       if (endpoint === null) return null;
       using deadline = abortAfter(timers, limits.dialTimeoutMs, () => new Error("the endpoint does not answer"));
+      const link = { out: new LinkDirection(this.#deps), in: new LinkDirection(this.#deps) };
+      const path = { client: clientIP, node, endpoint: endpoint.ip, link };
+      this.#paths.add(path);
+      this.#applyFaultsTo(path);
       try {
-        // No answer would come, so the attempt lasts until its deadline.
-        if (this.#deps.isCut?.(clientIP, endpoint.ip)) await timers.sleep(2 * limits.dialTimeoutMs, deadline.signal);
+        // Across a cut no answer comes, so the attempt lasts until its deadline.
+        await awaitRoundTrip(link, deadline.signal);
         const from = sourceFor?.(endpoint.ip);
         const options = { signal: deadline.signal, ...from === undefined ? {} : { from } };
-        return await streams.dial(tcpAddress(addressOf?.(endpoint) ?? endpoint.ip, endpoint.port), options);
+        const connection = await streams.dial(tcpAddress(addressOf?.(endpoint) ?? endpoint.ip, endpoint.port), options);
+        return { backend: faultyByteConnection(connection, link), path };
       } catch (error) {
+        this.#paths.delete(path);
         tried.add(endpointKey(endpoint));
         log.debug("failed to connect to an endpoint", {
           service: route.name,

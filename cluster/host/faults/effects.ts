@@ -2,16 +2,18 @@
 import type { LinkCondition } from "../../../platform/faults/mod.ts";
 import { usageError } from "../../system/mod.ts";
 import {
+  apiServerHost,
   controlPlaneCidr,
   hasCniNetwork,
   hasOwnPodNetwork,
   type Instance,
   kubernetesServiceAddress,
+  podFacingHost,
   runtimeOf,
 } from "../../model/mod.ts";
 import { cutLink, describeCondition, describeLinks, linksBetween } from "./links.ts";
 import type { Fault, FaultEffects, Outage, PacketFault } from "./table.ts";
-import { type FaultableCluster, instancesOfTarget, type Target, type TargetNode } from "./targets.ts";
+import { type FaultableCluster, instancesOfTarget, standingWordsOf, type Target, type TargetNode } from "./targets.ts";
 
 /** A fault before it has a verb and an owner. */
 export type FaultDraft = Omit<Fault, "verb" | "owner">;
@@ -66,7 +68,7 @@ export function outagesOfTarget(
 export function powerLossOf(target: Target, cluster: FaultableCluster): Partial<FaultEffects> {
   const outages = outagesOfTarget(target, { state: "off" }, cluster);
   const others = cluster.instances.filter((each) => !target.instances.includes(each));
-  const ranges = target.nodes.map(({ podCidr }) => podCidr);
+  const ranges = [...target.nodes.map(({ podCidr }) => podCidr), ...apiRangesOf(target.instances, cluster)];
   return {
     outages,
     links: linksBetween([target.instances, others], cutLink),
@@ -74,10 +76,17 @@ export function powerLossOf(target: Target, cluster: FaultableCluster): Partial<
   };
 }
 
+interface NetworkFaultOptions {
+  readonly condition: LinkCondition;
+  readonly oneWay: boolean;
+  /** The namespace in which selectors choose pods. */
+  readonly namespace: string;
+}
+
 /** Returns the fault of the network between each two sides, or between a single side and all others. */
 export function networkFaultOf(
   sides: readonly Side[],
-  { condition, oneWay }: { readonly condition: LinkCondition; readonly oneWay: boolean },
+  { condition, oneWay, namespace }: NetworkFaultOptions,
   cluster: FaultableCluster,
 ): FaultDraft {
   const pairs = sides.flatMap((side, i): [Side, Side | null][] =>
@@ -86,22 +95,33 @@ export function networkFaultOf(
   const all = pairs.map(([side, other]) => effectsBetween(side, other, condition, oneWay, cluster));
   const [links, packets] = [all.flatMap((each) => each.links), all.flatMap((each) => each.packets)];
   const outages = all.flatMap((each) => each.outages);
-  const names = sides.map((side) => side.map(({ name }) => name).join(",") || "nobody");
-  if (links.length + packets.length + outages.length === 0) {
-    throw usageError(`${names.join(" and ")}${sides.length === 1 ? " and the others" : ""} do not talk to each other`, {
-      hint:
-        "links: store-store, apiserver-store, apiserver-kubelet; scheduler, controller-manager, kubelet, proxy, balancer-apiserver",
-    });
-  }
   const targets = sides.flat();
-  const ends = [...names, ...sides.length === 1 ? ["all others"] : []].join(oneWay ? " -> " : " <-> ");
+  const endsOf = (names: readonly string[]) =>
+    [...names, ...sides.length === 1 ? ["all others"] : []].join(oneWay ? " -> " : " <-> ");
+  const ends = endsOf(sides.map(describeSide));
   const sparesPods = condition.delayMs + condition.jitterMs > 0 && targets.some(({ nodes }) => nodes.some(isReal));
-  const lines = targets.every(({ kind }) => kind === "component") ? describeLinks(links) : [
+  const lines = targets.every(({ kind }) => kind === "component") && links.length > 0 ? describeLinks(links) : [
     `${ends} ${describeCondition(condition)}${sparesPods ? " (components only: pods' packets are not delayed)" : ""}`,
   ];
   const unaffected = sparesPods ? [`The packets of pods are not delayed (${ends})`] : [];
-  // The direction and the grouping are part of what makes two faults the same one.
-  return { targets: [...targets.map(({ name }) => name), ends], lines, unaffected, links, packets, outages };
+  // The direction and the grouping are part of what makes two faults the same one, and the present members are not.
+  const words = endsOf(sides.map(standingWordsOf));
+  const identity = namespace === "default" || !words.includes("pod/") ? words : `${words} in ${namespace}`;
+  return { targets: [...targets.map(({ name }) => name), identity], lines, unaffected, links, packets, outages };
+}
+
+function describeSide(side: Side): string {
+  return side.map(({ name, kind }) => kind === "absent" ? `${name} (none now)` : name).join(",") || "nobody";
+}
+
+/** @throws CliError if nothing travels between the sides of a network fault */
+export function requireEffect({ links = [], packets = [], outages = [] }: FaultDraft, sides: readonly Side[]): void {
+  if (links.length + packets.length + outages.length > 0) return;
+  const names = [...sides.map(describeSide), ...sides.length === 1 ? ["the others"] : []];
+  throw usageError(`${names.join(" and ")} do not talk to each other`, {
+    hint:
+      "links: store-store, apiserver-store, apiserver-kubelet; scheduler, controller-manager, kubelet, proxy, balancer-apiserver",
+  });
 }
 
 function isReal({ isSimulated }: TargetNode): boolean {
@@ -128,19 +148,21 @@ function effectsBetween(
   const apiServers = cluster.instances.filter(({ kind }) => kind === "apiserver");
   const outages = [[side, others], [other ?? [], own]] as const;
   const hasPods = targets.some(({ nodes, pods }) => nodes.length + pods.length > 0);
-  const rangesOf = (targets: Side, instances: readonly Instance[]) => [
-    ...podRangesOf(targets, condition),
-    // Pods reach the API through addresses that lead to any apiserver.
-    ...hasPods && hasOwnPodNetwork(spec) && isLoss(condition) && apiServers.every((each) => instances.includes(each))
-      ? [`${kubernetesServiceAddress(spec)}/32`, controlPlaneCidr(spec)]
-      : [],
-  ];
-  const [ranges, otherRanges] = [rangesOf(side, own), other && rangesOf(other, others)];
+  // A delay spares the pods of real nodes, so it cannot tell which of them are on an apiserver's side.
+  const apiRanges = (instances: readonly Instance[]) =>
+    isLoss(condition) || !hasPods ? apiRangesOf(instances, cluster) : [];
+  const podRanges = podRangesOf(side, condition);
+  const ranges = [...podRanges, ...apiRanges(own)];
+  const otherRanges = other && [...podRangesOf(other, condition), ...apiRanges(others)];
+  const hasEnds = ranges.length > 0 && otherRanges?.length !== 0 && (hasPods || other === null);
+  const packets = hasEnds ? packetsBetween(ranges, otherRanges, condition, oneWay) : [];
+  // A proxy accepts a pod's connection to the API before it knows of the cut, unless the kernel drops it first.
+  if (other === null && condition.cut && podRanges.length > 0 && apiRanges(others).length > 0) {
+    packets.push({ ...condition, from: podRanges, to: apiRanges(others) });
+  }
   return {
     links,
-    packets: ranges.length === 0 || otherRanges?.length === 0
-      ? []
-      : packetsBetween(ranges, otherRanges, condition, oneWay),
+    packets,
     outages: outages.flatMap(([targets, peers]) => {
       const reached = apiServers.filter((each) => peers.includes(each)).length;
       return reached === 0
@@ -148,6 +170,17 @@ function effectsBetween(
         : hollowOutagesOf(targets, condition.cut && !oneWay && (other === null || reached === apiServers.length));
     }),
   };
+}
+
+/** Returns the addresses at which pods reach the apiservers among these instances. */
+function apiRangesOf(instances: readonly Instance[], { spec, instances: all }: FaultableCluster): string[] {
+  const isApiServer = ({ kind }: Instance) => kind === "apiserver";
+  const apiServers = instances.filter(isApiServer);
+  if (!hasOwnPodNetwork(spec) || apiServers.length === 0) return [];
+  // The address of the Service `kubernetes` leads to any apiserver.
+  return apiServers.length === all.filter(isApiServer).length
+    ? [`${kubernetesServiceAddress(spec)}/32`, controlPlaneCidr(spec)]
+    : apiServers.map(({ number }) => `${podFacingHost(spec, apiServerHost(spec, number))}/32`);
 }
 
 function isLoss({ cut, lossRate }: LinkCondition): boolean {

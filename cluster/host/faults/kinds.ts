@@ -7,9 +7,23 @@ import type { LinkCondition } from "../../../platform/faults/mod.ts";
 import { usageError } from "../../system/mod.ts";
 import type { Flag, Flags, Instance, ParsedValue } from "../../model/mod.ts";
 import { duration, parseFraction, parseObjectName } from "../../options/mod.ts";
-import { type FaultDraft, networkFaultOf, outagesOfTarget, powerLossOf, processesOfTarget } from "./effects.ts";
-import type { Fault } from "./table.ts";
-import { type FaultableCluster, resolveSides, resolveTargets, type Target } from "./targets.ts";
+import {
+  type FaultDraft,
+  networkFaultOf,
+  outagesOfTarget,
+  powerLossOf,
+  processesOfTarget,
+  requireEffect,
+} from "./effects.ts";
+import type { Fault, FaultIntent } from "./table.ts";
+import {
+  type FaultableCluster,
+  placeholderOf,
+  resolveSides,
+  resolveTargets,
+  standingWordsOf,
+  type Target,
+} from "./targets.ts";
 
 type Values<F> = {
   readonly [Name in keyof F]: F[Name] extends { value: string }
@@ -33,7 +47,8 @@ export interface FaultKind {
   readonly options: Flags;
   readonly examples: readonly string[];
   readonly needsFaultyDisks?: boolean;
-  plan(request: Omit<FaultRequest, "verb">, cluster: FaultableCluster): Promise<FaultDraft[]>;
+  /** @param isStanding whether the request is the intent of a fault that was injected earlier */
+  plan(request: FaultIntent, cluster: FaultableCluster, isStanding: boolean): Promise<FaultDraft[]>;
 }
 
 /** Timers of `--for` are limited, so that a typing error does not make a fault look temporary. */
@@ -96,12 +111,21 @@ function onTargets<const F extends Flags>(
     needsFaultyDisks,
     takes: "targets",
     options: { ...options, ...commonOptions },
-    async plan({ targets, options: given }, cluster) {
-      const kindMeans = !("leader" in options) ? "all" : given.leader === true ? "leader" : "one";
-      const found = await resolveTargets(targets.join(","), cluster, { namespace: namespaceOf(given), kindMeans });
+    async plan({ targets, options: given, healed = [] }, cluster, isStanding) {
+      const kindMeans = isStanding || !("leader" in options) ? "all" : given.leader === true ? "leader" : "one";
+      const namespace = namespaceOf(given);
+      const found = await resolveTargets(targets.join(","), cluster, { namespace, kindMeans, isStanding });
+      const remaining = found.filter(({ name }) => !healed.includes(name));
+      if (remaining.length === 0) remaining.push(placeholderOf(targets.join(",")));
       // Each value was parsed with its option's definition.
       const values = given as Values<F & typeof commonOptions>;
-      return found.map((target) => ({ targets: [target.name], ...effects(target, values, cluster) }));
+      return remaining.map((target) => ({
+        targets: [target.name],
+        ...target.kind === "absent"
+          ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }
+          : effects(target, values, cluster),
+        intent: { targets: [standingWordsOf([target])], options: given, ...healed.length > 0 && { healed } },
+      }));
     },
   };
 }
@@ -116,14 +140,18 @@ function betweenSides<const F extends Flags>(
     examples,
     takes: "sides",
     options: { oneWay, ...options, ...commonOptions },
-    async plan({ targets, options: given }, cluster) {
-      const sides = await resolveSides(targets, cluster, { namespace: namespaceOf(given), kindMeans: "all" });
+    async plan({ targets, options: given }, cluster, isStanding) {
+      const namespace = namespaceOf(given);
+      const sides = await resolveSides(targets, cluster, { namespace, kindMeans: "all", isStanding });
       // Each value was parsed with its option's definition.
       const whole = { cut: false, delayMs: 0, jitterMs: 0, lossRate: 0, ...condition(given as Values<F>) };
       if (!whole.cut && whole.delayMs + whole.jitterMs + whole.lossRate === 0) {
         throw usageError("A delay of 0 is no fault");
       }
-      return [networkFaultOf(sides, { condition: whole, oneWay: given.oneWay === true }, cluster)];
+      const draft = networkFaultOf(sides, { condition: whole, oneWay: given.oneWay === true, namespace }, cluster);
+      if (!isStanding) requireEffect(draft, sides);
+      const words = isStanding ? targets : sides.map(standingWordsOf).map((side) => side || "nobody");
+      return [{ ...draft, intent: { targets: words, options: given } }];
     },
   };
 }
@@ -297,6 +325,21 @@ export async function planFaults(
   cluster: FaultableCluster,
 ): Promise<Fault[]> {
   const forMs = request.options.for;
-  const drafts = await faultKinds[verb].plan(request, cluster);
+  const drafts = await faultKinds[verb].plan(request, cluster, false);
   return drafts.map((draft) => ({ ...typeof forMs === "number" && { forMs }, ...draft, verb, owner }));
+}
+
+/** Returns the faults that an injected fault's intent stands for now. @throws CliError if it cannot have them */
+export async function replanFaults(fault: Fault, intent: FaultIntent, cluster: FaultableCluster): Promise<Fault[]> {
+  const { verb, owner, forMs, endsAtMs } = fault;
+  const kind = faultVerbs.find((each) => each === verb);
+  if (kind === undefined) throw usageError(`This release has no fault "${verb}"`);
+  const drafts = await faultKinds[kind].plan(intent, cluster, true);
+  return drafts.map((draft) => ({
+    ...forMs !== undefined && { forMs },
+    ...draft,
+    verb,
+    owner,
+    ...endsAtMs !== undefined && { endsAtMs },
+  }));
 }

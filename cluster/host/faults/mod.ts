@@ -12,6 +12,8 @@ export {
 export { cutLink, describeLinks, linksBetween } from "./links.ts";
 export * from "./publisher.ts";
 export * from "./queries.ts";
+export * from "./reachability.ts";
+export type { TargetObjects, TargetSource } from "./reconciler.ts";
 export {
   addition,
   asFaultChange,
@@ -19,6 +21,7 @@ export {
   describeFaults,
   type Fault,
   type FaultChange,
+  faultKeyOf,
   type FaultTable,
   isEmpty,
   isHealedBy,
@@ -26,4 +29,10 @@ export {
   type Outage,
   type PacketFault,
 } from "./table.ts";
-export { type ComponentState, dependsOnObjects, type FaultableCluster, resolveTargets } from "./targets.ts";
+export {
+  type ComponentState,
+  dependsOnObjects,
+  type FaultableCluster,
+  resolveTargets,
+  selectableFieldsOf,
+} from "./targets.ts";

@@ -1,13 +1,17 @@
+import type { Pod } from "../../../api/gen/types.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { FrameConnection, Platform, Timer } from "../../../platform/mod.ts";
 import { parseObjectOrEmpty } from "../../system/mod.ts";
+import { selectsPods } from "./queries.ts";
+import { FaultReconciler, type TargetSource } from "./reconciler.ts";
 import {
   applyFaultChange,
+  applyReplanned,
   asFaultTable,
   describeFaults,
-  type Fault,
   type FaultChange,
   type FaultTable,
+  intentKeyOf,
   isEmpty,
   noFaults,
   withFaults,
@@ -23,11 +27,23 @@ export interface PublishResult {
 }
 
 export interface FaultPublisher {
+  /** The last table that was carried out. A change that is under way is not in it yet. */
   readonly table: FaultTable;
   /** Sends the table to a component now and after every change. Takes ownership of the connection. */
   subscribe(name: string, connection: FrameConnection): void;
   /** Resolves once the change is in effect. If it cannot be, the previous table is restored and the call rejects. */
   change(change: FaultChange): Promise<PublishResult>;
+  /** Resolves once the faults reach what their intents select now. It is called when the cluster's spec has changed. */
+  reconcile(): Promise<void>;
+  /** Resolves once the faults that select this pod reach its address, and those of the address's former pod do not. */
+  admit(pod: Pod): Promise<void>;
+}
+
+export interface FaultPublisherConfig {
+  readonly save: (table: FaultTable) => Promise<void>;
+  readonly enforcer: FaultEnforcer;
+  /** Without it, each fault keeps the effects with which it was added. */
+  readonly targets?: TargetSource | undefined;
 }
 
 /** Carries out the faults that components cannot apply to themselves, such as signals and dropped packets. */
@@ -39,20 +55,26 @@ export interface FaultEnforcer {
 }
 
 /**
- * Keeps the fault table, publishes it to the components, and ends each fault when its time is over. Components that
- * start later read it from a file before they dial anyone. Faults last only as long as the supervisor runs.
+ * Keeps the fault table in line with the cluster, publishes it to the components, and ends each fault when its time is
+ * over. Components that start later read it from a file before they dial anyone. Faults last only as long as the
+ * supervisor runs.
  */
 export function createFaultPublisher(
-  config: { readonly save: (table: FaultTable) => Promise<void>; readonly enforcer: FaultEnforcer },
+  config: FaultPublisherConfig,
   deps: Pick<Platform, "clock" | "timers" | "log"> & {
     readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array;
   },
 ): FaultPublisher {
   const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
   const ackWaiters = new Set<() => void>();
-  const expiries = new Map<Fault, Timer>();
+  /** The timers that end faults, by {@linkcode intentKeyOf}. */
+  const expiries = new Map<string, Timer>();
   let table = noFaults;
+  let carriedOut = table;
   const changeMutex = new Mutex();
+  const reconciler = config.targets && new FaultReconciler(config.targets, reconcileSoon);
+  /** The reconciliation that waits for its turn. It serves every change that comes before it begins. */
+  let queued: Promise<void> | null = null;
 
   function subscribe(name: string, connection: FrameConnection): void {
     const listener = { connection, version: -1 };
@@ -107,29 +129,64 @@ export function createFaultPublisher(
       // A failed healing is not undone: the table is right, and the next change tries again.
       if (next.faults.some((fault) => !before.includes(fault))) await publish(withFaults(table, before));
       throw error;
-    }).finally(scheduleExpiries);
+    }).finally(() => {
+      carriedOut = table;
+      scheduleExpiries();
+    });
     deps.log.info("faults changed", { faults: describeFaults(table) });
     const lasting = table.faults.filter(({ forMs }) => forMs !== 0);
     if (lasting.length < table.faults.length) await publish(withFaults(table, lasting));
+    carriedOut = table;
     return { table, silent };
   }
 
+  async function change(next: FaultTable): Promise<PublishResult> {
+    try {
+      return await replaceTable(next);
+    } finally {
+      // A pod may have been replaced since the fault was planned, and the first reconciliation opens the cache.
+      if (reconciler?.releaseUnlessNeeded(table.faults)) reconcileSoon();
+    }
+  }
+
+  function reconcile(): Promise<void> {
+    return queued ??= changeMutex.run(async () => {
+      queued = null;
+      if (reconciler === undefined || isEmpty(table)) return;
+      const next = applyReplanned(table, await reconciler.replan(table.faults), deps.clock.now());
+      if (next !== table) await replaceTable(next);
+    });
+  }
+
+  function reconcileSoon(): void {
+    reconcile().catch((error) => deps.log.error("cannot keep up a fault", { error: String(error) }));
+  }
+
+  async function admit(pod: Pod): Promise<void> {
+    if (!selectsPods(table)) return;
+    await reconciler?.announce(pod);
+    await reconcile();
+  }
+
   function scheduleExpiries(): void {
-    for (const [fault, timer] of expiries) if (!table.faults.includes(fault) && expiries.delete(fault)) timer.cancel();
-    for (const fault of table.faults) {
-      if (!fault.forMs || expiries.has(fault)) continue;
-      const end = () => replaceTable(withFaults(table, table.faults.filter((each) => each !== fault)));
+    const durations = new Map(table.faults.map((fault) => [intentKeyOf(fault), fault.forMs]));
+    for (const [key, timer] of expiries) if (!durations.has(key) && expiries.delete(key)) timer.cancel();
+    for (const [key, forMs] of durations) {
+      if (!forMs || expiries.has(key)) continue;
+      const end = () => change(withFaults(table, table.faults.filter((each) => intentKeyOf(each) !== key)));
       const onFailure = (error: unknown) => deps.log.error("cannot heal a fault", { error: String(error) });
-      expiries.set(fault, deps.timers.schedule(fault.forMs, () => void changeMutex.run(end).catch(onFailure)));
+      expiries.set(key, deps.timers.schedule(forMs, () => void changeMutex.run(end).catch(onFailure)));
     }
   }
 
   return {
     get table() {
-      return table;
+      return carriedOut;
     },
     subscribe,
-    change: (change) => changeMutex.run(() => replaceTable(applyFaultChange(table, change, deps.clock.now()))),
+    change: (request) => changeMutex.run(() => change(applyFaultChange(table, request, deps.clock.now()))),
+    reconcile,
+    admit,
   };
 }
 

@@ -32,10 +32,23 @@ export interface Fault extends Owned, Partial<FaultEffects> {
   readonly lines: readonly string[];
   /** A sentence for each part of the targets that the fault does not reach, such as their pods. */
   readonly unaffected?: readonly string[];
+  /** The request, from which the effects are planned again when the cluster changes. Earlier releases have none. */
+  readonly intent?: FaultIntent;
+  /** Why the effects could not be planned again, and so may miss some of the intent's targets. */
+  readonly problem?: string;
   /** How long it lasts, by default until it is healed. With 0, it acts once and does not stay in the table. */
   readonly forMs?: number;
   /** When it ends, on the wall clock. The supervisor sets this. */
   readonly endsAtMs?: number;
+}
+
+/** A request for a fault, in words that keep their meaning: `leader` has become the name of the member that led. */
+export interface FaultIntent {
+  /** A list of targets, or for a fault of the network a list for each side. */
+  readonly targets: readonly string[];
+  readonly options: Readonly<Record<string, unknown>>;
+  /** The targets that the words select, but that were healed by name. */
+  readonly healed?: readonly string[];
 }
 
 export interface FaultEffects {
@@ -92,23 +105,62 @@ export function addition(faults: readonly Fault[]): FaultChange {
   return { kind: "add", ...combinedEffects(faults), faults };
 }
 
+/** Returns what makes two faults the same one. The last target of a fault with an intent does not change. */
+export function faultKeyOf({ owner, verb, targets, intent }: Fault): string {
+  return JSON.stringify([owner, verb, intent === undefined ? targets : targets.slice(-1)]);
+}
+
+/** Returns a key that the faults of one request share. They are planned again together, and end together. */
+export function intentKeyOf(fault: Fault): string {
+  const { owner, verb, intent, endsAtMs } = fault;
+  return JSON.stringify([
+    owner,
+    verb,
+    intent === undefined ? fault.targets : [intent.targets, intent.options],
+    endsAtMs,
+  ]);
+}
+
 /** Applies a change. A fault replaces its owner's fault of the same verb and targets, and combines with all others. */
 export function applyFaultChange(table: FaultTable, change: FaultChange, nowMs: number): FaultTable {
-  if (change.kind === "heal") return withFaults(table, table.faults.filter((fault) => !isHealedBy(change, fault)));
+  if (change.kind === "heal") return withFaults(table, faultsAfterHealing(table.faults, change));
   const added = (change.faults ?? faultsOfEarlierRelease(change))
     .map((fault) => fault.forMs === undefined ? fault : { ...fault, endsAtMs: nowMs + fault.forMs });
-  const keyOf = ({ owner, verb, targets }: Fault) => JSON.stringify([owner, verb, targets]);
-  const faults = new Map([...table.faults, ...added].map((fault) => [keyOf(fault), fault]));
-  const off = added.flatMap(({ outages = [] }) =>
-    outages.filter(({ scope, state }) => scope === "node" && state === "off")
-  );
-  const powerLostAtMs = { ...table.powerLostAtMs, ...Object.fromEntries(off.map(({ name }) => [name, nowMs])) };
-  return withFaults({ ...table, powerLostAtMs }, [...faults.values()]);
+  const faults = new Map([...table.faults, ...added].map((fault) => [faultKeyOf(fault), fault]));
+  return withFaults(withPowerLosses(table, nodesWithoutPower(added), nowMs), [...faults.values()]);
+}
+
+/** Returns the table with the faults that the reconciler has planned, or the same table if they are the present ones. */
+export function applyReplanned(table: FaultTable, faults: readonly Fault[], nowMs: number): FaultTable {
+  const present = new Set(table.faults);
+  if (faults.length === present.size && faults.every((fault) => present.has(fault))) return table;
+  const newlyOff = nodesWithoutPower(faults).difference(nodesWithoutPower(table.faults));
+  return withFaults(withPowerLosses(table, newlyOff, nowMs), faults);
+}
+
+function nodesWithoutPower(faults: readonly Fault[]): Set<string> {
+  const outages = faults.flatMap(({ outages = [] }) => outages);
+  return new Set(outages.filter(({ scope, state }) => scope === "node" && state === "off").map(({ name }) => name));
+}
+
+function withPowerLosses(table: FaultTable, nodes: ReadonlySet<string>, nowMs: number): FaultTable {
+  const losses = Object.fromEntries([...nodes].map((name) => [name, nowMs]));
+  return { ...table, powerLostAtMs: { ...table.powerLostAtMs, ...losses } };
+}
+
+/** The faults that remain of a request remember its healed targets, or the reconciler would break those again. */
+function faultsAfterHealing(faults: readonly Fault[], change: FaultChange & { kind: "heal" }): Fault[] {
+  const healedByIntent = Map.groupBy(faults.filter((fault) => isHealedBy(change, fault)), intentKeyOf);
+  return faults.filter((fault) => !isHealedBy(change, fault)).map((fault) => {
+    const names = healedByIntent.get(intentKeyOf(fault))?.flatMap(({ targets }) => targets);
+    if (names === undefined || fault.intent === undefined) return fault;
+    return { ...fault, intent: { ...fault.intent, healed: [...fault.intent.healed ?? [], ...names] } };
+  });
 }
 
 export function isHealedBy({ owner, verb, target }: FaultChange & { kind: "heal" }, fault: Fault): boolean {
   return (owner === null || fault.owner === owner) && (verb === undefined || fault.verb === verb) &&
-    (target === undefined || fault.targets.includes(target));
+    (target === undefined || fault.targets.includes(target) || fault.intent?.targets.includes(target) === true);
 }
 
 /** Returns the next version of the table, which holds these faults. */
@@ -123,7 +175,9 @@ function combinedEffects(faults: readonly Fault[]): Pick<FaultTable, "links" | "
     for (const link of effects.links ?? []) {
       const key = `${link.from}\n${link.to}`;
       const before = links.get(key);
-      links.set(key, { ...link, ...before && combineConditions(before, link), owner });
+      const combined = { ...link, ...before && combineConditions(before, link), owner };
+      // A component resends a lost segment only once, which would get it past a link that loses everything.
+      links.set(key, { ...combined, cut: combined.cut || combined.lossRate >= 1 });
     }
     for (const disk of effects.disks ?? []) {
       const { component, full, stalled = false, delayMs = 0 } = disk;
@@ -161,11 +215,13 @@ export function isEmpty(table: FaultTable): boolean {
 
 /** Returns a line or more for each fault. @param nowMs adds when each fault ends */
 export function describeFaults({ faults }: Pick<FaultTable, "faults">, nowMs?: number): string[] {
-  return faults.flatMap(({ lines, endsAtMs }) =>
-    endsAtMs === undefined || nowMs === undefined
-      ? lines
-      : lines.map((line) => `${line}, for ${Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s more`)
-  );
+  return faults.flatMap(({ lines, endsAtMs, problem }) => {
+    const remaining = endsAtMs === undefined || nowMs === undefined
+      ? ""
+      : `, for ${Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s more`;
+    const warning = problem === undefined ? "" : `; it may miss targets that have changed: ${problem}`;
+    return lines.map((line) => line + remaining + warning);
+  });
 }
 
 /** Reads a table of this release or an earlier one. */
@@ -205,10 +261,16 @@ function isAmount(value: unknown): boolean {
 function isFault(value: unknown): value is Fault {
   const { owner, verb, targets, lines, forMs = 0, links = [], disks = [], clocks = [], outages = [], packets = [] } =
     asRecord(value);
+  const { unaffected = [], problem = "", intent } = asRecord(value);
   return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
     isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
     isListOf(outages, isOutage) && isListOf(packets, isPacketFault) &&
-    isListOf(asRecord(value).unaffected ?? [], isText);
+    isListOf(unaffected, isText) && isText(problem) && (intent === undefined || isIntent(intent));
+}
+
+function isIntent(value: unknown): boolean {
+  const { targets, options, healed = [] } = asRecord(value);
+  return isListOf(targets, isText) && typeof options === "object" && options !== null && isListOf(healed, isText);
 }
 
 function isLinkCondition(value: unknown): boolean {

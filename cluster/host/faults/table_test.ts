@@ -3,7 +3,7 @@ import type { LinkCondition } from "../../../platform/faults/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { cutLink, describeLinks } from "./links.ts";
 import { createFaultPublisher, decodeTable, encodeTable, type FaultEnforcer } from "./publisher.ts";
-import { connectionConditionOf } from "./queries.ts";
+import { connectionConditionOf } from "./reachability.ts";
 import { addition, applyFaultChange, asFaultChange, describeFaults, type Fault, isEmpty, noFaults } from "./table.ts";
 
 function linkFault(verb: string, condition: Partial<LinkCondition>, owner = "user"): Fault {

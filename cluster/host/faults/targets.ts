@@ -52,7 +52,10 @@ export interface TargetPod {
 export interface Target {
   /** Such as `store-1`, `worker-2`, `zone=zone-b` or `pod/default/web`. */
   readonly name: string;
-  readonly kind: "component" | "machines" | "pod";
+  /** A standing fault's target is `absent` while its words select nothing. */
+  readonly kind: "component" | "machines" | "pod" | "absent";
+  /** The words that selected it among others, such as `pod/app=web` or `store`. A standing fault follows them. */
+  readonly selector?: string;
   /** The component, or the components of the control planes among the machines. */
   readonly instances: readonly Instance[];
   readonly nodes: readonly TargetNode[];
@@ -65,9 +68,27 @@ export interface TargetOptions {
   readonly namespace: string;
   /** Whether a kind of component, such as `store`, stands for all its instances, its leader or one that runs. */
   readonly kindMeans: "all" | "leader" | "one";
+  /** The words are those of a fault that was injected earlier, so it is no error if they select nothing now. */
+  readonly isStanding?: boolean;
 }
 
 const nothing = { instances: [], nodes: [], pods: [] } as const;
+
+/** Returns the target that keeps a standing fault in the table while its words select nothing. */
+export function placeholderOf(words: string): Target {
+  return { ...nothing, name: words, kind: "absent" };
+}
+
+/** @throws the error, unless the fault is standing */
+function absentTarget(name: string, { isStanding }: TargetOptions, error: CliError): Target {
+  if (!isStanding) throw error;
+  return placeholderOf(name);
+}
+
+/** Returns the list that selects these targets, and later those that replace or join them. */
+export function standingWordsOf(targets: readonly Target[]): string {
+  return [...new Set(targets.map(({ name, selector }) => selector ?? name))].join(",");
+}
 
 /** Resolves a comma-separated list. Its `KEY=VALUE` items form one selector. @throws CliError if an item selects nothing */
 export async function resolveTargets(
@@ -112,7 +133,7 @@ function knowsZones(spec: ClusterSpec): boolean {
 
 async function resolveItem(item: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target[]> {
   const zone = zoneOf(item);
-  if (zone !== undefined) return [await zoneTarget(zone, cluster)];
+  if (zone !== undefined) return [await zoneTarget(zone, cluster, options)];
   const [, pod] = /^(?:pods?|po)\/(.*)$/s.exec(item) ?? [];
   const [, node] = /^(?:nodes?|no)\/(.*)$/s.exec(item) ?? [];
   if (isSelector(item)) {
@@ -148,7 +169,7 @@ function requireOwnNode(name: string, cluster: FaultableCluster): TargetNode {
   throw usageError(`Node ${name} does not run on this machine, so it and its pods cannot be broken from here`);
 }
 
-async function zoneTarget(zone: string, cluster: FaultableCluster): Promise<Target> {
+async function zoneTarget(zone: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target> {
   const { spec } = cluster;
   const instances = controlPlaneInstances(cluster).filter(({ number }) => zoneAt(spec, number) === zone);
   const workers = cluster.instances.flatMap(({ kind, worker }) =>
@@ -163,9 +184,8 @@ async function zoneTarget(zone: string, cluster: FaultableCluster): Promise<Targ
     : nodesWithZones.filter(({ number, own }) => (own ?? zoneAt(spec, number - 1)) === zone).map(({ node }) => node);
   if (names.length + instances.length === 0) {
     const known = Array.from({ length: spec.zones ?? 0 }, (_, i) => zoneAt(spec, i)).join(", ");
-    throw usageError(`Nothing is in zone "${zone}"`, {
-      hint: known === "" ? "up --zones 3 makes zones" : `zones: ${known}`,
-    });
+    const hint = known === "" ? "up --zones 3 makes zones" : `zones: ${known}`;
+    return absentTarget(`zone=${zone}`, options, usageError(`Nothing is in zone "${zone}"`, { hint }));
   }
   const nodes = names.map((name) => requireOwnNode(name, cluster));
   return { ...nothing, name: `zone=${zone}`, kind: "machines", instances, nodes };
@@ -175,8 +195,9 @@ async function selected(
   labelSelector: string,
   only: "pods" | "nodes" | null,
   cluster: FaultableCluster,
-  { namespace }: TargetOptions,
+  options: TargetOptions,
 ): Promise<Target[]> {
+  const { namespace } = options;
   const nodes = only === "pods" ? [] : await cluster.nodes(labelSelector);
   const pods = only === "nodes" ? [] : (await cluster.pods(namespace, { labelSelector })).filter(isRunning);
   if (nodes.length > 0 && pods.length > 0) {
@@ -184,15 +205,29 @@ async function selected(
       hint: `say node/${labelSelector} or pod/${labelSelector}`,
     });
   }
+  const selector = `${only === "nodes" || nodes.length > 0 ? "node" : "pod"}/${labelSelector}`;
   if (nodes.length + pods.length === 0) {
-    throw notReadyError(`No node, and no running pod in namespace "${namespace}", matches ${labelSelector}`);
+    const message = `No node, and no running pod in namespace "${namespace}", matches ${labelSelector}`;
+    return [absentTarget(selector, options, notReadyError(message))];
   }
   return [
     ...nodes.map(({ metadata: { name = "" } = {} }): Target => {
-      return { ...nothing, name, kind: "machines", nodes: [requireOwnNode(name, cluster)] };
+      return { ...nothing, name, kind: "machines", selector, nodes: [requireOwnNode(name, cluster)] };
     }),
-    ...pods.map((pod) => podTarget(pod, cluster)),
+    ...Map.groupBy(pods, ({ metadata }) => metadata?.name).values()
+      .map((sameName) => ({ ...podTarget(sameName, cluster), selector })),
   ];
+}
+
+/** Returns the fields of a pod by which a fault selects and reaches it. */
+export function selectableFieldsOf(pod: Readonly<Pod>): Pod {
+  const { namespace = "", name = "", uid = "", labels = {}, annotations = {} } = pod.metadata ?? {};
+  const { phase = "Pending", podIP } = pod.status ?? {};
+  return {
+    metadata: { namespace, name, uid, labels, ...isMirrorPod(pod) && { annotations } },
+    spec: { containers: [], nodeName: pod.spec?.nodeName ?? "", hostNetwork: pod.spec?.hostNetwork === true },
+    status: { phase, ...podIP !== undefined && { podIP } },
+  };
 }
 
 function isRunning({ status }: Pod): boolean {
@@ -202,20 +237,27 @@ function isRunning({ status }: Pod): boolean {
 async function namedPod(path: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target> {
   const [, namespace = options.namespace, name] = /^(?:([a-z\d-]+)\/)?([a-z\d.-]+)$/.exec(path) ?? [];
   if (name === undefined) throw usageError(`Not a pod: "pod/${path}"`, { hint: "say pod/NAME or pod/NAMESPACE/NAME" });
-  const [pod] = await cluster.pods(namespace, { fieldSelector: `metadata.name=${name}` });
-  if (pod === undefined) throw notReadyError(`No pod "${name}" in namespace "${namespace}"`);
-  if (!isRunning(pod)) throw notReadyError(`Pod ${namespace}/${name} is not running`);
-  return podTarget(pod, cluster);
+  const found = await cluster.pods(namespace, { fieldSelector: `metadata.name=${name}` });
+  const running = found.filter(isRunning);
+  if (running.length > 0) return podTarget(running, cluster);
+  const message = found.length === 0
+    ? `No pod "${name}" in namespace "${namespace}"`
+    : `Pod ${namespace}/${name} is not running`;
+  return absentTarget(`pod/${namespace}/${name}`, options, notReadyError(message));
 }
 
-function podTarget(pod: Pod, cluster: FaultableCluster): Target {
-  const { namespace, name, uid = "" } = pod.metadata ?? {};
-  if (isMirrorPod(pod)) {
+/** @param sameName the pods of one name. A pod that was deleted by force can still run beside its replacement */
+function podTarget(sameName: readonly Pod[], cluster: FaultableCluster): Target {
+  const { namespace, name } = sameName[0]?.metadata ?? {};
+  if (sameName.some(isMirrorPod)) {
     throw usageError(`${namespace}/${name} is a mirror pod`, { hint: "name its node, or the component that it shows" });
   }
-  const node = requireOwnNode(pod.spec?.nodeName ?? "", cluster);
-  const address = pod.spec?.hostNetwork ? null : pod.status?.podIP ?? null;
-  return { ...nothing, name: `pod/${namespace}/${name}`, kind: "pod", pods: [{ uid, node, address }] };
+  const pods = sameName.map(({ metadata, spec, status }) => ({
+    uid: metadata?.uid ?? "",
+    node: requireOwnNode(spec?.nodeName ?? "", cluster),
+    address: spec?.hostNetwork ? null : status?.podIP ?? null,
+  }));
+  return { ...nothing, name: `pod/${namespace}/${name}`, kind: "pod", pods };
 }
 
 async function componentTargets(word: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target[]> {
@@ -225,8 +267,10 @@ async function componentTargets(word: string, cluster: FaultableCluster, options
   const named = instances.find(({ name }) => name === word);
   const candidates = named === undefined ? instances.filter((each) => each.kind === kind) : [named];
   if (/^scheduler(-\d+)?$/.test(word)) requireScheduler(cluster.spec);
-  if (candidates.length === 0) throw unknownTarget(word, cluster, options);
-  if (means === "all") return candidates.map((each) => named ? targetOf(each) : { ...targetOf(each), isOfKind: true });
+  if (candidates.length === 0) return [absentTarget(word, options, unknownTarget(word, cluster, options))];
+  if (means === "all") {
+    return candidates.map((each) => named ? targetOf(each) : { ...targetOf(each), selector: word, isOfKind: true });
+  }
   const states =
     (await cluster.states({ withLeases: candidates.some(({ kind }) => components[kind].leases !== undefined) })).filter(
       (
@@ -281,6 +325,8 @@ export async function resolveSides(
   const sides = resolved.map((side) =>
     side.filter((each) => !each.isOfKind || !each.instances.some((it) => named.has(it)))
   );
+  // A pod's replacement may run on a node of the other side. It is then cut off from both sides.
+  if (options.isStanding) return sides;
   const seen = new Map<string, Target[]>();
   for (const side of sides) {
     for (const target of side) {

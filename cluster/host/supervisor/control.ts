@@ -1,3 +1,4 @@
+import type { Pod } from "../../../api/gen/types.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import type { ClockStep, FrameConnection, Network } from "../../../platform/mod.ts";
 import { asFaultChange, type FaultChange, type FaultTable } from "../faults/mod.ts";
@@ -50,6 +51,8 @@ export type ControlRequest =
   | { readonly op: "heartbeat" }
   /** Changes the faults and responds once the components have acknowledged. `change: null` only reads them. */
   | { readonly op: "faults"; readonly change: FaultChange | null }
+  /** A kubelet is about to start a container of this pod. The response comes once the pod's faults are in effect. */
+  | { readonly op: "admit"; readonly pod: Pod }
   /** Starts and stops components to match the changed spec, then responds. */
   | { readonly op: "reload" }
   /** Updates the links to the pods of the federation's other members, then responds. */
@@ -92,6 +95,10 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   }
   if (value.op === "status" || value.op === "reload" || value.op === "shutdown" || value.op === "heartbeat") {
     return { op: value.op };
+  }
+  // Only the cluster's own kubelets send a pod, and each of its fields is optional.
+  if (value.op === "admit" && typeof value.pod === "object" && value.pod !== null) {
+    return { op: "admit", pod: value.pod };
   }
   if (value.op === "relink") return { op: "relink" };
   if (value.op === "listen" && typeof value.name === "string" && typeof value.pid === "number") {

@@ -68,6 +68,8 @@ function handle(
     case "faults":
       if (request.change === null) return respond({ op: "faults", table: faults.table, silent: [] });
       return void faults.change(request.change).then((result) => respond({ op: "faults", ...result }), refuse);
+    case "admit":
+      return void faults.admit(request.pod).then(done, refuse);
     case "status": {
       const status = () =>
         respond({

@@ -1,6 +1,8 @@
+import { Mutex } from "../../../platform/async/mod.ts";
 import type { Platform, ProcessId, Timer } from "../../../platform/mod.ts";
 import {
   type FaultEnforcer,
+  faultKeyOf,
   type FaultTable,
   namesIn,
   noFaults,
@@ -23,6 +25,9 @@ export interface NodeControl {
   dropPackets(faults: readonly PacketFault[]): Promise<void>;
 }
 
+/** Each write of the rules starts a process, so only every fifth refresh writes them again. */
+const refreshesPerRewrite = 5;
+
 interface Suspension {
   readonly outage: Outage;
   processes: readonly ProcessId[];
@@ -39,7 +44,10 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   readonly #suspensions = new Map<string, Suspension>();
   /** The outages that act once, and have done so. */
   readonly #done = new WeakSet<Outage>();
-  #packets: readonly PacketFault[] = [];
+  /** The faults whose packets the kernel drops. */
+  #withPackets: FaultTable = noFaults;
+  readonly #packetMutex = new Mutex();
+  #refreshCount = 0;
   #table = noFaults;
   #isClosed = false;
 
@@ -66,8 +74,12 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     }
     // A failover is timed from now, so only the faults that need the broadcast wait for it.
     await this.#suspend(({ scope, name }) => scope === "component" && kinds.get(name) !== "proxy");
-    const remaining = new Set(packetFaultsOf(table));
-    await this.#dropPackets(this.#packets.filter((fault) => remaining.has(fault)));
+    // The rules of a healed fault go now. Those of a fault that has changed stay until its new ones replace them.
+    const standing = new Set(table.faults.map(faultKeyOf));
+    await this.#dropPackets({
+      ...noFaults,
+      faults: this.#withPackets.faults.filter((fault) => standing.has(faultKeyOf(fault))),
+    });
     const paused = [...this.#suspensions.values()].map(({ outage }) => outage).filter(({ state }) =>
       state === "paused"
     );
@@ -77,9 +89,11 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   async enforce(table: FaultTable): Promise<void> {
     if (this.#isClosed) return;
     // Packets vanish first, so that nobody sees a killed container's connections close.
-    await this.#dropPackets(packetFaultsOf(table));
+    await this.#dropPackets(table);
     await this.#pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
     await this.#suspend(() => true);
+    // The end of a hold has started processes, which another fault may pause.
+    await this.#suspendNewProcesses();
     for (const outage of outagesOf(table, "node", "off")) {
       if (this.#isFirstTime(outage)) await (await this.#loadNodeControl()).powerOff(outage.name);
     }
@@ -88,15 +102,24 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     }
   }
 
-  /** Extends the faults to processes that have started since. A pod's new container is a new start, and is left alone. */
+  /** Extends the faults to processes that have started since, and restores rules that another program has deleted. */
   async refresh(): Promise<void> {
-    for (const suspension of this.#suspensions.values()) {
-      const { outage } = suspension;
-      if (outage.state === "starved") suspension.processes = await this.#processesOf(outage);
-      else if (outage.scope === "component" && suspension.processes[0]?.pid !== this.#processOf(outage.name)[0]?.pid) {
-        suspension.processes = this.#processOf(outage.name);
-        this.#stop(suspension);
-      }
+    await this.#suspendNewProcesses();
+    if (++this.#refreshCount % refreshesPerRewrite !== 0) return;
+    await this.#packetMutex.run(async () => {
+      const packets = packetFaultsOf(this.#withPackets);
+      if (packets.length > 0 && !this.#isClosed) await (await this.#loadNodeControl()).dropPackets(packets);
+    });
+  }
+
+  async #suspendNewProcesses(): Promise<void> {
+    for (const [key, suspension] of [...this.#suspensions]) {
+      const processes = await this.#processesOf(suspension.outage);
+      // The fault may have been healed during the search, and nothing would resume these processes.
+      if (this.#suspensions.get(key) !== suspension) continue;
+      const known = new Set(suspension.processes.map(({ pid }) => pid));
+      suspension.processes = processes;
+      if (suspension.outage.state === "paused" && processes.some(({ pid }) => !known.has(pid))) this.#stop(suspension);
     }
   }
 
@@ -111,10 +134,13 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     return !this.#done.has(outage) && Boolean(this.#done.add(outage));
   }
 
-  async #dropPackets(faults: readonly PacketFault[]): Promise<void> {
-    if (faults.length === this.#packets.length && faults.every((fault, i) => fault === this.#packets[i])) return;
-    await (await this.#loadNodeControl()).dropPackets(faults);
-    this.#packets = faults;
+  #dropPackets(table: FaultTable): Promise<void> {
+    return this.#packetMutex.run(async () => {
+      const packets = packetFaultsOf(table);
+      const isChanged = JSON.stringify(packets) !== JSON.stringify(packetFaultsOf(this.#withPackets));
+      if (isChanged) await (await this.#loadNodeControl()).dropPackets(packets);
+      this.#withPackets = table;
+    });
   }
 
   async #suspend(isDue: (outage: Outage) => boolean): Promise<void> {

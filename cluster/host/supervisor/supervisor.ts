@@ -1,6 +1,6 @@
 import { Mutex, poll } from "../../../platform/async/mod.ts";
 import { ClockSteps, type Component, type Listener, type Platform } from "../../../platform/mod.ts";
-import { createFaultPublisher, encodeTable, type FaultTable, noFaults } from "../faults/mod.ts";
+import { createFaultPublisher, encodeTable, type FaultTable, noFaults, type TargetSource } from "../faults/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import { writeTextAtomic } from "../../system/mod.ts";
 import { type Instance, memoryCheckIntervalMs, type RestartMode } from "../../model/mod.ts";
@@ -29,6 +29,7 @@ export interface SupervisorConfig extends ProcessHostConfig {
   readonly relink?: () => Promise<void>;
   /** Loads the code that breaks nodes and pods, which few supervisors need. */
   readonly nodes: () => Promise<NodeControl>;
+  readonly faultTargets?: TargetSource;
 }
 
 export interface Supervisor extends Component {
@@ -57,7 +58,10 @@ export function startSupervisor(
   const saveFaults = (table: FaultTable) =>
     writeTextAtomic(`${config.dataDirectory}/${clusterPaths.faults}`, encodeTable(table));
   const enforcer = new ProcessFaultEnforcer({ pool, directory: config.dataDirectory, nodes: config.nodes }, deps);
-  const faults = createFaultPublisher({ save: saveFaults, enforcer }, { ...deps, encode: encodeControlMessage });
+  const faults = createFaultPublisher({ save: saveFaults, enforcer, targets: config.faultTargets }, {
+    ...deps,
+    encode: encodeControlMessage,
+  });
   function stopAll(): Promise<void> {
     enforcer.close();
     return stopping ??= host.stopAll();
@@ -71,7 +75,10 @@ export function startSupervisor(
 
   function reload(): Promise<void> {
     return serialized(async () => {
+      // The faults come first, so that a node which joins a zone without power never starts.
+      await faults.reconcile();
       await pool.reconcile(config.wanted());
+      await enforcer.refresh();
       await config.cleanUp?.();
     });
   }
@@ -109,7 +116,8 @@ export function startSupervisor(
       steps: clockSteps,
       reload,
       relink: () => serialized(async () => await config.relink?.()),
-      replace: (name) => serialized(() => replace(name)),
+      // A process that hosts several nodes is replaced when one is added, and reads the faults as it starts.
+      replace: (name) => serialized(() => faults.reconcile().then(() => replace(name))),
       async shutdown(respond) {
         await stopAll();
         respond();
@@ -123,7 +131,8 @@ export function startSupervisor(
     every(memoryCheckIntervalMs, () => host.checkMemory());
     every(heartbeatMs, () => host.checkHealth());
     every(heartbeatMs, () => {
-      enforcer.refresh().catch((error) => deps.log.error("cannot keep up a fault", { error: String(error) }));
+      faults.reconcile().then(() => enforcer.refresh())
+        .catch((error) => deps.log.error("cannot keep up a fault", { error: String(error) }));
     });
     every(heartbeatMs, () => clockSteps.totalMs());
   }

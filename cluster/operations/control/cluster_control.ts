@@ -4,6 +4,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { failedError, notReadyError, readTextIfPresent } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import type { ClusterSpec, Instance } from "../../model/mod.ts";
+import type { FaultTable } from "../../host/faults/mod.ts";
 import type { ControlResponse } from "../../host/supervisor/mod.ts";
 
 const readyPollMs = 50;
@@ -22,6 +23,7 @@ export interface ClusterControl {
   status(): Promise<
     Pick<ControlResponse & { op: "status" }, "components" | "versions" | "rosterFormat" | "hasNodeShapes">
   >;
+  faults(): Promise<FaultTable>;
   reload(): Promise<void>;
   /** Restarts a component, without waiting for it to be ready. */
   replace(component: string): Promise<void>;

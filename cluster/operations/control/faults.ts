@@ -96,13 +96,7 @@ export async function healFaults(
 ) {
   const cluster = liveFaultableCluster(spec, platform);
   const before = (await requestFaultChange(spec.name, null, platform)).table.faults;
-  // A pod that is gone can no longer be looked up, but its fault has kept its name.
-  const known = [target, target?.replace(/^pod\//, "pod/default/")].find((name) =>
-    before.some(({ targets }) => targets.includes(name ?? ""))
-  );
-  const names = target === undefined || known !== undefined
-    ? [known]
-    : (await resolveTargets(target, cluster, { namespace: "default", kindMeans: "all" })).map(({ name }) => name);
+  const names: (string | undefined)[] = target === undefined ? [undefined] : await namesToHeal(target, before, cluster);
   const paused = pausedAmong(spec, (await requireRunning(spec.name, platform)).components);
   const changes = names.map((
     name,
@@ -123,6 +117,20 @@ export async function healFaults(
   for (const each of resumed) resumeProcess({ directory: dataDirectory(spec.name), ...each });
   const faults = before.filter((fault) => changes.some((change) => isHealedBy(change, fault)));
   return { faults, resumed, remaining, silent: result.silent };
+}
+
+async function namesToHeal(target: string, faults: readonly Fault[], cluster: FaultableCluster): Promise<string[]> {
+  // A target that is gone can no longer be looked up, but its fault has kept the words that selected it.
+  const spellings = [target, target.replace(/^pod\//, "pod/default/"), `pod/${target}`, `node/${target}`];
+  const known = spellings.filter((name) =>
+    faults.some((fault) => isHealedBy({ kind: "heal", owner: null, target: name }, fault))
+  );
+  if (faults.some(({ targets }) => targets.some((name) => known.includes(name)))) return known;
+  const found = await resolveTargets(target, cluster, { namespace: "default", kindMeans: "all" }).catch((error) => {
+    if (known.length === 0) throw error;
+    return [];
+  });
+  return [...known, ...found.map(({ name }) => name)];
 }
 
 /** Returns the functions by which faults find nodes and pods. */

@@ -13,6 +13,7 @@ export {
   restoreSpecFromMarker,
   runningClustersOf,
 } from "./displaced.ts";
+export { TargetObjectCache } from "./fault_targets.ts";
 export { healFaults, injectFaults, liveFaultableCluster, objectListers } from "./faults.ts";
 export {
   hostWarnings,

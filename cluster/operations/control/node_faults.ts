@@ -1,11 +1,20 @@
 /** The supervisor's means of breaking this machine's nodes and pods. It runs in a rootless cluster's namespaces. */
 import { parseIpv4Range } from "../../../base/ip.ts";
+import type { PacketLoss } from "../../../containers/mod.ts";
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import type { PacketFault } from "../../host/faults/mod.ts";
 import { clusterNetworkOf } from "../../host/network/mod.ts";
 import type { NodeControl } from "../../host/supervisor/mod.ts";
-import { type ClusterSpec, hasOwnPodNetwork, probeSourceAddress, runtimeOf, workersOf } from "../../model/mod.ts";
+import {
+  type ClusterSpec,
+  controlPlaneCidr,
+  hasOwnPodNetwork,
+  probeSourceAddress,
+  runtimeOf,
+  serviceCidr,
+  workersOf,
+} from "../../model/mod.ts";
 import { identifyProcess, resolveSymlinks, signalProcess, waitForExit } from "../../system/mod.ts";
 import {
   endProcessSandboxes,
@@ -21,6 +30,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
   const directoryOf = (node: string) => `${dataDirectory(currentSpec().name)}/data/kubelet-${node}`;
   const hasProcesses = (node: string) =>
     runtimeOf(currentSpec()).images !== "none" && workersOf(currentSpec()).some((worker) => worker.node === node);
+  let hasRules = false;
 
   function findContained(node: string, podUid?: string): Set<number> {
     if (!runtimeOf(currentSpec()).managesContainers) return new Set();
@@ -60,22 +70,32 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
     },
     async dropPackets(faults) {
       const spec = currentSpec();
-      if (!hasOwnPodNetwork(spec)) return;
+      const relayedRanges = [serviceCidr(spec), controlPlaneCidr(spec)];
+      const losses = hasOwnPodNetwork(spec) ? faults.flatMap((fault) => lossOf(fault, relayedRanges)) : [];
+      if (losses.length === 0 && !hasRules) return;
       const network = await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${clusterPaths.network}`, platform);
-      await network?.dropPackets(faults.flatMap(lossOf), probeSourceAddress(spec));
+      await network?.dropPackets(losses, { kubeletAddress: probeSourceAddress(spec), relayedRanges });
+      hasRules = losses.length > 0;
     },
   };
 }
 
-const simulatedPods = parseIpv4Range("100.64.0.0/10") ?? { first: 0, last: 0 };
+const simulatedPods = "100.64.0.0/10";
 
-/** Leaves out simulated pods, whose addresses may be in use elsewhere on the host, for example by a VPN. */
-function lossOf({ cut, lossRate, ...ends }: PacketFault) {
-  const isReal = (cidr: string) => {
-    const first = parseIpv4Range(cidr)?.first ?? simulatedPods.first;
-    return first < simulatedPods.first || first > simulatedPods.last;
-  };
-  const [from, to] = [ends.from?.filter(isReal) ?? null, ends.to?.filter(isReal) ?? null];
+/**
+ * Returns the part of a fault that the kernel carries out. It leaves out simulated pods, whose addresses may be in use
+ * elsewhere on the host, for example by a VPN. The proxies break the connections that they relay, so the kernel drops
+ * packets for a relayed address only when a cut names it on one of two sides.
+ */
+function lossOf({ cut, lossRate, ...ends }: PacketFault, relayedRanges: readonly string[]): PacketLoss[] {
   const share = cut ? 1 : lossRate;
+  const keepsRelayed = share >= 1 && ends.from !== null && ends.to !== null;
+  const leftOut = [simulatedPods, ...keepsRelayed ? [] : relayedRanges].flatMap((cidr) => parseIpv4Range(cidr) ?? []);
+  function isForKernel(cidr: string): boolean {
+    const range = parseIpv4Range(cidr);
+    return range !== undefined && !leftOut.some(({ first, last }) => first <= range.first && range.first <= last);
+  }
+  const from = ends.from?.filter(isForKernel) ?? null;
+  const to = ends.to?.filter(isForKernel) ?? null;
   return share === 0 || from?.length === 0 || to?.length === 0 ? [] : [{ from, to, share }];
 }

@@ -156,6 +156,7 @@ export function createLiveControl(name: string, platform = cliPlatform()): Clust
     issueCertificates: issueMissingCertificates,
     processesOf,
     status: () => requireRunning(name, platform),
+    faults: async () => (await requestFaultChange(name, null, platform)).table,
     reload: () => sendCommand({ op: "reload" }),
     replace: (component) => sendCommand({ op: "replace", name: component }),
     inDirectory: (work) => withWorkingDirectory(directory, work),

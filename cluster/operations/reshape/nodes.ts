@@ -23,6 +23,7 @@ import { checkNodeCounts, checkShape } from "../lifecycle/mod.ts";
 import { drain, listPodsOnNodes } from "./drain.ts";
 import {
   applySpecChange,
+  nodesLostToFaults,
   type ReconfigureContext,
   requireFirstMachine,
   requireReconfigurable,
@@ -215,10 +216,16 @@ async function deleteNodes(reshaping: ReconfigureContext, names: readonly string
 }
 
 async function waitForNodesReady(reshaping: ReconfigureContext, names: readonly string[]): Promise<void> {
+  const lost = await nodesLostToFaults(reshaping);
+  for (const name of names.filter((each) => lost.has(each))) {
+    reshaping.report(
+      `${name} is ${lost.get(name)} through an injected fault, and is not Ready until chaos heal ends it`,
+    );
+  }
   await waitFor(reshaping, async () => {
     const { items } = await reshaping.client.list<Node>(nodes);
     const ready = new Set(items.filter(isReady).map(({ metadata }) => metadata?.name));
-    const unreadyNode = names.find((name) => !ready.has(name));
+    const unreadyNode = names.find((name) => !ready.has(name) && !lost.has(name));
     return unreadyNode === undefined ? null : `${unreadyNode} was added, but is not Ready yet`;
   });
 }

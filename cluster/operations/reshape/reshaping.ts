@@ -11,7 +11,8 @@ import {
   storeAlarmProblems,
   waitForComponents,
 } from "../control/mod.ts";
-import type { ClusterSpec } from "../../model/mod.ts";
+import { lostNodesOf, type NodeLoss } from "../../host/faults/mod.ts";
+import { type ClusterSpec, instancesOf } from "../../model/mod.ts";
 
 /** The context of a change to a running cluster. Any change can be interrupted, and is finished by repeating it. */
 export interface ReconfigureContext extends ClusterControl {
@@ -92,8 +93,16 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
   const after = await reshaping.changeSpec((spec) => ({ ...spec, ...fields }));
   await applySpec(reshaping, waitMs);
   const existingNames = new Set(processesOf(before).map(({ name }) => name));
-  const added = processesOf(after).map(({ name }) => name).filter((name) => !existingNames.has(name));
-  await waitForComponents(reshaping, added, waitMs);
+  const lost = await nodesLostToFaults(reshaping);
+  const added = processesOf(after).filter(({ name, worker }) =>
+    !existingNames.has(name) && !lost.has(worker?.node ?? "")
+  );
+  await waitForComponents(reshaping, added.map(({ name }) => name), waitMs);
+}
+
+/** Returns the nodes that cannot become Ready until an injected fault ends, such as a new one in a zone that is off. */
+export async function nodesLostToFaults(control: ClusterControl): Promise<Map<string, NodeLoss>> {
+  return lostNodesOf(await control.faults(), instancesOf(await control.readSpec()));
 }
 
 /** Polls until `missing` returns null. @throws CliError with its last message on timeout */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { impairedComponents } from "./queries.ts";
+import { impairedComponents } from "./reachability.ts";
 import { noFaults } from "./table.ts";
 
 Deno.test("the kubelet of a partitioned zone counts as affected by the fault, although it reaches its own zone's apiserver", () => {
