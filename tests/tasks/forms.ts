@@ -66,6 +66,7 @@ export const rewritingTasks: readonly string[] = ["gen", "wasm", "golden", "fmt"
 /** These tasks are started by a test that needs their work anyway. */
 export const startedByTests: Readonly<Record<string, string>> = {
   bench: "tests/long/bench_controllers_test.ts",
+  "soak:faults": "tests/long/fault_probes_test.ts",
   "soak:objects": "tests/long/bad_objects_test.ts",
   suite: "tests/long/kubectl_suite_test.ts",
   differential: "tests/long/differential_test.ts",

@@ -1,0 +1,45 @@
+/**
+ * `deno task soak:faults [--mode nft|userspace|virtual] [--from N] [--seeds N] [--plant TEXT]`: random faults and changes
+ * on one cluster, after which every pair is probed. With `--plant`, the run passes only if the probes catch that fault.
+ */
+import { parseArgs } from "node:util";
+import { errorMessage } from "../../base/errors.ts";
+import { runProbes } from "./run.ts";
+import { plantedFaults } from "./scenario.ts";
+
+const { values } = parseArgs({
+  args: Deno.args,
+  options: {
+    mode: { type: "string", default: "nft" },
+    from: { type: "string", default: "1" },
+    seeds: { type: "string", default: "200" },
+    plant: { type: "string" },
+  },
+});
+const mode = (["nft", "userspace", "virtual"] as const).find((each) => each === values.mode);
+const plants = Object.keys(plantedFaults) as (keyof typeof plantedFaults)[];
+const plant = plants.find((name) => values.plant !== undefined && name.includes(values.plant));
+const seeds = Array.from({ length: Number(values.seeds) }, (_, i) => Number(values.from) + i);
+if (mode === undefined || seeds.length === 0 || values.plant !== undefined && plant === undefined) {
+  console.error(
+    `--mode is nft, userspace or virtual, --seeds is at least 1, and --plant is part of: ${plants.join("; ")}`,
+  );
+  Deno.exit(2);
+}
+
+let passed = 0;
+function onSeed(seed: number, steps: readonly string[]): void {
+  passed++;
+  console.log(`seed ${seed}: ${steps.join("; ")}`);
+}
+try {
+  const { faults, changes, open, cut } = await runProbes({ mode, seeds, plant, onSeed });
+  console.log(`${faults} faults, ${changes} changes, ${open} probes that connected, ${cut} that were cut`);
+  console.log(plant === undefined ? `${passed} passed, 0 failed` : `not caught: ${plant}`);
+  Deno.exit(plant === undefined ? 0 : 1);
+} catch (error) {
+  const isCaught = plant !== undefined && errorMessage(error).includes("crossed a fault");
+  console.log(errorMessage(error instanceof SuppressedError ? error.suppressed : error));
+  console.log(isCaught ? `caught: ${plant}` : `${passed} passed, 1 failed`);
+  Deno.exit(isCaught ? 0 : 1);
+}
