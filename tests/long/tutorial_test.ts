@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { findKubectl, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { runOnTutorialCluster, tutorials } from "../manual/openings.ts";
-import { consoleBlocks, type Step } from "../manual/pages.ts";
+import { consoleBlocks, isPrinted, type Step } from "../manual/pages.ts";
 
 const pageWithSharedCluster = "how-it-works.md";
 
@@ -34,8 +34,7 @@ async function followPage(page: string): Promise<void> {
   assert.ok(steps.length >= 5);
   for (const [i, { command, shown }] of steps.entries()) {
     for (const line of shown) {
-      const pattern = new RegExp(line.split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*"));
-      assert.match(outputs[i] ?? "", pattern, `${command} printed: ${outputs[i]}`);
+      assert.ok(isPrinted(line, outputs[i] ?? "", page), `${command} did not print "${line}", but: ${outputs[i]}`);
     }
   }
 }

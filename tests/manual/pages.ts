@@ -26,3 +26,18 @@ export function consoleBlocks(name: string): Step[][] {
     })
   );
 }
+
+/** These pages show whole reports, whose measured figures and generated names change with any change of the cluster. */
+const pagesWithReports: readonly string[] = ["failover-tutorial.md"];
+
+/** Removes measured figures, generated names and the alignment of columns. Settings such as `50s` stay. */
+function withoutFigures(text: string): string {
+  return text.replace(/-[a-z\d]{8,10}-[a-z\d]{5}\b/g, "").replace(/[-+]?\b\d+(\.\d+)?( (ms|s|%))?(?!\w|\.\d)/g, "")
+    .replace(/ +/g, " ").replace(/^ | $/gm, "");
+}
+
+/** Whether a command's output has a line that a page shows, in which `...` stands for any text. */
+export function isPrinted(line: string, output: string, page: string): boolean {
+  const compared = pagesWithReports.includes(page) ? withoutFigures : (text: string) => text;
+  return new RegExp(compared(line).split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*")).test(compared(output));
+}
