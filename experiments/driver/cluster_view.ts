@@ -49,6 +49,8 @@ export class ClusterView implements Disposable {
   readonly slices: Informer<EndpointSlice>;
   readonly ingresses: Informer<Ingress>;
   readonly leases: Informer<LeaseObject>;
+  /** Is called when the table has changed without a step. */
+  onFaultsRead: (before: FaultTable, after: FaultTable) => void = () => {};
   #faults = noFaults;
   #faultPoll: Timer | null = null;
   #isDisposed = false;
@@ -88,7 +90,9 @@ export class ClusterView implements Disposable {
     this.#faultPoll ??= this.#subject.platform.timers.schedule(faultPollMs, async () => {
       const read = await this.#subject.changeFaults(null).catch(() => null);
       this.#faultPoll = null;
-      this.faults = read !== null && read.table.version > this.#faults.version ? read.table : this.#faults;
+      const before = this.#faults;
+      this.faults = read !== null && read.table.version > before.version ? read.table : before;
+      if (this.#faults !== before) this.onFaultsRead(before, this.#faults);
     });
   }
 

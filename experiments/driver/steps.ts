@@ -7,6 +7,7 @@ import {
   addition,
   type Fault,
   faultKinds,
+  type FaultTable,
   isHealedBy,
   lostNodesOf,
   namesIn,
@@ -70,6 +71,7 @@ export class StepRunner {
     this.#targets = new StepTargets(context.view, context.subject.cluster);
     this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
     const { client, isShared, platform: { disk }, cluster: { spec } } = context.subject;
+    context.view.onFaultsRead = (before, after) => this.#noteNewTargets(before, after);
     this.#nodeChanges = new NodeChanges(client, isShared ? { disk, cluster: spec.name, owner: this.#owner } : null);
   }
 
@@ -161,7 +163,23 @@ export class StepRunner {
 
   /** The faults of one step share their meanings, and a selector may stand for thousands of faults. */
   #lastingMeanings(): Meaning[] {
-    return [...new Set(this.#context.view.faults.faults.flatMap((each) => this.#faulted.get(keyOf(each)) ?? []))];
+    return [
+      ...new Set(this.#context.view.faults.faults.flatMap((each) => this.#faulted.get(requestKeyOf(each)) ?? [])),
+    ];
+  }
+
+  /** Adds to the timeline each pod that a fault of this run has followed since its injection. */
+  #noteNewTargets(before: FaultTable, after: FaultTable): void {
+    const { view, timeline } = this.#context;
+    const known = new Set(before.faults.flatMap(podMarksOf));
+    for (const fault of after.faults.filter(({ owner }) => owner === this.#owner)) {
+      const added = new Set(podMarksOf(fault)).difference(known);
+      if (added.size === 0) continue;
+      const cause = `${fault.verb} ${fault.intent?.targets.join(" ")} now reaches it`;
+      for (const { metadata } of view.pods.list()) {
+        if (added.has(`${fault.verb} ${metadata?.uid}`)) timeline.add("affected", objectText("pod", metadata), cause);
+      }
+    }
   }
 
   /** Completes the row of the step that is about to act. */
@@ -270,7 +288,7 @@ export class StepRunner {
     await Promise.allSettled([planning, resolving]);
     const faults = await planning;
     const meanings = await resolving;
-    for (const fault of faults) this.#faulted.set(keyOf(fault), meanings.flat());
+    for (const fault of faults) this.#faulted.set(requestKeyOf(fault), meanings.flat());
     const listed = meanings.map(([whole]) => whole.targets);
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
     const hitsStore = subject.cluster.instances.some(({ name, kind }) => kind === "store" && reached.has(name));
@@ -356,7 +374,12 @@ export class StepRunner {
     const isKnown = own.some(({ targets }) => targets.includes(target));
     const meant = recall(target, this.#lastingMeanings()) ?? (isKnown ? [] : await this.#targets.resolve(target));
     const names = new Set([...isKnown ? [target] : [], ...meant.map(({ name }) => name)]);
-    const chosen = own.filter(({ targets }) => targets.some((name) => names.has(name)));
+    // A selector's fault may have moved to pods that it did not mean at first.
+    const selectors = new Set(meant.flatMap(({ selector }) => selector ?? []));
+    const chosen = own.filter(({ targets, intent }) =>
+      targets.some((name) => names.has(name)) ||
+      intent?.targets.some((side) => [...selectors].some((selector) => `,${side},`.includes(`,${selector},`)))
+    );
     if (chosen.length === 0) throw notReadyError(`this run has no such fault of ${[...names].join(", ")}`);
     await this.#end(chosen, cause);
   }
@@ -388,8 +411,13 @@ export class StepRunner {
 }
 
 /** The table has one fault for each owner, verb and list of targets. */
-function keyOf({ owner, verb, targets }: Fault): string {
-  return JSON.stringify([owner, verb, targets]);
+/** Returns a key that a fault shares with those that its selector later yields for other pods or nodes. */
+function requestKeyOf({ owner, verb, targets, intent }: Fault): string {
+  return JSON.stringify([owner, verb, intent?.targets ?? targets, intent?.options.namespace]);
+}
+
+function podMarksOf({ verb, podUids = [] }: Fault): string[] {
+  return podUids.map((uid) => `${verb} ${uid}`);
 }
 
 function requireNodes(words: string, targets: readonly Target[]): string[] {

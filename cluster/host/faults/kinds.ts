@@ -121,6 +121,7 @@ function onTargets<const F extends Flags>(
       const values = given as Values<F & typeof commonOptions>;
       return remaining.map((target) => ({
         targets: [target.name],
+        podUids: target.pods.map(({ uid }) => uid),
         ...target.kind === "absent"
           ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }
           : effects(target, values, cluster),
@@ -151,7 +152,8 @@ function betweenSides<const F extends Flags>(
       const draft = networkFaultOf(sides, { condition: whole, oneWay: given.oneWay === true, namespace }, cluster);
       if (!isStanding) requireEffect(draft, sides);
       const words = isStanding ? targets : sides.map(standingWordsOf).map((side) => side || "nobody");
-      return [{ ...draft, intent: { targets: words, options: given } }];
+      const podUids = sides.flat().flatMap(({ pods }) => pods.map(({ uid }) => uid));
+      return [{ ...draft, podUids, intent: { targets: words, options: given } }];
     },
   };
 }

@@ -28,6 +28,8 @@ export interface Fault extends Owned, Partial<FaultEffects> {
   readonly verb: string;
   /** The components, nodes, zones or pods that it was aimed at. */
   readonly targets: readonly string[];
+  /** The pods that it selects by name or by label now. */
+  readonly podUids?: readonly string[];
   /** The description that `status` and `events` print. */
   readonly lines: readonly string[];
   /** A sentence for each part of the targets that the fault does not reach, such as their pods. */
@@ -261,11 +263,12 @@ function isAmount(value: unknown): boolean {
 function isFault(value: unknown): value is Fault {
   const { owner, verb, targets, lines, forMs = 0, links = [], disks = [], clocks = [], outages = [], packets = [] } =
     asRecord(value);
-  const { unaffected = [], problem = "", intent } = asRecord(value);
+  const { unaffected = [], podUids = [], problem = "", intent } = asRecord(value);
   return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
     isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
     isListOf(outages, isOutage) && isListOf(packets, isPacketFault) &&
-    isListOf(unaffected, isText) && isText(problem) && (intent === undefined || isIntent(intent));
+    isListOf(unaffected, isText) && isListOf(podUids, isText) && isText(problem) &&
+    (intent === undefined || isIntent(intent));
 }
 
 function isIntent(value: unknown): boolean {
