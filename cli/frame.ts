@@ -1,4 +1,4 @@
-import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { Argument as Positional, Command, CommanderError, Help, InvalidArgumentError, Option } from "commander";
 import { errorMessage } from "../base/errors.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { kebabCase, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
@@ -18,6 +18,7 @@ import { defaultValues, parseFlagValue } from "../cluster/options/mod.ts";
 import { print, printFailure, printNote, printProgress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
 import { examplesHint, lacksExample } from "./examples_hint.ts";
+import { overviewOf, verbsByTopic } from "./overview.ts";
 
 const cluster = {
   name: programName,
@@ -38,6 +39,7 @@ export async function runVerb(
       writeOut: (text) => print(forInstalledUser(text.trimEnd())),
       writeErr: (text) => printProgress(text.trimEnd()),
     })
+    .configureHelp(helpLayout(program === cluster))
     .enablePositionalOptions()
     .exitOverride();
   const add = (parent: Command, each: Verb | VerbGroup, elsewhere: VerbGroup["elsewhere"]) => {
@@ -53,6 +55,10 @@ export async function runVerb(
   try {
     const words = repairPastedArgs(args, verbs);
     if (words[0] === "--version" && verbs.some(({ name }) => name === "version")) words[0] = "version";
+    if (program === cluster && words.join(" ") === "help all") {
+      print(forInstalledUser(verbsByTopic(verbs)));
+      return exitCode.ok;
+    }
     await root.parseAsync(words, { from: "user" });
     return withExamplesHint(status ?? exitCode.ok);
   } catch (error) {
@@ -60,8 +66,38 @@ export async function runVerb(
   }
 }
 
+/** A longer flag gets a line of its own, so that it does not squeeze the descriptions of all others. */
+const flagColumnWidth = 30;
+
+/** @param hasOverview whether the program's own help is the short overview, instead of the list of its verbs */
+function helpLayout(hasOverview: boolean): Partial<Help> {
+  const usual = Help.prototype;
+  return {
+    formatHelp(command, helper) {
+      const isProgram = hasOverview && command.parent === null;
+      return isProgram ? overviewOf(command.name()) : usual.formatHelp.call(helper, command, helper);
+    },
+    padWidth: (command, helper) => Math.min(flagColumnWidth, usual.padWidth.call(helper, command, helper)),
+    formatItem(term, width, description, helper) {
+      if (term.length <= width) return usual.formatItem.call(helper, term, width, description, helper);
+      return `  ${term}\n${usual.formatItem.call(helper, "", width, description, helper)}`;
+    },
+    optionDescription(option) {
+      return usual.optionDescription.call(this, option).replace(/ \(default: false\)$/, "");
+    },
+  };
+}
+
 function declare(command: Command, verb: Verb, run: Verb["run"]): void {
-  for (const [name, flag] of Object.entries(verb.flags)) command.addOption(optionOf(name, flag));
+  const headings = new Map(
+    Object.entries(verb.flagGroups).flatMap(([heading, names]) => names.map((name) => [name, `${heading}:`] as const)),
+  );
+  // commander lists the headings in the order of their first flags.
+  for (const name of new Set([...headings.keys(), ...Object.keys(verb.flags)])) {
+    const flag = verb.flags[name];
+    if (flag === undefined) continue;
+    command.addOption(optionOf(name, flag).helpGroup(headings.get(name) ?? "Options:"));
+  }
   for (const [name, argument] of Object.entries(verb.takes)) command.addArgument(positionalOf(name, argument));
   if (verb.passesThrough) command.passThroughOptions();
   command.addHelpText("after", helpFooter(verb));

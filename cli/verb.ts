@@ -15,6 +15,8 @@ export interface Verb {
   readonly name: string;
   readonly summary: string;
   readonly flags: Flags;
+  /** The headings of the verb's help, each with the names of its flags. Flags without a heading come last. */
+  readonly flagGroups: Readonly<Record<string, readonly string[]>>;
   /** Positional arguments, in order. */
   readonly takes: Arguments;
   readonly examples: readonly string[];
@@ -69,6 +71,7 @@ interface Definition<F, A> {
   readonly name: string;
   readonly summary: string;
   readonly flags?: F;
+  readonly flagGroups?: Readonly<Record<string, readonly (keyof NoInfer<F> & string)[]>>;
   readonly takes?: A;
   readonly examples?: readonly string[];
   readonly notes?: string;
@@ -85,6 +88,7 @@ export function defineVerb<const F extends Flags = None, const A extends Argumen
     name: definition.name,
     summary: definition.summary,
     flags: definition.flags ?? {},
+    flagGroups: definition.flagGroups ?? {},
     takes: definition.takes ?? {},
     examples: definition.examples ?? [],
     notes: definition.notes,
@@ -104,10 +108,11 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
     run(cluster: ClusterSpec, given: ParsedInput<F, A>): Promise<ExitStatus>;
   },
 ): Verb {
-  const { run, flags, onWorkers, destroys, ...rest } = definition;
+  const { run, flags, flagGroups = {}, onWorkers, destroys, ...rest } = definition;
   return {
     ...defineVerb<None, A>({ ...rest, run: async () => {} }),
     flags: { name: nameFlag, ...flags },
+    flagGroups,
     async run(given, sources) {
       const name = String(given.name);
       const chosen = destroys === true ? name : await chosenCluster(name, sources);

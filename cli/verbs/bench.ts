@@ -151,6 +151,14 @@ export const bench = defineVerb({
     },
     output: outputFlag,
   },
+  flagGroups: {
+    "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
+    "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
+    "A trace or another file as input": ["nodesFile", "columns", "speed", "inflate", "only", "labels"],
+    "Your own scheduler": ["schedulerConfig", "schedulerCommand", "schedulerName"],
+    "The cluster": ["zones", "kubernetesVersion", "controlPlanes", "allInOne", "warmUp"],
+    "bench record": ["kubeconfig", "context", "for"],
+  },
   examples: [
     "deno task cluster bench",
     "deno task cluster bench pods.csv --nodes-file nodes.csv --virtual --policy default,best-fit --repeat 5 --out report",

@@ -48,6 +48,6 @@ const chaosHeal = defineClusterVerb({
 
 export const chaosVerbs: VerbGroup = {
   name: "chaos",
-  summary: "inject faults into a cluster",
-  verbs: [...faultVerbs.map(faultVerb), chaosResume, chaosHeal, chaosRun, chaosSurvey, chaosSchema],
+  summary: "break nodes, zones or pods, by hand or in an experiment that measures the cost",
+  verbs: [chaosRun, chaosSurvey, ...faultVerbs.map(faultVerb), chaosResume, chaosHeal, chaosSchema],
 };

@@ -74,6 +74,10 @@ export const chaosRun = defineVerb({
     report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
     output: outputFlag,
   },
+  flagGroups: {
+    "Common": ["virtual", "out", "repeat", "seed", "name", "against", "output"],
+    "The built-in scenarios only": ["load", "for", "timers", "on", "bug", "json", "report"],
+  },
   examples: [
     "deno task cluster chaos run examples/experiments/zone.yaml --virtual --out report",
     "deno task cluster chaos run leader-kill --repeat 20 --load 200rps --report failover.html",
