@@ -50,12 +50,15 @@ const cases: Readonly<Record<CitedTimer, Case>> = {
   storeElection: { scenario: pausedLeader, value: "4s", from: "fault", to: "leader elected", change: [2, 6] },
 };
 
-async function timelineOf({ cluster, timers, steps }: Scenario, changed = {}): Promise<readonly TimelineEvent[]> {
-  const report = await run({ cluster: { ...cluster, timers: { profile: "upstream", ...timers, ...changed } }, steps });
-  return report.runs[0]?.timeline ?? [];
+async function timelineOf(scenario: Scenario, seed: number, changed = {}): Promise<readonly TimelineEvent[]> {
+  const { cluster, timers, steps } = scenario;
+  const all = { profile: "upstream", ...timers, ...changed };
+  return (await run({ cluster: { ...cluster, timers: all }, steps, seed })).runs[0]?.timeline ?? [];
 }
 
-const baselines = new Map<Scenario, Promise<readonly TimelineEvent[]>>();
+const baselines = new Map<string, Promise<readonly TimelineEvent[]>>();
+/** A longer period delays nothing if its next turn happens to be near, so a case may take several seeds. */
+const seeds = [1, 2, 3, 4, 5];
 
 for (const timer of citedTimers) {
   Deno.test(`the event that cites ${timer} moves when that timer is changed`, async () => {
@@ -65,8 +68,17 @@ for (const timer of citedTimers) {
       assert.ok(end, `no ${to} cites ${citation}: ${JSON.stringify(timeline)}`);
       return (end.atMs - (timeline.find(({ event }) => event === from)?.atMs ?? NaN)) / 1_000;
     };
-    const before = waitSeconds(await baselines.getOrInsertComputed(scenario, () => timelineOf(scenario)), timer);
-    const after = waitSeconds(await timelineOf(scenario, { [timer]: value }), `${timer} ${value}`);
-    assert.ok(after - before >= least && after - before <= most, `from ${before} s to ${after} s`);
+    const changes: number[] = [];
+    for (const seed of seeds) {
+      const baseline = baselines.getOrInsertComputed(
+        JSON.stringify([scenario, seed]),
+        () => timelineOf(scenario, seed),
+      );
+      const before = waitSeconds(await baseline, timer);
+      const change = waitSeconds(await timelineOf(scenario, seed, { [timer]: value }), `${timer} ${value}`) - before;
+      if (change >= least && change <= most) return;
+      changes.push(change);
+    }
+    assert.fail(`the wait changed by ${changes.join(", ")} s, and never by ${least} to ${most} s`);
   });
 }
