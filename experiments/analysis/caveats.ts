@@ -10,7 +10,7 @@ export interface Caveat {
 /** These steps change the pods themselves, wherever they run. */
 const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", "rollback", "delete"];
 
-export function caveatsOf({ steps, traffic }: Pick<RunRecording, "steps" | "traffic">): Caveat[] {
+export function caveatsOf({ steps, traffic, faultProblems }: RunRecording): Caveat[] {
   const requested = traffic.filter(({ kind }) => kind === "service" || kind === "ingress");
   // The Lease of an operator is held by a pod, so it too depends on what reaches the pods.
   const ofPods = traffic.filter((each) => requested.includes(each) || each.isHeldByPod);
@@ -46,6 +46,7 @@ export function caveatsOf({ steps, traffic }: Pick<RunRecording, "steps" | "traf
 
   return [
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
+    ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
   ];
 }

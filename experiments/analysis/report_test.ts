@@ -3,7 +3,7 @@ import { readTimer, timerNames, timersOf } from "../../cluster/model/mod.ts";
 import { csvLine } from "../common/formats.ts";
 import type { Expectations } from "../file/types.ts";
 import type { Group } from "../plan/runs.ts";
-import type { RunRecording, Setup } from "../recording/rows.ts";
+import type { RunRecording, Setup, StepReach } from "../recording/rows.ts";
 import { experimentHtml } from "../report/html.ts";
 import { experimentText } from "../report/text.ts";
 import { type ExperimentReport, reportOf } from "./report.ts";
@@ -36,6 +36,7 @@ function recordingOf(outageMs: number, { isFailing = false, count = 100, error =
     durationMs: 10_000,
     traffic: [{ name: "a", kind: "api", rate: 10, requests, isFailing }],
     steps: [],
+    faultProblems: [],
     timeline,
     podsBefore: [],
     podsAfter: [],
@@ -116,4 +117,24 @@ Deno.test("the window holds the failures of a variant whose outage outlasts the 
   const report = reportFor({ failed: 1 }, [long], [recordingOf(2_000)]);
   assert.deepEqual([report.windowMs, ...report.expectations.map(({ worst }) => worst)], [20_000, 191 / 200, 21 / 200]);
   assert.match(experimentText(report), /For 1 run that ended sooner/);
+});
+
+Deno.test("with real pods, a caveat is decisive only if the fault cannot have reached the application", () => {
+  const verdictOf = (reach: Partial<StepReach>, faultProblems: string[] = []) => {
+    const hit = { unaffected: [], sides: 1, sidesWithPods: 1, servingPods: 1, otherPods: 0, ...reach };
+    const sound = recordingOf(-1);
+    const { verdict, caveats } = reportFor({ failed: 0 }, [{
+      ...sound,
+      traffic: sound.traffic.map((each) => ({ ...each, kind: "service" })),
+      steps: [{ atMs: 1_000, kind: "fault", line: 1, text: "a fault", reach: hit }],
+      faultProblems,
+    }]);
+    return `${verdict} with ${caveats.length}`;
+  };
+  assert.equal(verdictOf({}), "green with 0");
+  assert.equal(verdictOf({ sides: 2, sidesWithPods: 2 }), "green with 1");
+  assert.equal(verdictOf({ servingPods: 0, otherPods: 1 }), "green with 1");
+  assert.equal(verdictOf({ servingPods: 0 }), "inconclusive with 1");
+  assert.equal(verdictOf({ unaffected: ["The packets of pods are not delayed"] }), "inconclusive with 1");
+  assert.equal(verdictOf({}, ["It may have missed targets"]), "inconclusive with 1");
 });

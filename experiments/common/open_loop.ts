@@ -8,24 +8,30 @@ export interface Pace {
 
 const defaultTickMs = 5;
 
-/** Calls `send` at a fixed rate, whether or not earlier calls have finished. Call i is due at i / rate. */
+/**
+ * Calls `send` at a fixed rate, whether or not earlier calls have finished. Call i is due at i / rate. `flush` makes the
+ * calls that are due without waiting for the next batch.
+ */
 export function startOpenLoop(
   { perSecond, everyMs = defaultTickMs }: Pace,
   { send, afterTick }: { send(dueAt: number): void; afterTick?(): void },
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
-): { cancel(): void } {
+): { cancel(): void; flush(): void } {
   const startedAt = clock.monotonic();
   let sent = 0;
   let timer: Timer;
+  function flush(): void {
+    const dueCount = Math.floor((clock.monotonic() - startedAt) * perSecond / 1_000 + 1e-9);
+    while (sent < dueCount) send(startedAt + ++sent * 1_000 / perSecond);
+  }
   function tick(): void {
     // The next tick is scheduled first, so that a callback can cancel it.
     timer = timers.schedule(everyMs, tick);
-    const dueCount = Math.floor((clock.monotonic() - startedAt) * perSecond / 1_000 + 1e-9);
-    while (sent < dueCount) send(startedAt + ++sent * 1_000 / perSecond);
+    flush();
     afterTick?.();
   }
   tick();
-  return { cancel: () => timer.cancel() };
+  return { cancel: () => timer.cancel(), flush };
 }
 
 export interface Arrivals {

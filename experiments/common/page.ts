@@ -6,7 +6,7 @@ const style = `
 body{font:15px/1.5 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem;color:var(--ink);background:var(--paper)}
 h1{font-size:1.5rem}h2{font-size:1.1rem;margin-top:2.2rem}
 div.wide{overflow-x:auto}table{border-collapse:collapse;font-variant-numeric:tabular-nums}
-td,th{padding:.2rem .8rem;text-align:right;border-bottom:1px solid var(--rule);white-space:nowrap}td:first-child,th:first-child{text-align:left}
+td,th{padding:.2rem .6rem;text-align:right;border-bottom:1px solid var(--rule);white-space:nowrap}td:first-child,th:first-child{text-align:left}
 table.words td,table.words th{text-align:left;white-space:normal}
 table.timeline td:nth-child(-n+3){white-space:nowrap}table.timeline{margin-top:1rem}.unsure{color:var(--during)}
 .good{color:var(--good)}.bad{color:var(--bad)}small,figcaption{color:var(--soft)}figure{margin:0}

@@ -148,6 +148,7 @@ export function startApplicationTraffic(
     platform,
   );
   return log.asSource(traffic.name, {
+    flush: loop.flush,
     async stop() {
       loop.cancel();
       await Promise.all(inFlight);

@@ -51,6 +51,8 @@ export class ClusterView implements Disposable {
   readonly leases: Informer<LeaseObject>;
   /** Is called when the table has changed without a step. */
   onFaultsRead: (before: FaultTable, after: FaultTable) => void = () => {};
+  /** A sentence for each fault that at some time could not follow its targets. */
+  readonly faultProblems = new Set<string>();
   #faults = noFaults;
   #faultPoll: Timer | null = null;
   #isDisposed = false;
@@ -86,6 +88,11 @@ export class ClusterView implements Disposable {
   /** A fault that selects pods changes with them, so the table is read again for as long as it has one. */
   set faults(table: FaultTable) {
     if (table.version !== this.#faults.version) this.#faults = table;
+    for (const { verb, targets, intent, problem } of table.faults) {
+      if (problem === undefined) continue;
+      const words = (intent?.targets ?? targets).join(" ");
+      this.faultProblems.add(`${verb} ${words}: It may have missed targets that changed while it lasted: ${problem}`);
+    }
     if (this.#isDisposed || !selectsPods(table)) return;
     this.#faultPoll ??= this.#subject.platform.timers.schedule(faultPollMs, async () => {
       const read = await this.#subject.changeFaults(null).catch(() => null);

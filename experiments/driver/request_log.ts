@@ -15,7 +15,7 @@ export class RequestLog {
   }
 
   /** Returns the source that reports these rows. */
-  asSource(name: string, ending: Pick<TrafficSource, "stop" | "finish">): TrafficSource {
+  asSource(name: string, ending: Pick<TrafficSource, "flush" | "stop" | "finish">): TrafficSource {
     const { rows } = this;
     return {
       name,

@@ -102,6 +102,7 @@ class Run {
       durationMs: end.atMs - originMs,
       traffic,
       steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
+      faultProblems: [...this.#view.faultProblems],
       timeline: this.#originMs === Infinity ? [] : timeline,
       podsBefore: this.#podsBefore ?? end.pods,
       podsAfter: end.pods,
@@ -151,7 +152,11 @@ class Run {
     }
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
-    this.#timeline.onEvent = (event) => this.#options.onEvent?.({ ...event, atMs: event.atMs - this.#originMs });
+    this.#timeline.onEvent = (event) => {
+      // A modelled request that was due before a fault must not be decided after it.
+      if (event.event === "fault") { for (const source of this.#sources) source.flush?.(); }
+      this.#options.onEvent?.({ ...event, atMs: event.atMs - this.#originMs });
+    };
   }
 
   /** Returns the workloads of the manifests, and those whose pods get the traffic. */

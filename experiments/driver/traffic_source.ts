@@ -9,6 +9,8 @@ export interface TrafficSource {
   takeRows(): RequestRow[];
   /** Returns why requests have failed since that time, or null if they all succeeded and at least one was sent. */
   troubleSince(atMs: number): string | null;
+  /** Sends the requests that are due now, which would otherwise wait for their batch. */
+  flush?(): void;
   /** Ends the requests, and waits for those in flight. */
   stop(): Promise<void>;
   /** Returns what was recorded. It is called after the faults are healed, so that a history can be completed. */

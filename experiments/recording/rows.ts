@@ -134,6 +134,8 @@ export interface RunRecording {
   readonly durationMs: number;
   readonly traffic: readonly TrafficRecording[];
   readonly steps: readonly StepRow[];
+  /** A sentence for each fault that at some time could not follow its targets. */
+  readonly faultProblems: readonly string[];
   readonly timeline: readonly TimelineEvent[];
   /** The pods just before the first fault or drain, and when the traffic ended. */
   readonly podsBefore: readonly PodRow[];

@@ -132,8 +132,9 @@ export function verdictText(
   { windowMs, variants }: ExperimentReport,
 ): string {
   const format = figure === "failed" ? shareText : timeText;
-  const count = variants.find(({ name }) => name === variant)?.traffic.find(({ name }) => name === traffic)
-    ?.outageCount.max ?? 0;
+  const summary = variants.find(({ name }) => name === variant)?.traffic.find(({ name }) => name === traffic);
+  const count = summary?.outageCount.max ?? 0;
+  const isLowerBound = figure.startsWith("outage") && summary?.hasRecovered === false;
   const scope = figure === "failed"
     ? ` in ${timeText(windowMs)}`
     : figure === "outage" && count > 1
@@ -142,7 +143,7 @@ export function verdictText(
   const found = worst === null
     ? "was not measured"
     : verdict !== "red" || worst > limit
-    ? `is ${format(worst)}${scope}`
+    ? `is ${isLowerBound ? "over " : ""}${format(worst)}${scope}`
     : "had not ended";
   return `${variant === "" ? "" : `${variant}: `}${traffic}: ${figure} ${found}; the limit is ${format(limit)}`;
 }
@@ -189,7 +190,8 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
   return [
     ["at", "wait", "event", "object", "why"],
     ...bursts.map(([first, ...others], i) => {
-      const more = new Set(others.map(({ object }) => object)).difference(new Set([first.object])).size;
+      const objects = [...new Set([first, ...others].map(({ object }) => object))].sort();
+      const more = objects.length - 1;
       const gapMs = first.atMs - (bursts[i - 1]?.[0].atMs ?? first.atMs);
       const causes = [...new Set([first, ...others].map(({ cause }) => cause))];
       const cause = more === 0
@@ -199,7 +201,7 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
         timeText(first.atMs - zeroMs),
         gapMs < 50 ? "" : `+${timeText(gapMs)}`,
         first.event,
-        first.object + (more > 0 ? ` and ${more} more` : ""),
+        more > 1 ? `${objects[0]} and ${more} more` : objects.join(", "),
         cause,
       ];
     }),

@@ -54,6 +54,7 @@ Deno.test("targets, waits and the timeline follow the Endpoints of a Service wit
   });
   const causes = (name: string) => result?.timeline.filter(({ event }) => event === name).map(({ cause }) => cause);
   assert.deepEqual(causes("fault"), ["worker-2 is off", "pod/default/primary <-> all others cut"]);
+  assert.deepEqual(causes("affected"), ["a pod of the cluster's DNS, on worker-2"]);
   assert.deepEqual(causes("started"), ["container main, restart 1, after its node lost power"]);
   assert.deepEqual(causes("endpoints removed"), ["its endpoints were rewritten without primary; 0 ready"]);
   assert.match(result?.problems.join() ?? "", /^line \d+: wait service\/db: service\/db is not ready after 2s$/);
@@ -98,6 +99,8 @@ Deno.test("the clients of a headless Service cache its addresses for the TTL, an
     steps: [{ partition: "node-of/deploy/hello", for: "4s" }, { sleep: "5s" }, { delete: "pod-of/service/hello" }],
   });
   const [plain, headless, sticky] = result?.traffic.map(({ outages }) => outages) ?? [];
+  const faultAtMs = result?.timeline.find(({ event }) => event === "fault")?.atMs ?? NaN;
+  assert.ok(result?.traffic.every(({ outages }) => (outages[0]?.startMs ?? NaN) >= faultAtMs));
   const { failed = 0, requests = 1 } = sticky?.[0] ?? {};
   assert.ok(Math.abs(failed / requests - 1 / 3) < 0.1, `${failed} of ${requests}`);
   assert.ok((plain?.[1]?.durationMs ?? Infinity) < 500, JSON.stringify(plain));

@@ -15,3 +15,9 @@ metadata: { name: db }
 subsets:
   - addresses: [{ ip: 100.64.2.2, targetRef: { kind: Pod, namespace: default, name: primary } }]
     ports: [{ port: 5432 }]
+---
+# This pod stands in for the cluster's DNS.
+apiVersion: v1
+kind: Pod
+metadata: { name: dns, namespace: kube-system, labels: { k8s-app: kube-dns } }
+spec: { nodeName: worker-2, containers: [{ name: main, image: "dns:1" }] }
