@@ -1,7 +1,7 @@
 # A StatefulSet's pod is on a node that loses power. It is not replaced until the node is declared out of service.
 apiVersion: sauropod.dev/v1alpha1
 kind: Experiment
-cluster: { controlPlanes: 1, workers: 6, zones: 3, timers: upstream, manifests: [shop.yaml] }
+cluster: { controlPlanes: 1, workers: 4, timers: upstream, manifests: [db.yaml] }
 traffic:
   - { service: db }
 steps:

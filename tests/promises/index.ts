@@ -21,6 +21,10 @@ export const promises: Readonly<Record<string, string>> = {
     only then applies the restart policy => kubelet/runtime/container/killed_shim_test.ts => has no process when its exit is reported
     still find the container => cluster/operations/control/cleanup_test.ts => kills a container whose shim was killed
   `,
+  "experiments.md": `
+    the same words in => tests/sim/experiment_reports_test.ts => mean by their words what the earlier step meant
+    make the expectations of the application's traffic inconclusive => tests/sim/experiment_reports_test.ts => misses the application is inconclusive
+  `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
