@@ -184,7 +184,11 @@ export function createFaultPublisher(
       return carriedOut;
     },
     subscribe,
-    change: (request) => changeMutex.run(() => change(applyFaultChange(table, request, deps.clock.now()))),
+    change: (request) =>
+      changeMutex.run(async () => {
+        if (request.kind === "add") await reconciler?.noteAdded(request.faults ?? []);
+        return await change(applyFaultChange(table, request, deps.clock.now()));
+      }),
     reconcile,
     admit,
   };

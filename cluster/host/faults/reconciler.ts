@@ -9,6 +9,8 @@ import { dependsOnObjects, type FaultableCluster } from "./targets.ts";
 export interface TargetObjects extends Pick<FaultableCluster, "nodes" | "pods">, Disposable {
   /** Takes the word of a kubelet that this pod has this address, which the API shows only later. */
   announce(pod: Pod): void;
+  /** Makes lookups fail until the cache has every change from before this call. */
+  catchUp(): void;
 }
 
 /** The cluster as it is now. */
@@ -55,14 +57,24 @@ export class FaultReconciler {
     (await this.#open()).announce(pod);
   }
 
+  /** A new fault was planned from the API itself, so a cache that is behind must not undo that plan. */
+  async noteAdded(faults: readonly Fault[]): Promise<void> {
+    if (this.#needsObjects(faults)) (await this.#objects)?.catchUp();
+  }
+
   /** Closes the cache unless one of the faults needs it. @returns whether one does */
   releaseUnlessNeeded(faults: readonly Fault[]): boolean {
-    const selectors = faults.flatMap(({ intent }) => intent?.targets ?? []);
-    const spec = selectors.length === 0 ? null : this.#source.topology().spec;
-    if (spec !== null && selectors.some((each) => dependsOnObjects(each, spec))) return true;
+    if (this.#needsObjects(faults)) return true;
     this.#objects?.then((objects) => objects[Symbol.dispose](), () => {});
     this.#objects = null;
     return false;
+  }
+
+  #needsObjects(faults: readonly Fault[]): boolean {
+    const sides = faults.flatMap(({ intent }) => intent?.targets ?? []);
+    if (sides.length === 0) return false;
+    const { spec } = this.#source.topology();
+    return sides.some((side) => dependsOnObjects(side, spec));
   }
 
   #open(): Promise<TargetObjects> {

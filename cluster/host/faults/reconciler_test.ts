@@ -45,7 +45,12 @@ function setUp(pods: Pod[]) {
       topology: cluster,
       async watchObjects() {
         state.openCaches++;
-        return { ...cluster(), announce: (pod) => state.pods.push(pod), [Symbol.dispose]: () => state.openCaches-- };
+        return {
+          ...cluster(),
+          catchUp() {},
+          announce: (pod) => state.pods.push(pod),
+          [Symbol.dispose]: () => state.openCaches--,
+        };
       },
     },
   }, { ...world.host("supervisor").platform, encode: () => new Uint8Array() });

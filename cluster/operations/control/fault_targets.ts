@@ -3,7 +3,7 @@ import { matchesFields, parseFieldSelector } from "../../../api/fields.ts";
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { matchesSelector, parseSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { nodes, pods } from "../../../api/resources.ts";
+import { nodes, pods, type ResourceInfo } from "../../../api/resources.ts";
 import { createInformer } from "../../../client/mod.ts";
 import type { Informer, RestClient } from "../../../client/types.ts";
 import { raceTimeout } from "../../../platform/async/mod.ts";
@@ -11,22 +11,68 @@ import type { Platform, Timer } from "../../../platform/mod.ts";
 import { selectableFieldsOf, type TargetObjects } from "../../host/faults/mod.ts";
 import { notReadyError } from "../../system/mod.ts";
 
-/** A change of the faults waits this long for the first list of a kind, and then goes on without it. */
-const firstListMs = 2_000;
+/** A lookup waits this long for an informer to catch up with the API, and then fails. */
+const catchUpMs = 2_000;
+const catchUpRetryMs = 250;
 /** The period in which a deleted pod is checked for processes that still run. */
 const deletedCheckMs = 1_000;
 /** A pod that a kubelet has announced is expected to appear in the API, or to have a process, within this time. */
 const announcedMs = 30_000;
 
-export interface TargetObjectDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
+export interface TargetObjectDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   readonly client: RestClient;
   /** Whether a pod still runs. A pod that is deleted by force does until its kubelet hears of it. */
   readonly hasProcesses?: (pod: Pod) => Promise<boolean>;
 }
 
-interface Watched<T extends KubeObject> {
+/** An informer that knows whether it is behind the API, as it is when its apiserver has lost its quorum. */
+class CurrentInformer<T extends KubeObject> {
   readonly informer: Informer<T>;
-  readonly firstList: Promise<void>;
+  readonly #readVersion: () => Promise<string>;
+  readonly #onCaughtUp: () => void;
+  readonly #timers: Platform["timers"];
+  readonly #stopped = new AbortController();
+  /** Counts the calls of `catchUp`, and the last one that has been met. */
+  #asked = 0;
+  #met = 0;
+  #patience: Promise<void> = Promise.resolve();
+
+  constructor(info: ResourceInfo, options: { namespace?: string }, onCaughtUp: () => void, deps: TargetObjectDeps) {
+    this.informer = createInformer<T>(deps.client, info, options, deps);
+    this.#readVersion = async () =>
+      (await deps.client.list(info, { ...options, limit: 1 })).metadata.resourceVersion ?? "";
+    this.#onCaughtUp = onCaughtUp;
+    this.#timers = deps.timers;
+    this.informer.start();
+    this.catchUp();
+  }
+
+  catchUp(): void {
+    const caughtUp = this.#reachPresent(++this.#asked).catch(() => {});
+    this.#patience = raceTimeout(this.#timers, catchUpMs, caughtUp, () => {});
+  }
+
+  /** @throws CliError if the informer is still behind */
+  async requireCurrent(): Promise<void> {
+    await this.#patience;
+    if (this.#met < this.#asked) throw notReadyError("the API does not respond");
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.informer.stop();
+  }
+
+  async #reachPresent(call: number): Promise<void> {
+    await this.informer.synced;
+    while (call === this.#asked) {
+      if (await this.#readVersion().then((version) => this.informer.reaches(version), () => false)) {
+        this.#met = Math.max(this.#met, call);
+        return this.#onCaughtUp();
+      }
+      await this.#timers.sleep(catchUpRetryMs, this.#stopped.signal);
+    }
+  }
 }
 
 interface KnownPod {
@@ -38,11 +84,11 @@ interface KnownPod {
 export class TargetObjectCache implements TargetObjects {
   readonly #deps: TargetObjectDeps;
   readonly #onChange: () => void;
-  readonly #podsByNamespace = new Map<string, Watched<Pod & KubeObject>>();
+  readonly #podsByNamespace = new Map<string, CurrentInformer<Pod & KubeObject>>();
   readonly #podsByUid = new Map<string, KnownPod>();
   /** The UID of the pod that a kubelet last announced at each address. An older pod's status may still show it. */
   readonly #addressOwners = new Map<string, string>();
-  #nodes: Watched<Node & KubeObject> | undefined;
+  #nodes: CurrentInformer<Node & KubeObject> | undefined;
   #deletedCheck: Timer | null = null;
   #isClosed = false;
 
@@ -54,11 +100,12 @@ export class TargetObjectCache implements TargetObjects {
   async nodes(labelSelector: string): Promise<Node[]> {
     this.#nodes ??= this.#watchNodes();
     const selector = parseSelector(labelSelector);
-    return (await listed(this.#nodes)).list().filter(({ metadata }) => matchesSelector(selector, metadata?.labels));
+    await this.#nodes.requireCurrent();
+    return this.#nodes.informer.list().filter(({ metadata }) => matchesSelector(selector, metadata?.labels));
   }
 
   async pods(namespace: string, selectors: { labelSelector?: string; fieldSelector?: string }): Promise<Pod[]> {
-    await listed(this.#podsByNamespace.getOrInsertComputed(namespace, () => this.#watchPods(namespace)));
+    await this.#podsByNamespace.getOrInsertComputed(namespace, () => this.#watchPods(namespace)).requireCurrent();
     const labels = parseSelector(selectors.labelSelector ?? "");
     const fields = parseFieldSelector(selectors.fieldSelector ?? "");
     const isSelected = ({ pod: { metadata = {} } }: KnownPod) =>
@@ -77,10 +124,14 @@ export class TargetObjectCache implements TargetObjects {
     if (!known.isInApi) this.#scheduleDeletedCheck(deletedCheckMs);
   }
 
+  catchUp(): void {
+    for (const each of [this.#nodes, ...this.#podsByNamespace.values()]) each?.catchUp();
+  }
+
   [Symbol.dispose](): void {
     this.#isClosed = true;
     this.#deletedCheck?.cancel();
-    for (const each of [this.#nodes, ...this.#podsByNamespace.values()]) each?.informer.stop();
+    for (const each of [this.#nodes, ...this.#podsByNamespace.values()]) each?.stop();
   }
 
   #withPresentAddress({ pod, announced }: KnownPod): Pod {
@@ -91,19 +142,19 @@ export class TargetObjectCache implements TargetObjects {
     return { ...pod, status: hasLostIt ? { phase: "Pending" } : { ...pod.status, podIP } };
   }
 
-  #watchNodes(): Watched<Node & KubeObject> {
-    const informer = createInformer<Node & KubeObject>(this.#deps.client, nodes, {}, this.#deps);
+  #watchNodes(): CurrentInformer<Node & KubeObject> {
+    const watched = new CurrentInformer<Node & KubeObject>(nodes, {}, this.#onChange, this.#deps);
     const labelsOf = ({ metadata }: Readonly<Node>) => JSON.stringify(metadata?.labels);
-    informer.subscribe({
+    watched.informer.subscribe({
       added: this.#onChange,
       updated: (old, node) => labelsOf(old) === labelsOf(node) || this.#onChange(),
       deleted: this.#onChange,
     });
-    return this.#start(informer);
+    return watched;
   }
 
-  #watchPods(namespace: string): Watched<Pod & KubeObject> {
-    const informer = createInformer<Pod & KubeObject>(this.#deps.client, pods, { namespace }, this.#deps);
+  #watchPods(namespace: string): CurrentInformer<Pod & KubeObject> {
+    const watched = new CurrentInformer<Pod & KubeObject>(pods, { namespace }, this.#onChange, this.#deps);
     const remove = ({ metadata }: Readonly<Pod>) => {
       const known = this.#podsByUid.get(metadata?.uid ?? "");
       if (known === undefined) return;
@@ -117,7 +168,7 @@ export class TargetObjectCache implements TargetObjects {
       this.#podsByUid.set(pod.metadata?.uid ?? "", { ...before, pod, isInApi: true });
       if (JSON.stringify(before?.pod) !== JSON.stringify(pod)) this.#onChange();
     };
-    informer.subscribe({
+    watched.informer.subscribe({
       added: put,
       updated(old, pod) {
         if (old.metadata?.uid !== pod.metadata?.uid) remove(old);
@@ -125,13 +176,7 @@ export class TargetObjectCache implements TargetObjects {
       },
       deleted: remove,
     });
-    return this.#start(informer);
-  }
-
-  #start<T extends KubeObject>(informer: Informer<T>): Watched<T> {
-    informer.start();
-    const synced = informer.synced.then(this.#onChange, () => {});
-    return { informer, firstList: raceTimeout(this.#deps.timers, firstListMs, synced, () => {}) };
+    return watched;
   }
 
   #scheduleDeletedCheck(delayMs: number): void {
@@ -157,11 +202,4 @@ export class TargetObjectCache implements TargetObjects {
       this.#onChange();
     }
   }
-}
-
-/** @throws CliError if the API has not answered the first list */
-async function listed<T extends KubeObject>({ informer, firstList }: Watched<T>): Promise<Informer<T>> {
-  await firstList;
-  if (!informer.hasSynced) throw notReadyError("the API does not respond");
-  return informer;
 }
