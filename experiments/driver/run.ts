@@ -149,6 +149,9 @@ class Run {
     const dueMs = (beatAtMs ?? 0) + periodMs * ((this.#options.seed * 0.618_034) % 1);
     if (beatAtMs !== undefined) {
       await platform.timers.sleep(((dueMs - this.#nowMs) % periodMs + periodMs) % periodMs, this.#signal);
+      // A longer nodeMonitorPeriod spans several heartbeats, which the seeds must cover too.
+      const beats = Math.ceil(this.#timers.node.monitorPeriodMs / periodMs);
+      if (beats > 1) await platform.timers.sleep(periodMs * (this.#options.seed % beats), this.#signal);
     }
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
