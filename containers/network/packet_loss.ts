@@ -39,6 +39,8 @@ type Rule = readonly Attribute[];
 /** The chains run after destinations are translated, and before NetworkPolicies and the cluster's own table reject. */
 const priority = -20;
 const hooks = ["input", "forward", "output"] as const;
+const original = matchDirection("original");
+const reply = matchDirection("reply");
 
 /** Returns the message that replaces the table, or deletes it if there are no losses. */
 export function packetLossMessage(
@@ -67,20 +69,26 @@ export function packetLossMessage(
     }
     for (const cidr of ranges) {
       const enter = [...matches(side, cidr), ...jump(name)];
-      base.input.push(enter);
       base.forward.push(enter);
-      // The host is outside every node, although it connects to a node's pods from that node's address.
-      if (from !== null) base.output.push(enter);
-      else {
-        base.output.push([...matchDirection("original"), ...matches("to", cidr), ...lose]);
-        base.output.push([...matchDirection("reply"), ...enter]);
+      // The host is outside every node, although it connects to a node's pods from that node's address. Its connections
+      // begin in the output hook and are answered in the input hook, and those of pods to a node the other way round.
+      if (from === null) {
+        base.input.push(enter);
+        base.output.push([...original, ...matches("to", cidr), ...lose], [...reply, ...enter]);
+      } else if (to === null) {
+        base.input.push(enter);
+        base.output.push(enter);
+      } else {
+        // Between two sides, the host's connection is lost only if it leads through a node port on one of them.
+        base.input.push([...original, ...enter], [...reply, ...matchDnatted(), ...enter]);
+        base.output.push([...reply, ...enter], [...original, ...matchDnatted(), ...enter]);
       }
       if (to === null) {
         beforeExemptions.push(...relayEnd("to").map((end) => [...matches("from", cidr), ...end, ...lose]));
       }
       if (from !== null) continue;
       base.forward.push([...viaNodePort(cidr), ...jump(name)]);
-      base.output.push([...matchDirection("original"), ...viaNodePort(cidr), ...lose]);
+      base.output.push([...original, ...viaNodePort(cidr), ...lose]);
     }
   });
   const exemptions = (["from", "to"] as const)
@@ -110,7 +118,7 @@ function isolationChains(
 ): [string, Chain][] {
   const otherSide = side === "from" ? "to" : "from";
   // The host sends from a Service's address when it dials that Service, and is no proxy then.
-  const withProxy = matchDirection(otherSide === "to" ? "original" : "reply");
+  const withProxy = otherSide === "to" ? original : reply;
   const dialledRules = [...ranges, ...relayedRanges].map((cidr) => [...matchDialled(cidr), ...leaveChain()]);
   const rules = [
     [...matchDnatted(), ...jump(`${name}-dialled`)],
