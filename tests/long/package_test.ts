@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { EnvtestDriver } from "../../cluster/compat/envtest/testing.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
-import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
+import { run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";
 import { runAction } from "./github_action.ts";
+import { pack, tarballName, whyCannotPack } from "./packed.ts";
 
 /** The npm package as somebody gets it who has Node and nothing else: from its file, and from a repository. */
-
-const isRepository = (await run("sh", ["-c", "git rev-parse HEAD"])).code === 0;
-const missing = requires("npm", "git") ?? (isRepository ? null : "this is not a git repository");
 
 const onNode = `
 import { createRestClient, createTransport } from "sauropod/client";
@@ -47,19 +45,13 @@ for (const start of [() => Cluster.envtest({ mode: "full" }), up]) {
 await test("a bad option is an error", () => assert.rejects(Cluster.up({ controlPlanes: 99 }), /control-planes/));
 `;
 
-/** The files as they are now, committed or not, as a repository of their own: packing writes into it. */
-const copyRepository = `
-mkdir "$1" && git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$1" &&
-cd "$1" && git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm copy`;
-
-Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), async (t) => {
+Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"), async (t) => {
   await using test = await TestHome.make();
   // The user's own home: npm finds its registry and its cache there.
   const env = { ...test.env, HOME: Deno.env.get("HOME") ?? test.home };
   const inside = async (cwd: string, program: string, ...args: string[]) =>
     succeeded(await run(program, args, { cwd, env, timeoutMs: 300_000 }));
   const repository = `${test.home}/repository`;
-  await inside(root, "sh", "-c", copyRepository, "sh", repository);
   async function install(name: string, source: string): Promise<string> {
     const project = `${test.home}/${name}`;
     await Deno.mkdir(project);
@@ -75,9 +67,8 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     await test.ok("run", name, "--image=sauropod.dev/echo:1");
     await test.ok("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=50s");
   }
-  const packed = await inside(repository, "npm", "pack");
-  const [file] = /sauropod-[\d.]+\.tgz/.exec(packed) ?? [];
-  const project = await install("from a file", `${repository}/${file}`);
+  const packed = await pack(repository, "always");
+  const project = await install("from a file", `${repository}/${tarballName}`);
 
   await t.step("the package installed from its tarball runs a cluster without a download", async () => {
     assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
@@ -91,9 +82,17 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 
-  await t.step("the package benchmarks a trace", async () => {
-    const trace = [`${root}examples/jobs.csv`, "--nodes=12", "--node-shape=cpu=64,memory=256Gi,gpu=8"];
-    assert.match(await sauropod(project, "bench", ...trace, "--virtual"), /GPUs allocated/);
+  await t.step("the package's help and errors name pages of the manual that it has", async () => {
+    const failed = await run("npx", ["--no", "--", "sauropod", "up", "--feature-gates=NoSuchGate"], {
+      cwd: project,
+      env: offline,
+    });
+    for (const text of [await sauropod(project, "up", "--help"), failed.stderr]) {
+      assert.ok(text.includes(`${project}/node_modules/sauropod/docs/versions.md`), text);
+    }
+    for (const file of ["docs/versions.md", "docs/demo.png"]) {
+      await Deno.stat(`${project}/node_modules/sauropod/${file}`);
+    }
   });
 
   await t.step("a second build does nothing while no file has changed", async () => {
@@ -137,7 +136,7 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
   });
 
   await t.step("the GitHub Action installs the package as kind, and creates a cluster", async () => {
-    const inputs = { package: `${repository}/${file}`, kubeconfig: "of the job", prepare_host: "false" };
+    const inputs = { package: `${repository}/${tarballName}`, kubeconfig: "of the job", prepare_host: "false" };
     const written = await runAction(inputs, { cwd: test.home, env });
     assert.equal(written.GITHUB_ENV, `KUBECONFIG=${test.home}/of the job`);
     const nodes = await test.ok("--kubeconfig", `${test.home}/of the job`, "get", "nodes", "-o", "name");

@@ -5,6 +5,7 @@ import { verbs } from "../../cli/verbs/mod.ts";
 import { versionRangeText } from "../../cluster/options/mod.ts";
 import { lists, runByTutorial, runOnTutorialCluster, runWithOtherArguments, tutorials } from "./openings.ts";
 import { consoleBlocks, pageNames, readPage } from "./pages.ts";
+import { specialCommands, withoutComment } from "./special_commands.ts";
 
 const introductionWordsMax = 70;
 
@@ -41,6 +42,15 @@ Deno.test("the first command shown on each manual page is still run by the test 
   const stale = Object.entries(runWithOtherArguments)
     .filter(([, [test, text]]) => !readPage(`../${test}`).includes(text));
   assert.deepEqual(stale, []);
+});
+
+Deno.test("every tutorial is run as a whole, and each command that needs help there is still on its page", () => {
+  assert.deepEqual(pageNames().filter((name) => name.includes("tutorial") && !tutorials.includes(name)), []);
+  const pages = ["../README.md", ...tutorials];
+  // Only console blocks are run.
+  assert.deepEqual(pages.filter((name) => /^```(sh|bash|shell)$/m.test(readPage(name))), []);
+  const commands = pages.flatMap(consoleBlocks).flat().map(({ command }) => withoutComment(command));
+  assert.deepEqual(Object.keys(specialCommands).filter((command) => !commands.includes(command)), []);
 });
 
 Deno.test("the CLI's parser accepts every sauropod command in the console blocks of the manual", async () => {

@@ -1,6 +1,9 @@
 /** Says for each page of the manual which test runs the commands that it begins with. */
 
-/** tests/long/tutorial_test.ts runs every command of these pages as it is written, and checks the output that they show. */
+/**
+ * tests/long/tutorial_test.ts runs every command of these pages as it is written, with the installed
+ * package, and checks the output that they show. tests/long/readme_test.ts does so for the README.
+ */
 export const tutorials: readonly string[] = [
   "how-it-works.md",
   "federation-tutorial.md",
@@ -42,7 +45,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "dashboard.md": ["tests/long/browser.ts", '"dashboard", "--url"'],
   "demo.md": ["tests/long/demo_tour_test.ts", '"demo", "--url"'],
   "explore.md": ["tests/long/operator_test.ts", '"explore"'],
-  "getting-started.md": ["tests/long/package_test.ts", '"npm", "pack"'],
+  "getting-started.md": ["tests/long/packed.ts", '"npm pack --quiet"'],
   "images.md": ["tests/long/image_build_test.ts", '"image", "build"'],
   "ingress.md": ["tests/long/addons_test.ts", "addons enable ingress"],
   "kind.md": ["tests/long/kind_test.ts", '"kind", "create", "cluster"'],

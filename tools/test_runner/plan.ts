@@ -17,9 +17,14 @@ const needsRegistry: readonly string[] = [
   "tests/long/observing_test.ts",
   "tests/long/operator_test.ts",
   "tests/long/package_test.ts",
+  "tests/long/readme_test.ts",
   "tests/long/recovery_test.ts",
   "tests/long/rewriting_tasks_test.ts",
+  "tests/long/tutorial_test.ts",
 ];
+
+/** Tests that download from npm, but start their clusters in network namespaces that they make themselves. */
+const makesOwnNetworks: readonly string[] = ["tests/long/readme_test.ts", "tests/long/tutorial_test.ts"];
 
 /** Tests that start clusters. Each file has a process of its own. */
 const live: readonly string[] = ["tests/e2e/", "tests/long/"];
@@ -71,6 +76,9 @@ const slowest: readonly string[] = [
   "tests/long/observing_test.ts",
   "tests/long/operator_test.ts",
   "tests/long/storage_test.ts",
+  // These two install the tarball that package_test.ts has built by then.
+  "tests/long/tutorial_test.ts",
+  "tests/long/readme_test.ts",
   "tests/long/etcd_test.ts",
   "tests/long/backup_test.ts",
   "tests/long/bench_cluster_test.ts",
@@ -94,7 +102,16 @@ const slowest: readonly string[] = [
 ];
 
 /** Exported for the test that checks that every listed path exists. */
-export const listedPaths = [runsAlone, needsRegistry, live, cpuBound, sharesIsolate, usesClusterAddresses, slowest]
+export const listedPaths = [
+  runsAlone,
+  needsRegistry,
+  makesOwnNetworks,
+  live,
+  cpuBound,
+  sharesIsolate,
+  usesClusterAddresses,
+  slowest,
+]
   .flat();
 
 /** One `deno test` process, which runs its files one after another. */
@@ -130,7 +147,8 @@ export function planJobs(files: readonly string[], canUnshareNetwork: boolean): 
   const jobs = [...Map.groupBy(files, jobNameOf)].map(([name, files]): Job => {
     const kind = isIn(cpuBound, name) ? "cpuBound" : isIn(live, name) ? "live" : "other";
     const hasOwnNetwork = canUnshareNetwork && kind === "live" && !isIn(needsRegistry, name);
-    const usesHostAddresses = !hasOwnNetwork && (kind === "live" || isIn(usesClusterAddresses, name));
+    const usesHostAddresses = !hasOwnNetwork && !isIn(makesOwnNetworks, name) &&
+      (kind === "live" || isIn(usesClusterAddresses, name));
     return {
       name,
       files,

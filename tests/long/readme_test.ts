@@ -1,0 +1,3 @@
+import { readme, testPages } from "./follow_pages.ts";
+
+testPages([readme]);
