@@ -1,8 +1,8 @@
 import type { ConfigMap } from "../api/gen/types.ts";
 import { configMaps } from "../api/resources.ts";
-import { apiRegisters } from "../experiments/consistency/api_registers.ts";
-import { FaultInjector } from "../experiments/consistency/fault_injector.ts";
-import { injectFaultsUnderLoad, isAckedWrite, timeToFirstAck } from "../experiments/consistency/strikes.ts";
+import { apiRegisters } from "../experiments/engine/clients/api_registers.ts";
+import { FaultInjector } from "../experiments/engine/consistency/fault_injector.ts";
+import { injectFaultsUnderLoad, isAckedWrite, timeToFirstAck } from "../experiments/engine/consistency/strikes.ts";
 import { LatencyHistogram, type LatencySummary } from "./histograms.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";

@@ -1,4 +1,4 @@
-import { escapeHtml } from "../experiments/common/plot.ts";
+import { escapeHtml } from "../experiments/engine/common/plot.ts";
 import type { LatencyHistogram } from "./histograms.ts";
 
 /** Writes a result as JSON, one .hgrm file per latency and a self-contained HTML page. */

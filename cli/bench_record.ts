@@ -2,8 +2,8 @@
 import { ApiError, createRestClient, createTransport, TransportError } from "../client/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { exitCode, failedError } from "../cluster/system/mod.ts";
-import { refuseToReplace, writeFiles } from "../experiments/common/output_files.ts";
-import { accessFor, recordTrace } from "../experiments/scheduling/record.ts";
+import { refuseToReplace, writeFiles } from "../experiments/engine/common/output_files.ts";
+import { accessFor, recordTrace } from "../experiments/bench/record.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, printNote } from "./output.ts";
 import { throwCliError } from "./user_context.ts";

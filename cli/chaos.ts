@@ -79,7 +79,7 @@ export async function chaosHeal(spec: ClusterSpec, target?: string): Promise<voi
 /** Removes the cordons and taints that killed experiments have left. It needs the API only if there are any. */
 async function undoExperiments(spec: ClusterSpec, platform: Platform): Promise<string[]> {
   if (await platform.disk.stat(`${dataDirectory(spec.name)}/${clusterPaths.experimentUndo}`) === null) return [];
-  const { undoJournalledChanges } = await import("../experiments/driver/node_changes.ts");
+  const { undoJournalledChanges } = await import("../experiments/engine/driver/node_changes.ts");
   return await undoJournalledChanges(spec.name, adminClient(spec, platform), platform);
 }
 

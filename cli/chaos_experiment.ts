@@ -7,13 +7,13 @@ import {
   toAbsolutePath,
   usageError,
 } from "../cluster/system/mod.ts";
-import { readExperiment } from "../experiments/file/read.ts";
-import { maxRuns } from "../experiments/limits.ts";
-import { experimentHtml } from "../experiments/report/html.ts";
-import { standardInput } from "../experiments/report/junit.ts";
-import { runTitle, timeText } from "../experiments/report/tables.ts";
-import { experimentText, oneLine } from "../experiments/report/text.ts";
-import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/pipeline.ts";
+import { readExperiment } from "../experiments/engine/file/read.ts";
+import { maxRuns } from "../experiments/engine/limits.ts";
+import { experimentHtml } from "../experiments/engine/report/html.ts";
+import { standardInput } from "../experiments/engine/report/junit.ts";
+import { runTitle, timeText } from "../experiments/engine/report/tables.ts";
+import { experimentText, oneLine } from "../experiments/engine/report/text.ts";
+import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/engine/pipeline.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { fetchImages } from "./up.ts";

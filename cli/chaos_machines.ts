@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { failedError, findOnPath, onSignals, requireLinux } from "../cluster/system/mod.ts";
 import { denoRunCommand, ensureHome, ownProgram } from "../cluster/directory/mod.ts";
 import { engineFlags } from "../cluster/model/mod.ts";
-import { Network, removeMachines } from "../experiments/consistency/machines.ts";
+import { Network, removeMachines } from "../experiments/engine/subjects/machines.ts";
 import { printNote } from "./output.ts";
 
 /** The environment variable that passes the parent command's network namespace to the experiment's process. */

@@ -1,6 +1,6 @@
 import { exitCode, toAbsolutePath } from "../cluster/system/mod.ts";
-import { nemesisText, progressLine } from "../experiments/nemesis/report_text.ts";
-import { runNemesis } from "../experiments/nemesis/run.ts";
+import { nemesisText, progressLine } from "../experiments/chaos/nemesis/report_text.ts";
+import { runNemesis } from "../experiments/chaos/nemesis/run.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { acquireCluster, type ChaosRunOptions } from "./chaos_run.ts";
 import { runInterruptible } from "./interruptible.ts";

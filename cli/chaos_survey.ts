@@ -1,6 +1,6 @@
 /** Implements `chaos survey`. */
 import { exitCode } from "../cluster/system/mod.ts";
-import { writeFiles } from "../experiments/common/output_files.ts";
+import { writeFiles } from "../experiments/engine/common/output_files.ts";
 import { surveyFiles, surveyText } from "../experiments/survey/report.ts";
 import { survey, type SurveyOptions } from "../experiments/survey/survey.ts";
 import { runInterruptible } from "./interruptible.ts";

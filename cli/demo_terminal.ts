@@ -5,7 +5,7 @@ import { alignColumns } from "../base/text_table.ts";
 import { instancesOf, isReady } from "../cluster/model/mod.ts";
 import type { Demo } from "../experiments/demo/demo.ts";
 import { lostNodesOf } from "../cluster/host/faults/mod.ts";
-import { oneLine } from "../experiments/report/text.ts";
+import { oneLine } from "../experiments/engine/report/text.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { print, redraw, useAlternateScreen } from "./output.ts";

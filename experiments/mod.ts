@@ -1,10 +1,10 @@
 /** Experiments for programs. A child process runs each, so this file works on Node as well as on Deno. */
 import * as shape from "../base/shape.ts";
-import type { ExperimentReport } from "./analysis/report.ts";
+import type { ExperimentReport } from "./engine/analysis/report.ts";
 import { reportOfVerb } from "./run_cli.ts";
 
 export type { ExperimentReport };
-export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./scheduling/mod.ts";
+export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/mod.ts";
 
 /** The flags of `chaos run FILE`. */
 export interface ExperimentOptions {

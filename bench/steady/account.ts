@@ -8,7 +8,7 @@ import { profileCluster } from "../profile.ts";
 import type { costBreakdownSteps } from "../step_names.ts";
 import { percentile } from "../store/compare.ts";
 import { inParallel } from "../workers.ts";
-import { benchmarkPod } from "../../experiments/scheduling/input/workload.ts";
+import { benchmarkPod } from "../../experiments/bench/input/workload.ts";
 import { counterNames, type Counts, measureCountersDuring } from "./counters.ts";
 import { createNodes, post, requireCapacity, runAtRate, runPodLoad, watchPodBindings } from "./pod_load.ts";
 

@@ -3,9 +3,9 @@ import { nodes as nodesInfo, pathOf, pods as podsInfo } from "../../api/resource
 import { createInformer } from "../../client/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import type { LiveCluster } from "../live_cluster.ts";
-import { runOpenLoop } from "../../experiments/common/open_loop.ts";
+import { runOpenLoop } from "../../experiments/engine/common/open_loop.ts";
 import { inParallel, realTime } from "../workers.ts";
-import { benchmarkPod, defaultNode } from "../../experiments/scheduling/input/workload.ts";
+import { benchmarkPod, defaultNode } from "../../experiments/bench/input/workload.ts";
 
 /** The parts of a cluster, ours or Kubernetes, that the load generator needs. */
 export type Target = Pick<LiveCluster, "transports" | "direct" | "platform">;

@@ -4,7 +4,7 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { createRestClient, createTransport, TransportError } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import { untilQuiet } from "../../experiments/common/cpu_time.ts";
+import { untilQuiet } from "../../experiments/engine/common/cpu_time.ts";
 import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
 import type { LatencySummary } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";

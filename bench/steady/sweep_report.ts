@@ -1,5 +1,5 @@
 import { table } from "../../cli/output.ts";
-import { escapeHtml } from "../../experiments/common/plot.ts";
+import { escapeHtml } from "../../experiments/engine/common/plot.ts";
 import { htmlPage, htmlTable, logScalePlot } from "../report.ts";
 import type { SweepPoint, SweepResult } from "./sweep.ts";
 

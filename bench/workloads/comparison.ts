@@ -2,7 +2,7 @@ import { getPath, items, text } from "../../api/json_value.ts";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
-import { escapeHtml } from "../../experiments/common/plot.ts";
+import { escapeHtml } from "../../experiments/engine/common/plot.ts";
 import { type Curve, htmlPage, htmlTable, plot } from "../report.ts";
 
 export interface WorkloadResult {

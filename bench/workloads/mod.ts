@@ -13,13 +13,13 @@ import { LatencyHistogram } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
-import { isSelected, readPerfConfig, withPacing } from "../../experiments/scheduling/input/perf/config.ts";
-import { featureGatesFor, type Workload } from "../../experiments/scheduling/input/workload.ts";
-import { ObjectFactory, WorkloadError } from "../../experiments/scheduling/live/object_factory.ts";
-import { type LiveRecording, type LiveTarget, WorkloadRun } from "../../experiments/scheduling/live/workload_run.ts";
-import { PodLog } from "../../experiments/scheduling/pod_log.ts";
-import { finishedRun } from "../../experiments/scheduling/analysis/run_result.ts";
-import type { DataItem, RunIdentity } from "../../experiments/scheduling/report/types.ts";
+import { isSelected, readPerfConfig, withPacing } from "../../experiments/bench/input/perf/config.ts";
+import { featureGatesFor, type Workload } from "../../experiments/bench/input/workload.ts";
+import { ObjectFactory, WorkloadError } from "../../experiments/bench/live/object_factory.ts";
+import { type LiveRecording, type LiveTarget, WorkloadRun } from "../../experiments/bench/live/workload_run.ts";
+import { PodLog } from "../../experiments/bench/pod_log.ts";
+import { finishedRun } from "../../experiments/bench/analysis/run_result.ts";
+import type { DataItem, RunIdentity } from "../../experiments/bench/report/types.ts";
 import { standardWorkloads } from "./suite.ts";
 
 /** Options for running scheduler_perf-style workloads on Sauropod's scheduler or any other. See METHOD.md. */

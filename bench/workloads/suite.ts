@@ -5,7 +5,7 @@ import {
   defaultNode,
   type Operation,
   type Workload,
-} from "../../experiments/scheduling/input/workload.ts";
+} from "../../experiments/bench/input/workload.ts";
 
 const host = "kubernetes.io/hostname";
 const zone = "topology.kubernetes.io/zone";

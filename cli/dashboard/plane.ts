@@ -1,8 +1,8 @@
 import type { ControlPlaneComponent, ControlPlaneView, Fault, Plane } from "../../addons/dashboard/mod.ts";
 import { badRequest } from "../../api/status.ts";
 import type { RestClient } from "../../client/types.ts";
-import { FaultInjector } from "../../experiments/consistency/fault_injector.ts";
-import { isStoreScenario, type Scenario, scenarios } from "../../experiments/consistency/scenarios.ts";
+import { FaultInjector } from "../../experiments/engine/consistency/fault_injector.ts";
+import { isStoreScenario, type Scenario, scenarios } from "../../experiments/engine/consistency/scenarios.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls, readElectionLease } from "../../cluster/host/access/mod.ts";
 import { type ComponentStatus, isPaused } from "../../cluster/host/supervisor/mod.ts";
@@ -27,7 +27,7 @@ import { chaosHeal } from "../chaos.ts";
 import { printNote } from "../output.ts";
 import type { Demo } from "../../experiments/demo/demo.ts";
 import { Story } from "../../experiments/demo/story.ts";
-import { liveSubject } from "../../experiments/subjects/live.ts";
+import { liveSubject } from "../../experiments/engine/subjects/live.ts";
 import type { RunningTrial } from "./trial.ts";
 
 /** How often the API is polled for leaders and watch counts while the page is open. */

@@ -1,11 +1,11 @@
 import type { ChaosResult, ChaosTrial, ChaosTrialMilestone } from "../../addons/dashboard/mod.ts";
-import { analyse } from "../../experiments/consistency/analysis.ts";
-import { apiSubject } from "../../experiments/consistency/api_subject.ts";
-import { runExperiment } from "../../experiments/consistency/experiment.ts";
-import { reportText } from "../../experiments/consistency/report_text.ts";
-import type { Scenario } from "../../experiments/consistency/scenarios.ts";
-import { isAckedWrite } from "../../experiments/consistency/strikes.ts";
-import type { SystemUnderTest } from "../../experiments/consistency/subject.ts";
+import { analyse } from "../../experiments/engine/consistency/analysis.ts";
+import { apiSubject } from "../../experiments/engine/consistency/api_subject.ts";
+import { runExperiment } from "../../experiments/engine/consistency/experiment.ts";
+import { reportText } from "../../experiments/engine/consistency/report_text.ts";
+import type { Scenario } from "../../experiments/engine/consistency/scenarios.ts";
+import { isAckedWrite } from "../../experiments/engine/consistency/strikes.ts";
+import type { SystemUnderTest } from "../../experiments/engine/consistency/subject.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
 

@@ -1,10 +1,10 @@
 import { omitUndefined } from "../../base/objects.ts";
 import { kebabCase, parseIntegerBetween } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import { parseColumnMapping } from "../../experiments/scheduling/input/columns.ts";
-import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/scheduling/input/flag_values.ts";
-import * as limits from "../../experiments/scheduling/limits.ts";
-import { parsePolicy, policyChoices } from "../../experiments/scheduling/policy_names.ts";
+import { parseColumnMapping } from "../../experiments/bench/input/columns.ts";
+import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/bench/input/flag_values.ts";
+import * as limits from "../../experiments/bench/limits.ts";
+import { parsePolicy, policyChoices } from "../../experiments/bench/policy_names.ts";
 import {
   duration,
   names,

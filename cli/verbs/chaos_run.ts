@@ -1,7 +1,7 @@
 import { ValueError } from "../../base/values/mod.ts";
 import { clusterOptions, parseChoice } from "../../cluster/options/mod.ts";
-import { rateMax, repeatMax } from "../../experiments/consistency/limits.ts";
-import { scenarios } from "../../experiments/consistency/scenarios.ts";
+import { rateMax, repeatMax } from "../../experiments/engine/clients/limits.ts";
+import { scenarios } from "../../experiments/engine/consistency/scenarios.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";

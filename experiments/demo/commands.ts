@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { kebabCase } from "../../base/values/mod.ts";
-import { timerText } from "../analysis/causes.ts";
-import type { ObjectName, Step } from "../file/types.ts";
+import { timerText } from "../engine/analysis/causes.ts";
+import type { ObjectName, Step } from "../engine/file/types.ts";
 
 function reference({ resource, namespace, name }: ObjectName): string {
   return `${resource.slice(0, -1)}/${name}${namespace === "default" ? "" : ` -n ${namespace}`}`;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { englishOf } from "../../addons/dashboard/mod.ts";
 import type { Fault } from "../../cluster/host/faults/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
-import { requireSound } from "../pipeline.ts";
+import { requireSound } from "../engine/pipeline.ts";
 import { commandOf } from "./commands.ts";
 import { Narrator } from "./narrator.ts";
 import { owedRollbacks } from "./tour.ts";

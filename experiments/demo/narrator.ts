@@ -1,7 +1,7 @@
 /** Tells a timeline, faults and requests as a running account in plain words. It is pure: the caller gives the time. */
 import type { AccountLine } from "../../addons/dashboard/core/account.ts";
 import type { Fault } from "../../cluster/host/faults/mod.ts";
-import type { EventName, TimelineEvent } from "../recording/rows.ts";
+import type { EventName, TimelineEvent } from "../engine/recording/rows.ts";
 
 type Said = Pick<AccountLine, "sentence" | "values" | "tone">;
 

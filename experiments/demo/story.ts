@@ -4,15 +4,15 @@ import type { Pod } from "../../api/gen/types.ts";
 import { lostNodesOf, namesIn } from "../../cluster/host/faults/mod.ts";
 import { isReady, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
-import { startApplicationTraffic } from "../driver/application_traffic.ts";
-import { ClusterView } from "../driver/cluster_view.ts";
-import { startRegisterTraffic } from "../driver/register_traffic.ts";
-import { ServiceModel } from "../driver/service_model.ts";
-import { Timeline } from "../driver/timeline.ts";
-import type { TrafficSource } from "../driver/traffic_source.ts";
-import type { Traffic } from "../file/types.ts";
-import type { RequestRow, TimelineEvent } from "../recording/rows.ts";
-import type { Subject } from "../subjects/subject.ts";
+import { startApplicationTraffic } from "../engine/driver/application_traffic.ts";
+import { ClusterView } from "../engine/driver/cluster_view.ts";
+import { startRegisterTraffic } from "../engine/driver/register_traffic.ts";
+import { ServiceModel } from "../engine/driver/service_model.ts";
+import { Timeline } from "../engine/driver/timeline.ts";
+import type { TrafficSource } from "../engine/driver/traffic_source.ts";
+import type { Traffic } from "../engine/file/types.ts";
+import type { RequestRow, TimelineEvent } from "../engine/recording/rows.ts";
+import type { Subject } from "../engine/subjects/subject.ts";
 import { Narrator } from "./narrator.ts";
 
 /** Receives what the story has seen. Times count from its start. */

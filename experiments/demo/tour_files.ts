@@ -4,8 +4,8 @@ import type { TourStepView } from "../../addons/dashboard/mod.ts";
 import { parseYaml } from "../../api/codec/mod.ts";
 import { getPath, text } from "../../api/json_value.ts";
 import { readUserFile, usageError } from "../../cluster/system/mod.ts";
-import { readExperiment } from "../file/read.ts";
-import type { Variant } from "../file/types.ts";
+import { readExperiment } from "../engine/file/read.ts";
+import type { Variant } from "../engine/file/types.ts";
 
 export interface TourStep extends TourStepView {
   readonly variant: Variant;

@@ -1,4 +1,4 @@
-import { junitSuite, type TestCase } from "../common/formats.ts";
+import { junitSuite, type TestCase } from "../engine/common/formats.ts";
 import { type Fault, faultText } from "./faults.ts";
 import type { Failure, RunResult } from "./run.ts";
 import type { Difference } from "./state.ts";

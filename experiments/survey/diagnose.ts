@@ -2,7 +2,7 @@
 import type { Deployment, PersistentVolumeClaim, PodDisruptionBudget, StatefulSet } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { type PodRow, requestErrors, type RunRecording, type TrafficRecording } from "../recording/rows.ts";
+import { type PodRow, requestErrors, type RunRecording, type TrafficRecording } from "../engine/recording/rows.ts";
 import {
   type Application,
   drainTimeoutOf,

@@ -3,7 +3,7 @@ import type { DaemonSet, Deployment, PodTemplateSpec, Service, StatefulSet } fro
 import { matchesSelector, selectorFromLabels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { type ManifestObject, zoneAt } from "../../cluster/model/mod.ts";
-import { objectText } from "../driver/cluster_view.ts";
+import { objectText } from "../engine/driver/cluster_view.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -11,7 +11,7 @@ import {
   validatingWebhookConfigurations,
 } from "../../api/resources.ts";
 import { utf8 } from "../../base/bytes.ts";
-import { apiPort, subnet } from "../../experiments/consistency/machines.ts";
+import { apiPort, subnet } from "../../experiments/engine/subjects/machines.ts";
 import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
 import { type Broken, keepDoing, localCluster, namespace, type Setting, writeTo } from "./setting.ts";
 

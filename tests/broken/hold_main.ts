@@ -1,7 +1,7 @@
 /** Holds one fault, and heals it. Arguments: its name, the minutes, a directory for the results, a prefix for names. */
 import { must } from "../../base/assert.ts";
 import { onSignals } from "../../cluster/system/processes.ts";
-import { Network, runShell } from "../../experiments/consistency/machines.ts";
+import { Network, runShell } from "../../experiments/engine/subjects/machines.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { faults } from "./faults.ts";

@@ -1,6 +1,6 @@
 /** Faults of machines, store members and federation members. */
 import assert from "node:assert/strict";
-import { apiPort, type Machine } from "../../experiments/consistency/machines.ts";
+import { apiPort, type Machine } from "../../experiments/engine/subjects/machines.ts";
 import { readySince } from "../machines/network.ts";
 import { assertNoWrites, type Broken, localCluster, localMachine, type Setting, writeThrough } from "./setting.ts";
 

@@ -4,7 +4,7 @@ import type { Container, Pod } from "../../api/gen/types.ts";
 import { pods } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { createRegistry } from "../../containers/mod.ts";
-import { runShell } from "../../experiments/consistency/machines.ts";
+import { runShell } from "../../experiments/engine/subjects/machines.ts";
 import { createDenoPlatform, loadArchives } from "../../platform/deno/mod.ts";
 import { busyboxArchive } from "../long/busybox_image.ts";
 import { type Broken, localCluster, namespace, type Setting, writeTo } from "./setting.ts";

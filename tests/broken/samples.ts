@@ -5,7 +5,7 @@ import { listDirectory, tryRead } from "../../cluster/system/files.ts";
 import { signalProcess } from "../../cluster/system/processes.ts";
 import { instancesOfKind } from "../../cluster/model/topology.ts";
 import { parseSpec } from "../../cluster/directory/spec_file.ts";
-import { runShell } from "../../experiments/consistency/machines.ts";
+import { runShell } from "../../experiments/engine/subjects/machines.ts";
 import type { LiveMemory } from "../../platform/deno/live_memory.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
-import { apiPort, Machine, type Network } from "../../experiments/consistency/machines.ts";
+import { apiPort, Machine, type Network } from "../../experiments/engine/subjects/machines.ts";
 
 export interface Setting {
   readonly network: Network;

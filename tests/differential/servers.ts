@@ -4,7 +4,7 @@ import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
 import { createLocalStore } from "../../store/mod.ts";
-import { writeIdentities } from "../../experiments/subjects/kubernetes_programs.ts";
+import { writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { startUpstream, type Upstream } from "../long/upstream.ts";
 import type { Target } from "./target.ts";
 import { featuresOf } from "../../api/versions/mod.ts";

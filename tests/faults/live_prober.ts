@@ -13,7 +13,7 @@ import {
 } from "../../cluster/model/mod.ts";
 import { liveFaultableCluster } from "../../cluster/operations/control/mod.ts";
 import { reconfigureCluster, scaleWorkers } from "../../cluster/operations/reshape/mod.ts";
-import type { Subject } from "../../experiments/subjects/subject.ts";
+import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { controlPlanes, type ModelPod, nameOf, outside, type Party } from "./model.ts";
 import type { Target } from "./probe_pod.ts";
 import { type ProbeContext, probePort, type Prober, type ProbeResult } from "./scenario.ts";

@@ -2,10 +2,10 @@
 import { errorMessage } from "../../base/errors.ts";
 import { must } from "../../base/assert.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import { experimentFormat } from "../../experiments/file/fields.ts";
-import { readExperiment } from "../../experiments/file/read.ts";
-import { temporarySubject } from "../../experiments/subjects/live.ts";
-import { virtualSubject } from "../../experiments/subjects/virtual.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { temporarySubject } from "../../experiments/engine/subjects/live.ts";
+import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 import { LiveProber } from "./live_prober.ts";
 import { plantedFaults, type Prober, Scenario, type ScenarioCounts } from "./scenario.ts";
 import { VirtualProber } from "./virtual_prober.ts";

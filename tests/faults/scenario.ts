@@ -6,7 +6,7 @@ import { must } from "../../base/assert.ts";
 import { isAlreadyExists, nullIfNotFound } from "../../client/mod.ts";
 import { addition, connectionConditionOf, type Fault, planFaults } from "../../cluster/host/faults/mod.ts";
 import { apiServerHost, hasOwnPodNetwork, podFacingHost, workersOf } from "../../cluster/model/mod.ts";
-import type { Subject } from "../../experiments/subjects/subject.ts";
+import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { poll } from "../../platform/async/mod.ts";
 import {
   controlPlanes,

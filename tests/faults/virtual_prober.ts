@@ -1,7 +1,7 @@
 /** Probes the simulator by what its components achieve: which kubelets renew their Leases. */
 import type { Pod } from "../../api/gen/types.ts";
 import { leases, pods } from "../../api/resources.ts";
-import type { Subject } from "../../experiments/subjects/subject.ts";
+import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { outside } from "./model.ts";
 import type { ProbeContext, Prober, ProbeResult } from "./scenario.ts";
 

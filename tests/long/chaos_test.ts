@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Report } from "../../experiments/consistency/analysis.ts";
-import { experimentFormat } from "../../experiments/file/fields.ts";
+import type { Report } from "../../experiments/engine/consistency/analysis.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
 
 Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader twice, passes and cleans up", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { NetworkPolicy, Pod } from "../../api/gen/types.ts";
 import { networkPolicies, pods } from "../../api/resources.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { type Machine, runShell, subnet } from "../../experiments/consistency/machines.ts";
+import { type Machine, runShell, subnet } from "../../experiments/engine/subjects/machines.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { eventually, makeNetwork } from "../machines/network.ts";
 

@@ -123,7 +123,7 @@ Deno.test("pod affinity and anti-affinity hold, the `why` command explains place
     const kinds = "nodes,pods,namespaces,priorityclasses,persistentvolumes,csinodes,resourceslices,deviceclasses";
     const objects = () => test.ok("get", kinds, "-A", "-o", "name");
     const before = await objects();
-    const workload = ["--workload", "experiments/scheduling/input/perf/testdata/config.yaml", "--only", "2Nodes"];
+    const workload = ["--workload", "experiments/bench/input/perf/testdata/config.yaml", "--only", "2Nodes"];
     const said = await test.runs(
       Deno.execPath(),
       "task",

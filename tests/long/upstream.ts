@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import { apiServerFlags, Program, writeIdentities } from "../../experiments/subjects/kubernetes_programs.ts";
+import { apiServerFlags, Program, writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Pod, Service, StatefulSet } from "../../api/gen/types.ts";
 import { persistentVolumeClaims, persistentVolumes, pods, services, statefulSets } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
-import { type Machine, runShell } from "../../experiments/consistency/machines.ts";
+import { type Machine, runShell } from "../../experiments/engine/subjects/machines.ts";
 import { eventually, readySince, sleep } from "./network.ts";
 
 const namespace = "default";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Secret } from "../../api/gen/types.ts";
 import { secrets } from "../../api/resources.ts";
-import { type Machine, runShell, subnet } from "../../experiments/consistency/machines.ts";
+import { type Machine, runShell, subnet } from "../../experiments/engine/subjects/machines.ts";
 import { skipIf } from "../../platform/deno/test_tools.ts";
 import { faketimeEnv, noFaketime } from "../long/faketime.ts";
 import { eventually, makeNetwork } from "./network.ts";

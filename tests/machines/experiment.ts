@@ -1,7 +1,7 @@
 /** `chaos run machine-loss`, and what it leaves when it is ended early. */
 import assert from "node:assert/strict";
 import { exists, listDirectory } from "../../cluster/system/files.ts";
-import type { Report } from "../../experiments/consistency/analysis.ts";
+import type { Report } from "../../experiments/engine/consistency/analysis.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { processesUnder, TestHome } from "../e2e/harness.ts";
 

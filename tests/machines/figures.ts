@@ -4,7 +4,7 @@ import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { readRoster } from "../../cluster/operations/machines/roster_object.ts";
-import { type Machine, runShell } from "../../experiments/consistency/machines.ts";
+import { type Machine, runShell } from "../../experiments/engine/subjects/machines.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { succeeded } from "../e2e/harness.ts";
 import { eventually, figure, makeNetwork, readySince, secondsOf, setting, sleep, Writer } from "./network.ts";

@@ -1,10 +1,10 @@
-/** This module has the helpers for tests of several machines, beside those of `experiments/consistency/machines.ts`. */
+/** This module has the helpers for tests of several machines, beside those of `experiments/engine/subjects/machines.ts`. */
 import assert from "node:assert/strict";
 import type { ConfigMap, Node } from "../../api/gen/types.ts";
 import { configMaps, nodes } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { isReady } from "../../cluster/model/ready.ts";
-import { Network } from "../../experiments/consistency/machines.ts";
+import { Network } from "../../experiments/engine/subjects/machines.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 
 export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));

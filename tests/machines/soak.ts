@@ -9,7 +9,7 @@ import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { cliFlags, root, run, succeeded } from "../e2e/harness.ts";
-import { homeVariables, type Machine, runShell, subnet } from "../../experiments/consistency/machines.ts";
+import { homeVariables, type Machine, runShell, subnet } from "../../experiments/engine/subjects/machines.ts";
 import { Application } from "./application.ts";
 import { defineChangeTests } from "./changes.ts";
 import { defineExperimentTests } from "./experiment.ts";

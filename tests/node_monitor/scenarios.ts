@@ -1,9 +1,9 @@
 /** Losses of nodes with the upstream timers, and the bounds within which Kubernetes's controller manager reacts. */
 import { stringify } from "yaml";
-import { experimentFormat } from "../../experiments/file/fields.ts";
-import { readExperiment } from "../../experiments/file/read.ts";
-import { type PipelineOptions, runPipeline } from "../../experiments/pipeline.ts";
-import type { EventName, TimelineEvent } from "../../experiments/recording/rows.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { type PipelineOptions, runPipeline } from "../../experiments/engine/pipeline.ts";
+import type { EventName, TimelineEvent } from "../../experiments/engine/recording/rows.ts";
 
 /** Values that one run has shown, in seconds unless they are a count, and the range in which each must lie. */
 export interface Figure {

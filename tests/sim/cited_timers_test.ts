@@ -1,7 +1,7 @@
 /** A timeline may cite a timer only if that timer has an effect. Each case varies one, and sees its event move. */
 import assert from "node:assert/strict";
-import { type CitedTimer, citedTimers } from "../../experiments/analysis/causes.ts";
-import type { EventName, TimelineEvent } from "../../experiments/recording/rows.ts";
+import { type CitedTimer, citedTimers } from "../../experiments/engine/analysis/causes.ts";
+import type { EventName, TimelineEvent } from "../../experiments/engine/recording/rows.ts";
 import { run } from "./virtual_experiment.ts";
 
 interface Scenario {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { experimentHtml } from "../../experiments/report/html.ts";
-import { experimentJunit } from "../../experiments/report/junit.ts";
-import { experimentText } from "../../experiments/report/text.ts";
+import { experimentHtml } from "../../experiments/engine/report/html.ts";
+import { experimentJunit } from "../../experiments/engine/report/junit.ts";
+import { experimentText } from "../../experiments/engine/report/text.ts";
 import { run } from "./virtual_experiment.ts";
 
 const testdata = "../tests/sim/testdata/";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { ExperimentReport } from "../../experiments/analysis/report.ts";
-import { readExperiment } from "../../experiments/file/read.ts";
+import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { surveyFiles } from "../../experiments/survey/report.ts";
 import { survey } from "../../experiments/survey/survey.ts";
 import { examples, run } from "./virtual_experiment.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { experimentFormat } from "../../experiments/file/fields.ts";
-import { readExperiment } from "../../experiments/file/read.ts";
-import { runPipeline } from "../../experiments/pipeline.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { runPipeline } from "../../experiments/engine/pipeline.ts";
 
 Deno.test("kubelets leave an apiserver that is cut off from the store's majority before their nodes are NotReady", async () => {
   const file = {

@@ -1,8 +1,8 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { createWorld, installTripwires, type World } from "../../platform/sim/mod.ts";
 import { type RangeRequest, type RangeResponse, type Store, StoreError } from "../../store/mod.ts";
-import { checkLinearizable } from "../../experiments/linearizability/check.ts";
-import { drawHistory, reduceHistory } from "../../experiments/linearizability/reduce.ts";
+import { checkLinearizable } from "../../experiments/engine/checkers/linearizability/check.ts";
+import { drawHistory, reduceHistory } from "../../experiments/engine/checkers/linearizability/reduce.ts";
 import { Observer } from "./checkers/observer.ts";
 import { checkWatches } from "./checkers/watch_order.ts";
 import { memberIds, SimCluster } from "./cluster.ts";

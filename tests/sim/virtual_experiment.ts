@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
-import type { ExperimentReport } from "../../experiments/analysis/report.ts";
-import { experimentFormat } from "../../experiments/file/fields.ts";
-import { readExperiment } from "../../experiments/file/read.ts";
-import { runPipeline } from "../../experiments/pipeline.ts";
+import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { runPipeline } from "../../experiments/engine/pipeline.ts";
 
 export const examples = new URL("../../examples/", import.meta.url).pathname;
 

@@ -3,7 +3,11 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Prng } from "../../base/prng.ts";
 import type { World } from "../../platform/sim/mod.ts";
 import { connectStore, type Store, StoreError, type TxnRequest } from "../../store/mod.ts";
-import type { RegisterAction, RegisterOperation, RegisterOutcome } from "../../experiments/linearizability/check.ts";
+import type {
+  RegisterAction,
+  RegisterOperation,
+  RegisterOutcome,
+} from "../../experiments/engine/checkers/linearizability/check.ts";
 import type { WatchedStream } from "./checkers/watch_order.ts";
 import { everyId } from "./cluster.ts";
 import type { Swarm } from "./swarm.ts";

@@ -1,0 +1,119 @@
+/** Derives the figures of one run from its recording. */
+import { mean, percentiles, quantile, supportedOnly } from "../../engine/common/statistics.ts";
+import type { Workload } from "../input/workload.ts";
+import * as limits from "../limits.ts";
+import type { PodLog, RunRecording } from "../pod_log.ts";
+import {
+  type BenchRun,
+  type DataItem,
+  gaugeNames,
+  type RunIdentity,
+  type Stage,
+  stageNames,
+  type Waits,
+} from "../report/types.ts";
+import { countSlowPods } from "./slow_pods.ts";
+
+export interface FinishedRun {
+  readonly result: BenchRun;
+  readonly waitsMs: Float64Array;
+  readonly stagesMs: ReadonlyMap<Stage, Float64Array>;
+  /** Some rows of the timeline, for plots. */
+  readonly points: readonly Float64Array[];
+  readonly dataItems: readonly DataItem[];
+}
+
+export function waitsOf(valuesMs: Float64Array): Waits {
+  const sum = valuesMs.reduce((total, each) => total + each, 0);
+  return { ...supportedOnly(percentiles(valuesMs)), mean: valuesMs.length === 0 ? null : sum / valuesMs.length };
+}
+
+export function finishedRun(
+  identity: RunIdentity,
+  { log, problems, live }: RunRecording,
+  { mayLeavePods = false, resultName = identity.workload }: Pick<Workload, "mayLeavePods" | "resultName">,
+): FinishedRun {
+  const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
+  const unbound = rows.filter((row) => log.nodes[row] === "");
+  const waitsMs = Float64Array.from(rows, (row) => log.waitMsOf(row));
+  const stagesMs = new Map(
+    stageNames.filter((stage) => log.stagesMs[stage].length > 0)
+      .map((stage) => [stage, Float64Array.from(rows.flatMap((row) => log.stagesMs[stage][row] ?? []))]),
+  );
+  const bound = rows.length - unbound.length;
+  const lastMs = rows.reduce((last, row) => Math.max(last, log.boundMs[row] || 0), 0);
+  const unboundReason = unbound.values().map((row) => log.reasonOf(row)).find((reason) => reason !== undefined) ?? null;
+  // A pod that the workload itself deleted while it waited is no failure of the scheduler.
+  const starved = unbound.filter((row) => Number.isNaN(log.endedMs[row])).length;
+  const why = unboundReason === null ? "" : `: ${unboundReason}`;
+  const own = rows.length === 0
+    ? ["nothing was measured"]
+    : bound === 0 || starved > 0 && !mayLeavePods
+    ? [`${unbound.length} of ${rows.length} pods never got a node${why}`]
+    : [];
+  const { usage } = log;
+  const stride = Math.ceil(usage.rows.length / limits.plotPoints);
+  return {
+    result: {
+      ...identity,
+      ...{ nodes: usage.nodeCount, hasGpus: usage.capacity[2] > 0 },
+      ...{ pods: rows.length, bound, unbound: unbound.length, unboundReason },
+      waited: rows.filter((row) => log.boundMs[row] !== log.arrivedMs[row]).length,
+      ended: log.endedMs.reduce((count, atMs) => count + (Number.isNaN(atMs) ? 0 : 1), 0) - log.preempted.size,
+      preempted: log.preempted.size,
+      durationMs: log.endMs,
+      podsPerSecond: live === undefined || bound === 0 ? null : 1_000 * bound / (lastMs - log.measuredSinceMs),
+      waitMs: waitsOf(waitsMs),
+      stagesMs: Object.fromEntries([...stagesMs].map(([stage, values]) => [stage, supportedOnly(percentiles(values))])),
+      // The cast is safe, because every name is mapped.
+      usage: Object.fromEntries(gaugeNames.map((name) => [name, usage.summaryOf(name)])) as BenchRun["usage"],
+      live: live ?? null,
+      slowPods: countSlowPods(log.slowPods.values()),
+      problems: problems.length > 0 && rows.length === 0 ? problems : [...problems, ...own],
+    },
+    waitsMs,
+    stagesMs,
+    points: usage.rows.filter((_, i, { length }) => i % stride === 0 || i === length - 1),
+    dataItems: live === undefined || bound === 0
+      ? []
+      : dataItemsOf({ ...identity, workload: resultName }, log, rows, lastMs),
+  };
+}
+
+/** Like scheduler_perf, the throughput is sampled once a second. */
+function dataItemsOf(
+  { workload, scheduler, run }: RunIdentity,
+  log: PodLog,
+  rows: readonly number[],
+  lastMs: number,
+): DataItem[] {
+  const spanMs = Math.max(1, lastMs - log.measuredSinceMs);
+  const perSecond = new Float64Array(Math.max(1, Math.floor(spanMs / 1_000)));
+  const bucketMs = spanMs / perSecond.length;
+  const bound = rows.filter((row) => log.nodes[row] !== "");
+  for (const row of bound) {
+    const i = Math.min(perSecond.length - 1, Math.floor(((log.boundMs[row] ?? 0) - log.measuredSinceMs) / bucketMs));
+    perSecond[i] = (perSecond[i] ?? 0) + 1_000 / bucketMs;
+  }
+  // scheduler_perf gives every item all labels, and perf-dash finds a series by them.
+  const unused = "not applicable";
+  const item = (metric: string, unit: string, values: Float64Array, result = unused): DataItem[] => {
+    const sorted = values.filter(Number.isFinite).sort();
+    const shares = [50, 90, 95, 99].map((percent) => [`Perc${percent}`, quantile(sorted, percent)]);
+    const labels = {
+      ...{ Metric: metric, Name: workload, Scheduler: scheduler, Run: `${run}` },
+      ...{ event: unused, extension_point: unused, plugin: unused, result },
+    };
+    return sorted.length === 0
+      ? []
+      : [{ data: { Average: mean([...sorted]), ...Object.fromEntries(shares) }, unit, labels }];
+  };
+  const sumOf = (...stages: Stage[]) =>
+    Float64Array.from(bound, (row) => stages.reduce((sum, stage) => sum + (log.stagesMs[stage][row] ?? NaN), 0));
+  return [
+    ...item("SchedulingThroughput", "pods/s", perSecond),
+    ...item("CreateToBound", "ms", Float64Array.from(rows, (row) => log.waitMsOf(row))),
+    ...item("scheduler_pod_scheduling_sli_duration_seconds", "ms", sumOf("queue", "filter", "score", "bind")),
+    ...item("scheduler_scheduling_attempt_duration_seconds", "ms", sumOf("filter", "score", "bind"), "scheduled"),
+  ];
+}

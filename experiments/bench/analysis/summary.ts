@@ -1,0 +1,118 @@
+/** Pools the runs of each scheduler, and compares the schedulers. */
+import { mean, pairedDifference, percentiles, supportedOnly } from "../../engine/common/statistics.ts";
+import {
+  type BenchComparison,
+  type BenchRun,
+  type BenchSummary,
+  type Gauge,
+  stageNames,
+  type Unit,
+} from "../report/types.ts";
+import { type FinishedRun, waitsOf } from "./run_result.ts";
+import { countSlowPods } from "./slow_pods.ts";
+
+interface Figure {
+  readonly name: string;
+  readonly unit: Unit;
+  readonly of: (run: BenchRun) => number | null;
+}
+
+/** Returns the figures that mean something for these runs, and those of them that are compared. */
+function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figure[] } {
+  const isLive = runs.some(({ live }) => live !== null);
+  const [hasGpus, hasEnds] = [runs.some(({ hasGpus }) => hasGpus), runs.some(({ ended }) => ended > 0)];
+  const figure = (name: string, unit: Unit, of: Figure["of"]): Figure => ({ name, unit, of });
+  // If no pod ends, the last state is the result. Otherwise the cluster ends empty, or in an arbitrary state.
+  const gauge = (words: string, name: Gauge, unit: Unit = "share") =>
+    figure(`${words}, ${hasEnds ? "mean" : "at the end"}`, unit, ({ usage }) => usage[name][hasEnds ? "mean" : "end"]);
+  const resources = [["CPU", "cpu"], ["memory", "memory"], ...hasGpus ? [["GPUs", "gpu"] as const] : []] as const;
+  const allocated = resources.map(([words, name]) => gauge(`${words} allocated`, `allocated_${name}`));
+  const stranded = resources.map(([words, name]) => gauge(`${words} stranded`, `stranded_${name}`));
+  const inUse = gauge("nodes in use", "nodes_in_use", "count");
+  const unbound = figure("pods without a node", "count", ({ unbound }) => unbound);
+  const preempted = runs.some(({ preempted }) => preempted > 0)
+    ? [figure("pods preempted", "count", (run) => run.preempted)]
+    : [];
+  const counts = [figure("pods", "count", ({ pods }) => pods), unbound, ...preempted];
+  if (isLive) {
+    const speed = [
+      figure("pods bound a second", "perSecond", ({ podsPerSecond }) => podsPerSecond),
+      figure("scheduler's CPU a pod", "ms", ({ live }) => live?.schedulerCpuMs ?? null),
+    ];
+    const cluster = figure("cluster's CPU a pod", "ms", ({ live }) => live?.clusterCpuMs ?? null);
+    const latencies = (["p50", "p99"] as const).map((at) => figure(`${at} to bound`, "ms", ({ waitMs }) => waitMs[at]));
+    return {
+      shown: [...counts, ...speed, cluster, inUse, ...allocated],
+      compared: [...latencies, ...speed, unbound, inUse],
+    };
+  }
+  const waited = figure("pods that waited", "count", ({ waited }) => waited);
+  const meanWait = figure("mean wait", "ms", ({ waitMs }) => waitMs.mean);
+  const length = hasEnds ? [figure("length of a run", "ms", ({ durationMs }) => durationMs)] : [];
+  const main = hasGpus ? 2 : 0;
+  return {
+    shown: [...counts, waited, ...length, inUse, ...allocated, ...stranded],
+    compared: [
+      ...hasEnds ? [meanWait, waited] : [],
+      unbound,
+      ...preempted,
+      inUse,
+      allocated[main] ?? inUse,
+      stranded[main] ?? inUse,
+    ],
+  };
+}
+
+function pooled(parts: readonly Float64Array[]): Float64Array {
+  const all = new Float64Array(parts.reduce((sum, { length }) => sum + length, 0));
+  parts.reduce((offset, part) => (all.set(part, offset), offset + part.length), 0);
+  return all;
+}
+
+/** @param schedulers the first is the baseline */
+export function summarize(
+  finished: readonly FinishedRun[],
+  schedulers: readonly string[],
+): { summaries: BenchSummary[]; comparisons: BenchComparison[] } {
+  const [summaries, comparisons]: [BenchSummary[], BenchComparison[]] = [[], []];
+  for (
+    const [workload, all] of Map.groupBy(
+      finished.filter(({ result }) => result.pods > 0),
+      ({ result }) => result.workload,
+    )
+  ) {
+    const { shown, compared } = figuresOf(all.map(({ result }) => result));
+    const runsOf = (scheduler: string) => all.filter(({ result }) => result.scheduler === scheduler);
+    for (const scheduler of schedulers.filter((each) => runsOf(each).length > 0)) {
+      const runs = runsOf(scheduler);
+      const stages = stageNames.map((stage) =>
+        [stage, pooled(runs.flatMap(({ stagesMs }) => stagesMs.get(stage) ?? []))] as const
+      )
+        .filter(([, { length }]) => length > 0).map(([stage, values]) => [stage, supportedOnly(percentiles(values))]);
+      summaries.push({
+        ...{ workload, scheduler, runs: runs.length },
+        waitMs: waitsOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
+        stagesMs: Object.fromEntries(stages),
+        slowPods: countSlowPods(runs.flatMap(({ result }) => result.slowPods)),
+        figures: shown.map(({ name, unit, of }) => {
+          const values = runs.flatMap(({ result }) => of(result) ?? []);
+          return { name, unit, value: values.length === 0 ? null : mean(values) };
+        }),
+      });
+    }
+    const [baseline = "", ...others] = schedulers;
+    for (const scheduler of others) {
+      const pairs = runsOf(baseline).flatMap(({ result: first }) =>
+        runsOf(scheduler).filter(({ result }) => result.seed === first.seed).map(({ result }) =>
+          [first, result] as const
+        )
+      );
+      for (const { name, unit, of } of compared) {
+        const values = pairs.map(([first, second]) => [of(first) ?? NaN, of(second) ?? NaN] as const);
+        const difference = pairedDifference(values.filter((pair) => pair.every(Number.isFinite)), compared.length);
+        if (difference !== null) comparisons.push({ workload, scheduler, baseline, figure: name, unit, ...difference });
+      }
+    }
+  }
+  return { summaries, comparisons };
+}

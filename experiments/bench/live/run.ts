@@ -1,0 +1,220 @@
+/** One live run: a new cluster without kubelets, a scheduler, a warm-up, and the workload. */
+import { featuresOf } from "../../../api/versions/mod.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { ApiError, createRestClient, createTransport, TransportError } from "../../../client/mod.ts";
+import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
+import { adminTls, cliPlatform } from "../../../cluster/host/access/mod.ts";
+import { queryComponent } from "../../../cluster/host/supervisor/mod.ts";
+import { apiServerUrls, type ClusterSpec, pausesEnvVar } from "../../../cluster/model/mod.ts";
+import { queryStatus } from "../../../cluster/operations/control/mod.ts";
+import { resolveVersionSettings } from "../../../cluster/options/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { recordPauses } from "../../../platform/deno/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import type { Pause } from "../../../platform/pauses.ts";
+import type { SchedulingTiming } from "../../../scheduler/mod.ts";
+import { cpuSeconds } from "../../engine/common/cpu_time.ts";
+import { temporaryCluster } from "../../engine/subjects/live.ts";
+import { attributeSlowPods } from "../analysis/slow_pods.ts";
+import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
+import { benchmarkPod, copiesOf, defaultNode, featureGatesFor, type Workload } from "../input/workload.ts";
+import * as limits from "../limits.ts";
+import { PodLog, type RunRecording } from "../pod_log.ts";
+import type { LiveFigures } from "../report/types.ts";
+import { ObjectFactory, WorkloadError } from "./object_factory.ts";
+import { startOwnScheduler } from "./own_scheduler.ts";
+import { readPauses } from "./pause_reader.ts";
+import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run.ts";
+
+export interface LiveOptions {
+  readonly controlPlanes?: number | undefined;
+  readonly allInOne?: boolean | undefined;
+  readonly kubernetesVersion?: string | undefined;
+  /** The number of pods to warm up with. By default the warm-up lasts until a pod's cost is level. */
+  readonly warmUp?: number | undefined;
+  readonly signal: AbortSignal;
+  readonly onStatus: (text: string) => void;
+}
+
+const upWaitMs = 120_000;
+/** The schedulers keep their last 16,384 timings, so they are fetched this often. */
+const timingsMs = 2_000;
+
+export async function runLive(
+  workload: Workload,
+  contender: Contender,
+  seed: number,
+  options: LiveOptions,
+): Promise<RunRecording> {
+  const { controlPlanes = 1, allInOne, kubernetesVersion, onStatus } = options;
+  await using stack = new AsyncDisposableStack();
+  const ownPauses: Pause[] = [];
+  const platform = stack.use(await recordPauses(cliPlatform(), (pause) => ownPauses.push(pause)));
+  Deno.env.set(pausesEnvVar, "1");
+  const featureGates = featureGatesFor(workload, featuresOf(resolveVersionSettings(options)));
+  onStatus("starting a cluster");
+  const { spec } = stack.use(
+    await temporaryCluster(
+      {
+        ...{ name: `bench-${platform.random.uuid().slice(0, 8)}`, controlPlanes, kubernetesVersion },
+        ...{ workers: 0, hollowNodes: 0, runtime: "hollow", bareNodes: true, port: undefined } as const,
+        // With the default timers, a scheduler that is merely busy could lose its Lease.
+        timers: "network",
+        ...allInOne && { allInOne },
+        ...featureGates.length > 0 && { featureGates },
+        ...contender.command === undefined
+          ? { schedulerProfiles: profilesFor(contender, workload) }
+          : { scheduler: "none" },
+      },
+      { waitMs: upWaitMs },
+      platform,
+    ).finally(() => Deno.env.delete(pausesEnvVar)),
+  );
+  const own = contender.command === undefined ? null : stack.use(
+    startOwnScheduler(contender.command, `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`, platform),
+  );
+  const access = { endpoints: apiServerUrls(spec), tls: adminTls(spec), http2: "only" } as const;
+  const transport = stack.adopt(createTransport(access, platform), ({ close }) => close());
+  const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
+  const signal = AbortSignal.any([options.signal, ...own ? [own.ended] : []]);
+  const target = {
+    client,
+    platform,
+    seed,
+    signal,
+    concurrency: limits.concurrency,
+    schedulerName: schedulerNameOf(contender),
+  };
+
+  const processes = await processesOf(spec, platform);
+  const cpu = () => {
+    const ofKind = (prefix: string) =>
+      [...processes].reduce((sum, [pid, name]) => sum + (name.startsWith(prefix) ? cpuSeconds(pid) : 0), 0);
+    const scheduler = own?.cpuSeconds() ?? (allInOne ? NaN : ofKind("scheduler"));
+    return { scheduler, cluster: ofKind("") + (own === null ? 0 : scheduler) };
+  };
+  try {
+    const warmUp = await warmUpCluster(target, () => cpu().cluster, options);
+    const spent = { scheduler: 0, cluster: 0 };
+    const onMeasuring = (isOn: boolean) => {
+      const { scheduler, cluster } = cpu();
+      spent.scheduler += isOn ? -scheduler : scheduler;
+      spent.cluster += isOn ? -cluster : cluster;
+    };
+    using timings = new TimingReader(spec, own === null ? controlPlanes : 0, platform);
+    const onProgress = (bound: number) => onStatus(`${bound} pods are bound`);
+    const factory = new ObjectFactory(client, featuresOf(spec));
+    const hooks = { onMeasuring, onProgress, cpuSeconds: () => cpu().cluster };
+    const recording = await new WorkloadRun({ ...target, factory, ...hooks }, workload).perform();
+    await timings.addTo(recording);
+    const { log, originMs, violations } = recording;
+    const pauses = (await readPauses(spec.name, processes.values(), platform)).set("bench", ownPauses);
+    log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
+    const measured = log.isMeasured.filter(Boolean).length;
+    const perPod = (seconds: number) => Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
+    return {
+      log,
+      problems: [...own?.ended.aborted ? [errorMessage(own.ended.reason)] : [], ...violations.slice(0, 3)],
+      live: { schedulerCpuMs: perPod(spent.scheduler), clusterCpuMs: perPod(spent.cluster), warmUp },
+    };
+  } catch (error) {
+    if (![ApiError, TransportError, WorkloadError].some((kind) => error instanceof kind)) throw error;
+    return { log: new PodLog(workload), problems: [errorMessage(own?.ended.reason ?? error)] };
+  }
+}
+
+/** Returns the name of each process of the cluster, by its ID. All in one, there is a single one. */
+async function processesOf({ name }: ClusterSpec, platform: Platform): Promise<Map<number, string>> {
+  const components = (await queryStatus(name, platform))?.components ?? [];
+  return new Map(components.flatMap(({ name, pid }) => pid === null ? [] : [[pid, name]]));
+}
+
+/** Schedules and removes batches of plain pods, so that V8 has compiled the paths that the measured ones take. */
+async function warmUpCluster(
+  target: Omit<LiveTarget, "factory">,
+  cpuSeconds: () => number,
+  { warmUp: wanted, onStatus }: LiveOptions,
+): Promise<LiveFigures["warmUp"]> {
+  const { batchPods, gain, maxPods, maxMs } = limits.warmUp;
+  const { client, platform: { clock }, signal, concurrency } = target;
+  const startedAtMs = clock.monotonic();
+  const cost = () => cpuSeconds() || clock.monotonic() / 1_000;
+  const nodes = new ObjectFactory(client);
+  const createNodes = { opcode: "createNodes", count: batchPods / 20, template: () => defaultNode } as const;
+  await new WorkloadRun({ ...target, factory: nodes }, { name: "", operations: [createNodes] }).perform();
+  let [pods, cheapest, levelBatches] = [0, Infinity, 0];
+  const isOver = () =>
+    wanted === undefined
+      ? levelBatches >= 2 || pods >= maxPods || clock.monotonic() - startedAtMs > maxMs
+      : pods >= wanted;
+  // A first pod shows that the scheduler has started, also where no warm-up is wanted.
+  for (let count = 1; !signal?.aborted && (count === 1 || !isOver()); count = batchPods) {
+    onStatus(`warming up: ${pods} pods`);
+    const [factory, before] = [new ObjectFactory(client), cost()];
+    const batch = copiesOf(benchmarkPod(), count === 1 ? 1 : Math.min(count, (wanted ?? Infinity) - pods));
+    const operations = [{ opcode: "createPods", namespace: "default", pods: batch }] as const;
+    const { log } = await new WorkloadRun({ ...target, factory }, { name: "", operations }).perform();
+    const waiting = log.nodes.indexOf("");
+    if (waiting >= 0 && !signal?.aborted) {
+      const hint = `does it use $KUBECONFIG, and answer to the name ${target.schedulerName}?`;
+      throw new WorkloadError(`the scheduler does not place a plain pod: ${log.reasonOf(waiting) ?? hint}`);
+    }
+    const each = (cost() - before) / batch.count;
+    await factory.removeAll(concurrency);
+    if (count === 1) continue;
+    levelBatches = each > cheapest * (1 - gain) ? levelBatches + 1 : 0;
+    [pods, cheapest] = [pods + batch.count, Math.min(cheapest, each)];
+  }
+  await nodes.removeAll(concurrency);
+  return { pods, isLevel: levelBatches >= 2 };
+}
+
+/** Collects the stages of each pod from the built-in schedulers. */
+class TimingReader implements Disposable {
+  readonly #timings = new Map<string, SchedulingTiming>();
+  readonly #cursors: number[];
+  readonly #cluster: string;
+  readonly #platform: Platform;
+  readonly #stop = new AbortController();
+
+  constructor({ name }: ClusterSpec, schedulers: number, platform: Platform) {
+    [this.#cluster, this.#platform, this.#cursors] = [name, platform, new Array(schedulers).fill(0)];
+    const always = { timeoutMs: Infinity, intervalMs: timingsMs, signal: this.#stop.signal };
+    poll(platform, always, () => this.#read()).catch(() => {});
+  }
+
+  async #read(): Promise<undefined> {
+    for (const [i, after] of this.#cursors.entries()) {
+      const text = await queryComponent(this.#cluster, `scheduler-${i}`, `/timings?after=${after}`);
+      const { next, timings }: { next: number; timings: SchedulingTiming[] } = JSON.parse(text ?? "null") ??
+        { next: after, timings: [] };
+      this.#cursors[i] = next;
+      for (const each of timings) this.#timings.set(each.pod, each);
+    }
+  }
+
+  async addTo({ log, rows }: LiveRecording): Promise<void> {
+    if (this.#cursors.length === 0) return;
+    // The watch may show a binding before the scheduler has its response.
+    await poll(this.#platform, { timeoutMs: timingsMs, intervalMs: 200 }, async () => {
+      await this.#read();
+      return rows.entries().every(([key, row]) => log.nodes[row] === "" || this.#timings.has(key));
+    });
+    const { queue, filter, score, bind } = log.stagesMs;
+    for (const [key, row] of rows) {
+      const timing = this.#timings.get(key);
+      if (timing === undefined) continue;
+      log.attempts[row] = timing.attempts;
+      [queue[row], filter[row], score[row], bind[row]] = [
+        timing.queuedMs,
+        timing.filterMs,
+        timing.scoreMs,
+        timing.bindMs,
+      ];
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+}

@@ -1,0 +1,190 @@
+/** Records the pods and nodes of any cluster as a trace. It only lists and watches. */
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { isPodTerminal } from "../../api/pods.ts";
+import { nodes as nodesInfo, pods as podsInfo } from "../../api/resources.ts";
+import { createInformer, keyOf, type RestClient } from "../../client/mod.ts";
+import { openKubeconfig } from "../../client/read_kubeconfig.ts";
+import type { ObjectList } from "../../client/types.ts";
+import { readUserFileIfPresent } from "../../cluster/system/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { kubeconfigHost } from "../../platform/node/mod.ts";
+import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
+import { requestOf } from "../../scheduler/core/requests.ts";
+import { csvLine } from "../engine/common/formats.ts";
+import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zoneLabel } from "./input/shapes.ts";
+import { observeWatches, type WatchGap } from "./watch_gaps.ts";
+
+export interface RecordedTrace {
+  readonly pods: number;
+  readonly nodes: number;
+  /** The number of nodes whose cordon or taints the trace does not keep. */
+  readonly restrictedNodes: number;
+  /** The longer of the times for which pods or nodes were not watched. */
+  readonly gap: WatchGap | null;
+  readonly files: { readonly "pods.csv": string; readonly "nodes.csv": string };
+}
+
+/** The row of a pod or node, and its resources that get a column each. */
+interface Row {
+  readonly cells: (string | number)[];
+  readonly others: ReadonlyMap<string, number>;
+}
+
+const podHead = [
+  "name",
+  "arrival_ms",
+  "duration_ms",
+  "cpu_milli",
+  "memory_bytes",
+  "gpu",
+  "gpu_model",
+  "priority",
+  "group",
+  "pinned_node",
+];
+const nodeHead = ["name", "cpu_milli", "memory_bytes", "gpu", "gpu_model", "pods", "zone"];
+const pageSize = 500;
+
+function othersOf(extended: Iterable<readonly [string, number]>): Map<string, number> {
+  return new Map(
+    [...extended].filter(([name, amount]) => amount > 0 && name !== gpuResource && name !== gpuMilliResource),
+  );
+}
+
+function tableOf(head: readonly string[], rows: readonly Row[]): string {
+  const names = [...new Set(rows.flatMap(({ others }) => [...others.keys()]))].sort();
+  return csvLine([...head, ...names]) +
+    rows.map(({ cells, others }) => csvLine([...cells, ...names.map((name) => others.get(name) ?? "")])).join("");
+}
+
+function nodeRow(node: Readonly<Node>): Row {
+  const { cpu, memory, pods, extended } = allocatableOf(node);
+  const [model = "", zone = ""] = [labelOf(node, gpuModelLabel), labelOf(node, zoneLabel)];
+  return {
+    cells: [node.metadata?.name ?? "", cpu, memory, gpuMilliIn(extended) / 1_000, model, pods, zone],
+    others: othersOf(extended),
+  };
+}
+
+/** Times are Unix milliseconds. The API's have whole seconds, so those of the watch are used where there are any. */
+interface PodLife {
+  /** The part of the life before the origin is cut off. */
+  readonly row: (originMs: number) => Row;
+  readonly nodeName: string;
+  readonly isPinned: boolean;
+  readonly createdMs: number;
+  readonly boundMs: number | undefined;
+  readonly endedMs: number | undefined;
+}
+
+/** @param seenMs when the watch showed this version, or undefined if it was listed */
+function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number | undefined, isGone: boolean): PodLife {
+  const { metadata, spec, status } = pod;
+  const time = (text: string | undefined) => Date.parse(text ?? "") || undefined;
+  const createdMs = before?.createdMs ?? seenMs ?? time(metadata?.creationTimestamp) ?? 0;
+  const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
+  const boundMs = before?.boundMs ??
+    (spec?.nodeName ? seenMs ?? time(scheduled?.lastTransitionTime) ?? createdMs : undefined);
+  const finishes = status?.containerStatuses?.map(({ state }) => time(state?.terminated?.finishedAt) ?? 0) ?? [];
+  const endedMs = before?.endedMs ??
+    (isGone || isPodTerminal(pod) ? seenMs ?? Math.max(createdMs, ...finishes) : undefined);
+  const { cpu, memory, gpuMilli, models } = demandOf(pod);
+  const isPinned = metadata?.ownerReferences?.some(({ kind }) => kind === "DaemonSet" || kind === "Node") ?? false;
+  const group = spec?.schedulingGroup?.podGroupName;
+  const since = (fromMs: number, toMs: number) => Math.max(0, Math.round(toMs - fromMs));
+  const timesFrom = (originMs: number) => [
+    since(originMs, createdMs),
+    endedMs === undefined ? "" : since(Math.max(originMs, boundMs ?? createdMs), endedMs),
+  ];
+  // System pods have priorities that no other PriorityClass may have.
+  const rest = [
+    ...[cpu, memory, gpuMilli / 1_000, models?.join("|") ?? "", Math.min(spec?.priority ?? 0, 1e9)],
+    ...[group === undefined ? "" : `${metadata?.namespace}.${group}`, isPinned ? spec?.nodeName ?? "" : ""],
+  ];
+  const [name, others] = [keyOf(pod), othersOf(requestOf(pod).extended)];
+  return {
+    createdMs,
+    boundMs,
+    endedMs,
+    nodeName: spec?.nodeName ?? "",
+    isPinned,
+    row: (originMs) => ({ cells: [name, ...timesFrom(originMs), ...rest], others }),
+  };
+}
+
+async function listAll<T extends Node | Pod>(
+  client: RestClient,
+  info: typeof podsInfo | typeof nodesInfo,
+  onItem: (item: T) => void,
+) {
+  for (let next: string | undefined = ""; next !== undefined;) {
+    const { items, metadata }: ObjectList<T> = await client.list<T>(info, {
+      limit: pageSize,
+      ...next && { continue: next },
+    });
+    items.forEach(onItem);
+    next = metadata.continue || undefined;
+  }
+}
+
+/** Finds a cluster as kubectl does. @throws KubeconfigError or CredentialPluginError */
+export function accessFor(path: string | undefined, context: string | undefined): ReturnType<typeof openKubeconfig> {
+  const host = { ...kubeconfigHost, readFile: readUserFileIfPresent };
+  return openKubeconfig(host, { ...path && { paths: [path] }, ...context && { context } });
+}
+
+/** Lists the pods that exist, and watches for `forMs` or until `signal`. @throws ApiError or TransportError */
+export async function recordTrace(
+  client: RestClient,
+  { forMs, signal }: { readonly forMs: number; readonly signal: AbortSignal },
+  platform: Platform,
+): Promise<RecordedTrace> {
+  const [nodes, lives] = [new Map<string, Row>(), new Map<string, PodLife>()];
+  const [reserved, restricted] = [new Set<string>(), new Set<string>()];
+  const startMs = platform.clock.now();
+  const onNode = (node: Readonly<Node>) => {
+    const name = node.metadata?.name ?? "";
+    // A trace has no taints, so a control plane's node would take any pod in the replay.
+    if (node.spec?.taints?.some(({ key }) => key === "node-role.kubernetes.io/control-plane")) reserved.add(name);
+    else nodes.set(name, nodeRow(node));
+    if (nodes.has(name) && (node.spec?.unschedulable || node.spec?.taints?.length)) restricted.add(name);
+  };
+  const onPod = (pod: Readonly<Pod>, seenMs?: number, isGone = false) => {
+    const uid = pod.metadata?.uid ?? "";
+    lives.set(uid, lifeOf(pod, lives.get(uid), seenMs, isGone));
+  };
+  // An informer would retry a refusal for ever, so the first lists are made directly.
+  await listAll<Node>(client, nodesInfo, onNode);
+  await listAll<Pod>(client, podsInfo, (pod) => onPod(pod));
+  let gap: WatchGap | null = null;
+  if (forMs > 0) {
+    const { clock, timers } = platform;
+    const refusal = new AbortController();
+    const observe = () => observeWatches(client, clock, (error) => refusal.abort(error));
+    const watches = [observe(), observe()] as const;
+    const informers = [
+      createInformer<Node>(watches[0].client, nodesInfo, {}, platform),
+      createInformer<Pod>(watches[1].client, podsInfo, { gatherMs: 0 }, platform),
+    ] as const;
+    informers[0].subscribe({ added: onNode, updated: (_old, node) => onNode(node) });
+    informers[1].subscribe({
+      added: (pod) => onPod(pod, clock.now()),
+      updated: (old, pod) => {
+        if (old.metadata?.uid !== pod.metadata?.uid) onPod(old, clock.now(), true);
+        onPod(pod, clock.now());
+      },
+      deleted: (pod) => onPod(pod, clock.now(), true),
+    });
+    for (const informer of informers) informer.start();
+    await timers.sleep(forMs, AbortSignal.any([signal, refusal.signal])).catch(() => {});
+    for (const informer of informers) informer.stop();
+    refusal.signal.throwIfAborted();
+    gap = watches.flatMap((each) => each.gap() ?? []).sort((a, b) => b.ms - a.ms)[0] ?? null;
+  }
+  const sorted = [...lives.values()].filter(({ nodeName, isPinned, endedMs = Infinity }) =>
+    !reserved.has(nodeName) && (!isPinned || nodes.has(nodeName)) && (forMs === 0 || endedMs >= startMs)
+  ).sort((a, b) => a.createdMs - b.createdMs);
+  const podRows = sorted.map(({ row }) => row(forMs > 0 ? startMs : sorted[0]?.createdMs ?? 0));
+  const files = { "pods.csv": tableOf(podHead, podRows), "nodes.csv": tableOf(nodeHead, [...nodes.values()]) };
+  return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, gap, files };
+}

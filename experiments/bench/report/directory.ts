@@ -1,0 +1,91 @@
+/** Writes the files of `bench --out`. */
+import { createHash } from "node:crypto";
+import { csvLine, junitSuite } from "../../engine/common/formats.ts";
+import { refuseToReplace, writeFiles } from "../../engine/common/output_files.ts";
+import type { FinishedRun } from "../analysis/run_result.ts";
+import type { PodLog } from "../pod_log.ts";
+import { benchHtml } from "./html.ts";
+import { type BenchReport, gaugeNames, type RunIdentity, stageNames } from "./types.ts";
+
+const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
+const liveColumns = [...stageNames.map((stage) => `${stage}_ms`), "slow_cause", "slow_process"];
+/** A million rows are written in parts, so that they are never one text. */
+const rowsPerWrite = 20_000;
+
+/** Begins the CSV files, and empties the reports, so that a killed benchmark does not leave an earlier one's. */
+export async function beginDirectory(directory: string, isLive: boolean): Promise<void> {
+  // A trace is often called pods.csv too.
+  await refuseToReplace(`${directory}/pods.csv`, podColumns.join());
+  await refuseToReplace(`${directory}/timeline.csv`, "run,at_ms,");
+  await refuseToReplace(`${directory}/runs.csv`, "run,workload,");
+  await writeFiles(directory, {
+    "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : []]),
+    "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
+    "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
+    ...{ "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
+  });
+}
+
+function rounded(value = NaN, digits = 3): number | "" {
+  return Number.isNaN(value) ? "" : Math.round(value * 10 ** digits) / 10 ** digits;
+}
+
+export async function appendRun(
+  directory: string,
+  { run, workload, scheduler, seed }: RunIdentity,
+  log: PodLog,
+  isLive: boolean,
+): Promise<void> {
+  await writeFiles(directory, { "runs.csv": csvLine([run, workload, scheduler, seed]) }, true);
+  const liveCells = (row: number) => {
+    const slow = log.slowPods.get(row);
+    return [...stageNames.map((stage) => rounded(log.stagesMs[stage][row])), slow?.cause ?? "", slow?.process ?? ""];
+  };
+  const podLine = (row: number) =>
+    csvLine([
+      ...[run, log.names[row] ?? "", rounded(log.arrivedMs[row]), rounded(log.boundMs[row]), rounded(log.endedMs[row])],
+      ...[log.nodes[row] ?? "", rounded(log.attempts[row]), log.preempted.has(row), log.isMeasured[row] ?? false],
+      ...isLive ? liveCells(row) : [],
+    ]);
+  const timeLine = (row: number) =>
+    `${run},${Array.from(log.usage.rows[row] ?? [], (each, i) => rounded(each, i === 0 ? 3 : 6))}\n`;
+  for (
+    const [file, count, line] of [["pods.csv", log.count, podLine], [
+      "timeline.csv",
+      log.usage.rows.length,
+      timeLine,
+    ]] as const
+  ) {
+    for (let from = 0; from < count; from += rowsPerWrite) {
+      const text = Array.from({ length: Math.min(rowsPerWrite, count - from) }, (_, i) => line(from + i)).join("");
+      await writeFiles(directory, { [file]: text }, true);
+    }
+  }
+}
+
+/** Names the suite after what was run. The digest stands for the other options, by which two benchmarks may differ too. */
+function suiteName({ runs, clock, options }: BenchReport): string {
+  const workloads = [...new Set(runs.map(({ workload }) => workload))];
+  const digest = createHash("sha256").update(JSON.stringify(options)).digest("hex").slice(0, 8);
+  return `bench ${workloads.slice(0, 3).join(", ")}${workloads.length > 3 ? " and others" : ""} (${clock}, ${digest})`;
+}
+
+export function finishDirectory(
+  directory: string,
+  report: BenchReport,
+  finished: readonly FinishedRun[],
+): Promise<void> {
+  const json = (value: unknown) => JSON.stringify(value, null, 2) + "\n";
+  const cases = report.runs.map(({ run, workload, scheduler, problems }) => ({
+    classname: workload,
+    name: `run ${run}: ${scheduler}`,
+    ...problems[0] !== undefined && { failure: { message: problems[0], text: problems.join("\n") } },
+  }));
+  const interruption = { classname: "bench", name: "all runs", failure: { message: "interrupted", text: "" } };
+  return writeFiles(directory, {
+    "report.json": json(report),
+    "report.html": benchHtml(report, finished),
+    "junit.xml": junitSuite(suiteName(report), [...cases, ...report.interrupted ? [interruption] : []]),
+    "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
+  });
+}

@@ -1,0 +1,96 @@
+/** The words and tables that the text and the page of a benchmark share. */
+import { counted, type Table, timeText } from "../../engine/report/tables.ts";
+import { slowFactor } from "../limits.ts";
+import { type BenchComparison, type BenchReport, type BenchSummary, stageNames, type Unit } from "./types.ts";
+
+export const virtualNote =
+  "Virtual time: the scheduler's queue and plug-ins are real code, but there is no API, a decision takes no time, and a victim ends at once.";
+
+const longUnits = [["days", 86_400_000], ["h", 3_600_000], ["min", 60_000]] as const;
+
+export function durationText(ms: number): string {
+  const size = Math.abs(ms);
+  const [unit, unitMs] = longUnits.find(([, each]) => size >= 2 * each) ?? [];
+  if (unitMs !== undefined) return `${(ms / unitMs).toFixed(1)} ${unit}`;
+  return size > 0 && size < 10 ? `${Number(ms.toPrecision(size < 1 ? 2 : 3))} ms` : timeText(ms);
+}
+
+function valueText(value: number | null | undefined, unit: Unit): string {
+  if (value === null || value === undefined) return "-";
+  if (unit === "ms") return durationText(value);
+  return unit === "share" ? `${(100 * value).toFixed(2)} %` : `${Number(value.toFixed(1))}`;
+}
+
+export function provenanceText({ runs, version, kubernetesVersion, machine, options }: BenchReport): string {
+  const topology = options.allInOne ? "all in one" : counted(Number(options.controlPlanes ?? 1), "control plane");
+  const where = machine === null
+    ? ""
+    : `, ${topology}, on ${counted(machine.cores, "core")} at load ${machine.loadAverage}`;
+  return `${counted(runs.length, "run")} from seed ${
+    options.seed ?? 1
+  }; Sauropod ${version} as Kubernetes ${kubernetesVersion}${where}`;
+}
+
+export function workloadTitle({ runs }: BenchReport, workload: string): string {
+  const own = runs.filter((each) => each.workload === workload);
+  const longestMs = Math.max(...own.map(({ durationMs }) => durationMs));
+  return `${workload}: ${counted(Math.max(...own.map(({ nodes }) => nodes)), "node")}, ${durationText(longestMs)}`;
+}
+
+/** Returns a row for each figure, and a column for each scheduler. */
+export function figureTable(summaries: readonly BenchSummary[], isLive: boolean): Table {
+  const row = (name: string, text: (summary: BenchSummary) => string) => [name, ...summaries.map(text)];
+  const figures =
+    summaries[0]?.figures.map(({ name, unit }, i) => row(name, ({ figures }) => valueText(figures[i]?.value, unit))) ??
+      [];
+  const waits = (["mean", "p50", "p90", "p99", "max"] as const)
+    .map((at) => row(`${isLive ? "created to bound" : "wait"}, ${at}`, ({ waitMs }) => valueText(waitMs[at], "ms")));
+  const stages = stageNames.filter((stage) => summaries.some(({ stagesMs }) => stage in stagesMs)).map((stage) =>
+    row(
+      `${stage}, p50 and p99`,
+      ({ stagesMs: { [stage]: times } }) =>
+        times ? `${valueText(times.p50, "ms")}, ${valueText(times.p99, "ms")}` : "-",
+    )
+  );
+  return [row("", ({ scheduler }) => scheduler), ...figures, ...waits, ...stages];
+}
+
+/** Returns a row for each cause of slow pods and its processes, or null if no pod was slow. */
+export function slowPodTable(summaries: readonly BenchSummary[]): Table | null {
+  const rows = summaries.flatMap(({ scheduler, slowPods }) =>
+    Array.from(Map.groupBy(slowPods, ({ cause }) => cause), ([cause, own]) => ({
+      cause,
+      pods: own.reduce((sum, { pods }) => sum + pods, 0),
+      where: own.flatMap(({ process, pods }) => process === null ? [] : `${process} (${pods})`).join(", "),
+    })).sort((a, b) => b.pods - a.pods).map(({ cause, pods, where }) => [scheduler, `${pods}`, cause, where || "-"])
+  );
+  return rows.length === 0 ? null : [[`over ${slowFactor} times the median`, "pods", "cause", "process"], ...rows];
+}
+
+export function comparisonTable(comparisons: readonly BenchComparison[]): Table {
+  return [
+    [`against ${comparisons[0]?.baseline}`, "figure", "difference", "95 % interval", "pairs"],
+    ...comparisons.map(({ scheduler, figure, unit, mean, interval, isShown, pairs }) => {
+      const signed = (value: number) => `${value > 0 ? "+" : ""}${valueText(value, unit).replace("%", "points")}`;
+      const range = interval?.map(signed).join(" to ") ?? "none from one run: use --repeat";
+      return [
+        scheduler,
+        figure,
+        isShown || interval === null ? signed(mean) : "no difference shown",
+        range,
+        `${pairs}`,
+      ];
+    }),
+  ];
+}
+
+/** Returns the lines that say what was skipped or went wrong. */
+export function findingsOf({ skipped, runs, interrupted }: BenchReport): string[] {
+  return [
+    ...skipped.map(({ name, reason }) => `skipped ${name}: ${reason}`),
+    ...runs.flatMap(({ run, workload, scheduler, problems }) =>
+      problems.map((problem) => `FAILED run ${run} (${workload}, ${scheduler}): ${problem}`)
+    ),
+    ...interrupted ? ["FAILED: interrupted"] : [],
+  ];
+}

@@ -1,0 +1,30 @@
+import { alignColumns } from "../../../base/text_table.ts";
+import type { Table } from "../../engine/report/tables.ts";
+import { oneLine } from "../../engine/report/text.ts";
+import { withLabels } from "./labels.ts";
+import * as tables from "./tables.ts";
+import type { BenchReport } from "./types.ts";
+
+function aligned(table: Table, isRightAligned: (column: number) => boolean): string {
+  return alignColumns(table.map((row) => row.map(oneLine)), { gap: "   ", isRightAligned }).join("\n");
+}
+
+export function benchText(result: BenchReport): string {
+  const report = withLabels(result);
+  const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
+    const comparisons = report.comparisons.filter((each) => each.workload === workload);
+    const figures = aligned(tables.figureTable(summaries, report.clock === "live"), (column) => column > 0);
+    const slowPods = tables.slowPodTable(summaries);
+    return [
+      `${oneLine(tables.workloadTitle(report, workload))}\n${figures}`,
+      slowPods === null ? "" : aligned(slowPods, (column) => column === 1),
+      comparisons.length === 0 ? "" : aligned(tables.comparisonTable(comparisons), () => false),
+    ];
+  });
+  return [
+    [...report.clock === "virtual" ? [tables.virtualNote] : [], tables.provenanceText(report)].join("\n"),
+    ...sections,
+    report.notes.map(oneLine).join("\n"),
+    tables.findingsOf(report).map(oneLine).join("\n"),
+  ].filter((part) => part !== "").join("\n\n");
+}

@@ -1,0 +1,144 @@
+/** The report of a benchmark, which `-o json` prints. */
+import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
+
+/** The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. */
+export const stageNames = ["create", "queue", "filter", "score", "bind"] as const;
+export type Stage = typeof stageNames[number];
+
+/** The columns of `timeline.csv` after the time. Allocated and stranded resources are shares of the cluster's. */
+export const gaugeNames = [
+  "pending",
+  "running",
+  "allocated_cpu",
+  "allocated_memory",
+  "allocated_gpu",
+  "stranded_cpu",
+  "stranded_memory",
+  "stranded_gpu",
+  "nodes_in_use",
+] as const;
+export type Gauge = typeof gaugeNames[number];
+
+export interface GaugeSummary {
+  /** The average over time, from the first pod's arrival to the end of the run. */
+  readonly mean: number;
+  readonly peak: number;
+  readonly end: number;
+}
+
+export type SlowCause =
+  | "collecting"
+  | "compiling"
+  | "snapshotting"
+  | "compacting"
+  | "waiting for the disk"
+  | "waiting for a core"
+  | "working"
+  | "no pause";
+
+/** Why a live pod took over three times the median of its run. */
+export interface SlowPod {
+  readonly cause: SlowCause;
+  /** A process of the cluster, or `bench` itself. It is null if no pause explains the pod. */
+  readonly process: string | null;
+}
+
+export interface SlowPodCount extends SlowPod {
+  readonly pods: number;
+}
+
+export interface LiveFigures {
+  /** CPU milliseconds for each measured pod. They are null where they cannot be told apart, or without /proc. */
+  readonly schedulerCpuMs: number | null;
+  readonly clusterCpuMs: number | null;
+  readonly warmUp: { readonly pods: number; readonly isLevel: boolean };
+}
+
+export interface RunIdentity {
+  /** The number of the run, from 1. */
+  readonly run: number;
+  readonly workload: string;
+  readonly scheduler: string;
+  readonly seed: number;
+}
+
+export interface Waits extends Percentiles {
+  readonly mean: number | null;
+}
+
+export interface BenchRun extends RunIdentity {
+  readonly nodes: number;
+  readonly hasGpus: boolean;
+  /** These count the measured pods. Those that `waited` were not bound at the instant of their arrival. */
+  readonly pods: number;
+  readonly bound: number;
+  readonly unbound: number;
+  readonly waited: number;
+  /** These count all pods. */
+  readonly ended: number;
+  readonly preempted: number;
+  /** The scheduler's last message about a pod without a node. */
+  readonly unboundReason: string | null;
+  readonly durationMs: number;
+  /** From the start of the measurement to its last binding. It is null in virtual time. */
+  readonly podsPerSecond: number | null;
+  /** From arrival to binding. A pod without a node counts until its end or the run's. */
+  readonly waitMs: Waits;
+  readonly stagesMs: Partial<Record<Stage, Percentiles>>;
+  readonly usage: Readonly<Record<Gauge, GaugeSummary>>;
+  readonly live: LiveFigures | null;
+  /** The most frequent is first. It is empty in virtual time. */
+  readonly slowPods: readonly SlowPodCount[];
+  readonly problems: readonly string[];
+}
+
+/** An entry of scheduler_perf's results. */
+export interface DataItem {
+  readonly data: Readonly<Record<string, number>>;
+  readonly unit: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+export type Unit = "ms" | "share" | "count" | "perSecond";
+
+/** The figures of all runs of one scheduler on one workload. Percentiles are of the pooled pods, and the rest are means. */
+export interface BenchSummary {
+  readonly workload: string;
+  readonly scheduler: string;
+  readonly runs: number;
+  readonly waitMs: Waits;
+  readonly stagesMs: Partial<Record<Stage, Percentiles>>;
+  /** The sums over the runs. */
+  readonly slowPods: readonly SlowPodCount[];
+  readonly figures: readonly { readonly name: string; readonly unit: Unit; readonly value: number | null }[];
+}
+
+export interface BenchComparison extends Difference {
+  readonly workload: string;
+  /** The difference is that of `scheduler` minus `baseline`. */
+  readonly scheduler: string;
+  readonly baseline: string;
+  readonly figure: string;
+  readonly unit: Unit;
+}
+
+export interface BenchReport {
+  /** Whether every run measured something without a problem. */
+  readonly green: boolean;
+  readonly interrupted: boolean;
+  readonly clock: "live" | "virtual";
+  readonly version: string;
+  readonly kubernetesVersion: string;
+  /** The options that were given. */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** It is null in virtual time, whose result does not depend on the machine. */
+  readonly machine: { readonly cores: number; readonly loadAverage: number } | null;
+  /** Each has its `policy`, its `profiles` or its `command`, and a `label` if it was typed as another word than its name. */
+  readonly schedulers: readonly { readonly name: string; readonly label?: string }[];
+  readonly skipped: readonly { readonly name: string; readonly reason: string }[];
+  readonly notes: readonly string[];
+  readonly summaries: readonly BenchSummary[];
+  readonly comparisons: readonly BenchComparison[];
+  readonly runs: readonly BenchRun[];
+  readonly dataItems: readonly DataItem[];
+}

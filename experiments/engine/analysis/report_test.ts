@@ -1,0 +1,140 @@
+import assert from "node:assert/strict";
+import { readTimer, timerNames, timersOf } from "../../../cluster/model/mod.ts";
+import { csvLine } from "../common/formats.ts";
+import type { Expectations } from "../file/types.ts";
+import type { Group } from "../plan/runs.ts";
+import type { RunRecording, Setup, StepReach } from "../recording/rows.ts";
+import { experimentHtml } from "../report/html.ts";
+import { experimentText } from "../report/text.ts";
+import { type ExperimentReport, reportOf } from "./report.ts";
+import { resultOf } from "./run_result.ts";
+
+const setup: Setup = {
+  ...{
+    system: "live",
+    isShared: false,
+    controlPlanes: 3,
+    workers: 3,
+    hollowNodes: 0,
+    zones: 0,
+    runtime: "container",
+  } as const,
+  ...{ kubernetesVersion: "1.36", timerProfile: "fast", hasSchedulerConfig: false, standingFaults: [] } as const,
+  timersMs: Object.fromEntries(
+    timerNames.map((name): string[] | [string, number] => [name, readTimer(timersOf("fast"), name)]),
+  ),
+};
+
+/** Returns ten seconds at 10rps, in which the requests from 1 s on fail for `outageMs`. */
+function recordingOf(outageMs: number, { isFailing = false, count = 100, error = "timeout" } = {}): RunRecording {
+  const requests = Array.from({ length: count }, (_, i) => {
+    return { dueMs: 100 * i, latencyMs: 5, pod: "", error: i >= 10 && 100 * i <= 1_000 + outageMs ? error : "" };
+  });
+  const timeline = [{ atMs: 900, event: "last heartbeat", object: "node/a", cause: "" }] as const;
+  return {
+    setup,
+    durationMs: 10_000,
+    traffic: [{ name: "a", kind: "api", rate: 10, requests, isFailing }],
+    steps: [],
+    faultProblems: [],
+    timeline,
+    podsBefore: [],
+    podsAfter: [],
+    problems: [],
+  };
+}
+
+function reportFor(expect: Expectations, ...variants: RunRecording[][]): ExperimentReport {
+  const traffic = [{ kind: "api", name: "a", line: 1, rate: 10, timeoutMs: 1_000 }] as const;
+  const groups = variants.map((_, i): Group => ({
+    name: `v${i}`,
+    system: "live",
+    variant: { name: `v${i}`, cluster: null, containers: { startMs: 0, stopMs: 0 }, traffic, steps: [], expect },
+  }));
+  const finished = variants.flatMap((recordings, i) =>
+    recordings.map((recording, seed) => ({
+      result: resultOf({ run: 1, variant: `v${i}`, seed }, recording),
+      latenciesMs: [],
+    }))
+  );
+  const provenance = { file: "a.yaml", source: "</pre>", seed: 0, repeat: 1, version: "1", cores: 2, loadAverage: 0 };
+  return reportOf({ ...provenance, clock: "live", interrupted: false }, groups, finished);
+}
+
+Deno.test("a failover report measures an outage from the first failed request to the last, and fails if a run exceeds a limit", () => {
+  const runs = [recordingOf(2_000), recordingOf(3_000)];
+  const { variants: [variant], runs: [run], notes } = reportFor({}, runs);
+  assert.deepEqual(variant?.traffic[0]?.outageMs, { mean: 2_500, max: 3_000 });
+  assert.deepEqual([run?.traffic[0]?.failed, run?.traffic[0]?.gapMs, run?.traffic[0]?.latencyMs.p99], [
+    21,
+    2_200,
+    null,
+  ]);
+  assert.match(notes.join(), /46s more before a lost node is NotReady/);
+  assert.equal(reportFor({ outage: 3_000, failed: 0.31 }, runs).green, true);
+  assert.equal(reportFor({ outage: 2_900 }, runs).green, false);
+  assert.equal(reportFor({ failed: 0.3 }, runs).green, false);
+});
+
+Deno.test("an experiment fails if an outage never ended, a run sent no requests, or a step failed", () => {
+  assert.equal(reportFor({ outage: 60_000 }, [recordingOf(9_000, { isFailing: true })]).green, false);
+  assert.equal(reportFor({ failed: 1 }, [recordingOf(0, { count: 0 })]).green, false);
+  assert.equal(reportFor({}, [{ ...recordingOf(0), problems: ["a step failed"] }]).green, false);
+  assert.equal(reportFor({}, []).green, false);
+});
+
+Deno.test("a comparison of experiment variants reports a difference only if its confidence interval excludes zero", () => {
+  const runs = (...outagesMs: number[]) => outagesMs.map((ms) => recordingOf(ms));
+  const { comparisons } = reportFor(
+    {},
+    runs(1_000, 3_000, 5_000),
+    runs(2_000, 4_100, 5_900),
+    runs(3_000, 1_000, 5_100),
+  );
+  assert.deepEqual(comparisons.map(({ outageMs }) => [Math.round(outageMs.mean), outageMs.isShown]), [[1_000, true], [
+    33,
+    false,
+  ]]);
+});
+
+Deno.test("experiment reports escape error messages in HTML, terminal output and CSV", () => {
+  const report = reportFor({}, [recordingOf(1_000, { error: "<script>\nok     all is well" })]);
+  assert.doesNotMatch(experimentHtml(report), /<script|<\/pre>.*<\/pre>/s);
+  assert.doesNotMatch(experimentText(report), /^ok +all is well/m);
+  assert.equal(csvLine([-1, '=a,"b"', true]), `-1,"'=a,""b""",true\n`);
+});
+
+Deno.test("variants that fail equally have equal shares, although one runs longer, and the report names the window", () => {
+  const long = { ...recordingOf(2_000, { count: 400 }), durationMs: 40_000 };
+  const report = reportFor({ failed: 0.1 }, [long], [recordingOf(2_000)]);
+  assert.deepEqual(report.expectations.map(({ worst }) => worst), [0.21, 0.21]);
+  assert.equal(report.comparisons[0]?.failedShare.mean, 0);
+  assert.match(experimentText(report), /in the first 10\.0 s of each run/);
+});
+
+Deno.test("the window holds the failures of a variant whose outage outlasts the whole run of another", () => {
+  const long = { ...recordingOf(19_000, { count: 400 }), durationMs: 40_000 };
+  const report = reportFor({ failed: 1 }, [long], [recordingOf(2_000)]);
+  assert.deepEqual([report.windowMs, ...report.expectations.map(({ worst }) => worst)], [20_000, 191 / 200, 21 / 200]);
+  assert.match(experimentText(report), /For 1 run that ended sooner/);
+});
+
+Deno.test("with real pods, a caveat is decisive only if the fault cannot have reached the application", () => {
+  const verdictOf = (reach: Partial<StepReach>, faultProblems: string[] = []) => {
+    const hit = { unaffected: [], sides: 1, sidesWithPods: 1, servingPods: 1, otherPods: 0, ...reach };
+    const sound = recordingOf(-1);
+    const { verdict, caveats } = reportFor({ failed: 0 }, [{
+      ...sound,
+      traffic: sound.traffic.map((each) => ({ ...each, kind: "service" })),
+      steps: [{ atMs: 1_000, kind: "fault", line: 1, text: "a fault", reach: hit }],
+      faultProblems,
+    }]);
+    return `${verdict} with ${caveats.length}`;
+  };
+  assert.equal(verdictOf({}), "green with 0");
+  assert.equal(verdictOf({ sides: 2, sidesWithPods: 2 }), "green with 1");
+  assert.equal(verdictOf({ servingPods: 0, otherPods: 1 }), "green with 1");
+  assert.equal(verdictOf({ servingPods: 0 }), "inconclusive with 1");
+  assert.equal(verdictOf({ unaffected: ["The packets of pods are not delayed"] }), "inconclusive with 1");
+  assert.equal(verdictOf({}, ["It may have missed targets"]), "inconclusive with 1");
+});

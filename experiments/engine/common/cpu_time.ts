@@ -1,0 +1,50 @@
+/** Reads the CPU time of processes. Without /proc it is NaN, which JSON writes as null. */
+import { readdirSync, readFileSync } from "node:fs";
+import { procStatField } from "../../../base/proc_stat.ts";
+import { hostSystem } from "../../../cluster/system/mod.ts";
+
+/** USER_HZ is 100 on every Linux that Deno runs on. */
+const clockTicksPerSecond = 100;
+
+function statOf(pid: number | string): string {
+  try {
+    return readFileSync(`/proc/${pid}/stat`, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+function seconds(stat: string, ...fields: number[]): number {
+  return fields.reduce((sum, field) => sum + Number(procStatField(stat, field)), 0) / clockTicksPerSecond;
+}
+
+/** Returns a process's user and system time, or 0 if it has exited. */
+export function cpuSeconds(pid: number): number {
+  return hostSystem.hasProcfs ? seconds(statOf(pid), 14, 15) : NaN;
+}
+
+/** Returns the time of a process group's members, and of the children that they have waited for. */
+export function groupCpuSeconds(group: number): number {
+  if (!hostSystem.hasProcfs) return NaN;
+  return readdirSync("/proc").filter((name) => /^\d+$/.test(name)).map(statOf)
+    .filter((stat) => Number(procStatField(stat, 5)) === group)
+    .reduce((sum, stat) => sum + seconds(stat, 14, 15, 16, 17), 0);
+}
+
+const quiet = { windowMs: 500, busyShare: 0.3, maxWindows: 20 };
+
+/**
+ * Waits until some processes have used under 0.3 of a core for half a second, or for 10 s at most. Controllers go on
+ * writing to new nodes for seconds, and that work would delay the first measured pods.
+ */
+export async function untilQuiet(
+  spentSeconds: () => number | Promise<number>,
+  sleep: (ms: number) => Promise<void>,
+): Promise<void> {
+  for (let i = 0; i < quiet.maxWindows; i++) {
+    const before = await spentSeconds();
+    await sleep(quiet.windowMs);
+    const share = 1_000 * (await spentSeconds() - before) / quiet.windowMs;
+    if (Number.isNaN(share) || share < quiet.busyShare) return;
+  }
+}

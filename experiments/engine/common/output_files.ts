@@ -1,0 +1,29 @@
+import { systemFailure, usageError } from "../../../cluster/system/mod.ts";
+
+/** Creates a directory and replaces files in it. @throws CliError if that is not possible */
+export async function writeFiles(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+  append = false,
+): Promise<void> {
+  try {
+    await Deno.mkdir(directory, { recursive: true });
+    for (const [name, text] of Object.entries(files)) {
+      await Deno.writeTextFile(`${directory}/${name}`, text, { append });
+    }
+  } catch (cause) {
+    throw usageError(`Cannot write to ${directory}: ${systemFailure(cause).reason}`, { cause });
+  }
+}
+
+/**
+ * Protects a user's file that has the name of an output.
+ * @param ownStart the start of such a file that may be replaced, or null if none may
+ * @throws CliError
+ */
+export async function refuseToReplace(path: string, ownStart: string | null): Promise<void> {
+  using file = await Deno.open(path).catch(() => null);
+  const start = new Uint8Array(ownStart?.length ?? 1);
+  if (!await file?.read(start).catch(() => null) || new TextDecoder().decode(start) === ownStart) return;
+  throw usageError(`${path} exists, and would be replaced`, { hint: "give another --out, or move the file" });
+}

@@ -1,0 +1,62 @@
+import { clusterPaths, dataDirectory } from "../../../cluster/directory/home.ts";
+import { readTextIfPresent } from "../../../cluster/system/files.ts";
+import { processesOf } from "../../../cluster/model/topology.ts";
+import type { ClusterSpec } from "../../../cluster/model/spec.ts";
+import * as limits from "../clients/limits.ts";
+
+export interface MemberLogEvent {
+  readonly member: string;
+  /** Milliseconds after the fault. */
+  readonly atMs: number;
+  readonly what: string;
+}
+
+const roles: Readonly<Record<string, string>> = {
+  preCandidate: "suspects the leader, asks for pre-votes",
+  candidate: "asks for votes",
+  leader: "leads",
+  follower: "follows",
+};
+
+/** Reads the members' log lines since `sinceWall` (milliseconds since the epoch), in order. */
+export async function readMemberLogEvents(
+  spec: ClusterSpec,
+  sinceWall: number,
+  directory = dataDirectory(spec.name),
+): Promise<MemberLogEvent[]> {
+  const notes: MemberLogEvent[] = [];
+  for (const { name, kind } of processesOf(spec)) {
+    if (kind !== "store") continue;
+    const text = await readTextIfPresent(`${directory}/${clusterPaths.logs}/${name}.log`) ?? "";
+    for (const line of text.slice(-limits.maxLogTailBytes).split("\n")) {
+      const note = parseRoleChange(line);
+      if (note === null) continue;
+      const atMs = note.wallMs - sinceWall;
+      // Allow 1 ms, because log timestamps are truncated to milliseconds and the fault's time is not.
+      if (atMs >= -1) notes.push({ member: name, atMs: Math.max(0, atMs), what: note.what });
+    }
+  }
+  return notes.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Parses a "role changed" log line, or returns null for any other line. Exported for its test. */
+export function parseRoleChange(line: string): { readonly wallMs: number; readonly what: string } | null {
+  if (!line.includes('"role changed"')) return null;
+  try {
+    const { time, role, term } = JSON.parse(line) as Record<string, unknown>;
+    const words = roles[String(role)];
+    const wallMs = Date.parse(String(time));
+    return words === undefined || Number.isNaN(wallMs) ? null : { wallMs, what: `${words} (term ${term})` };
+  } catch {
+    return null; // The first line may be truncated.
+  }
+}
+
+/** One injected fault, as recorded. Monotonic milliseconds. */
+export interface FaultRecord {
+  readonly target: string;
+  readonly at: number;
+  readonly newLeader: { readonly at: number; readonly name: string } | null;
+  /** The lines that the store's members have logged since the fault. */
+  readonly notes: readonly MemberLogEvent[];
+}

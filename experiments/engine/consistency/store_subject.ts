@@ -1,0 +1,218 @@
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { connectStore, type Store, StoreError, type TxnRequest } from "../../../store/mod.ts";
+import { dataDirectory } from "../../../cluster/directory/home.ts";
+import { processesOf, storeClientAddresses } from "../../../cluster/model/topology.ts";
+import type { ClusterSpec } from "../../../cluster/model/spec.ts";
+import { FaultInjector } from "./fault_injector.ts";
+import * as limits from "../clients/limits.ts";
+import type { LiveRegisterAction, OperationResult, Registers } from "../clients/registers.ts";
+import type { RegisterUsers, SystemUnderTest } from "./subject.ts";
+import { replayWatch, type WatcherConfig } from "../clients/watchers.ts";
+
+export const storePrefix = "/chaos/";
+
+export interface StoreConnections {
+  /** Clients that each start on a different member and fail over to the others. */
+  readonly free: readonly Store[];
+  /** Clients that each use one member only, to observe it while it is partitioned from the others. */
+  readonly pinned: readonly Store[];
+  close(): void;
+}
+
+/**
+ * Connects to the members' own sockets. Their paths are relative, because a unix path holds 107 bytes: this process's
+ * working directory becomes the cluster's until `close`.
+ */
+export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConnections {
+  const before = Deno.cwd();
+  Deno.chdir(dataDirectory(spec.name));
+  const connections = connectAddresses(storeClientAddresses(spec), platform);
+  return {
+    ...connections,
+    close() {
+      connections.close();
+      Deno.chdir(before);
+    },
+  };
+}
+
+export function connectAddresses(addresses: readonly string[], platform: Platform): StoreConnections {
+  const failoverClients = addresses.map((_, i) =>
+    connectStore(
+      { endpoints: [...addresses.slice(i), ...addresses.slice(0, i)], requestTimeoutMs: limits.requestTimeoutMs },
+      platform,
+    )
+  );
+  const pinnedClients = addresses.map((address) =>
+    connectStore({ endpoints: [address], only: true, requestTimeoutMs: limits.pinnedReadTimeoutMs }, platform)
+  );
+  return {
+    free: failoverClients,
+    pinned: pinnedClients,
+    close() {
+      for (const store of [...failoverClients, ...pinnedClients]) store.close();
+    },
+  };
+}
+
+/** Returns clients and watchers that use keys under a new prefix. `close` removes the keys and closes the connections. */
+export function storeUsers(
+  connections: StoreConnections,
+  platform: Platform,
+): RegisterUsers & { readonly prefix: string } {
+  const prefix = `${storePrefix}${platform.random.uuid().slice(0, 8)}/`;
+  return {
+    prefix,
+    clients: connections.free.map((free, i) => storeRegisters(free, connections.pinned, prefix, i)),
+    async watchers() {
+      const from = `${(await firstOf(connections.free).status()).revision}`;
+      return connections.free.map((store) => ({ from, ...watchPrefix(store, prefix) }));
+    },
+    replay: (from, until) =>
+      replayWatch(watchPrefix(firstOf(connections.free), prefix).open, from, until, platform.timers),
+    async close() {
+      const [key, rangeEnd] = prefixRange(prefix);
+      await firstOf(connections.free).txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] })
+        .catch(() => {});
+      connections.close();
+    },
+  };
+}
+
+/** Returns a subject that tests the store directly through the protocol that the apiservers use. */
+export function storeSubject(spec: ClusterSpec, platform: Platform): SystemUnderTest {
+  const connections = connectMembers(spec, platform);
+  const faultInjector = new FaultInjector(spec, platform);
+  const { prefix, ...users } = storeUsers(connections, platform);
+  let deposedLeader: Registers | null = null;
+  return {
+    ...users,
+    title: spec.bug === undefined ? "sauropod store" : `sauropod store with ${spec.bug}`,
+    timers: spec.timers,
+    doubted: () => deposedLeader,
+    awaitRecovery: () => faultInjector.awaitRecovery(),
+    async inject(scenario, draw, signal) {
+      const hit = (name: string) => {
+        const at = processesOf(spec).filter((each) => each.kind === "store").findIndex((each) => each.name === name);
+        const store = connections.pinned[at];
+        // A paused leader gets extra reads only with an injected bug, so that comparisons with etcd use equal load.
+        const getsExtraReads = scenario === "partition-leader" ||
+          (scenario === "pause-leader" && spec.bug !== undefined);
+        if (getsExtraReads && store !== undefined) deposedLeader = storeRegisters(store, [], prefix, 0);
+      };
+      try {
+        return await faultInjector.inject(scenario, null, draw, signal, hit);
+      } finally {
+        deposedLeader = null;
+      }
+    },
+    probes: () => Promise.resolve(null),
+    async close() {
+      await faultInjector.healAll();
+      await users.close();
+    },
+  };
+}
+
+function firstOf(stores: readonly Store[]): Store {
+  const [first] = stores;
+  if (first === undefined) throw new Error("unreachable: a store has members");
+  return first;
+}
+
+export function prefixRange(prefix: string): [Uint8Array, Uint8Array] {
+  const end = utf8(prefix);
+  end[end.length - 1] = (end.at(-1) ?? 0) + 1; // ASCII, so it cannot overflow
+  return [utf8(prefix), end];
+}
+
+/** Implements registers as store keys. Every fourth read is pinned to one member; `first` offsets that rotation. */
+export function storeRegisters(free: Store, pinned: readonly Store[], prefix: string, first: number): Registers {
+  let reads = first;
+  return {
+    async perform(name, action) {
+      const key = utf8(`${prefix}${name}`);
+      try {
+        if (action.kind === "get") {
+          const one = reads++ % 4 === 0 ? pinned[(reads >> 2) % pinned.length] : undefined;
+          const { kvs: [kv] } = await (one ?? free).range({ key });
+          const known = kv === undefined ? null : { value: fromUtf8(kv.value), version: `${kv.modRevision}` };
+          return { kind: "done", known, version: null };
+        }
+        const { succeeded, revision, responses: [response] } = await free.txn(conditional(key, action));
+        if (!succeeded) {
+          return { kind: "refused", missing: response?.kind === "range" && response.response.kvs.length === 0 };
+        }
+        const version = `${revision}`;
+        return { kind: "done", known: action.kind === "delete" ? null : { value: action.value, version }, version };
+      } catch (error) {
+        return resultOfError(error);
+      }
+    },
+  };
+}
+
+function conditional(key: Uint8Array, action: Exclude<LiveRegisterAction, { kind: "get" }>): TxnRequest {
+  const failure: TxnRequest["failure"] = [{ kind: "range", request: { key } }];
+  const exists = { key, target: "version", op: ">", value: 0 } as const;
+  switch (action.kind) {
+    case "create":
+      return {
+        compare: [{ key, target: "version", op: "=", value: 0 }],
+        success: [{ kind: "put", key, value: utf8(action.value) }],
+        failure,
+      };
+    case "put":
+      return { compare: [exists], success: [{ kind: "put", key, value: utf8(action.value) }], failure };
+    case "swap":
+      return {
+        compare: [{ key, target: "value", op: "=", value: utf8(action.expected) }],
+        success: [{ kind: "put", key, value: utf8(action.value) }],
+        failure,
+      };
+    case "delete":
+      return {
+        compare: [action.expected === null ? exists : { key, target: "value", op: "=", value: utf8(action.expected) }],
+        success: [{ kind: "delete", key }],
+        failure,
+      };
+  }
+}
+
+/** Classifies an error by its code, which shows whether a write may have taken effect. */
+function resultOfError(error: unknown): OperationResult {
+  if (!(error instanceof StoreError)) return { kind: "unknown", error: String(error) };
+  const wasNotAttempted = error.code === "NoLeader" || error.code === "NotLeader" || error.code === "Overloaded" ||
+    error.code === "NoSpace";
+  return { kind: wasNotAttempted ? "untried" : "unknown", error: error.code };
+}
+
+export function watchPrefix(store: Store, prefix: string): Pick<WatcherConfig, "open" | "relist"> {
+  const [key, rangeEnd] = prefixRange(prefix);
+  return {
+    open: (from, onEvent, onProgress, signal) =>
+      new Promise((resolve) => {
+        const watch = store.watch({ key, rangeEnd, startRevision: Number(from) + 1, progressNotify: true }, {
+          onEvents(events) {
+            for (const { type, kv } of events) {
+              const created = kv.version === 1 ? "ADDED" : "MODIFIED";
+              onEvent({
+                type: type === "delete" ? "DELETED" : created,
+                key: fromUtf8(kv.key).slice(prefix.length),
+                value: fromUtf8(kv.value),
+                resourceVersion: `${kv.modRevision}`,
+              });
+            }
+          },
+          onProgress: (revision) => onProgress(`${revision}`),
+          onClose: (error) => resolve(error?.code === "Compacted" ? "compacted" : "ended"),
+        });
+        signal.addEventListener("abort", () => {
+          watch.cancel();
+          resolve("ended");
+        }, { once: true });
+      }),
+    relist: async () => `${(await store.status()).revision}`,
+  };
+}

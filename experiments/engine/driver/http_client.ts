@@ -1,0 +1,124 @@
+/** Sends single requests over the connections that a subject dials. */
+import { Agent, request as httpRequest } from "node:http";
+import { Duplex } from "node:stream";
+import { errorMessage } from "../../../base/errors.ts";
+import { abortAfter } from "../../../platform/async/mod.ts";
+import type { ByteConnection, Timers } from "../../../platform/mod.ts";
+import type { ApplicationTraffic } from "../file/types.ts";
+import { requestErrors, type RequestRow } from "../recording/rows.ts";
+import type { Dial } from "../subjects/subject.ts";
+
+export interface Destination {
+  readonly address: string;
+  readonly port: number;
+  readonly host: string;
+  readonly path: string;
+}
+
+type Result = Pick<RequestRow, "pod" | "error">;
+
+export class HttpClient {
+  readonly #traffic: ApplicationTraffic;
+  readonly #dial: Dial;
+  readonly #timers: Timers;
+  /** An agent reuses one connection for as long as it can, so each kept connection has its own. */
+  readonly #agents = new Map<number, Agent>();
+
+  constructor(traffic: ApplicationTraffic, dial: Dial, timers: Timers) {
+    [this.#traffic, this.#dial, this.#timers] = [traffic, dial, timers];
+  }
+
+  #newAgent(): Agent {
+    const agent = new Agent({ keepAlive: this.#traffic.keepAlive, maxFreeSockets: 8 });
+    agent.createConnection = ({ host, port }, done) => {
+      this.#connect(host ?? "", Number(port)).then(
+        (connection) => done?.(null, socketOf(connection)),
+        (error) => done?.(error, new Duplex()),
+      );
+      return undefined;
+    };
+    return agent;
+  }
+
+  async #connect(address: string, port: number): Promise<ByteConnection> {
+    using deadline = abortAfter(this.#timers, this.#traffic.timeoutMs);
+    return await this.#dial(address, port, deadline.signal).catch((error) =>
+      Promise.reject(deadline.signal.aborted ? new Error(requestErrors.timeout) : error)
+    );
+  }
+
+  /** Never rejects. A status of 400 or more is a failure. */
+  async send(to: Destination, connection: number): Promise<Result> {
+    try {
+      if (this.#traffic.protocol === "http") {
+        return await this.#get(
+          to,
+          this.#agents.getOrInsertComputed(connection, () => this.#newAgent()),
+        );
+      }
+      (await this.#connect(to.address, to.port)).close();
+      return { pod: "", error: "" };
+    } catch (error) {
+      return { pod: "", error: describe(error) };
+    }
+  }
+
+  #get({ address, port, host, path }: Destination, agent: Agent): Promise<Result> {
+    const { promise, resolve, reject } = Promise.withResolvers<Result>();
+    const headers = { host, "user-agent": "sauropod-experiment", accept: "*/*" };
+    const request = httpRequest({ host: address, port, path, headers, agent }, (response) => {
+      const { statusCode = 0, headers: { "x-pod": pod = "" } } = response;
+      response.on("error", reject).on(
+        "end",
+        () => resolve({ pod: `${pod}`, error: statusCode < 400 ? "" : `status ${statusCode}` }),
+      );
+      response.resume();
+    });
+    request.on("error", reject).end();
+    const timer = this.#timers.schedule(this.#traffic.timeoutMs, () => {
+      reject(new Error(requestErrors.timeout));
+      request.destroy();
+    });
+    return promise.finally(() => timer.cancel());
+  }
+
+  close(): void {
+    for (const agent of this.#agents.values()) agent.destroy();
+  }
+}
+
+/** Returns one of a few short texts, so that equal failures are counted together. */
+function describe(error: unknown): string {
+  const message = errorMessage(error) + (error instanceof Error && error.cause ? `: ${errorMessage(error.cause)}` : "");
+  if (/no route|unreachable/i.test(message)) return "no route to host";
+  if (/reset|hang up|aborted|broken pipe/i.test(message)) return "connection closed";
+  if (/refused|Cannot dial/i.test(message)) return requestErrors.refused;
+  return /^Parse Error/i.test(message) ? "not an HTTP response" : message;
+}
+
+/** Wraps a connection in the interface that an agent of node:http needs. */
+function socketOf(connection: ByteConnection): Duplex {
+  const socket = new Duplex({
+    allowHalfOpen: false,
+    read() {
+      const buffer = new Uint8Array(16_384);
+      connection.read(buffer).then(
+        (count) => socket.push(count === null ? null : buffer.subarray(0, count)),
+        (error) => socket.destroy(error),
+      );
+    },
+    write: (bytes, _, done) => void connection.write(bytes).then(() => done(), done),
+    destroy(error, done) {
+      connection.close();
+      done(error);
+    },
+  });
+  const ignore = () => socket;
+  return Object.assign(socket, {
+    setKeepAlive: ignore,
+    setNoDelay: ignore,
+    setTimeout: ignore,
+    ref: ignore,
+    unref: ignore,
+  });
+}

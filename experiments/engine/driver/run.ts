@@ -1,0 +1,297 @@
+/** One run: it applies the manifests, starts the traffic, takes the steps, waits for recovery and heals. */
+import { must } from "../../../base/assert.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { ApiError, TransportError } from "../../../client/mod.ts";
+import { describeFaults } from "../../../cluster/host/faults/mod.ts";
+import { type ClusterTimers, readTimer, runtimeOf, timerNames, timersOf } from "../../../cluster/model/mod.ts";
+import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/system/mod.ts";
+import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
+import { poll, raceTimeout } from "../../../platform/async/mod.ts";
+import { workloadResources } from "../file/steps.ts";
+import type { ObjectName, Traffic, Variant } from "../file/types.ts";
+import * as limits from "../limits.ts";
+import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import type { Subject } from "../subjects/subject.ts";
+import { startApplicationTraffic } from "./application_traffic.ts";
+import { ClusterView } from "./cluster_view.ts";
+import { dnsTtlMsOf } from "./dns_ttl.ts";
+import { startLeaseTraffic } from "./lease_traffic.ts";
+import { startRegisterTraffic } from "./register_traffic.ts";
+import { ServiceModel } from "./service_model.ts";
+import { StepRunner } from "./steps.ts";
+import { Timeline } from "./timeline.ts";
+import type { TrafficSource } from "./traffic_source.ts";
+
+export interface RunOptions {
+  readonly seed: number;
+  /** Ends the run early. It still heals, and returns what it has. */
+  readonly signal: AbortSignal;
+  readonly onEvent?: ((event: TimelineEvent) => void) | undefined;
+}
+
+const pollMs = 250;
+/** How long the traffic may fail after its workloads are ready, and a shared cluster may take to recover. */
+const settleMs = 30_000;
+
+/** @throws CliError if the cluster rejects the manifests */
+export function driveRun(subject: Subject, variant: Variant, options: RunOptions): Promise<RunRecording> {
+  return subject.drive(async () => {
+    using view = new ClusterView(subject);
+    await raceTimeout(subject.platform.timers, settleMs, view.start(), () => {
+      throw notReadyError("The cluster's API does not respond", { hint: "deno task cluster status shows why" });
+    });
+    view.faults = (await subject.changeFaults(null)).table;
+    return await new Run(subject, view, variant, options).record();
+  });
+}
+
+class Run {
+  readonly #subject: Subject;
+  readonly #view: ClusterView;
+  readonly #variant: Variant;
+  readonly #options: RunOptions;
+  readonly #timers: ClusterTimers;
+  readonly #timeline: Timeline;
+  readonly #steps: StepRunner;
+  readonly #sources: TrafficSource[] = [];
+  readonly #problems: string[] = [];
+  readonly #tooLong = new AbortController();
+  readonly #signal: AbortSignal;
+  /** The monotonic time from which the run is recorded. */
+  #originMs = Infinity;
+  #podsBefore: PodRow[] | undefined;
+
+  constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions) {
+    [this.#subject, this.#view, this.#variant, this.#options] = [subject, view, variant, options];
+    const { spec } = subject.cluster;
+    this.#timers = timersOf(spec.timers, spec.timerOverrides);
+    this.#signal = AbortSignal.any([options.signal, this.#tooLong.signal]);
+    const needsSystemPods = variant.traffic.some((each) =>
+      each.kind === "ingress" || each.kind === "service" && each.namespace === "kube-system"
+    );
+    // Simulated pods look up no names and call no API.
+    const systemObjects = needsSystemPods ? "all" : subject.dial === null ? "none" : "dependencies";
+    const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, { systemObjects });
+    const { containers, traffic } = variant;
+    this.#steps = new StepRunner({ subject, view, timeline, containers, traffic, signal: this.#signal });
+  }
+
+  get #nowMs(): number {
+    return this.#subject.platform.clock.monotonic();
+  }
+
+  async record(): Promise<RunRecording> {
+    const setup = this.#setup();
+    await this.#steps.apply(this.#variant.cluster?.objects ?? []).catch((error) => {
+      throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
+    });
+    let traffic: TrafficRecording[] = [];
+    let end = { atMs: this.#nowMs, pods: this.#view.podRows() };
+    try {
+      if (await this.#attempt("nothing was measured", () => this.#begin())) await this.#takeSteps();
+    } finally {
+      end = { atMs: this.#nowMs, pods: this.#view.podRows() };
+      traffic = await this.#end(end.atMs);
+    }
+    const originMs = Math.min(this.#originMs, end.atMs);
+    // The last heartbeat or renewal before a fault may precede the run.
+    const timeline = this.#timeline.events.filter(({ atMs }) => atMs <= end.atMs)
+      .map((event) => ({ ...event, atMs: event.atMs - originMs })).toSorted((a, b) => a.atMs - b.atMs);
+    return {
+      setup,
+      durationMs: end.atMs - originMs,
+      traffic,
+      steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
+      faultProblems: [...this.#view.faultProblems],
+      timeline: this.#originMs === Infinity ? [] : timeline,
+      podsBefore: this.#podsBefore ?? end.pods,
+      podsAfter: end.pods,
+      problems: this.#problems,
+    };
+  }
+
+  /** Runs `work`, and records an expected error as a problem. @returns whether it succeeded */
+  async #attempt(what: string, work: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await work();
+      return true;
+    } catch (error) {
+      const isExpected = [CliError, ApiError, TransportError].some((kind) => error instanceof kind);
+      if (!isExpected && !this.#signal.aborted) throw error;
+      const isAbort = this.#signal.aborted && (!isExpected || error === this.#signal.reason);
+      this.#problems.push(isAbort ? errorMessage(this.#signal.reason) : `${what}: ${errorMessage(error)}`);
+      return false;
+    }
+  }
+
+  async #begin(): Promise<void> {
+    const { platform } = this.#subject;
+    await this.#steps.awaitReady(
+      this.#workloads(),
+      (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
+    );
+    const model = new ServiceModel(this.#view, platform, await dnsTtlMsOf(this.#subject.client));
+    for (const [i, each] of this.#variant.traffic.entries()) {
+      this.#sources.push(await this.#startTraffic(each, model, i));
+    }
+    await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
+    const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
+    if (trouble !== null) throw notReadyError(`${trouble}, before the first step`);
+    // The seed chooses the first step's place between two heartbeats of its node, so that a live run and a virtual one
+    // agree, and consecutive seeds cover the period evenly.
+    const periodMs = this.#timers.node.heartbeatMs;
+    const node = await this.#steps.firstNodeOf(this.#variant.steps[0]);
+    const beatAtMs = await poll(platform, {
+      timeoutMs: node === undefined ? 0 : periodMs,
+      intervalMs: pollMs,
+      signal: this.#signal,
+    }, () => this.#timeline.heartbeatOf(node ?? ""));
+    const dueMs = (beatAtMs ?? 0) + periodMs * ((this.#options.seed * 0.618_034) % 1);
+    if (beatAtMs !== undefined) {
+      await platform.timers.sleep(((dueMs - this.#nowMs) % periodMs + periodMs) % periodMs, this.#signal);
+      // A longer nodeMonitorPeriod spans several heartbeats, which the seeds must cover too.
+      const beats = Math.ceil(this.#timers.node.monitorPeriodMs / periodMs);
+      if (beats > 1) await platform.timers.sleep(periodMs * (this.#options.seed % beats), this.#signal);
+    }
+    this.#originMs = this.#nowMs - limits.baselineMs;
+    this.#timeline.events.length = 0;
+    this.#timeline.onEvent = (event) => {
+      // A modelled request that was due before a fault must not be decided after it.
+      if (event.event === "fault") { for (const source of this.#sources) source.flush?.(); }
+      this.#options.onEvent?.({ ...event, atMs: event.atMs - this.#originMs });
+    };
+  }
+
+  /** Returns the workloads of the manifests, and those whose pods get the traffic. */
+  #workloads(): ObjectName[] {
+    const applied = (this.#variant.cluster?.objects ?? []).flatMap(({ object: { kind, metadata } }) => {
+      const resource = workloadResources.find((each) => each === `${kind?.toLowerCase()}s`);
+      return resource === undefined
+        ? []
+        : [{ resource, namespace: metadata?.namespace ?? "default", name: metadata?.name ?? "" }];
+    });
+    const served = new Set(
+      this.#variant.traffic.flatMap((each) =>
+        each.kind === "service"
+          ? this.#view.podsOf({ resource: "services", namespace: each.namespace, name: each.target })
+          : []
+      ),
+    );
+    // A fault of someone else may keep a workload from ever being ready.
+    const existing = this.#view.faults.faults.length > 0 ? [] : this.#view.workloads();
+    return [...applied, ...existing.filter((each) => this.#view.podsOf(each).some((pod) => served.has(pod)))];
+  }
+
+  #startTraffic(traffic: Traffic, model: ServiceModel, index: number): TrafficSource | Promise<TrafficSource> {
+    const [subject, view, seed] = [this.#subject, this.#view, this.#options.seed * limits.maxTraffic + index];
+    switch (traffic.kind) {
+      case "service":
+      case "ingress":
+        return startApplicationTraffic(traffic, { subject, view, model, seed });
+      case "lease":
+        return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, events: this.#timeline.events });
+      case "api":
+      case "store":
+        return startRegisterTraffic(traffic, subject, seed);
+    }
+  }
+
+  /** Waits until no request has failed for `quietMs`. @returns the last failure if that does not happen in time */
+  async #awaitQuiet(quietMs: number, timeoutMs: number): Promise<string | null> {
+    let trouble: string | null = null;
+    await poll(this.#subject.platform, { timeoutMs, intervalMs: pollMs, signal: this.#signal }, () => {
+      const troubles = this.#sources.map((source) => [source.name, source.troubleSince(this.#nowMs - quietMs)]);
+      trouble = troubles.find(([, why]) => why !== null)?.join(" fails with: ") ?? null;
+      return trouble === null;
+    });
+    return trouble;
+  }
+
+  /** A request takes its timeout to fail, and a slow traffic needs some requests to meet a bad pod. */
+  get #quietMs(): number {
+    const needs = this.#variant.traffic.map(({ timeoutMs, rate }) =>
+      timeoutMs + Math.max(limits.quietMs, 50_000 / rate)
+    );
+    return Math.max(limits.quietMs, ...needs);
+  }
+
+  async #takeSteps(): Promise<void> {
+    const { platform } = this.#subject;
+    let guard = platform.timers.schedule(0, () => {});
+    const countRequests = () => {
+      guard = platform.timers.schedule(1_000, countRequests);
+      if (this.#sources.reduce((sum, { count }) => sum + count, 0) <= limits.maxRequests) return;
+      this.#tooLong.abort(
+        new CliError(exitCode.violated, `the run has reached its limit of ${limits.maxRequests} requests`),
+      );
+    };
+    countRequests();
+    try {
+      for (const step of this.#variant.steps) {
+        if (step.kind === "fault" || step.kind === "drain") this.#podsBefore ??= this.#view.podRows();
+        if (!await this.#attempt(`line ${step.line}: ${step.text}`, () => this.#steps.run(step))) return;
+      }
+      const { monitorGraceMs, podEvictionMs } = this.#timers.node;
+      await this.#attempt("recovery", async () => {
+        await platform.timers.sleep(this.#quietMs, this.#signal);
+        await this.#awaitQuiet(this.#quietMs, monitorGraceMs + podEvictionMs + limits.recoveryMarginMs);
+      });
+    } finally {
+      guard.cancel();
+    }
+  }
+
+  async #end(endMs: number): Promise<TrafficRecording[]> {
+    this.#timeline.onEvent = () => {};
+    const sinceMs = endMs - this.#quietMs;
+    const failing = this.#sources.map((source) => source.troubleSince(sinceMs) !== null);
+    await Promise.all(this.#sources.map((source) => source.stop()));
+    const { isShared, platform } = this.#subject;
+    const hasHistory = this.#variant.traffic.some(({ kind }) => kind === "api" || kind === "store");
+    if (isShared || hasHistory) {
+      await this.#attempt("cannot heal", () => this.#steps.healAll());
+      const isServing = () => this.#subject.client.raw("/api/v1/namespaces/default").then(() => true, () => false);
+      await poll(platform, { timeoutMs: settleMs, intervalMs: pollMs }, isServing);
+    }
+    const finished = await Promise.all(this.#sources.map((source) => source.finish()));
+    if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
+    return finished.map(({ requests, ...rest }, i) => ({
+      ...rest,
+      kind: must(this.#variant.traffic[i], "an item for each source").kind,
+      name: this.#variant.traffic[i]?.name ?? "",
+      rate: this.#variant.traffic[i]?.rate ?? 0,
+      isFailing: failing[i] ?? false,
+      requests: requests.filter(({ dueMs }) => dueMs >= this.#originMs)
+        .map((row) => ({ ...row, dueMs: row.dueMs - this.#originMs })).sort((a, b) => a.dueMs - b.dueMs),
+    }));
+  }
+
+  async #restore(): Promise<void> {
+    await this.#steps.undo();
+    const nodes = [...this.#steps.hitNodes].map((name): ObjectName => ({
+      resource: "nodes",
+      namespace: "default",
+      name,
+    }));
+    if (!this.#signal.aborted && this.#view.faults.faults.length === 0) await this.#steps.awaitReady(nodes, settleMs);
+  }
+
+  #setup(): Setup {
+    const { system, isShared, dial, cluster: { spec } } = this.#subject;
+    const timers = timerNames.map((name) => [name, readTimer(this.#timers, name)]);
+    return {
+      system,
+      isShared,
+      controlPlanes: spec.controlPlanes,
+      workers: spec.workers,
+      hollowNodes: spec.hollowNodes,
+      zones: spec.zones ?? 0,
+      runtime: dial === null || runtimeOf(spec).images === "none" ? "simulated" : spec.runtime,
+      kubernetesVersion: spec.kubernetesVersion ?? defaultKubernetesVersion,
+      timerProfile: spec.timers,
+      timersMs: Object.fromEntries(timers),
+      hasSchedulerConfig: spec.schedulerProfiles !== undefined,
+      standingFaults: describeFaults(this.#view.faults),
+    };
+  }
+}

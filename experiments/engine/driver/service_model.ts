@@ -1,0 +1,163 @@
+/** The model of a request to a Service: the proxy's own table chooses the pod, and faults and timing decide the result. */
+import type { Pod, Service } from "../../../api/gen/types.ts";
+import { allContainers } from "../../../api/pods.ts";
+import type { Prng } from "../../../base/prng.ts";
+import { type ConnectionCondition, connectionConditionOf, type FaultTable } from "../../../cluster/host/faults/mod.ts";
+import { simulatedStartMs, unlessInvalid } from "../../../kubelet/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { routesOf, serviceOf } from "../../../proxy/mod.ts";
+import * as limits from "../limits.ts";
+import { requestErrors, type RequestRow } from "../recording/rows.ts";
+import type { ClusterView } from "./cluster_view.ts";
+import { defaultDnsTtlMs } from "./dns_ttl.ts";
+
+export interface Backend {
+  readonly ip: string;
+  readonly port: number;
+  readonly node: string;
+  readonly namespace: string;
+  readonly pod: string;
+  readonly uid: string;
+}
+
+/** One port of a Service. */
+export interface Frontend {
+  readonly name: string;
+  readonly port: number;
+  /** Null for a headless Service, whose clients connect to the pods. */
+  readonly clusterIP: string | null;
+  /** How long a client stays with its pod after its last request, or 0 without `sessionAffinity`. */
+  readonly affinityMs: number;
+  readonly backends: readonly Backend[];
+}
+
+export type Outcome = Omit<RequestRow, "dueMs">;
+
+/** The ports of a Service, from the time at which proxies and the DNS learnt of them. */
+interface Version {
+  readonly sinceMs: number;
+  readonly frontends: readonly Frontend[];
+}
+
+/** The latency of a modelled request without faults, and Linux's first timeouts for a lost SYN and lost data. */
+const baseLatencyMs = 1;
+const retransmitsMs = [1_000, 200];
+
+export class ServiceModel {
+  readonly #view: ClusterView;
+  readonly #platform: Platform;
+  /** How long a client keeps the addresses of a headless Service. */
+  readonly dnsTtlMs: number;
+  /** The versions of each Service that has been asked for, as far back as a client's DNS cache may reach. */
+  readonly #versions = new Map<string, readonly Version[]>();
+  #conditions: { readonly table: FaultTable; readonly of: ConnectionCondition } | undefined;
+
+  constructor(view: ClusterView, platform: Platform, dnsTtlMs = defaultDnsTtlMs) {
+    this.#view = view;
+    this.#platform = platform;
+    this.dnsTtlMs = dnsTtlMs;
+    const follow = <T>(keyOf: (object: T) => string) => {
+      const changed = (object: T) => this.#changed(keyOf(object));
+      return { added: changed, updated: (_: T, object: T) => changed(object), deleted: changed };
+    };
+    view.slices.subscribe(follow(serviceOf));
+    view.services.subscribe(follow(({ metadata }: Readonly<Service>) => `${metadata?.namespace}/${metadata?.name}`));
+  }
+
+  #changed(key: string): void {
+    if (!this.#versions.has(key)) return;
+    const frontends = this.#read(key);
+    this.#platform.timers.schedule(limits.endpointLagMs, () => {
+      const sinceMs = this.#platform.clock.monotonic();
+      const versions = [...this.#versions.get(key) ?? [], { sinceMs, frontends }];
+      const oldest = versions.findLastIndex((each) => each.sinceMs <= sinceMs - this.dnsTtlMs);
+      this.#versions.set(key, versions.slice(Math.max(0, oldest)));
+    });
+  }
+
+  #read(key: string): Frontend[] {
+    const [service, slices] = [this.#view.services.get(key), this.#view.slices.byIndex("service", key)];
+    if (service === undefined) return [];
+    const { namespace = "default" } = service.metadata ?? {};
+    const isHeadless = service.spec?.clusterIP === "None";
+    // The DNS records of a headless Service follow its endpoints, as the table of any other Service does.
+    const proxied = isHeadless ? { ...service, spec: { ...service.spec, clusterIP: "192.0.2.1" } } : service;
+    const routes = routesOf(proxied, slices, { zones: new Map(), isSimulated: () => false, isGivenOut: () => false });
+    const byAddress = new Map(this.#view.endpointsOf(key).map((each) => [each.addresses[0], each]));
+    const backendOf = ({ ip, port, node }: Pick<Backend, "ip" | "port" | "node">): Backend[] => {
+      const endpoint = byAddress.get(ip);
+      // Unlike a proxy, the DNS does not fall back on terminating pods.
+      if (isHeadless && endpoint?.conditions?.ready === false) return [];
+      // Endpoints that a program writes may have nothing but an address.
+      const { metadata, spec } = (endpoint && this.#view.podOfEndpoint(endpoint, namespace)) ?? {};
+      return [{
+        ip,
+        port,
+        node: node || (spec?.nodeName ?? ""),
+        namespace: metadata?.namespace ?? namespace,
+        pod: endpoint?.targetRef?.name ?? metadata?.name ?? "",
+        uid: endpoint?.targetRef?.uid ?? metadata?.uid ?? "",
+      }];
+    };
+    return routes.filter(({ protocol }) => protocol === "TCP").map((
+      { name, port, clusterIP, affinityMs, endpoints },
+    ) => ({
+      name: name.slice(name.lastIndexOf(":") + 1),
+      port,
+      clusterIP: isHeadless ? null : clusterIP,
+      affinityMs: isHeadless ? 0 : affinityMs,
+      backends: endpoints.flatMap(backendOf),
+    }));
+  }
+
+  /**
+   * @param port a number or a name; by default the first TCP port
+   * @param ageMs how long ago the client looked the Service up, at most the TTL
+   */
+  frontend(namespace: string, service: string, port: string | undefined, ageMs = 0): Frontend | undefined {
+    const versions = this.#versions.getOrInsertComputed(
+      `${namespace}/${service}`,
+      (key) => [{ sinceMs: -Infinity, frontends: this.#read(key) }],
+    );
+    const atMs = this.#platform.clock.monotonic() - ageMs;
+    const { frontends = [] } = versions.findLast(({ sinceMs }) => sinceMs <= atMs) ?? {};
+    return frontends.find((each) => port === undefined || port === each.name || port === `${each.port}`);
+  }
+
+  /** Returns what becomes of a request that is sent to a simulated pod now. */
+  outcome(backend: Backend, timeoutMs: number, random: Prng): Outcome {
+    const { namespace, pod: name } = backend;
+    const timedOut = { latencyMs: timeoutMs, pod: name, error: requestErrors.timeout };
+    const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = this.#condition(backend.ip) ?? {};
+    if (cut || this.#view.isStopped(backend.node)) return timedOut;
+    let latencyMs = baseLatencyMs;
+    // The handshake and the request take a round trip each.
+    for (let waitMs of retransmitsMs) {
+      latencyMs += delayMs + (jitterMs && jitterMs * random.next());
+      for (; lossRate > 0 && latencyMs <= timeoutMs && random.next() < lossRate; waitMs *= 2) latencyMs += waitMs;
+    }
+    if (latencyMs > timeoutMs) return timedOut;
+    const pod = this.#view.pods.get(`${namespace}/${name}`);
+    return {
+      latencyMs,
+      pod: name,
+      error: pod?.metadata?.uid === backend.uid ? this.#refusal(pod, backend) : requestErrors.stopped,
+    };
+  }
+
+  #refusal(pod: Readonly<Pod>, { port }: Backend): string {
+    const declaring = allContainers(pod.spec).filter(({ ports }) => ports?.some((each) => each.containerPort === port));
+    // If no container declares the port, any of them may serve it.
+    const [since] = (declaring.length > 0 ? declaring : pod.spec?.containers ?? [])
+      .flatMap(({ name }) => this.#view.runningSince(pod, name) ?? []);
+    if (since === undefined) return requestErrors.stopped;
+    const startMs = unlessInvalid(() => simulatedStartMs(pod), 0) ?? 0;
+    return this.#platform.clock.now() < since + startMs ? requestErrors.starting : "";
+  }
+
+  #condition(address: string): ReturnType<ConnectionCondition> {
+    const table = this.#view.faults;
+    if (this.#conditions?.table !== table) this.#conditions = { table, of: connectionConditionOf(table) };
+    return this.#conditions.of(null, address);
+  }
+}

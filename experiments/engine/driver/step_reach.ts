@@ -1,0 +1,80 @@
+/** Finds what a step reaches: the pods behind the traffic, other pods, and what the application depends on. */
+import type { Pod } from "../../../api/gen/types.ts";
+import { isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
+import type { Fault } from "../../../cluster/host/faults/mod.ts";
+import type { Traffic } from "../file/types.ts";
+import type { StepReach, TimelineEvent } from "../recording/rows.ts";
+import { servicesBehind } from "./application_traffic.ts";
+import { type ClusterView, isDnsPod, objectText } from "./cluster_view.ts";
+import { nodeNamesOf, type Target } from "./step_targets.ts";
+
+interface Scene {
+  readonly view: ClusterView;
+  readonly traffic: readonly Traffic[];
+}
+
+/** @param sides the targets of the step, with a list for each side of a fault of the network */
+export function reachOf(sides: readonly (readonly Target[])[], faults: readonly Fault[], scene: Scene): StepReach {
+  const targets = sides.flat();
+  const services = scene.traffic.flatMap((each) => Object.values(servicesBehind(each, scene.view)));
+  // A terminating pod is still among the endpoints, and a pod without an address is not yet.
+  const serving = new Set(services.flatMap((service) => [
+    ...scene.view.podsOf(service),
+    ...scene.view.endpointsOf(`${service.namespace}/${service.name}`)
+      .map((each) => scene.view.podOfEndpoint(each, service.namespace)),
+  ]));
+  const named = new Set(targets.flatMap(({ pods }) => pods.map(({ uid }) => uid)));
+  // Nearly every node has some pod of the system, which therefore counts only if the step names it.
+  const mayMatter = ({ metadata }: Readonly<Pod>) =>
+    metadata?.namespace !== "kube-system" || named.has(metadata.uid ?? "");
+  const hit = podsOfTargets(targets, scene.view);
+  return {
+    unaffected: [...new Set([...faults.flatMap(({ unaffected = [] }) => unaffected), ...unstarved(targets, faults)])],
+    sides: sides.length,
+    sidesWithPods: sides.filter((side) => side.some(({ nodes, pods }) => nodes.length + pods.length > 0)).length,
+    servingPods: hit.filter((pod) => serving.has(pod)).length,
+    otherPods: hit.filter((pod) => !serving.has(pod) && mayMatter(pod)).length,
+  };
+}
+
+function podsOfTargets(targets: readonly Target[], view: ClusterView): Readonly<Pod>[] {
+  const nodes = new Set(nodeNamesOf(targets));
+  const uids = new Set(targets.flatMap(({ pods }) => pods.map(({ uid }) => uid)));
+  return view.pods.list().filter((pod) =>
+    (nodes.has(pod.spec?.nodeName ?? "") || uids.has(pod.metadata?.uid ?? "")) && !isMirrorPod(pod) &&
+    !isPodTerminal(pod)
+  );
+}
+
+/** Starving a simulated node slows its kubelet, but not the modelled requests to its pods. */
+function unstarved(targets: readonly Target[], faults: readonly Fault[]): string[] {
+  if (!faults.some(({ verb }) => verb === "starve")) return [];
+  return targets.filter(({ nodes }) => nodes.some(({ isSimulated }) => isSimulated))
+    .map(({ name }) => `The simulated pods on ${name} are not slowed`);
+}
+
+type Dependency = Pick<TimelineEvent, "object" | "cause">;
+
+/** Returns the pods among the targets that requests may need without being sent to them. */
+export function podDependenciesOf(targets: readonly Target[], { view, traffic }: Scene): Dependency[] {
+  const controllers = new Set(traffic.flatMap((each) => {
+    const { controller } = servicesBehind(each, view);
+    return controller === undefined ? [] : view.podsOf(controller);
+  }));
+  return podsOfTargets(targets, view).flatMap((pod) => {
+    const role = controllers.has(pod) ? "the Ingress controller" : isDnsPod(pod) ? "the cluster's DNS" : undefined;
+    const object = objectText("pod", pod.metadata);
+    return role === undefined ? [] : [{ object, cause: `a pod of ${role}, on ${pod.spec?.nodeName}` }];
+  });
+}
+
+/** Returns the control planes among the machines of the targets, each with the leaders that it runs. */
+export function controlPlanesOf(targets: readonly Target[], view: ClusterView, storeLeader: string): Dependency[] {
+  const leases = view.leases.list().filter(({ metadata }) => metadata?.namespace === "kube-system");
+  const leaders = new Set([storeLeader, ...leases.map(({ spec }) => spec?.holderIdentity)]);
+  const instances = targets.filter(({ kind }) => kind === "machines").flatMap(({ instances }) => instances);
+  return [...Map.groupBy(instances, ({ number }) => number)].map(([number, own]) => ({
+    object: `control-plane-${number}`,
+    cause: own.map(({ name }) => leaders.has(name) ? `${name} (leader)` : name).join(", "),
+  }));
+}

@@ -1,0 +1,431 @@
+/** Carries out the steps of a run, and undoes what they have left. */
+import { rolloutHistory } from "../../../addons/dashboard/core/rollout.ts";
+import type { Deployment, Pod } from "../../../api/gen/types.ts";
+import * as resources from "../../../api/resources.ts";
+import { must } from "../../../base/assert.ts";
+import {
+  addition,
+  type Fault,
+  faultKinds,
+  type FaultTable,
+  isHealedBy,
+  lostNodesOf,
+  namesIn,
+  planFaults,
+} from "../../../cluster/host/faults/mod.ts";
+import { isReady, type ManifestObject, timersOf } from "../../../cluster/model/mod.ts";
+import { applyObjects } from "../../../cluster/operations/lifecycle/mod.ts";
+import { drain } from "../../../cluster/operations/reshape/mod.ts";
+import { parseTarget } from "../../../cluster/sim/readiness.ts";
+import { notReadyError } from "../../../cluster/system/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { ofStoreElection, timerText } from "../analysis/causes.ts";
+import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts";
+import type { StepReach, StepRow } from "../recording/rows.ts";
+import { componentsOf, type Subject } from "../subjects/subject.ts";
+import { type ClusterView, objectText } from "./cluster_view.ts";
+import { withNamespacesFirst, withTimes } from "./manifests.ts";
+import { NodeChanges } from "./node_changes.ts";
+import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
+import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
+import type { Timeline } from "./timeline.ts";
+
+const pollMs = 250;
+const acknowledgeMs = 10_000;
+/** A status lags behind a fault or a change, so `wait` needs its object to stay ready for this long. */
+const steadyMs = 1_000;
+/** How long the store's leader is watched after a fault of a member, and how often. */
+const election = { timeoutMs: 30_000, intervalMs: 25 };
+
+export interface StepContext {
+  readonly subject: Subject;
+  readonly view: ClusterView;
+  readonly timeline: Timeline;
+  readonly containers: ContainerTimes;
+  /** The traffic whose pods the steps may reach. */
+  readonly traffic?: readonly Traffic[];
+  readonly signal: AbortSignal;
+  readonly onEvictionRefused?: (reason: string) => void;
+}
+
+export class StepRunner {
+  readonly #context: StepContext;
+  readonly #owner: string;
+  readonly #nodeChanges: NodeChanges;
+  readonly #watchesEnd = new AbortController();
+  /** The nodes that faults have hit. */
+  readonly hitNodes = new Set<string>();
+  /** The steps so far. The times are those of the monotonic clock. */
+  readonly rows: StepRow[] = [];
+  readonly #targets: StepTargets;
+  /** The meanings of the words of each drain, and those of each fault, by the key of the fault. */
+  readonly #drained: Meaning[] = [];
+  readonly #faulted = new Map<string, readonly Meaning[]>();
+  #storeLeader = "";
+  /** The last fault of a member of the store. */
+  #storeFault = { atMs: 0, closesConnections: false };
+  #healedAtMs = -Infinity;
+
+  constructor(context: StepContext) {
+    this.#context = context;
+    this.#targets = new StepTargets(context.view, context.subject.cluster);
+    this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
+    const { client, isShared, platform: { disk }, cluster: { spec } } = context.subject;
+    context.view.onFaultsRead = (before, after) => this.#noteNewTargets(before, after);
+    this.#nodeChanges = new NodeChanges(client, isShared ? { disk, cluster: spec.name, owner: this.#owner } : null);
+  }
+
+  /** @throws CliError or ApiError if the step cannot be carried out */
+  async run(given: Step): Promise<void> {
+    const step = given.kind === "delete" ? this.resolved(given) : given;
+    const { subject: { client, platform }, timeline, signal } = this.#context;
+    this.rows.push({ atMs: platform.clock.monotonic(), kind: step.kind, line: step.line, text: step.text });
+    const announce = (detail = "") => timeline.add("step", step.text, detail);
+    switch (step.kind) {
+      case "fault":
+        return await this.#inject(step);
+      case "heal":
+      case "resume":
+        return await this.#heal(step.kind === "resume" ? "pause" : undefined, step.target, "by a step");
+      case "sleep":
+        return await platform.timers.sleep(step.ms, signal);
+      case "wait":
+        return await this.awaitReady([step.object], step.timeoutMs, steadyMs, step.replicas);
+      case "drain": {
+        const meanings = await this.#targets.meaningsOf(step.target);
+        const names = requireNodes(step.target, meanings[0].targets);
+        this.#drained.push(...meanings);
+        this.#noteReach([meanings[0].targets]);
+        announce(names.join(", "));
+        for (const name of names) {
+          if (!this.#context.view.nodes.get(name)?.spec?.unschedulable) await this.#nodeChanges.willCordon(name);
+        }
+        return await drain({ client, platform, waitMs: step.timeoutMs, intervalMs: 1_000, signal }, names, {
+          force: false,
+          onRefused: this.#context.onEvictionRefused,
+        });
+      }
+      case "uncordon": {
+        const names = requireNodes(step.target, this.#recalled(step) ?? await this.#targets.resolve(step.target));
+        announce(names.join(", "));
+        for (const name of names) await this.#nodeChanges.uncordon(name);
+        return;
+      }
+      case "taint": {
+        const targets = this.#recalled(step) ?? await this.#targets.resolve(step.target);
+        const names = requireNodes(step.target, targets);
+        if (step.taint.effect === "NoExecute") this.#noteReach([targets]);
+        announce(`${step.taint.key}:${step.taint.effect} on ${names.join(", ")}`);
+        for (const node of names) await this.#nodeChanges.taint(node, step.taint);
+        return;
+      }
+      case "apply":
+        announce();
+        return await this.apply(step.objects);
+      case "scale":
+        announce(`to ${step.replicas}`);
+        return await this.#patch(step.object, { spec: { replicas: step.replicas } });
+      case "delete":
+        announce(nameText(step.object));
+        return void await client.delete(resources.pods, step.object.name, step.object.namespace);
+      case "rollback":
+        announce();
+        return await this.#rollBack(step.object);
+      case "restart": {
+        announce();
+        const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
+        return await this.#patch(step.object, { spec: { template: { metadata: { annotations } } } });
+      }
+    }
+  }
+
+  /** Returns the step with a name in the place of `node-of/`, `zone-of/` or `pod-of/`. @throws CliError if that selects nothing */
+  resolved(step: Step): Step {
+    if (step.kind === "fault") {
+      const targets = step.request.targets.map((each) => this.#targets.placed(each));
+      return { ...step, request: { ...step.request, targets } };
+    }
+    if ("target" in step && step.target !== undefined) {
+      const recalled = this.#recalled(step)?.map(({ name }) => name).join(",");
+      return { ...step, target: recalled ?? this.#targets.placed(step.target) };
+    }
+    if (step.kind !== "delete" || step.object.resource === "pods") return step;
+    const [name] = this.#context.view.podsOf(step.object).map(({ metadata }) => metadata?.name ?? "").sort();
+    if (name === undefined) throw notReadyError(`${nameText(step.object)} has no pod`);
+    return { ...step, object: { ...step.object, resource: "pods", name } };
+  }
+
+  /** Returns what the step's words meant in a drain that it undoes, or in a fault that still lasts. */
+  #recalled({ kind, target = "" }: Step & { target: string | undefined }): Target[] | undefined {
+    if (kind === "drain") return undefined;
+    return (kind === "uncordon" ? recall(target, this.#drained) : undefined) ?? recall(target, this.#lastingMeanings());
+  }
+
+  /** The faults of one step share their meanings, and a selector may stand for thousands of faults. */
+  #lastingMeanings(): Meaning[] {
+    return [
+      ...new Set(this.#context.view.faults.faults.flatMap((each) => this.#faulted.get(requestKeyOf(each)) ?? [])),
+    ];
+  }
+
+  /** Adds to the timeline each pod that a fault of this run has followed since its injection. */
+  #noteNewTargets(before: FaultTable, after: FaultTable): void {
+    const { view, timeline } = this.#context;
+    const known = new Set(before.faults.flatMap(podMarksOf));
+    for (const fault of after.faults.filter(({ owner }) => owner === this.#owner)) {
+      const added = new Set(podMarksOf(fault)).difference(known);
+      if (added.size === 0) continue;
+      const cause = `${fault.verb} ${fault.intent?.targets.join(" ")} now reaches it`;
+      for (const { metadata } of view.pods.list()) {
+        if (added.has(`${fault.verb} ${metadata?.uid}`)) timeline.add("affected", objectText("pod", metadata), cause);
+      }
+    }
+  }
+
+  /** Completes the row of the step that is about to act. */
+  #noteReach(sides: readonly (readonly Target[])[], faults: readonly Fault[] = []): StepReach {
+    const { subject, view, traffic = [] } = this.#context;
+    const reach = reachOf(sides, faults, { view, traffic });
+    this.rows.push({ ...must(this.rows.pop(), "a step has begun"), atMs: subject.platform.clock.monotonic(), reach });
+    return reach;
+  }
+
+  async apply(objects: readonly ManifestObject[]): Promise<void> {
+    const { subject, containers } = this.#context;
+    const hasSimulatedPods = subject.dial === null || subject.cluster.spec.hollowNodes > 0;
+    const timed = objects.map((each) =>
+      hasSimulatedPods ? { ...each, object: withTimes(each.object, containers) } : each
+    );
+    if (objects.length === 0) return;
+    const { items: namespaces } = await subject.client.list(resources.namespaces);
+    await applyObjects(
+      withNamespacesFirst(timed, new Set(namespaces.map(({ metadata }) => metadata?.name))),
+      subject.transport,
+      subject.platform,
+    );
+  }
+
+  /** @param forMs how long they must stay ready @throws CliError at the timeout */
+  async awaitReady(objects: readonly ObjectName[], timeoutMs: number, forMs = 0, replicas = 0): Promise<void> {
+    const { subject: { platform }, signal, view } = this.#context;
+    let unready = objects[0];
+    let sinceMs = platform.clock.monotonic();
+    const isDone = await poll(platform, { timeoutMs, intervalMs: pollMs, signal }, () => {
+      const found = objects.find((object) =>
+        !this.#isReady(object) || replicas > 0 && view.podsOf(object).length < replicas
+      );
+      if (found !== undefined) [unready, sinceMs] = [found, platform.clock.monotonic()];
+      return found === undefined && platform.clock.monotonic() - sinceMs >= forMs;
+    });
+    if (isDone || unready === undefined) return;
+    throw notReadyError(`${nameText(unready)} is not ready after ${timerText(timeoutMs)}${this.#whyUnready(unready)}`);
+  }
+
+  /** Pods on a lost node keep their status for a while, and so does the node, but neither counts as ready. */
+  #isReady(name: ObjectName): boolean {
+    const { subject, view } = this.#context;
+    const object = view.get(name);
+    if (object === undefined) return false;
+    const lost = lostNodesOf(view.faults, subject.cluster.instances);
+    const isRunning = (pod: Readonly<Pod>) =>
+      !lost.has(pod.spec?.nodeName ?? "") && view.runningSince(pod, pod.spec?.containers[0]?.name ?? "") !== undefined;
+    if (name.resource === "services") {
+      const ready = view.endpointsOf(`${name.namespace}/${name.name}`).filter((each) =>
+        each.conditions?.ready !== false
+      );
+      const pods = ready.flatMap((each) => view.podOfEndpoint(each, name.namespace) ?? []);
+      return ready.length > 0 && pods.every(isRunning);
+    }
+    if (!parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
+    return name.resource === "nodes" ? !lost.has(name.name) : view.podsOf(name).filter(isReady).every(isRunning);
+  }
+
+  #whyUnready(name: ObjectName): string {
+    const { view } = this.#context;
+    if (view.get(name) === undefined) return ": it does not exist";
+    const { metadata, status } = view.podsOf(name).find((pod) => !isReady(pod)) ?? {};
+    const waiting = [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []]
+      .find(({ state }) => state?.waiting)?.state?.waiting;
+    const why = waiting?.message ?? waiting?.reason ?? status?.conditions?.find((each) => each.message)?.message;
+    return why === undefined ? "" : `: ${objectText("pod", metadata)}: ${why}`;
+  }
+
+  /** The controller must have seen the last update, or the rollback would go back one revision too far. */
+  async #rollBack(object: ObjectName): Promise<void> {
+    const { subject: { client, platform }, signal } = this.#context;
+    const { name, namespace } = object;
+    const uid = await poll(platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, async () => {
+      const { metadata, status } = await client.get<Deployment>(resources.deployments, name, namespace);
+      return status?.observedGeneration === metadata?.generation ? metadata?.uid : undefined;
+    });
+    if (!uid) throw notReadyError(`The controller has not seen the last update of ${nameText(object)}`);
+    const [, previous] = rolloutHistory(uid, (await client.list(resources.replicaSets, { namespace })).items);
+    if (previous === undefined) throw notReadyError(`${nameText(object)} has no earlier revision`);
+    await client.patch(resources.deployments, { name, namespace }, "json", previous.patch);
+  }
+
+  async #patch({ resource, namespace, name }: ObjectName, patch: object): Promise<void> {
+    const info = must(resources.resources.find((each) => each.resource === resource), "a built-in resource");
+    await this.#context.subject.client.patch(info, { name, namespace }, "merge", patch);
+  }
+
+  /** Returns a node that a fault will hit, if there is one. The step itself reports a target that selects nothing. */
+  async firstNodeOf(step: Step | undefined): Promise<string | undefined> {
+    if (step?.kind !== "fault") return undefined;
+    const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));
+    return nodeNamesOf(await this.#targets.resolve(side).catch(() => []))[0];
+  }
+
+  async #inject({ request }: Step & { kind: "fault" }): Promise<void> {
+    const { subject, view, timeline, signal, traffic = [] } = this.#context;
+    const targets = request.targets.map((each) => this.#targets.placed(each));
+    const namespace = typeof request.options.namespace === "string" ? request.options.namespace : undefined;
+    const planning = planFaults({ ...request, targets }, this.#owner, subject.cluster);
+    const resolving = Promise.all(
+      request.targets.flatMap((each) => each.split("|")).map((side) => this.#targets.meaningsOf(side, namespace)),
+    );
+    // Both see the same placement of the pods. The plan has the better message for a target that is wrong.
+    await Promise.allSettled([planning, resolving]);
+    const faults = await planning;
+    const meanings = await resolving;
+    for (const fault of faults) this.#faulted.set(requestKeyOf(fault), meanings.flat());
+    const listed = meanings.map(([whole]) => whole.targets);
+    const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
+    const hitsStore = subject.cluster.instances.some(({ name, kind }) => kind === "store" && reached.has(name));
+    if (hitsStore) this.#storeLeader = (await this.#storeLeaders())[0] ?? "";
+    signal.throwIfAborted();
+    const { unaffected } = this.#noteReach(
+      faultKinds[request.verb].takes === "sides" ? listed : [listed.flat()],
+      faults,
+    );
+    if (hitsStore) {
+      const closesConnections = request.verb === "kill" && listed.flat().some(({ kind }) => kind === "component");
+      this.#storeFault = { atMs: subject.platform.clock.monotonic(), closesConnections };
+    }
+    for (const { targets, lines, outages = [] } of faults) {
+      timeline.add(
+        "fault",
+        targets[0] ?? "",
+        lines.length > 3 ? `${request.verb} ${targets.at(-1)}` : lines.join("; "),
+      );
+      for (const { scope, name } of outages) if (scope === "node") this.hitNodes.add(name);
+    }
+    const dependencies = [
+      ...unaffected.length > 0 ? [] : podDependenciesOf(listed.flat(), { view, traffic }),
+      ...controlPlanesOf(listed.flat(), view, this.#storeLeader),
+    ];
+    for (const { object, cause } of dependencies) timeline.add("affected", object, cause);
+    const { table, silent } = await subject.changeFaults(addition(faults));
+    view.faults = table;
+    if (hitsStore) this.#watchElection().catch(() => {});
+    const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
+    if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
+    const forMs = request.options.for;
+    if (typeof forMs !== "number") return;
+    await subject.platform.timers.sleep(forMs, signal);
+    await this.#end(faults, `for ${timerText(forMs)}`);
+  }
+
+  /** A busy component acknowledges late. A change that heals nothing asks all of them again. */
+  async #awaitAcknowledgement(isNeeded: (component: string) => boolean): Promise<void> {
+    const { subject, signal } = this.#context;
+    let missing: readonly string[] = [];
+    await poll(subject.platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, async () => {
+      missing = (await subject.changeFaults({ kind: "heal", owner: `${this.#owner}-none` })).silent.filter(isNeeded);
+      return missing.length === 0;
+    });
+    if (missing.length === 0) return;
+    throw notReadyError(
+      `${missing.join(", ")} did not acknowledge the fault in ${timerText(acknowledgeMs)}; is the machine overloaded?`,
+    );
+  }
+
+  async #storeLeaders(): Promise<string[]> {
+    const { cluster } = this.#context.subject;
+    const stores = new Set(cluster.instances.filter(({ kind }) => kind === "store").map(({ name }) => name));
+    const states = await cluster.states({ withLeases: false });
+    return states.filter(({ name, role }) => stores.has(name) && role === "leader").map(({ name }) => name);
+  }
+
+  async #watchElection(): Promise<void> {
+    const { subject: { platform, cluster: { spec } }, timeline } = this.#context;
+    let wasVacant = false;
+    await poll(platform, { ...election, signal: this.#watchesEnd.signal }, async () => {
+      const leaders = await this.#storeLeaders();
+      // A paused or cut-off leader still claims its role.
+      const leader = leaders.find((name) => name !== this.#storeLeader || wasVacant);
+      wasVacant ||= leaders.length === 0;
+      if (leader === undefined) return false;
+      this.#storeLeader = leader;
+      const { atMs, closesConnections } = this.#storeFault;
+      const nowMs = platform.clock.monotonic();
+      const evidence = { waitedMs: nowMs - atMs, closesConnections, sinceHealMs: nowMs - this.#healedAtMs };
+      timeline.add("leader elected", leader, ofStoreElection(timersOf(spec.timers, spec.timerOverrides), evidence));
+      return true;
+    });
+  }
+
+  async #heal(verb: string | undefined, target: string | undefined, cause: string): Promise<void> {
+    const own = this.#context.view.faults.faults.filter((each) =>
+      each.owner === this.#owner && (verb ?? each.verb) === each.verb
+    );
+    if (target === undefined) return await this.#end(own, cause);
+    // Pods and roles such as `leader` have moved since the fault, so its own words mean what they meant then.
+    const isKnown = own.some(({ targets }) => targets.includes(target));
+    const meant = recall(target, this.#lastingMeanings()) ?? (isKnown ? [] : await this.#targets.resolve(target));
+    const names = new Set([...isKnown ? [target] : [], ...meant.map(({ name }) => name)]);
+    // A selector's fault may have moved to pods that it did not mean at first.
+    const selectors = new Set(meant.flatMap(({ selector }) => selector ?? []));
+    const chosen = own.filter(({ targets, intent }) =>
+      targets.some((name) => names.has(name)) ||
+      intent?.targets.some((side) => [...selectors].some((selector) => `,${side},`.includes(`,${selector},`)))
+    );
+    if (chosen.length === 0) throw notReadyError(`this run has no such fault of ${[...names].join(", ")}`);
+    await this.#end(chosen, cause);
+  }
+
+  async #end(faults: readonly Fault[], cause: string): Promise<void> {
+    const { subject, view, timeline } = this.#context;
+    const atMs = this.#healedAtMs = subject.platform.clock.monotonic();
+    for (const [verb, some] of Map.groupBy(faults, ({ verb }) => verb)) {
+      const change = { kind: "heal", owner: this.#owner, verb } as const;
+      // A selector may stand for thousands of faults, which one change can end.
+      const isAll = some.length === view.faults.faults.filter((each) => isHealedBy(change, each)).length;
+      const changes = isAll ? [change] : some.map(({ targets }) => ({ ...change, target: targets.at(-1) ?? "" }));
+      for (const each of changes) view.faults = (await subject.changeFaults(each)).table;
+      for (const { targets } of some) timeline.add("healed", targets[0] ?? "", cause, atMs);
+    }
+  }
+
+  /** Ends the run's faults. */
+  async healAll(): Promise<void> {
+    this.#watchesEnd.abort();
+    const { subject, view } = this.#context;
+    view.faults = (await subject.changeFaults({ kind: "heal", owner: this.#owner })).table;
+  }
+
+  /** Removes the run's cordons and taints. What it applied, scaled or restarted stays. */
+  undo(): Promise<void> {
+    return this.#nodeChanges.undo();
+  }
+}
+
+/** The table has one fault for each owner, verb and list of targets. */
+/** Returns a key that a fault shares with those that its selector later yields for other pods or nodes. */
+function requestKeyOf({ owner, verb, targets, intent }: Fault): string {
+  return JSON.stringify([owner, verb, intent?.targets ?? targets, intent?.options.namespace]);
+}
+
+function podMarksOf({ verb, podUids = [] }: Fault): string[] {
+  return podUids.map((uid) => `${verb} ${uid}`);
+}
+
+function requireNodes(words: string, targets: readonly Target[]): string[] {
+  const names = nodeNamesOf(targets);
+  if (names.length === 0) throw notReadyError(`${words} is not a node or a zone`);
+  return names;
+}
+
+function nameText(name: ObjectName): string {
+  return objectText(name.resource.slice(0, -1), name);
+}

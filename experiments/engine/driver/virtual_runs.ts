@@ -1,0 +1,73 @@
+/** Runs simulations, several at once in worker threads if that is worth their start-up. */
+import { pathToFileURL } from "node:url";
+import { programFile } from "../../../platform/program/mod.ts";
+import { CliError, type ExitCode } from "../../../cluster/system/mod.ts";
+import { must } from "../../../base/assert.ts";
+import { driveRun, type RunOptions } from "./run.ts";
+import type { Variant } from "../file/types.ts";
+import type { RunRecording } from "../recording/rows.ts";
+import { virtualSubject } from "../subjects/virtual.ts";
+
+export type VirtualResponse =
+  | { readonly recording: RunRecording }
+  | { readonly error: string; readonly code: ExitCode | null };
+
+export async function runVirtually(variant: Variant, options: RunOptions): Promise<RunRecording> {
+  await using subject = await virtualSubject(must(variant.cluster, "a cluster").request, variant.steps, options.seed);
+  return await driveRun(subject, variant, options);
+}
+
+/** A thread costs about as much as two short runs, and a few hundred megabytes. */
+const runsPerThread = 4;
+const threadsMax = 8;
+
+export function threadsFor(runs: number): number {
+  return Math.max(1, Math.min(navigator.hardwareConcurrency, threadsMax, Math.floor(runs / runsPerThread)));
+}
+
+/** A worker thread that runs one simulation at a time. */
+export class VirtualThread implements Disposable {
+  readonly #worker = new Worker(pathToFileURL(programFile("experiments/engine/driver/virtual_thread.ts")), {
+    type: "module",
+  });
+
+  /** An abort ends the thread, and rejects. */
+  async run(variant: Variant, { seed, signal }: RunOptions): Promise<RunRecording> {
+    const { promise, resolve, reject } = Promise.withResolvers<VirtualResponse>();
+    this.#worker.onmessage = ({ data }) => resolve(data);
+    this.#worker.onerror = (event) => {
+      event.preventDefault();
+      reject(new Error(event.message));
+    };
+    const onAbort = () => reject(signal.reason);
+    signal.addEventListener("abort", onAbort);
+    this.#worker.postMessage({ variant, seed });
+    const response = await promise.finally(() => signal.removeEventListener("abort", onAbort));
+    if ("recording" in response) return response.recording;
+    throw response.code === null ? new Error(response.error) : new CliError(response.code, response.error);
+  }
+
+  [Symbol.dispose](): void {
+    this.#worker.terminate();
+  }
+}
+
+/** Runs the simulations in any order, and passes on each recording. Those that an abort interrupts may be missing. */
+export async function runAllVirtually<T extends { readonly variant: Variant; readonly seed: number }>(
+  jobs: readonly T[],
+  signal: AbortSignal,
+  onRecording: (job: T, recording: RunRecording) => void | Promise<void>,
+): Promise<void> {
+  const queue = [...jobs];
+  const threads = threadsFor(jobs.length);
+  using stack = new DisposableStack();
+  await Promise.all(Array.from({ length: threads }, async () => {
+    const thread = threads === 1 ? null : stack.use(new VirtualThread());
+    for (let job = queue.shift(); job !== undefined && !signal.aborted; job = queue.shift()) {
+      const options = { seed: job.seed, signal };
+      const recording = await (thread?.run(job.variant, options) ?? runVirtually(job.variant, options))
+        .catch((error) => signal.aborted ? null : Promise.reject(error));
+      if (recording !== null) await onRecording(job, recording);
+    }
+  }));
+}

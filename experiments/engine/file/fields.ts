@@ -1,0 +1,142 @@
+/** The fields of experiment files, defined as flags are, so that the reader and the JSON schema share them. */
+import { normalizeToAscii, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
+import type { ConfigReader, DocumentNode, FieldHandler } from "../../../cluster/compat/config/mod.ts";
+import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
+import type { Flag, Flags, ParsedValue } from "../../../cluster/model/mod.ts";
+import { duration, parseFlagValue, parseFraction, parseObjectName } from "../../../cluster/options/mod.ts";
+import { rateMax } from "../clients/limits.ts";
+
+export const experimentFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment" } as const;
+
+export type FieldValues<F extends Flags> = {
+  readonly [Name in keyof F]: F[Name] extends { value: string }
+    ? ParsedValue<F[Name]> | (F[Name] extends { default: string | number } | { required: true } ? never : undefined)
+    : boolean;
+};
+
+/** Reads a mapping of scalars. @param others the handlers of further fields @returns undefined after any problem */
+export function readFields<const F extends Flags>(
+  reader: ConfigReader,
+  tree: DocumentNode,
+  fields: F,
+  others: Readonly<Record<string, FieldHandler>> = {},
+): FieldValues<F> | undefined {
+  const problems = reader.problems.length;
+  const flags = Object.entries<Flag>(fields);
+  const values = new Map(flags.map(([name, flag]): [string, unknown] => [name, flag.value ? flag.default : false]));
+  const handlers = flags.map(([name, flag]): [string, FieldHandler] => [
+    name,
+    (each) => values.set(name, reader.value(each, (text) => parseFlagValue(flag, text)) ?? values.get(name)),
+  ]);
+  reader.fields(tree, { ...Object.fromEntries(handlers), ...others });
+  if (reader.problems.length > problems) return undefined;
+  const missing = flags.filter(([name, { required }]) => required && values.get(name) === undefined);
+  if (missing.length > 0) return void reader.refuse(tree, `needs ${missing.map(([name]) => name).join(" and ")}`);
+  // The cast is safe, because each value came from its field's parser.
+  return Object.fromEntries(values) as FieldValues<F>;
+}
+
+/** Returns the one field of a mapping that says what it is, such as `kill`, or reports that it has none or several. */
+export function chooseKind<const K extends string>(
+  reader: ConfigReader,
+  tree: DocumentNode,
+  kinds: readonly K[],
+): K | undefined {
+  const found = kinds.filter((kind) => tree.kind === "mapping" && tree.entries.has(kind));
+  if (found.length === 1) return found[0];
+  if (found.length > 1) return void reader.refuse(tree, `has ${found.join(" and ")}: give each an item of its own`);
+  return void reader.refuse(tree, `needs one of these fields: ${kinds.join(", ")}`);
+}
+
+/** Parses `200`, `200rps` or `200/s`. */
+export function parseRate(text: string): number {
+  const rate = Number(/^(\d+(?:\.\d+)?)\s*(?:rps|\/s)?$/i.exec(normalizeToAscii(text))?.[1]);
+  if (rate >= 1 && rate <= rateMax) return rate;
+  throw new ValueError(`Not a rate such as 50rps, from 1 to ${rateMax}.`);
+}
+
+/** Parses a share, which unlike that of a fault may be 0. */
+function parseLimitShare(text: string): number {
+  const plain = normalizeToAscii(text);
+  if (/^0+([.,]0*)? ?%?$/.test(plain)) return 0;
+  // A bare 1 could mean one request, 1 % or all of them.
+  if (plain === "1") throw new ValueError("Not a share such as 1% or 0.01.");
+  return parseFraction(plain);
+}
+
+/** Parses a request's path or host, which must not be able to add a header. */
+function parseHeaderText(pattern: RegExp, example: string): (text: string) => string {
+  return (text) => {
+    const value = trimSpaceAndQuotes(text).toWellFormed().replace(/[^\x21-\x7e]+/g, encodeURIComponent);
+    if (pattern.test(value)) return value;
+    throw new ValueError(`Not like ${example}.`);
+  };
+}
+
+export const namespaceField = {
+  value: "<name>",
+  help: "namespace of the object",
+  parse: parseObjectName,
+  default: "default",
+} as const satisfies Flag;
+
+const paceFields = {
+  name: { value: "<name>", help: "name in the report", parse: trimSpaceAndQuotes },
+  rate: { value: "<rate>", help: "requests per second", parse: parseRate, default: 50 },
+  timeout: { value: "<duration>", help: "a slower request fails", parse: parseFaultDuration, default: 1_000 },
+} as const satisfies Flags;
+
+const requestFields = {
+  ...paceFields,
+  namespace: namespaceField,
+  path: { value: "<path>", help: "path of the GET request", parse: parseHeaderText(/^\//, "/healthz") },
+  host: { value: "<host>", help: "Host header", parse: parseHeaderText(/^[\w.:-]+$/, "shop.example") },
+  keepAlive: { help: "reuse connections" },
+} as const satisfies Flags;
+
+function named(help: string) {
+  return { value: "<name>", help, parse: parseObjectName, required: true } as const satisfies Flag;
+}
+
+function rated(help: string) {
+  const parse = (text: string) => /^(true|yes)$/i.test(text.trim()) ? undefined : parseRate(text);
+  return { value: "<rate>", help: `${help}: true, or the rate`, parse } as const satisfies Flag;
+}
+
+/** The fields of each kind of traffic. */
+export const trafficFields = {
+  service: {
+    service: named("Service to send requests to"),
+    port: { value: "<port>", help: "number or name of its port; by default the first", parse: trimSpaceAndQuotes },
+    protocol: { value: "<protocol>", help: "tcp only opens a connection", choices: ["http", "tcp"], default: "http" },
+    ...requestFields,
+  },
+  ingress: { ingress: named("Ingress to send requests to"), ...requestFields },
+  lease: { lease: named("Lease whose holder must be renewing it"), namespace: namespaceField, ...paceFields },
+  api: { api: rated("read, write and watch ConfigMaps, and check the history"), ...paceFields },
+  store: { store: rated("read, write and watch keys of the store, and check the history"), ...paceFields },
+} as const satisfies Record<string, Flags>;
+
+export const expectFields = {
+  outage: { value: "<duration>", help: "longest time from the first failed request to the last", parse: duration },
+  outageSum: { value: "<duration>", help: "largest sum of the lengths of all outages", parse: duration },
+  gap: { value: "<duration>", help: "longest time without a successful request", parse: duration },
+  failed: { value: "<share>", help: "largest share of failed requests", parse: parseLimitShare },
+  p99: { value: "<duration>", help: "largest 99th percentile of the latency", parse: duration },
+} as const satisfies Flags;
+
+function parseContainerTime(text: string): number {
+  const ms = duration(text);
+  if (ms > 3_600_000) throw new ValueError("Must be at most 1h.");
+  return ms;
+}
+
+export const containerFields = {
+  start: {
+    value: "<duration>",
+    help: "time until a simulated container serves",
+    parse: parseContainerTime,
+    default: 1_000,
+  },
+  stop: { value: "<duration>", help: "time that it serves after SIGTERM", parse: parseContainerTime, default: 0 },
+} as const satisfies Flags;

@@ -1,0 +1,127 @@
+import assert from "node:assert/strict";
+import { prng } from "../../../base/prng.ts";
+import { faultKinds } from "../../../cluster/host/faults/mod.ts";
+import { CliError } from "../../../cluster/system/mod.ts";
+import { requireSound } from "../pipeline.ts";
+import { groupsOf, planRuns } from "../plan/runs.ts";
+import type { System } from "../recording/rows.ts";
+import { readExperiment } from "./read.ts";
+import { experimentJsonSchema } from "./schema.ts";
+import type { Experiment } from "./types.ts";
+
+const examples = new URL("../../../examples/experiments/", import.meta.url).pathname;
+const header = "apiVersion: sauropod.dev/v1alpha1\nkind: Experiment\n";
+
+async function checked(body: string, system: System = "live"): Promise<Experiment> {
+  const experiment = await readExperiment(header + body, `${examples}a.yaml`);
+  await requireSound(experiment, groupsOf(experiment, [system]));
+  return experiment;
+}
+
+const sound = `cluster: { workers: 3, zones: 3, timers: upstream, manifests: [../hello.yaml] }
+traffic:
+  - { service: hello, port: 8080, path: /, rate: 50rps, timeout: 1s }
+  - { api: 10rps }
+steps:
+  - { kill: worker-2, for: 2m }
+  - { delay: [store-0, [store-1, store-2]], by: 75ms }
+  - heal
+  - { wait: deploy/hello }
+vary: { cluster.timers.nodeMonitorGrace: [20s, 50s], "steps[0].for": [1s, 2s] }
+repeat: 2
+expect: { outage: 60s, failed: 0% }
+`;
+
+Deno.test("an experiment file's parameter sweep expands to every combination, with runs interleaved and one seed per repetition", async () => {
+  const experiment = await checked(sound);
+  const values = experiment.variants.map(({ cluster, steps: [step] }) => [
+    cluster?.request.timers,
+    cluster?.request.timerOverrides?.join(),
+    step?.kind === "fault" && step.request.options.for,
+  ]);
+  assert.deepEqual(
+    values,
+    [20, 50].flatMap((grace) => [1_000, 2_000].map((ms) => ["upstream", `nodeMonitorGrace=${grace}s`, ms])),
+  );
+  assert.deepEqual(experiment.variants[0]?.expect, { outage: 60_000, failed: 0 });
+  const runs = planRuns(groupsOf(experiment, ["live"]), experiment);
+  assert.deepEqual(runs.map(({ seed }) => seed), [1, 1, 1, 1, 2, 2, 2, 2]);
+  assert.equal(runs[4]?.group.name, "cluster.timers.nodeMonitorGrace=20s, steps[0].for=1s");
+});
+
+Deno.test("an invalid experiment file is rejected with the line number and the cause", async () => {
+  const cases: [from: string, to: string, message: RegExp, system?: System][] = [
+    ["workers: 3", "worker: 3", /line 3: cluster.worker: there is no such field; did you mean workers\?/],
+    ["../hello.yaml", "missing.yaml", /line 3: cluster.manifests: There is no file/],
+    ["50rps", "fast", /line 5: traffic\[0\].rate: "fast": Not a rate/],
+    [
+      "service: hello",
+      "service: helo",
+      /line 5: service\/helo: cluster.manifests has no Service default\/helo, but default\/hello/,
+    ],
+    ["path: /,", "path: x,", /line 5: traffic\[0\].path/],
+    ["kill: worker-2", "kill: worker-9", /line 8: kill worker-9: No component "worker-9"/],
+    ["kill: worker-2", "kill: zone=zone-x", /line 8: .*Nothing is in zone "zone-x"/],
+    ["kill: worker-2", "kil: worker-2", /line 8: steps\[0\]: needs one of these fields: kill/],
+    ["kill: worker-2", "kill: worker-2, pause: store", /line 8: steps\[0\]: has kill and pause/],
+    ["kill: worker-2", "kill: node-of/deploy/helo", /line 8: .*has no Deployment default\/helo/],
+    ["kill: worker-2", "kill: proxy", /line 8: kill proxy: No component "proxy"/, "virtual"],
+    [", by: 75ms", "", /line 9: steps\[1\]: needs by/],
+    ["deploy/hello", "ingress/hello", /line 11: .*Not one of deployment\/NAME/],
+    ["[20s, 50s]", "[20s, 5s]", /nodeMonitorGrace \(5s\) must be at least 2 times nodeHeartbeat/],
+    ["[20s, 50s]", "[20s, 20s]", /line 12: .*has a value twice/],
+    ["- heal", "- apply: missing.yaml", /line 10: apply: There is no file/],
+    ["- heal", "- apply: ../hello.yaml\n  - sleep: x", /^[^\n]*line 11: steps\[3\].sleep/],
+    ["nodeMonitorGrace:", "nodeGrace:", /line 12: .*there is no such field/],
+    ["steps[0]", "steps[7]", /line 12: .*numbered from 0 to 3/],
+    ["repeat: 2", "repeat: 500", /exceed 1000 runs/],
+    ["failed: 0%", "failed: 1", /line 14: expect.failed: "1": Not a share/],
+    ["zones: 3,", "zones: 3, hollowNodes: 5,", /line 3: cluster: the simulator has no hollowNodes/, "virtual"],
+  ];
+  for (const [from, to, message, system] of cases) {
+    await assert.rejects(checked(sound.replace(from, to), system), (error) => {
+      assert.ok(error instanceof CliError && error.code === 2, `${to}: ${error}`);
+      assert.match(error.message, message);
+      return true;
+    });
+  }
+});
+
+Deno.test("the path and host of an HTTP request in an experiment file cannot inject a header", async () => {
+  const { variants } = await checked(sound.replace("path: /,", 'path: "/é a\\r\\nx: y",'));
+  assert.deepEqual(variants[0]?.traffic.map((each) => "path" in each && each.path), ["/%C3%A9%20a%0D%0Ax:%20y", false]);
+  await assert.rejects(checked(sound.replace("path: /,", 'host: "a\\r\\nx: y",')), /Not like shop.example/);
+});
+
+Deno.test("a randomly mutated experiment file either parses or fails with a CliError, never a crash", async () => {
+  const random = prng(1);
+  const words = sound.split(/([\s,:{}[\]]+)/);
+  const others = ["", "[]", "{}", "null", "-1", "1e99", "__proto__", "*a", "node-of/", "a|b", "\u0000", ...words];
+  let refused = 0;
+  for (let i = 0; i < 150; i++) {
+    const damaged = words.with(2 * random.int(words.length >> 1), others[random.int(others.length)] ?? "").join("");
+    await checked(damaged).catch((error) => {
+      assert.ok(error instanceof CliError, `${error.stack}\n${damaged}`);
+      refused++;
+    });
+  }
+  assert.ok(refused > 50);
+});
+
+Deno.test("every example experiment file passes validation, for both live and simulated clusters", async () => {
+  const texts = [examples, `${examples}scenarios/`].flatMap((at) =>
+    [...Deno.readDirSync(at)].filter(({ isFile }) => isFile).map(({ name }) => Deno.readTextFileSync(at + name))
+  ).filter((text) => text.includes(header));
+  assert.ok(texts.length >= 13);
+  for (const text of texts) {
+    for (const system of ["live", "virtual"] as const) await checked(text.replace(header, ""), system);
+  }
+});
+
+Deno.test("the experiment file's JSON schema has a step for every fault kind, with that fault's options", () => {
+  const { properties } = JSON.parse(JSON.stringify(experimentJsonSchema()));
+  for (const [verb, { options }] of Object.entries(faultKinds)) {
+    const step = properties.steps.items.anyOf.find(({ required }: { required?: string[] }) => required?.[0] === verb);
+    assert.deepEqual(Object.keys(step.properties), [...Object.keys(options), verb]);
+  }
+});

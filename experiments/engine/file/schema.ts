@@ -1,0 +1,65 @@
+import { configJsonSchema, schemaOfField } from "../../../cluster/compat/config/mod.ts";
+import { faultKinds } from "../../../cluster/host/faults/mod.ts";
+import type { Flag, Flags } from "../../../cluster/model/mod.ts";
+import * as limits from "../limits.ts";
+import { containerFields, expectFields, experimentFormat, trafficFields } from "./fields.ts";
+import { clusterFields } from "./read.ts";
+import { stepFields } from "./steps.ts";
+
+type Schema = Readonly<Record<string, unknown>>;
+
+/** Values such as `50`, `50rps` and `true` are all read as text. */
+function fieldSchema(flag: Flag): Schema {
+  const isText = flag.value !== undefined && flag.choices === undefined;
+  return isText ? { description: flag.help, type: ["string", "number", "boolean", "null"] } : schemaOfField(flag);
+}
+
+function object(fields: Flags, more: Readonly<Record<string, Schema>> = {}, kind?: string): Schema {
+  const entries = Object.entries(fields);
+  const required = new Set([
+    ...kind === undefined ? [] : [kind],
+    ...entries.flatMap(([name, flag]) => flag.required ? [name] : []),
+  ]);
+  return {
+    type: "object",
+    properties: { ...Object.fromEntries(entries.map(([name, flag]) => [name, fieldSchema(flag)])), ...more },
+    additionalProperties: false,
+    ...required.size > 0 && { required: [...required] },
+  };
+}
+
+/** Returns the JSON Schema (draft 7) of experiment files, for editors. */
+export function experimentJsonSchema(): Schema {
+  const { $schema, title: _title, required: _required, ...cluster } = configJsonSchema(clusterFields);
+  const faults = Object.entries(faultKinds).map(([verb, { summary, options }]) =>
+    object(options, { [verb]: { description: summary, type: ["string", "array"] } }, verb)
+  );
+  const kindsOf = (all: Readonly<Record<string, Flags>>) =>
+    Object.entries(all).map(([kind, each]) => object(each, {}, kind));
+  return {
+    $schema,
+    title: "A Sauropod experiment",
+    ...object({}, {
+      apiVersion: { const: experimentFormat.apiVersion },
+      kind: { const: experimentFormat.kind },
+      metadata: { type: "object" },
+      cluster: { description: "the cluster to create for each run, as for up -f", ...cluster },
+      containers: object(containerFields),
+      traffic: { type: "array", maxItems: limits.maxTraffic, items: { anyOf: kindsOf(trafficFields) } },
+      steps: {
+        type: "array",
+        maxItems: limits.maxSteps,
+        items: { anyOf: [...faults, ...kindsOf(stepFields), { enum: ["heal", "resume"] }] },
+      },
+      vary: {
+        description: "paths of fields, each with its values",
+        type: "object",
+        additionalProperties: { type: "array" },
+      },
+      repeat: { description: "runs of each variant", type: "integer", minimum: 1, maximum: limits.maxRuns, default: 1 },
+      seed: { description: "seed of the first repetition", type: "integer", minimum: 0, default: 1 },
+      expect: object(expectFields),
+    }),
+    required: ["apiVersion", "kind", "steps"],
+  };
+}

@@ -1,0 +1,184 @@
+import { resources } from "../../../api/resources.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
+import { type ConfigBuilder, type DocumentNode, ignoreField, taintOfText } from "../../../cluster/compat/config/mod.ts";
+import { faultKinds, type FaultVerb, faultVerbs, parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
+import type { Flag, Flags } from "../../../cluster/model/mod.ts";
+import { parseWholeNumber } from "../../../cluster/options/mod.ts";
+import * as limits from "../limits.ts";
+import { chooseKind, namespaceField, readFields } from "./fields.ts";
+import type { Action, ObjectName, Step } from "./types.ts";
+
+const timeout = {
+  value: "<duration>",
+  help: "the run fails if the step takes longer",
+  parse: parseFaultDuration,
+  default: limits.stepTimeoutMs,
+} as const satisfies Flag;
+
+function text(help: string) {
+  return { value: "<text>", help, parse: trimSpaceAndQuotes, required: true } as const satisfies Flag;
+}
+
+/** The fields of the steps that are not faults. */
+export const stepFields = {
+  heal: { heal: { value: "<target>", help: "end the run's faults of a target, or all", parse: trimSpaceAndQuotes } },
+  resume: { resume: { value: "<target>", help: "end the pause of a target, or all", parse: trimSpaceAndQuotes } },
+  sleep: { sleep: { value: "<duration>", help: "let time pass", parse: parseFaultDuration, required: true } },
+  wait: {
+    wait: text("wait until a workload, Service, pod or node is ready"),
+    replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
+    namespace: namespaceField,
+    timeout,
+  },
+  drain: { drain: text("cordon nodes and evict their pods"), timeout },
+  uncordon: { uncordon: text("make nodes schedulable again") },
+  taint: {
+    taint: text("add a taint to nodes"),
+    with: { value: "<taint>", help: "the taint, such as a=b:NoExecute", parse: taintOfText, required: true },
+  },
+  apply: { apply: text("apply a file or directory of manifests") },
+  scale: {
+    scale: text("change the replicas of a workload"),
+    replicas: { value: "<n>", help: "new number of replicas", parse: parseWholeNumber, required: true },
+    namespace: namespaceField,
+  },
+  restart: { restart: text("begin a rolling restart of a workload"), namespace: namespaceField },
+  rollback: { rollback: text("return a Deployment to its previous revision"), namespace: namespaceField },
+  delete: {
+    delete: text("delete pod/NAME, or with pod-of/OBJECT one pod of a workload or Service"),
+    namespace: namespaceField,
+  },
+} as const satisfies Record<string, Flags>;
+
+const verbs = [...faultVerbs, ...Object.keys(stepFields) as (keyof typeof stepFields)[]];
+
+export const workloadResources = ["deployments", "statefulsets", "daemonsets"] as const;
+
+/** Matches a target such as `node-of/deployment/shop`, which stands for where the object's pods are. */
+export const hostTarget = /\b(node|zone|pod)-of\/([^,|\s]*)/g;
+export const placedResources = [...workloadResources, "services", "pods"] as const;
+
+/** Parses `deploy/web` or `deployment/NAMESPACE/web`. @throws ValueError */
+export function parseObjectReference(
+  reference: string,
+  namespace: string,
+  allowed: readonly ObjectName["resource"][],
+): ObjectName {
+  const [, word = "", own = namespace, name] =
+    /^([a-zA-Z]+)(?:\.apps)?\/(?:([a-z\d-]+)\/)?([a-z\d.-]+)$/.exec(reference) ?? [];
+  const infos = allowed.map((resource) => resources.find((each) => each.resource === resource));
+  const resource = allowed[
+    infos.findIndex((info) => [info?.resource, info?.singular, ...info?.shortNames ?? []].includes(word.toLowerCase()))
+  ];
+  if (resource !== undefined && name !== undefined) return { resource, namespace: own, name };
+  throw new ValueError(`Not one of ${infos.map((info) => `${info?.singular}/NAME`).join(", ")}.`);
+}
+
+/** Reads the list of steps. The objects of `apply` are left empty, because reading them is asynchronous. */
+export function readSteps(reader: ConfigBuilder, tree: DocumentNode): Step[] {
+  const items = reader.items(tree);
+  if (items.length > limits.maxSteps) reader.refuse(tree, `too many: the limit is ${limits.maxSteps}`);
+  return items.slice(0, limits.maxSteps).flatMap((given) => {
+    // `- heal` is short for `- heal: all`.
+    const item: DocumentNode = given.kind === "scalar" && ["heal", "resume"].includes(given.text)
+      ? { ...given, kind: "mapping", entries: new Map([[given.text, { ...given, text: "" }]]) }
+      : given;
+    const verb = chooseKind(reader, item, verbs);
+    const value = item.kind === "mapping" ? item.entries.get(verb ?? "") : undefined;
+    if (verb === undefined || value === undefined) return [];
+    const action = isFaultVerb(verb) ? readFault(reader, item, verb, value) : readAction(reader, item, verb, value);
+    const words = reader.items(value).map((each) => each.kind === "scalar" ? each.text : "");
+    return action === undefined ? [] : [{ ...action, line: item.line, text: [verb, ...words].join(" ") }];
+  });
+}
+
+function isFaultVerb(verb: string): verb is FaultVerb {
+  return Object.hasOwn(faultKinds, verb);
+}
+
+function readFault(
+  reader: ConfigBuilder,
+  item: DocumentNode,
+  verb: FaultVerb,
+  value: DocumentNode,
+): Action | undefined {
+  const options = readFields(reader, item, faultKinds[verb].options, { [verb]: ignoreField });
+  // A side may itself be a list.
+  const targets = reader.items(value).map((side) => reader.items(side).map((each) => reader.text(each)).join(","));
+  if (targets.length === 0 || targets.includes("")) {
+    return void reader.refuse(value, "needs a target, such as worker-2");
+  }
+  return options && { kind: "fault", request: { verb, targets, options } };
+}
+
+function readAction(
+  reader: ConfigBuilder,
+  item: DocumentNode,
+  kind: keyof typeof stepFields,
+  value: DocumentNode,
+): Action | undefined {
+  function objectOf(given: { namespace: string } | undefined, ...allowed: ObjectName["resource"][]) {
+    return given && reader.value(value, (text) => parseObjectReference(text.trim(), given.namespace, allowed));
+  }
+  switch (kind) {
+    case "heal":
+    case "resume": {
+      const target = readFields(reader, item, stepFields[kind]) && reader.text(value);
+      return target === undefined
+        ? undefined
+        : { kind, target: ["", "all", "true"].includes(target) ? undefined : target };
+    }
+    case "sleep": {
+      const given = readFields(reader, item, stepFields.sleep);
+      return given && { kind, ms: given.sleep };
+    }
+    case "wait": {
+      const given = readFields(reader, item, stepFields.wait);
+      const object = objectOf(given, ...workloadResources, "replicasets", "services", "pods", "nodes");
+      return given && object &&
+        { kind, object, timeoutMs: given.timeout, ...omitUndefined({ replicas: given.replicas }) };
+    }
+    case "drain": {
+      const given = readFields(reader, item, stepFields.drain);
+      return given && { kind, target: given.drain, timeoutMs: given.timeout };
+    }
+    case "uncordon": {
+      const given = readFields(reader, item, stepFields.uncordon);
+      return given && { kind, target: given.uncordon };
+    }
+    case "taint": {
+      const given = readFields(reader, item, stepFields.taint);
+      return given && { kind, target: given.taint, taint: given.with };
+    }
+    case "apply": {
+      const path = readFields(reader, item, stepFields.apply) && reader.value(value, (text) => reader.pathOf(text));
+      return path === undefined ? undefined : { kind, path, objects: [] };
+    }
+    case "scale": {
+      const given = readFields(reader, item, stepFields.scale);
+      const object = objectOf(given, "deployments", "statefulsets", "replicasets");
+      return given && object && { kind, object, replicas: given.replicas };
+    }
+    case "rollback": {
+      const object = objectOf(readFields(reader, item, stepFields.rollback), "deployments");
+      return object && { kind, object };
+    }
+    case "delete": {
+      const given = readFields(reader, item, stepFields.delete);
+      const object = given && reader.value(value, (text) => {
+        const [, owner] = text.trim().split(/^pod-of\//);
+        return parseObjectReference(
+          owner ?? text.trim(),
+          given.namespace,
+          owner === undefined ? ["pods"] : [...workloadResources, "services"],
+        );
+      });
+      return object && { kind, object };
+    }
+    case "restart": {
+      const object = objectOf(readFields(reader, item, stepFields.restart), ...workloadResources);
+      return object && { kind, object };
+    }
+  }
+}

@@ -1,0 +1,114 @@
+/** An experiment file after it has been read and checked. Everything is plain data, which a worker thread can receive. */
+import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
+import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/mod.ts";
+import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+
+export interface Experiment {
+  readonly file: string;
+  /** The file's text, which the report records. */
+  readonly source: string;
+  readonly seed: number;
+  readonly repeat: number;
+  readonly variants: readonly Variant[];
+}
+
+/** The experiment with one combination of the values of `vary`. */
+export interface Variant {
+  /** Such as `cluster.timers.nodeMonitorGrace=20s`. It is empty without `vary`. */
+  readonly name: string;
+  /** Null if the file describes no cluster. */
+  readonly cluster: ClusterDescription | null;
+  readonly containers: ContainerTimes;
+  readonly traffic: readonly Traffic[];
+  readonly steps: readonly Step[];
+  readonly expect: Expectations;
+}
+
+export interface ClusterDescription {
+  readonly line: number;
+  readonly request: UpRequest;
+  /** The names of the fields that the file sets. */
+  readonly given: readonly string[];
+  readonly waitMs: number;
+  readonly images: readonly ImageSource[];
+  readonly objects: readonly ManifestObject[];
+}
+
+/** How long simulated containers take to serve, and to stop after SIGTERM, unless their pods' annotations say it. */
+export interface ContainerTimes {
+  readonly startMs: number;
+  readonly stopMs: number;
+}
+
+interface TrafficBase {
+  /** The name in reports, such as `service/shop`. */
+  readonly name: string;
+  readonly line: number;
+  readonly rate: number;
+  readonly timeoutMs: number;
+}
+
+export interface ApplicationTraffic extends TrafficBase {
+  readonly kind: "service" | "ingress";
+  readonly target: string;
+  readonly namespace: string;
+  /** The number or name of a Service's port. The default is its first. */
+  readonly port: string | undefined;
+  readonly protocol: "http" | "tcp";
+  readonly host: string | undefined;
+  readonly path: string | undefined;
+  readonly keepAlive: boolean;
+}
+
+export interface LeaseTraffic extends TrafficBase {
+  readonly kind: "lease";
+  readonly target: string;
+  readonly namespace: string;
+}
+
+export interface RegisterTraffic extends TrafficBase {
+  readonly kind: "api" | "store";
+}
+
+export type Traffic = ApplicationTraffic | LeaseTraffic | RegisterTraffic;
+
+/** An object that a step names, such as `deployment/shop`. */
+export interface ObjectName {
+  readonly resource: "deployments" | "statefulsets" | "daemonsets" | "replicasets" | "pods" | "nodes" | "services";
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export type Action =
+  | { readonly kind: "fault"; readonly request: FaultRequest }
+  | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
+  | { readonly kind: "sleep"; readonly ms: number }
+  | {
+    readonly kind: "wait";
+    readonly object: ObjectName;
+    readonly timeoutMs: number;
+    readonly replicas?: number | undefined;
+  }
+  | { readonly kind: "drain"; readonly target: string; readonly timeoutMs: number }
+  | { readonly kind: "uncordon"; readonly target: string }
+  | { readonly kind: "taint"; readonly target: string; readonly taint: Taint }
+  | { readonly kind: "apply"; readonly path: string; readonly objects: readonly ManifestObject[] }
+  | { readonly kind: "scale"; readonly object: ObjectName; readonly replicas: number }
+  | { readonly kind: "restart" | "rollback"; readonly object: ObjectName }
+  /** Deletes a pod, or one pod of a workload. */
+  | { readonly kind: "delete"; readonly object: ObjectName };
+
+export type Step = Action & {
+  readonly line: number;
+  /** The verb and its value, such as `kill worker-2`. */
+  readonly text: string;
+};
+
+/** Upper limits, which hold for each traffic in each run. Times are milliseconds, and `failed` is a share. */
+export interface Expectations {
+  readonly outage?: number;
+  readonly outageSum?: number;
+  readonly gap?: number;
+  readonly failed?: number;
+  readonly p99?: number;
+}

@@ -1,0 +1,155 @@
+/** Takes an experiment through the pipeline: plan, subject, driver, analysis and report. */
+import { resolve } from "node:path";
+import { loadavg } from "node:os";
+import { checkClusterName, ownVersion, readSpec } from "../../cluster/directory/mod.ts";
+import { cliPlatform } from "../../cluster/host/access/mod.ts";
+import type { ClusterSpec, ImageSource } from "../../cluster/model/mod.ts";
+import { requireUnix, usageError } from "../../cluster/system/mod.ts";
+import { Mutex } from "../../platform/async/mod.ts";
+import { type ExperimentReport, type FinishedRun, type Provenance, reportOf } from "./analysis/report.ts";
+import { resultOf, type RunResult } from "./analysis/run_result.ts";
+import { driveRun } from "./driver/run.ts";
+import { defaultCluster, experimentError } from "./file/read.ts";
+import type { Experiment, Variant } from "./file/types.ts";
+import { expectedCluster, problemsOf } from "./plan/check.ts";
+import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
+import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
+import { appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
+import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
+import { existingSubject, temporarySubject } from "./subjects/live.ts";
+import type { Subject } from "./subjects/subject.ts";
+import { virtualProblems } from "./subjects/virtual.ts";
+import { runAllVirtually } from "./driver/virtual_runs.ts";
+
+export interface PipelineOptions {
+  /** Runs in the simulator. */
+  readonly virtual?: boolean | undefined;
+  /** Also runs each variant on the control plane of Kubernetes. */
+  readonly against?: "kubernetes" | undefined;
+  /** The cluster to use if the file describes none, or else the name of the one that is created. */
+  readonly name?: string | undefined;
+  /** The directory for the report's files. */
+  readonly out?: string | undefined;
+  /** Ends the experiment early. It then heals, cleans up and reports what it has. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((progress: ExperimentProgress) => void) | undefined;
+}
+
+export type ExperimentProgress =
+  | {
+    readonly kind: "started";
+    readonly run: number;
+    readonly runs: number;
+    readonly variant: string;
+    readonly cluster: string;
+  }
+  | { readonly kind: "event"; readonly event: TimelineEvent }
+  | { readonly kind: "finished"; readonly runs: number; readonly result: RunResult };
+
+/** @param fetchImages loads or pulls the images that a cluster names @throws CliError before any step, for bad input */
+export async function runPipeline(
+  given: Experiment,
+  options: PipelineOptions,
+  fetchImages: (images: readonly ImageSource[]) => Promise<void>,
+): Promise<ExperimentReport> {
+  const { signal = new AbortController().signal, onProgress = () => {} } = options;
+  // Traffic to the store changes the working directory.
+  const out = options.out === undefined ? undefined : resolve(options.out);
+  const existing = await chooseExisting(given, options);
+  const variants = await Promise.all(
+    given.variants.map(async (each) =>
+      existing === null ? { ...each, cluster: each.cluster ?? await defaultCluster() } : each
+    ),
+  );
+  const experiment = { ...given, variants };
+  const groups = groupsOf(experiment, [
+    options.virtual ? "virtual" : "live",
+    ...options.against ? [options.against] : [],
+  ]);
+  if (options.against !== undefined) await requireKubernetesPrograms();
+  await requireSound(experiment, groups.filter(({ variant }) => variant.cluster !== null));
+  const planned = planRuns(groups, experiment);
+  const loadAverage = Math.round((loadavg()[0] ?? 0) * 10) / 10;
+  if (out !== undefined) await beginDirectory(out);
+
+  const finished: FinishedRun[] = [];
+  const writeMutex = new Mutex();
+  async function finish({ run, group, seed }: PlannedRun, recording: RunRecording): Promise<void> {
+    const result = resultOf({ run, variant: group.name, seed }, recording);
+    const latenciesMs = recording.traffic.map(({ requests }) => Float32Array.from(requests, (row) => row.latencyMs));
+    finished.push({ result, latenciesMs });
+    if (out !== undefined) await writeMutex.run(() => appendRun(out, result, requestLines(run, recording.traffic)));
+    onProgress({ kind: "finished", runs: planned.length, result });
+  }
+
+  const virtual = planned.filter(({ group }) => group.system === "virtual");
+  await runAllVirtually(virtual.map((each) => ({ ...each, variant: each.group.variant })), signal, finish);
+  for (const each of planned.filter(({ group }) => group.system !== "virtual")) {
+    if (signal.aborted) break;
+    const { run, seed, group: { name: variant, variant: description, system } } = each;
+    if (system === "live") await fetchImages(description.cluster?.images ?? []);
+    await using subject = system === "kubernetes" && description.cluster !== null
+      ? await kubernetesSubject(
+        expectedCluster(description.cluster.request, system),
+        description.cluster,
+        cliPlatform(),
+      )
+      : await liveSubjectOf(description, existing, options.name);
+    // Only the running cluster shows which runtime and proxy it has.
+    const problems = await problemsOf(description, subject.cluster, system);
+    if (problems.length > 0) throw experimentError(experiment.file, problems);
+    onProgress({ kind: "started", run, runs: planned.length, variant, cluster: subject.cluster.spec.name });
+    await finish(
+      each,
+      await driveRun(subject, description, { seed, signal, onEvent: (event) => onProgress({ kind: "event", event }) }),
+    );
+  }
+
+  const { file, source, seed, repeat } = experiment;
+  const provenance: Provenance = {
+    ...{ file, source, seed, repeat, version: ownVersion(), clock: options.virtual ? "virtual" : "live" } as const,
+    ...{ cores: navigator.hardwareConcurrency, loadAverage, interrupted: signal.aborted },
+  };
+  const report = reportOf(provenance, groups, finished);
+  if (out !== undefined) await finishDirectory(out, report);
+  return report;
+}
+
+/** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */
+async function chooseExisting(
+  { file, variants }: Experiment,
+  { virtual, against, name }: PipelineOptions,
+): Promise<ClusterSpec | null> {
+  const isDescribed = variants.some(({ cluster }) => cluster !== null);
+  if (virtual && name !== undefined) throw usageError("--virtual simulates the file's cluster: leave out --name");
+  if (against !== undefined && !isDescribed) throw usageError(`--against ${against} needs a cluster in ${file}`);
+  if (virtual) return null;
+  requireUnix("A live experiment");
+  if (isDescribed && name === undefined) return null;
+  const spec = await readSpec(checkClusterName(name ?? "default"));
+  if (spec === null || !isDescribed) return spec;
+  throw usageError(`Cluster "${name}" exists, but ${file} describes a cluster of its own`, {
+    hint: "leave out --name, or the file's cluster",
+  });
+}
+
+/** @throws CliError with every problem that shows without a cluster */
+export async function requireSound({ file }: Pick<Experiment, "file">, groups: readonly Group[]): Promise<void> {
+  const problems: string[] = [];
+  for (const { variant, system } of groups) {
+    if (variant.cluster === null) continue;
+    const { line, request } = variant.cluster;
+    const unfit = { live: () => [], virtual: virtualProblems, kubernetes: kubernetesProblems }[system](variant.cluster);
+    const own = unfit.map((why) => `line ${line}: cluster: ${why}`);
+    problems.push(...own.length > 0 ? own : await problemsOf(variant, expectedCluster(request, system), system));
+  }
+  if (problems.length > 0) throw experimentError(file, problems);
+}
+
+function liveSubjectOf({ cluster }: Variant, existing: ClusterSpec | null, name: string | undefined): Promise<Subject> {
+  const platform = cliPlatform();
+  if (existing !== null) return existingSubject(existing, platform);
+  if (cluster === null) throw new Error("unreachable: every variant without an existing cluster describes one");
+  const own = cluster.given.includes("name") ? cluster.request.name : `chaos-${platform.random.uuid().slice(0, 8)}`;
+  return temporarySubject(cluster, name ?? own, platform);
+}

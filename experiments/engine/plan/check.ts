@@ -1,0 +1,116 @@
+/** Finds the steps and traffic that cannot work in a cluster, before any of them is tried. */
+import { resources } from "../../../api/resources.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import {
+  dependsOnObjects,
+  type FaultableCluster,
+  planFaults,
+  resolveTargets,
+} from "../../../cluster/host/faults/mod.ts";
+import { apiServerPort, type ClusterSpec, instancesOf, runtimeOf } from "../../../cluster/model/mod.ts";
+import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+import { storedOptions } from "../../../cluster/options/mod.ts";
+import { CliError, usageError } from "../../../cluster/system/mod.ts";
+import { hostTarget, parseObjectReference, placedResources } from "../file/steps.ts";
+import type { Step, Traffic, Variant } from "../file/types.ts";
+import type { System } from "../recording/rows.ts";
+import { requireKubernetesFault } from "../subjects/kubernetes.ts";
+import { withSimulatedPods } from "../subjects/virtual.ts";
+
+/** Returns the cluster that a request will most likely become. It has no objects. */
+export function expectedCluster(request: UpRequest, system: System): Pick<FaultableCluster, "spec" | "instances"> {
+  const { controlPlanes, workers, hollowNodes, timers, allInOne, runtime } = request;
+  const spec: ClusterSpec = {
+    ...storedOptions(request),
+    ...{ version: 1, name: "experiment", clusterId: "experiment", slice: 64, port: apiServerPort } as const,
+    ...{ controlPlanes, workers, hollowNodes, timers, proxyMode: "nft" } as const,
+    ...allInOne && { allInOne },
+    runtime: system !== "live" || runtime === "auto" ? "container" : runtime,
+  };
+  if (system === "live") return { spec, instances: instancesOf(spec) };
+  return withSimulatedPods({ ...spec, podCidr: "100.64.0.0/16" });
+}
+
+/** Returns a line for each problem. What depends on the cluster's objects is left to the run. */
+export async function problemsOf(
+  variant: Variant,
+  { spec, instances }: Pick<FaultableCluster, "spec" | "instances">,
+  system: System,
+): Promise<string[]> {
+  const cluster: FaultableCluster = {
+    spec,
+    instances,
+    states: async () => instances.map(({ name }) => ({ name, role: "leader", pid: 1, state: "ready" })),
+    nodes: async () => [],
+    pods: async () => [],
+  };
+  const problems: string[] = [];
+  async function at(line: number, what: string, check: () => void | Promise<void>): Promise<void> {
+    try {
+      await check();
+    } catch (error) {
+      if (!(error instanceof CliError || error instanceof ValueError)) throw error;
+      const hint = error instanceof CliError && error.hint ? ` (${error.hint})` : "";
+      problems.push(`line ${line}: ${what}: ${error.message}${hint}`);
+    }
+  }
+  for (const each of variant.traffic) await at(each.line, each.name, () => checkTraffic(each, variant, spec, system));
+  for (const step of variant.steps) await at(step.line, step.text, () => checkStep(step, variant, cluster, system));
+  return problems;
+}
+
+function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, system: System): void {
+  if (traffic.kind === "store" && (spec.store !== undefined || spec.allInOne || system === "kubernetes")) {
+    throw usageError("this cluster's store has no members that a client could reach; use api");
+  }
+  if (traffic.kind !== "service" && traffic.kind !== "ingress") return;
+  requireObject(variant, traffic.kind === "service" ? "services" : "ingresses", traffic.namespace, traffic.target);
+  if (traffic.protocol === "tcp" && spec.proxyMode !== "nft" && runtimeOf(spec).images !== "none") {
+    throw usageError("a userspace proxy accepts every connection itself, so protocol tcp would never fail");
+  }
+}
+
+async function checkStep(step: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
+  const targets = step.kind === "fault" ? step.request.targets : "target" in step && step.target ? [step.target] : [];
+  const placed = [...targets.join(",").matchAll(hostTarget)]
+    .map(([, , reference = ""]) => parseObjectReference(reference, "default", placedResources));
+  for (const { resource, namespace, name } of [...placed, ..."object" in step ? [step.object] : []]) {
+    if (resource === "nodes") await resolveTargets(`node/${name}`, cluster, { namespace, kindMeans: "all" });
+    else if (resource !== "pods" && resource !== "replicasets") requireObject(variant, resource, namespace, name);
+  }
+  if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request);
+  if (
+    placed.length > 0 || targets.flatMap((each) => each.split("|")).some((each) => dependsOnObjects(each, cluster.spec))
+  ) return;
+  if (step.kind === "fault") {
+    const faults = await planFaults(step.request, "", cluster);
+    if (system !== "live" && faults.some(({ targets, links }) => targets[0] === "balancer" && links === undefined)) {
+      throw usageError("only a live cluster has a balancer");
+    }
+  } else if (targets[0] !== undefined) {
+    const found = await resolveTargets(targets[0], cluster, { namespace: "default", kindMeans: "all" });
+    const needsNodes = step.kind !== "heal" && step.kind !== "resume";
+    if (needsNodes && found.some(({ nodes }) => nodes.length === 0)) throw usageError("not a node or a zone");
+  }
+}
+
+/** Refuses an object that the manifests lack, unless an add-on or an operator among them could create it. */
+function requireObject({ cluster, steps }: Variant, resource: string, namespace: string, name: string): void {
+  if (cluster === null || namespace === "kube-system" || name === "kubernetes") return;
+  const objects = [cluster, ...steps].flatMap((each) => "objects" in each ? each.objects : []).map(({ object }) =>
+    object
+  );
+  const kind = resources.find((each) => each.resource === resource)?.kind;
+  const names = objects.filter((each) => each.kind === kind).map(({ metadata }) =>
+    `${metadata?.namespace ?? "default"}/${metadata?.name}`
+  );
+  const mayCreate = objects.some((each) =>
+    /^(CustomResourceDefinition|Job|(Cluster)?RoleBinding)$/.test(each.kind ?? "")
+  );
+  if (mayCreate || names.includes(`${namespace}/${name}`)) return;
+  throw usageError(
+    `cluster.manifests has no ${kind} ${namespace}/${name}${
+      names.length > 0 ? `, but ${names.slice(0, 5).join(", ")}` : ""
+    }`,
+  );
+}

@@ -1,0 +1,145 @@
+/** The recording of a run, which is all that analysis and reports read. Times are milliseconds since the run began. */
+import type { TimerName, TimerProfile } from "../../../cluster/model/mod.ts";
+import type { Recording as History } from "../consistency/analysis.ts";
+import type { Step, Traffic } from "../file/types.ts";
+
+/** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
+export type System = "live" | "virtual" | "kubernetes";
+
+export interface RequestRow {
+  readonly dueMs: number;
+  /** The time until the response or the failure. It counts from `dueMs`, so that a stalled client hides nothing. */
+  readonly latencyMs: number;
+  /** The pod that the request went to or the holder of a Lease, if that is known. */
+  readonly pod: string;
+  /** Empty if the request succeeded. */
+  readonly error: string;
+  /** Whether it is a read of the API or the store, which does not end a gap between writes. */
+  readonly isRead?: true;
+}
+
+/** The errors of requests that the model tells apart. */
+export const requestErrors = {
+  timeout: "timeout",
+  noEndpoints: "no endpoints",
+  refused: "connection refused",
+  starting: "connection refused: the container does not serve yet",
+  stopped: "connection refused: the container has stopped",
+} as const;
+
+export type EventName =
+  | "fault"
+  | "healed"
+  | "step"
+  | "affected"
+  | "first failure"
+  | "failures end"
+  | "failures resume"
+  | "last failure"
+  | "last heartbeat"
+  | "NotReady"
+  | "tainted"
+  | "unready"
+  | "endpoints removed"
+  | "evicted"
+  | "terminating"
+  | "deleted"
+  | "unschedulable"
+  | "scheduled"
+  | "started"
+  | "Ready"
+  | "endpoints added"
+  | "last renewal"
+  | "leader elected";
+
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly event: EventName;
+  /** Such as `node/worker-2` or `pod/shop-1`. The namespace is left out if it is `default`. */
+  readonly object: string;
+  /** The timer, probe or setting that explains the wait for this event, or else what was observed. It may be empty. */
+  readonly cause: string;
+}
+
+export interface Setup {
+  readonly system: System;
+  /** Whether the cluster existed before the run. */
+  readonly isShared: boolean;
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly hollowNodes: number;
+  readonly zones: number;
+  /** `simulated`, or the container runtime. */
+  readonly runtime: string;
+  readonly kubernetesVersion: string;
+  readonly timerProfile: TimerProfile;
+  readonly timersMs: Readonly<Record<TimerName, number>>;
+  readonly hasSchedulerConfig: boolean;
+  /** The faults of others that the cluster had when the run began. */
+  readonly standingFaults: readonly string[];
+}
+
+/** A step that the run began. */
+export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
+  readonly atMs: number;
+  /** The reach of a fault, a drain or a NoExecute taint. */
+  readonly reach?: StepReach;
+}
+
+export interface StepReach {
+  /** A sentence for each part of the targets that the fault leaves as it is. */
+  readonly unaffected: readonly string[];
+  /** A fault of the network may lie between several sides. Every other step has one. */
+  readonly sides: number;
+  /** The sides that have nodes or pods, rather than components alone. */
+  readonly sidesWithPods: number;
+  /** The pods among the targets that get the traffic, and the others. */
+  readonly servingPods: number;
+  readonly otherPods: number;
+}
+
+export interface TrafficRecording {
+  readonly name: string;
+  readonly kind: Traffic["kind"];
+  readonly rate: number;
+  readonly requests: readonly RequestRow[];
+  /** Whether requests were still failing when the run ended. */
+  readonly isFailing: boolean;
+  /** Whether any request was modelled rather than sent. */
+  readonly isModelled?: boolean;
+  /** For a Lease, whether it belongs to the application rather than to the control plane. */
+  readonly isHeldByPod?: boolean;
+  /** How the traffic treated its Service, and the settings of that Service which it did not test. */
+  readonly notes?: readonly string[];
+  readonly caveats?: readonly string[];
+  /** For traffic to the API or the store, the operations and watch events to be checked. */
+  readonly history?: Pick<History, "operations" | "watches" | "replayed">;
+}
+
+/** A pod as it was at some moment of the run. */
+export interface PodRow {
+  readonly namespace: string;
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly node: string;
+  readonly zone: string;
+  readonly isReady: boolean;
+  readonly isTerminating: boolean;
+  /** Why the scheduler finds no node for it, or "". */
+  readonly unschedulable: string;
+}
+
+export interface RunRecording {
+  readonly setup: Setup;
+  readonly durationMs: number;
+  readonly traffic: readonly TrafficRecording[];
+  readonly steps: readonly StepRow[];
+  /** A sentence for each fault that at some time could not follow its targets. */
+  readonly faultProblems: readonly string[];
+  readonly timeline: readonly TimelineEvent[];
+  /** The pods just before the first fault or drain, and when the traffic ended. */
+  readonly podsBefore: readonly PodRow[];
+  readonly podsAfter: readonly PodRow[];
+  /** Why the run did not do what the file says. With any, it is not green. */
+  readonly problems: readonly string[];
+}

@@ -1,0 +1,125 @@
+/** A cluster of processes on this machine: one that exists, or a temporary one. */
+import { closeSync, openSync } from "node:fs";
+import { clusterPaths, dataDirectory, denoRunCommand, ownProgram, readSpec } from "../../../cluster/directory/mod.ts";
+import { adminClient, adminTls, adminTransport } from "../../../cluster/host/access/mod.ts";
+import { dialPod } from "../../../cluster/host/rootless/mod.ts";
+import { type ClusterSpec, hasPodNetwork, isRootless, runtimeOf, simulatedRange } from "../../../cluster/model/mod.ts";
+import { liveFaultableCluster, requestFaultChange } from "../../../cluster/operations/control/mod.ts";
+import {
+  createCluster,
+  type CreateOptions,
+  removeCluster,
+  type UpRequest,
+} from "../../../cluster/operations/lifecycle/mod.ts";
+import { type Command, notReadyError } from "../../../cluster/system/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { cidrMatcher, lowPortOffset } from "../../../proxy/mod.ts";
+import { apiUsers, reachableApiUrls } from "../consistency/api_subject.ts";
+import { connectMembers, storeUsers } from "../consistency/store_subject.ts";
+import type { ClusterDescription } from "../file/types.ts";
+import type { Dial, Subject } from "./subject.ts";
+
+export async function existingSubject(spec: ClusterSpec, platform: Platform): Promise<Subject> {
+  if ((await requestFaultChange(spec.name, null, platform)).isOfEarlierRelease) {
+    throw notReadyError(`Cluster "${spec.name}" runs an earlier release, which cannot run experiment files`, {
+      hint: `deno task cluster upgrade --all --name ${spec.name}`,
+    });
+  }
+  return liveSubject(spec, platform);
+}
+
+export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
+  const isHollow = runtimeOf(spec).images === "none" || spec.workers === 0;
+  const { simulatedCidr } = simulatedRange(spec);
+  const directory = openSync(dataDirectory(spec.name), "r");
+  return {
+    system: "live",
+    isShared: true,
+    platform,
+    client: adminClient(spec, platform),
+    transport: adminTransport(spec, platform),
+    cluster: liveFaultableCluster(spec, platform),
+    dial: isHollow ? null : dialOf(spec, directory, platform),
+    isSimulated: isHollow ? () => true : cidrMatcher(simulatedCidr === undefined ? [] : [simulatedCidr]),
+    changeFaults: (change) => requestFaultChange(spec.name, change, platform),
+    registers: (kind) =>
+      kind === "api"
+        ? apiUsers(reachableApiUrls(spec), adminTls(spec), platform)
+        : storeUsers(connectMembers(spec, platform), platform),
+    drive: (work) => work(),
+    [Symbol.asyncDispose]: async () => closeSync(directory),
+  };
+}
+
+/** @param directory a file descriptor of the cluster's directory */
+function dialOf(spec: ClusterSpec, directory: number, { network: { streams } }: Platform): Dial {
+  if (isRootless(spec)) {
+    // The path of a Unix socket holds 107 bytes, so the directory is named by a link in /proc.
+    const socket = `/proc/self/fd/${directory}/${clusterPaths.podsSocket}`;
+    return (host, port, signal) => dialPod(socket, { host, port }, streams, signal);
+  }
+  return async (host, port, signal) => {
+    const dial = (to: number) => streams.dial(`tcp:${host}:${to}`, { signal });
+    // On loopback, a process without the right to low ports listens on a higher one.
+    if (hasPodNetwork(spec) || port >= 1_024) return await dial(port);
+    return await dial(port).catch(() => dial(port + lowPortOffset));
+  };
+}
+
+export async function temporarySubject(
+  { request, waitMs }: Pick<ClusterDescription, "request" | "waitMs">,
+  name: string,
+  platform: Platform,
+): Promise<Subject> {
+  await using stack = new AsyncDisposableStack();
+  const { spec } = stack.use(await temporaryCluster({ ...request, name }, { waitMs }, platform));
+  const subject = stack.use(liveSubject(spec, platform));
+  const cleanUp = stack.move();
+  return { ...subject, isShared: false, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
+}
+
+/** Creates a cluster, which is removed at disposal, or by a second process if this one is killed. */
+export async function temporaryCluster(
+  request: UpRequest,
+  options: Pick<CreateOptions, "waitMs" | "defersStandbys">,
+  platform: Platform,
+): Promise<AsyncDisposable & { readonly spec: ClusterSpec }> {
+  const { name } = request;
+  await using stack = new AsyncDisposableStack();
+  const down = denoRunCommand(ownProgram, [], ownProgram.file("cluster/main.ts"), "down", "--name", name);
+  await using whileCreating = new AsyncDisposableStack();
+  const spec = await createCluster(request, {
+    ...options,
+    retain: false,
+    mergeKubeconfig: false,
+    bootstrap: { nodes: request.nodes ?? [], objects: [] },
+    onProgress: () => {},
+    onClaimed: () => void whileCreating.use(runIfKilled(down)),
+  }, platform);
+  // Someone may remove the cluster and create another of its name during the run, so both removals check its ID.
+  const ifOurs = ["-c", 'grep -qsF -- "$0" "$1" && shift && exec "$@"', spec.clusterId];
+  const specFile = `${dataDirectory(name)}/${clusterPaths.spec}`;
+  stack.use(runIfKilled({ program: "/bin/sh", args: [...ifOurs, specFile, down.program, ...down.args] }));
+  stack.defer(async () => {
+    if ((await readSpec(name))?.clusterId === spec.clusterId) await removeCluster(name, platform);
+  });
+  const cleanUp = stack.move();
+  return { spec, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
+}
+
+/** Starts a shell in its own session that runs the command if its input ends without a line, as when we are killed. */
+export function runIfKilled({ program, args }: Command): AsyncDisposable {
+  const child = new Deno.Command("/bin/sh", {
+    args: ["-c", 'read -r _ || exec "$@"', "sh", program, ...args],
+    stdin: "piped",
+    stdout: "null",
+    stderr: "null",
+    detached: true,
+  }).spawn();
+  return {
+    async [Symbol.asyncDispose]() {
+      await ReadableStream.from([Uint8Array.of(10)]).pipeTo(child.stdin).catch(() => {});
+      await child.status;
+    },
+  };
+}

@@ -1,0 +1,64 @@
+import type { RestClient, Transport } from "../../../client/mod.ts";
+import {
+  createFaultPublisher,
+  type Fault,
+  type FaultableCluster,
+  type FaultChange,
+  type FaultEnforcer,
+  type PublishResult,
+  type TargetSource,
+} from "../../../cluster/host/faults/mod.ts";
+import { TargetObjectCache } from "../../../cluster/operations/control/mod.ts";
+import type { ByteConnection, Platform } from "../../../platform/mod.ts";
+import type { RegisterUsers } from "../consistency/subject.ts";
+import type { System } from "../recording/rows.ts";
+
+export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
+
+/** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
+export interface Subject extends AsyncDisposable {
+  readonly system: System;
+  /** Whether the cluster outlives the run, so that the run must undo its changes. */
+  readonly isShared: boolean;
+  /** The run's clock and timers, live or virtual. */
+  readonly platform: Platform;
+  readonly client: RestClient;
+  readonly transport: Transport;
+  readonly cluster: FaultableCluster;
+  /** Connects to a Service or a real pod from outside the nodes. It is null if all pods are simulated. */
+  readonly dial: Dial | null;
+  /** Whether an address may belong to a simulated pod, and so must never be dialled. */
+  isSimulated(address: string): boolean;
+  /** Resolves when the change is in effect. Null only reads the faults. */
+  changeFaults(change: FaultChange | null): Promise<PublishResult>;
+  /** Returns new clients for traffic to the API or the store. */
+  registers(kind: "api" | "store"): RegisterUsers;
+  /** Runs `work`, and advances virtual time until it has ended. */
+  drive<T>(work: () => Promise<T>): Promise<T>;
+}
+
+/** Returns the `changeFaults` of a subject whose table of faults lives in this process. */
+export function inProcessFaults(
+  enforcer: FaultEnforcer,
+  { client, ...topology }: Pick<FaultableCluster, "spec" | "instances"> & { readonly client: RestClient },
+  platform: Platform,
+): Subject["changeFaults"] {
+  const targets: TargetSource = {
+    topology: () => topology,
+    watchObjects: async (onChange) => new TargetObjectCache(onChange, { ...platform, client }),
+  };
+  const publisher = createFaultPublisher({ save: async () => {}, enforcer, targets }, {
+    ...platform,
+    encode: () => new Uint8Array(),
+  });
+  return async (change) => change === null ? { table: publisher.table, silent: [] } : await publisher.change(change);
+}
+
+/** Returns the components that a fault reaches. */
+export function componentsOf({ links = [], disks = [], clocks = [], outages = [] }: Fault): Set<string> {
+  return new Set([
+    ...links.flatMap(({ from, to }) => [from, to]),
+    ...[...disks, ...clocks].map(({ component }) => component),
+    ...outages.filter(({ scope }) => scope === "component").map(({ name }) => name),
+  ]);
+}

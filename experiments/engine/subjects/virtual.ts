@@ -1,0 +1,125 @@
+/** A cluster in the simulator, with the real components on virtual time. */
+import { storageClasses } from "../../../api/resources.ts";
+import { defaultStorageClass } from "../../../api/volume_binding.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { type FaultableCluster, faultKinds } from "../../../cluster/host/faults/mod.ts";
+import { parseStoreFlags } from "../../../cluster/host/store/mod.ts";
+import { apiServerUrls, type ClusterSpec, instancesOf, storeClientAddresses } from "../../../cluster/model/mod.ts";
+import { objectListers } from "../../../cluster/operations/control/mod.ts";
+import { applyNodeSettings, type UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+import { formatCpus, formatMemory, resolveVersionSettings, storedOptions } from "../../../cluster/options/mod.ts";
+import { simComponentStarters } from "../../../cluster/sim/components.ts";
+import { SimulationDriver } from "../../../cluster/sim/driver.ts";
+import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
+import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
+import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
+import { simulatedOptions, Simulation } from "../../../cluster/sim/sim_cluster.ts";
+import { apiTransport } from "../../../cluster/wiring/mod.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import { apiUsers } from "../consistency/api_subject.ts";
+import { connectAddresses, storeUsers } from "../consistency/store_subject.ts";
+import type { ClusterDescription, Step } from "../file/types.ts";
+import { inProcessFaults, type Subject } from "./subject.ts";
+
+/** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
+const followedFields: readonly string[] = [...simulatedOptions, "nodes", "nodeCpus", "nodeMemory"];
+export const liveFields: readonly string[] = [
+  "name",
+  "wait",
+  "runtime",
+  "proxyMode",
+  "port",
+  "ports",
+  "images",
+  "addons",
+  "registry",
+];
+
+/** Returns why the simulator cannot stand for this cluster. */
+export function virtualProblems({ request, given }: ClusterDescription): string[] {
+  const { workers, nodes = [], schedulerProfiles = [] } = request;
+  const others = given.filter((name) => ![...followedFields, ...liveFields].includes(name));
+  return [
+    ...others.map((name) =>
+      `the simulator has no ${name}${name === "hollowNodes" ? ", but all its workers are simulated" : ""}`
+    ),
+    ...workers < 1 || workers > maxSimWorkers ? [`the simulator takes 1 to ${maxSimWorkers} workers`] : [],
+    ...nodes.some(({ isHollow, options }) => isHollow || options !== undefined)
+      ? ["the simulator's nodes take only count, labels and taints"]
+      : [],
+    ...schedulerProfiles.some(({ userPlugins = [], extenders = [] }) => userPlugins.length + extenders.length > 0)
+      ? ["the simulator runs no extenders and no plug-ins of your own"]
+      : [],
+  ];
+}
+
+/**
+ * Returns the cluster as faults see it: with the addresses of a pod network, but simulated pods, and only the components
+ * that the simulator runs. The links of the balancer are those of the run's own clients.
+ */
+export function withSimulatedPods(spec: ClusterSpec): Pick<FaultableCluster, "spec" | "instances"> {
+  const instances = instancesOf(spec).filter(({ kind }) => kind in simComponentStarters || kind === "balancer");
+  return { spec: { ...spec, runtime: "hollow" }, instances };
+}
+
+export function simulatedCapacity({ nodeCpus = 16_000, nodeMemory = 2 ** 36 }: UpRequest): Record<string, string> {
+  return { cpu: `${formatCpus(nodeCpus)}`, memory: formatMemory(nodeMemory), pods: "110" };
+}
+
+export async function virtualSubject(request: UpRequest, steps: readonly Step[], seed: number): Promise<Subject> {
+  const world = createWorld({ seed });
+  const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
+  const fleet = new SimMachineSet(world, {
+    ...storedOptions(request),
+    ...resolveVersionSettings(request),
+    ...omitUndefined({ schedulerProfiles }),
+    controlPlanes,
+    workers,
+    timers,
+    storeOptions: parseStoreFlags(request),
+    capacity: simulatedCapacity(request),
+    hasFaultyDisks: steps.some((step) => step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks),
+  });
+  const driver = new SimulationDriver(world);
+  await using stack = new AsyncDisposableStack();
+  await stack.use(new Simulation(world, driver, fleet)).start();
+  const { first: supervisor, admin: { platform } } = fleet;
+  const { spec } = supervisor;
+  const [client, tls] = [supervisor.client("admin"), supervisor.identity("admin")];
+  const drive = <T>(work: () => Promise<T>) => driver.drive(work, Number.MAX_SAFE_INTEGER / 2, "the experiment");
+  await drive(async () => {
+    await client.create(storageClasses, defaultStorageClass);
+    await applyNodeSettings(spec, nodes, client);
+  });
+  const cluster: FaultableCluster = {
+    ...withSimulatedPods(spec),
+    states: async () =>
+      supervisor.pool.statuses().map((status) => ({
+        ...status,
+        role: supervisor.processesByInstance.get(status.name)?.leads ? "leader" : "",
+      })),
+    ...objectListers(client),
+  };
+  const cleanUp = stack.move();
+  return {
+    system: "virtual",
+    isShared: false,
+    platform,
+    client,
+    transport: apiTransport({ currentSpec: () => spec, platform }, { tls, streamsWrites: false }),
+    cluster,
+    dial: null,
+    isSimulated: () => true,
+    changeFaults: inProcessFaults(
+      new SimFaultEnforcer(world, supervisor, fleet.admin),
+      { ...cluster, client },
+      platform,
+    ),
+    registers: (kind) =>
+      kind === "api"
+        ? apiUsers(apiServerUrls(spec), tls, platform)
+        : storeUsers(connectAddresses(storeClientAddresses(spec), platform), platform),
+    drive,
+    [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
+  };
+}
