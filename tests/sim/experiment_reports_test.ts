@@ -111,3 +111,13 @@ Deno.test("the clients of a headless Service cache its addresses for the TTL, an
     /TTL of 5s.*service\/sticky has internalTrafficPolicy: Local, which was not measured/s,
   );
 });
+
+Deno.test("a report says for how long a zone split kept the other zones from a Service that the outside still reached", async () => {
+  const { caveats, variants } = await run({
+    cluster: { workers: 3, zones: 3, timers: "upstream", manifests: [`${testdata}one_pod.yaml`] },
+    traffic: [{ service: "db" }],
+    steps: [{ partition: ["zone=zone-b", "zone=zone-a,zone=zone-c"], for: "12s" }],
+  });
+  assert.equal(variants[0]?.traffic[0]?.failed, 0);
+  assert.match(caveats.join(), /For 12\.0 s, a partition lay between worker-1, worker-3 and every ready endpoint/);
+});

@@ -133,7 +133,9 @@ export function createFaultPublisher(
       carriedOut = table;
       scheduleExpiries();
     });
-    deps.log.info("faults changed", { faults: describeFaults(table) });
+    const lines = describeFaults(table);
+    // A healing that found nothing to heal is no event.
+    if (before.length + lines.length > 0) deps.log.info("faults changed", { faults: lines });
     const lasting = table.faults.filter(({ forMs }) => forMs !== 0);
     if (lasting.length < table.faults.length) await publish(withFaults(table, lasting));
     carriedOut = table;

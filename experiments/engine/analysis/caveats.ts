@@ -5,6 +5,8 @@ export interface Caveat {
   readonly text: string;
   /** The traffic whose figures say nothing about the step, so that an expectation of it cannot be met. */
   readonly inconclusive: readonly string[];
+  /** An outage of clients inside the cluster, which the figures of this traffic leave out. */
+  readonly unmeasured?: { readonly traffic: string; readonly durationMs: number };
 }
 
 /** These steps change the pods themselves, wherever they run. */
@@ -47,8 +49,21 @@ export function caveatsOf({ steps, traffic, faultProblems }: RunRecording): Cave
   return [
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
+    ...traffic.flatMap(cutOffCaveat),
     ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
   ];
+}
+
+function cutOffCaveat({ name, cutOff }: TrafficRecording): Caveat[] {
+  if (cutOff === undefined) return [];
+  const { nodes, durationMs } = cutOff;
+  const shown = nodes.length > 3
+    ? `${nodes.slice(0, 3).join(", ")} and ${nodes.length - 3} more nodes`
+    : nodes.join(", ");
+  const text =
+    `For ${(durationMs / 1_000).toFixed(1)} s, a partition lay between ${shown} and every ready endpoint of ` +
+    `${name}. Pods there could not reach it in that time, which the figures leave out.`;
+  return [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
 }
 
 function namesOf(traffic: readonly TrafficRecording[]): string[] {

@@ -219,13 +219,22 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
   return group.variant.traffic.flatMap(({ name }) => {
     const results = [...resultsOf(group, name, all).values()];
     const isUntested = caveatsOfGroup(group, all.runs).some(({ inconclusive }) => inconclusive.includes(name));
+    const unmeasuredMs = Math.max(
+      0,
+      ...caveatsOfGroup(group, all.runs).map(({ unmeasured }) =>
+        unmeasured?.traffic === name ? unmeasured.durationMs : 0
+      ),
+    );
     return limits.map(([figure, limit]) => {
+      // Clients behind a partition would have missed the limit, although the requests from outside met it.
+      const isMissedInside = figure !== "p99" &&
+        (figure === "failed" ? unmeasuredMs / all.windowMs : unmeasuredMs) > limit;
       const worst = results.length === 0 ? null : Math.max(...results.map(figures[figure]));
       // An outage that has not ended has no length to be judged by.
       const isKnown = figure !== "outage" && figure !== "outageSum" ||
         results.every(({ hasRecovered }) => hasRecovered);
       const holds = isKnown && worst !== null && worst <= limit;
-      const verdict = !holds ? "red" : isUntested ? "inconclusive" : "green";
+      const verdict = !holds ? "red" : isUntested || isMissedInside ? "inconclusive" : "green";
       return { variant: group.name, traffic: name, figure, limit, worst, ok: verdict === "green", verdict, caveats };
     });
   });

@@ -138,3 +138,12 @@ Deno.test("with real pods, a caveat is decisive only if the fault cannot have re
   assert.equal(verdictOf({ unaffected: ["The packets of pods are not delayed"] }), "inconclusive with 1");
   assert.equal(verdictOf({}, ["It may have missed targets"]), "inconclusive with 1");
 });
+
+Deno.test("a limit that clients behind a partition would have missed is inconclusive, although no request failed", () => {
+  const recording = recordingOf(-1);
+  const cutOff = { nodes: ["worker-1"], durationMs: 4_000 };
+  const split = { ...recording, traffic: recording.traffic.map((each) => ({ ...each, cutOff })) };
+  const verdicts = [{ outage: 3_000 }, { outage: 5_000 }, { failed: 0.3 }, { failed: 0.5 }]
+    .map((expect) => reportFor(expect, [split]).verdict);
+  assert.deepEqual(verdicts, ["inconclusive", "green", "inconclusive", "green"]);
+});

@@ -9,6 +9,7 @@ import * as limits from "../limits.ts";
 import { requestErrors, type TrafficRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
+import { CutOffClients } from "./cut_off_clients.ts";
 import { type Destination, HttpClient } from "./http_client.ts";
 import { RequestLog } from "./request_log.ts";
 import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.ts";
@@ -37,6 +38,7 @@ export function startApplicationTraffic(
   const kept = new Map<number, Backend | undefined>();
   /** The address of each client's last backend, and when the client used it. */
   const affinities = new Map<number, { readonly ip: string | undefined; readonly atMs: number }>();
+  const cutOffClients = new CutOffClients(view, subject.cluster.instances);
   let connection = 0;
   let turn = 0;
   let isModelled = false;
@@ -94,6 +96,7 @@ export function startApplicationTraffic(
   function request(): Outcome | Promise<Omit<Outcome, "latencyMs">> {
     const route = routeOf(traffic, view, model);
     if (typeof route === "string") return failure(route);
+    cutOffClients.sample(route.frontend.backends);
     if (traffic.keepAlive) connection = (connection + 1) % limits.keptConnections;
     const backend = choose(asClientsSee(route.frontend));
     if (client === null || backend !== undefined && isSimulated(backend)) {
@@ -154,7 +157,7 @@ export function startApplicationTraffic(
       await Promise.all(inFlight);
       client?.close();
     },
-    finish: async () => ({ requests: log.rows, isModelled, ...remarks() }),
+    finish: async () => ({ requests: log.rows, isModelled, cutOff: cutOffClients.result(traffic.rate), ...remarks() }),
   });
 }
 
