@@ -1,6 +1,6 @@
 /** Probes a live cluster with real connections: from each pod and from outside, to pods, Services, nodes and the API. */
 import type { ClusterRole, ClusterRoleBinding, Pod, Service } from "../../api/gen/types.ts";
-import { clusterRoleBindings, clusterRoles, services } from "../../api/resources.ts";
+import { clusterRoleBindings, clusterRoles, nodes, services } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { readSpec } from "../../cluster/directory/mod.ts";
 import {
@@ -10,6 +10,7 @@ import {
   kubernetesServiceAddress,
   podFacingHost,
   workerOf,
+  workersOf,
 } from "../../cluster/model/mod.ts";
 import { liveFaultableCluster } from "../../cluster/operations/control/mod.ts";
 import { reconfigureCluster, scaleWorkers } from "../../cluster/operations/reshape/mod.ts";
@@ -73,6 +74,11 @@ export class LiveProber implements Prober {
     const { cluster: { spec: { name } }, platform } = this.subject;
     await reconfigureCluster(name, { waitMs: 60_000, report() {} }, (it) => scaleWorkers(it, count, { force: true }));
     const spec = must(await readSpec(name) ?? undefined, "the cluster exists");
+    const { items } = await this.subject.client.list(nodes);
+    // A Node that outlived its worker would make the next worker take another number than the model expects.
+    const known = workersOf(spec).map(({ node }) => node);
+    const stray = items.map(({ metadata }) => metadata?.name ?? "").filter((each) => !known.includes(each));
+    if (stray.length > 0) throw new Error(`${stray.join(", ")} outlived its worker`);
     this.subject = { ...this.subject, cluster: liveFaultableCluster(spec, platform) };
   }
 

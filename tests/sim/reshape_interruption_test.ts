@@ -158,3 +158,13 @@ Deno.test("a killed upgrade of the Kubernetes version is finished by repeating i
     1,
     1,
   ]));
+
+Deno.test("removing a worker leaves no Node, even if its kubelet registers just before it is stopped", () =>
+  inCluster(2, async (context) => {
+    async function changeSpec(...args: Parameters<typeof context.changeSpec>): ReturnType<typeof context.changeSpec> {
+      await context.client.create(nodes, { metadata: { name: "worker-2" } });
+      return await context.changeSpec(...args);
+    }
+    await scaleWorkers({ ...context, changeSpec }, 1, { force: false });
+    await assertShape(context, 1, 1);
+  }));

@@ -157,6 +157,8 @@ export async function removeWorkers(
     workerNumbers: remainingWorkers,
     ...spec.workerOptions && { workerOptions: Object.fromEntries(keptOptions) },
   });
+  // A kubelet that a fault had kept from registering may have done so since its Node was looked for.
+  await deleteNodes(reshaping, names);
   report(`removed ${names.join(", ")}`);
 }
 
