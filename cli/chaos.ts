@@ -45,8 +45,8 @@ export async function chaosInject(spec: ClusterSpec, request: FaultRequest): Pro
 }
 
 /** Ends the pause of one target, or every pause if `target` is undefined. */
-export async function chaosResume(spec: ClusterSpec, target: string | undefined): Promise<void> {
-  const { faults, resumed } = await healFaults(spec, { verb: "pause", target }, cliPlatform());
+export async function chaosResume(spec: ClusterSpec, target: string | undefined, namespace?: string): Promise<void> {
+  const { faults, resumed } = await healFaults(spec, { verb: "pause", target, namespace }, cliPlatform());
   for (const { name, pid } of resumed) ok(`resumed ${name}, pid ${pid}`);
   const isListed = (fault: Fault) => resumed.some(({ name }) => fault.targets.includes(name));
   for (const fault of faults) if (!isListed(fault)) ok(`resumed ${fault.targets.join(", ")}`);
@@ -56,9 +56,9 @@ export async function chaosResume(spec: ClusterSpec, target: string | undefined)
 }
 
 /** Removes the faults of one target, or all faults, regardless of their owner. */
-export async function chaosHeal(spec: ClusterSpec, target?: string): Promise<void> {
+export async function chaosHeal(spec: ClusterSpec, target?: string, namespace?: string): Promise<void> {
   const platform = cliPlatform();
-  const { faults, resumed, remaining, silent } = await healFaults(spec, { target }, platform);
+  const { faults, resumed, remaining, silent } = await healFaults(spec, { target, namespace }, platform);
   const lines = describeFaults({ faults });
   const unlisted = resumed.filter(({ name }) =>
     !faults.some(({ outages = [] }) => outages.some((each) => each.name === name))

@@ -1,5 +1,5 @@
 /** Defines the verbs of `cluster chaos`: one for each kind of fault, and those that heal and run experiments. */
-import { faultKinds, type FaultVerb, faultVerbs } from "../../cluster/host/faults/mod.ts";
+import { faultKinds, type FaultVerb, faultVerbs, namespaceOption } from "../../cluster/host/faults/mod.ts";
 import { type Argument, defineClusterVerb, type Verb, type VerbGroup } from "../verb.ts";
 import { chaosRun } from "./chaos_run.ts";
 import { chaosSchema, chaosSurvey } from "./chaos_survey.ts";
@@ -36,14 +36,16 @@ const chaosResume = defineClusterVerb({
   name: "resume",
   summary: "SIGCONT one target, or every one that is paused",
   takes: { target: { help: "a target, as for pause; default: all that are paused", optional: true } },
-  run: async (cluster, { target }) => (await import("../chaos.ts")).chaosResume(cluster, target),
+  flags: { namespace: namespaceOption },
+  run: async (cluster, { target, namespace }) => (await import("../chaos.ts")).chaosResume(cluster, target, namespace),
 });
 
 const chaosHeal = defineClusterVerb({
   name: "heal",
   summary: "remove all injected faults, or those of one target",
   takes: { target: { help: "a target, as for kill; default: all", optional: true } },
-  run: async (cluster, { target }) => (await import("../chaos.ts")).chaosHeal(cluster, target),
+  flags: { namespace: namespaceOption },
+  run: async (cluster, { target, namespace }) => (await import("../chaos.ts")).chaosHeal(cluster, target, namespace),
 });
 
 export const chaosVerbs: VerbGroup = {

@@ -68,6 +68,14 @@ function signed(parse: (text: string) => number): (text: string) => number {
   };
 }
 
+export const namespaceOption = {
+  value: "<name>",
+  short: "-n",
+  help: "namespace of pod/NAME and of a selector's pods",
+  parse: parseObjectName,
+  defaultText: "default",
+} as const satisfies Flag;
+
 const commonOptions = {
   for: {
     value: "<duration>",
@@ -75,13 +83,7 @@ const commonOptions = {
     parse: parseFaultDuration,
     defaultText: "chaos heal does",
   },
-  namespace: {
-    value: "<name>",
-    short: "-n",
-    help: "namespace of pod/NAME and of a selector's pods",
-    parse: parseObjectName,
-    defaultText: "default",
-  },
+  namespace: namespaceOption,
 } as const satisfies Flags;
 
 const leader = { help: "choose the current leader of that kind" } as const satisfies Flag;
@@ -120,7 +122,8 @@ function onTargets<const F extends Flags>(
       // Each value was parsed with its option's definition.
       const values = given as Values<F & typeof commonOptions>;
       return remaining.map((target) => ({
-        targets: [target.name],
+        // The words of a selector do not name their namespace.
+        targets: [target.kind === "absent" && namespace !== "default" ? `${target.name} in ${namespace}` : target.name],
         podUids: target.pods.map(({ uid }) => uid),
         ...target.kind === "absent"
           ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }

@@ -6,6 +6,7 @@ export {
   type FaultRequest,
   type FaultVerb,
   faultVerbs,
+  namespaceOption,
   parseFaultDuration,
   planFaults,
 } from "./kinds.ts";
@@ -28,6 +29,7 @@ export {
   noFaults,
   type Outage,
   type PacketFault,
+  wordsKeyOf,
 } from "./table.ts";
 export {
   type ComponentState,

@@ -1,6 +1,6 @@
 /** Reads from a table of faults the condition of one component or node. */
 import type { ClockCondition } from "../../../platform/faults/mod.ts";
-import type { FaultTable, Outage, PacketFault } from "./table.ts";
+import type { Fault, FaultTable, Outage, PacketFault } from "./table.ts";
 
 /** A starved process is stopped and continued once in this time. */
 export const starvationPeriodMs = 100;
@@ -28,6 +28,12 @@ export function clockConditionOf({ faults }: FaultTable, component: string): Clo
 }
 
 /** Whether a fault selects pods, so that it may have to reach one that is about to start. */
-export function selectsPods({ faults }: FaultTable): boolean {
+export function selectsPods({ faults }: Pick<FaultTable, "faults">): boolean {
   return faults.some(({ intent }) => intent?.targets.some((side) => /(^|,)pod\//.test(side)));
+}
+
+/** Whether a fault's own words include this selector, such as `pod/app=web`, in this namespace. */
+export function hasSelector({ intent }: Fault, selector: string, namespace: string): boolean {
+  if (selector.startsWith("pod/") && (intent?.options.namespace ?? "default") !== namespace) return false;
+  return intent?.targets.some((side) => `,${side},`.includes(`,${selector},`)) ?? false;
 }

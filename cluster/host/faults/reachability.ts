@@ -82,9 +82,13 @@ export function servingProxies(table: FaultTable, instances: readonly Instance[]
   const stopped = namesIn(table, "component", "down", "off", "paused");
   const running = instances.filter(({ kind, name }) => kind === "proxy" && !stopped.has(name)).map(({ name }) => name);
   const hasApiServers = instances.some(({ kind }) => kind === "apiserver");
+  // A selector can yield a fault for each of thousands of simulated nodes, and none of those concerns a proxy.
+  const faults = table.faults.filter(({ links = [], outages = [] }) =>
+    links.length > 0 || outages.some(({ scope }) => scope === "component")
+  ).map((fault) => ({ ...fault, packets: [] }));
   // The faults are in the order of their injection, so each shorter list is an earlier state of the cluster.
-  for (let count = table.faults.length; count > 0; count--) {
-    const earlier = withFaults(noFaults, table.faults.slice(0, count));
+  for (let count = faults.length; count > 0 && running.length > 0; count--) {
+    const earlier = withFaults(noFaults, faults.slice(0, count));
     if (hasApiServers && apiServersWithQuorum(connectionConditionOf(earlier), instances).length === 0) continue;
     const impaired = impairedComponents(earlier, instances);
     const sound = running.filter((name) => !impaired.has(name));

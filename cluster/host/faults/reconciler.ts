@@ -1,7 +1,8 @@
 /** Keeps the effects of faults in line with their intents while pods are replaced and nodes come and go. */
-import type { Pod } from "../../../api/gen/types.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
 import { toError } from "../../../base/errors.ts";
 import { replanFaults } from "./kinds.ts";
+import { selectsPods } from "./queries.ts";
 import { type Fault, faultKeyOf, intentKeyOf } from "./table.ts";
 import { dependsOnObjects, type FaultableCluster } from "./targets.ts";
 
@@ -25,6 +26,7 @@ export class FaultReconciler {
   readonly #onChange: () => void;
   /** The cache is open only while a fault needs it, so that a cluster without such faults does no work for it. */
   #objects: Promise<TargetObjects> | null = null;
+  #hasAnnouncements = false;
 
   constructor(source: TargetSource, onChange: () => void) {
     this.#source = source;
@@ -40,20 +42,18 @@ export class FaultReconciler {
       pods: async (namespace, selectors) => await (await this.#open()).pods(namespace, selectors),
     };
     const present = new Map(faults.map((fault) => [faultKeyOf(fault), fault]));
-    const replanned = new Map<string, Fault>();
-    for (const [intentKey, group] of Map.groupBy(faults, intentKeyOf)) {
+    const replanned: Fault[] = [];
+    for (const group of Map.groupBy(faults, intentKeyOf).values()) {
       for (const fault of await replanGroup(group, cluster)) {
-        const key = faultKeyOf(fault);
-        const before = present.get(key);
-        // A later command has replaced this one's fault of the same target.
-        if (before !== undefined && intentKeyOf(before) !== intentKey) continue;
-        replanned.set(key, before !== undefined && JSON.stringify(before) === JSON.stringify(fault) ? before : fault);
+        const before = present.get(faultKeyOf(fault));
+        replanned.push(before !== undefined && JSON.stringify(before) === JSON.stringify(fault) ? before : fault);
       }
     }
-    return [...replanned.values()];
+    return replanned;
   }
 
   async announce(pod: Pod): Promise<void> {
+    this.#hasAnnouncements = true;
     (await this.#open()).announce(pod);
   }
 
@@ -64,10 +64,14 @@ export class FaultReconciler {
 
   /** Closes the cache unless one of the faults needs it. @returns whether one does */
   releaseUnlessNeeded(faults: readonly Fault[]): boolean {
-    if (this.#needsObjects(faults)) return true;
-    this.#objects?.then((objects) => objects[Symbol.dispose](), () => {});
-    this.#objects = null;
-    return false;
+    const isNeeded = this.#needsObjects(faults);
+    // Kubelets stop announcing addresses when no fault selects pods, so the announced ones would go out of date.
+    if (!isNeeded || this.#hasAnnouncements && !selectsPods({ faults })) {
+      this.#objects?.then((objects) => objects[Symbol.dispose](), () => {});
+      this.#objects = null;
+      this.#hasAnnouncements = false;
+    }
+    return isNeeded;
   }
 
   #needsObjects(faults: readonly Fault[]): boolean {
@@ -82,13 +86,40 @@ export class FaultReconciler {
   }
 }
 
-/** An intent that cannot be planned keeps its last effects, and says that it may miss some of its targets. */
+/**
+ * A pod or node that cannot have the fault is left out. If the rest cannot be planned either, the intent keeps its last
+ * effects. In both cases it says that it may miss some of its targets.
+ */
 async function replanGroup(group: readonly Fault[], cluster: FaultableCluster): Promise<readonly Fault[]> {
   const [first] = group;
-  if (first?.intent === undefined) return group;
+  const intent = first?.intent;
+  if (first === undefined || intent === undefined) return group;
+  const plan = (within: FaultableCluster) => replanFaults(first, intent, within);
   try {
-    return await replanFaults(first, first.intent, cluster);
+    return await plan(cluster);
   } catch (error) {
-    return [{ ...first, problem: toError(error).message }, ...group.slice(1)];
+    const faults = await plan(withPlannableObjects(cluster, plan)).catch(() => group);
+    return faults.map((fault, index) => index === 0 ? { ...fault, problem: toError(error).message } : fault);
   }
+}
+
+/** Returns the cluster without the pods and nodes for which `plan` fails when it is given that one alone. */
+function withPlannableObjects(
+  cluster: FaultableCluster,
+  plan: (within: FaultableCluster) => Promise<unknown>,
+): FaultableCluster {
+  const succeedsWith = (found: { pods?: Pod[]; nodes?: Node[] }) =>
+    plan({ ...cluster, pods: async () => found.pods ?? [], nodes: async () => found.nodes ?? [] })
+      .then(() => true, () => false);
+  async function keep<T>(objects: readonly T[], isPlannable: (object: T) => Promise<boolean>): Promise<T[]> {
+    const kept: T[] = [];
+    for (const object of objects) if (await isPlannable(object)) kept.push(object);
+    return kept;
+  }
+  return {
+    ...cluster,
+    nodes: async (selector) => await keep(await cluster.nodes(selector), (node) => succeedsWith({ nodes: [node] })),
+    pods: async (namespace, selectors) =>
+      await keep(await cluster.pods(namespace, selectors), (pod) => succeedsWith({ pods: [pod] })),
+  };
 }

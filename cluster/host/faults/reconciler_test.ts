@@ -21,7 +21,7 @@ function webPod(name: string, host: number, fields: Pod["spec"] = { containers: 
 /** Returns a publisher for a cluster of three zones, whose pods and workers the test changes. Every pod is `app=web`. */
 function setUp(pods: Pod[]) {
   const world = createWorld({ seed: 1 });
-  const state = { pods, workers: 3, leader: "store-2", openCaches: 0 };
+  const state = { pods, workers: 3, leader: "store-2", openCaches: 0, cachesOpened: 0 };
   function cluster(): FaultableCluster {
     const fields = JSON.parse(specText("demo", { controlPlanes: 3, workers: state.workers }));
     const spec: ClusterSpec = { ...fields, slice: 64, runtime: "container", zones: 3 };
@@ -31,7 +31,7 @@ function setUp(pods: Pod[]) {
       instances,
       states: async () =>
         instances.map(({ name }) => ({ name, pid: 1, state: "ready", role: name === state.leader ? "leader" : "" })),
-      nodes: async () => [],
+      nodes: async (selector) => selector === "disk=ssd" ? [{ metadata: { name: "worker-3" } }] : [],
       pods: async (_, { fieldSelector }) =>
         state.pods.filter(({ metadata }) =>
           fieldSelector === undefined || fieldSelector.endsWith(`=${metadata?.name}`)
@@ -45,6 +45,7 @@ function setUp(pods: Pod[]) {
       topology: cluster,
       async watchObjects() {
         state.openCaches++;
+        state.cachesOpened++;
         return {
           ...cluster(),
           catchUp() {},
@@ -111,16 +112,42 @@ Deno.test("a node that is added to a zone without power is off, and a fault of t
   assert.deepEqual([isCut("kubelet-worker-4", "apiserver-1"), isCut("store-2", "store-0")], [true, true]);
 });
 
-Deno.test("a fault that cannot reach a new target keeps its effects, and its description says so until it can", async () => {
+Deno.test("a fault that cannot reach one new pod says so, and still follows the others", async () => {
   const { state, publisher, inject, reconcile, isCut } = setUp([webPod("a", 2)]);
   await inject("partition app=web");
-  state.pods.push(webPod("b", 1, { containers: [], hostNetwork: true }));
+  state.pods = [webPod("b", 1, { containers: [], hostNetwork: true }), webPod("c", 3)];
   await reconcile();
   assert.match(describeFaults(publisher.table).join(), /may miss targets .* pod\/default\/b has no network of its own/);
-  assert.ok(isCut(null, "10.64.1.2"));
-  state.pods.pop();
+  assert.deepEqual([isCut(null, "10.64.1.2"), isCut(null, "10.64.1.3")], [false, true]);
+  state.pods.shift();
   await reconcile();
-  assert.deepEqual(describeFaults(publisher.table), ["pod/default/a <-> all others cut"]);
+  assert.deepEqual(describeFaults(publisher.table), ["pod/default/c <-> all others cut"]);
+});
+
+Deno.test("a selector's fault outlasts a shorter fault of the pod that it moves to, and one of its words in another namespace", async () => {
+  const { state, publisher, world, inject, reconcile } = setUp([webPod("b", 3)]);
+  await inject("pause pod/b", { for: 5_000 });
+  state.pods = [webPod("a", 2)];
+  await inject("pause app=web");
+  state.pods = [webPod("x", 4)];
+  await inject("pause app=web", { namespace: "other" });
+  for (const pods of [[], [webPod("b", 3)]]) {
+    state.pods = pods;
+    await reconcile();
+  }
+  await world.complete(world.host("supervisor").platform.timers.sleep(6_000));
+  assert.deepEqual(publisher.table.faults.map(({ intent }) => intent?.options.namespace), [undefined, "other"]);
+  assert.deepEqual([...namesIn(publisher.table, "pod", "paused")], ["b-3"]);
+});
+
+Deno.test("the announced addresses are forgotten when no fault selects pods, although one of nodes keeps a cache open", async () => {
+  const { state, publisher, world, inject, heal, reconcile } = setUp([webPod("a", 2)]);
+  await inject("pause node/disk=ssd");
+  await inject("partition pod/a");
+  await world.complete(publisher.admit(webPod("a", 7)));
+  await heal("pod/default/a");
+  await reconcile();
+  assert.deepEqual([state.openCaches, state.cachesOpened], [1, 2]);
 });
 
 Deno.test("the pods of a zone that is split from the others reach only their own zone's apiserver", async () => {

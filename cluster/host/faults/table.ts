@@ -49,7 +49,7 @@ export interface FaultIntent {
   /** A list of targets, or for a fault of the network a list for each side. */
   readonly targets: readonly string[];
   readonly options: Readonly<Record<string, unknown>>;
-  /** The targets that the words select, but that were healed by name. */
+  /** The targets that the words select, but that were healed or given another fault by name. */
   readonly healed?: readonly string[];
 }
 
@@ -107,9 +107,19 @@ export function addition(faults: readonly Fault[]): FaultChange {
   return { kind: "add", ...combinedEffects(faults), faults };
 }
 
-/** Returns what makes two faults the same one. The last target of a fault with an intent does not change. */
-export function faultKeyOf({ owner, verb, targets, intent }: Fault): string {
+/** Returns the key by which a new fault replaces an old one. The last target of a fault with an intent does not change. */
+function targetKeyOf({ owner, verb, targets, intent }: Fault): string {
   return JSON.stringify([owner, verb, intent === undefined ? targets : targets.slice(-1)]);
+}
+
+/** Returns a key that a fault shares with a repetition of its command, and with those for the other targets of its words. */
+export function wordsKeyOf({ owner, verb, targets, intent }: Fault): string {
+  return JSON.stringify([owner, verb, intent?.targets ?? targets, intent?.options.namespace ?? "default"]);
+}
+
+/** Returns a fault's identity in the table. Two selectors that come to select the same target each have a fault of it. */
+export function faultKeyOf(fault: Fault): string {
+  return targetKeyOf(fault) + wordsKeyOf(fault);
 }
 
 /** Returns a key that the faults of one request share. They are planned again together, and end together. */
@@ -125,11 +135,20 @@ export function intentKeyOf(fault: Fault): string {
 
 /** Applies a change. A fault replaces its owner's fault of the same verb and targets, and combines with all others. */
 export function applyFaultChange(table: FaultTable, change: FaultChange, nowMs: number): FaultTable {
-  if (change.kind === "heal") return withFaults(table, faultsAfterHealing(table.faults, change));
+  if (change.kind === "heal") {
+    return withFaults(
+      table,
+      faultsWithout(table.faults, (fault) => isHealedBy(change, fault)),
+    );
+  }
   const added = (change.faults ?? faultsOfEarlierRelease(change))
     .map((fault) => fault.forMs === undefined ? fault : { ...fault, endsAtMs: nowMs + fault.forMs });
-  const faults = new Map([...table.faults, ...added].map((fault) => [faultKeyOf(fault), fault]));
-  return withFaults(withPowerLosses(table, nodesWithoutPower(added), nowMs), [...faults.values()]);
+  const replaced = new Set(added.flatMap((fault) => [targetKeyOf(fault), wordsKeyOf(fault)]));
+  const kept = faultsWithout(
+    table.faults,
+    (fault) => replaced.has(targetKeyOf(fault)) || replaced.has(wordsKeyOf(fault)),
+  );
+  return withFaults(withPowerLosses(table, nodesWithoutPower(added), nowMs), [...kept, ...added]);
 }
 
 /** Returns the table with the faults that the reconciler has planned, or the same table if they are the present ones. */
@@ -150,10 +169,10 @@ function withPowerLosses(table: FaultTable, nodes: ReadonlySet<string>, nowMs: n
   return { ...table, powerLostAtMs: { ...table.powerLostAtMs, ...losses } };
 }
 
-/** The faults that remain of a request remember its healed targets, or the reconciler would break those again. */
-function faultsAfterHealing(faults: readonly Fault[], change: FaultChange & { kind: "heal" }): Fault[] {
-  const healedByIntent = Map.groupBy(faults.filter((fault) => isHealedBy(change, fault)), intentKeyOf);
-  return faults.filter((fault) => !isHealedBy(change, fault)).map((fault) => {
+/** The faults that remain of a request remember its removed targets, or the reconciler would break those again. */
+function faultsWithout(faults: readonly Fault[], isRemoved: (fault: Fault) => boolean): Fault[] {
+  const healedByIntent = Map.groupBy(faults.filter(isRemoved), intentKeyOf);
+  return faults.filter((fault) => !isRemoved(fault)).map((fault) => {
     const names = healedByIntent.get(intentKeyOf(fault))?.flatMap(({ targets }) => targets);
     if (names === undefined || fault.intent === undefined) return fault;
     return { ...fault, intent: { ...fault.intent, healed: [...fault.intent.healed ?? [], ...names] } };
@@ -162,7 +181,7 @@ function faultsAfterHealing(faults: readonly Fault[], change: FaultChange & { ki
 
 export function isHealedBy({ owner, verb, target }: FaultChange & { kind: "heal" }, fault: Fault): boolean {
   return (owner === null || fault.owner === owner) && (verb === undefined || fault.verb === verb) &&
-    (target === undefined || fault.targets.includes(target) || fault.intent?.targets.includes(target) === true);
+    (target === undefined || fault.targets.includes(target));
 }
 
 /** Returns the next version of the table, which holds these faults. */

@@ -11,6 +11,7 @@ import {
   type Fault,
   type FaultableCluster,
   type FaultRequest,
+  hasSelector,
   isHealedBy,
   planFaults,
   resolveTargets,
@@ -91,12 +92,18 @@ function earlierReleaseError(name: string, lack: string): CliError {
 /** Heals the faults of every owner, or only those of a verb or a target. It also resumes what was stopped by other means. */
 export async function healFaults(
   spec: ClusterSpec,
-  { verb, target }: { readonly verb?: string; readonly target?: string | undefined },
+  { verb, target, namespace = "default" }: {
+    readonly verb?: string;
+    readonly target?: string | undefined;
+    readonly namespace?: string | undefined;
+  },
   platform: Platform,
 ) {
   const cluster = liveFaultableCluster(spec, platform);
   const before = (await requestFaultChange(spec.name, null, platform)).table.faults;
-  const names: (string | undefined)[] = target === undefined ? [undefined] : await namesToHeal(target, before, cluster);
+  const names: (string | undefined)[] = target === undefined
+    ? [undefined]
+    : await namesToHeal({ target, namespace }, before, cluster);
   const paused = pausedAmong(spec, (await requireRunning(spec.name, platform)).components);
   const changes = names.map((
     name,
@@ -119,18 +126,21 @@ export async function healFaults(
   return { faults, resumed, remaining, silent: result.silent };
 }
 
-async function namesToHeal(target: string, faults: readonly Fault[], cluster: FaultableCluster): Promise<string[]> {
-  // A target that is gone can no longer be looked up, but its fault has kept the words that selected it.
-  const spellings = [target, target.replace(/^pod\//, "pod/default/"), `pod/${target}`, `node/${target}`];
-  const known = spellings.filter((name) =>
-    faults.some((fault) => isHealedBy({ kind: "heal", owner: null, target: name }, fault))
-  );
-  if (faults.some(({ targets }) => targets.some((name) => known.includes(name)))) return known;
-  const found = await resolveTargets(target, cluster, { namespace: "default", kindMeans: "all" }).catch((error) => {
-    if (known.length === 0) throw error;
-    return [];
-  });
-  return [...known, ...found.map(({ name }) => name)];
+/** Returns the targets by which the supervisor knows the faults that the user's words mean. */
+async function namesToHeal(
+  { target, namespace }: { readonly target: string; readonly namespace: string },
+  faults: readonly Fault[],
+  cluster: FaultableCluster,
+): Promise<string[]> {
+  // A target that is gone can no longer be looked up, but its fault has kept its name and the words that selected it.
+  const ofSelector = faults
+    .filter((fault) => [target, `pod/${target}`, `node/${target}`].some((each) => hasSelector(fault, each, namespace)))
+    .flatMap(({ targets }) => targets.slice(-1));
+  const known = [target, target.replace(/^pod\//, `pod/${namespace}/`)]
+    .filter((name) => faults.some(({ targets }) => targets.includes(name)));
+  const found = known.length > 0 ? [] : await resolveTargets(target, cluster, { namespace, kindMeans: "all" })
+    .catch((error) => ofSelector.length > 0 ? [] : Promise.reject(error));
+  return [...new Set([...known, ...ofSelector, ...found.map(({ name }) => name)])];
 }
 
 /** Returns the functions by which faults find nodes and pods. */

@@ -12,6 +12,7 @@ import {
   lostNodesOf,
   namesIn,
   planFaults,
+  wordsKeyOf,
 } from "../../../cluster/host/faults/mod.ts";
 import { isReady, type ManifestObject, timersOf } from "../../../cluster/model/mod.ts";
 import { applyObjects } from "../../../cluster/operations/lifecycle/mod.ts";
@@ -164,7 +165,7 @@ export class StepRunner {
   /** The faults of one step share their meanings, and a selector may stand for thousands of faults. */
   #lastingMeanings(): Meaning[] {
     return [
-      ...new Set(this.#context.view.faults.faults.flatMap((each) => this.#faulted.get(requestKeyOf(each)) ?? [])),
+      ...new Set(this.#context.view.faults.faults.flatMap((each) => this.#faulted.get(wordsKeyOf(each)) ?? [])),
     ];
   }
 
@@ -288,7 +289,7 @@ export class StepRunner {
     await Promise.allSettled([planning, resolving]);
     const faults = await planning;
     const meanings = await resolving;
-    for (const fault of faults) this.#faulted.set(requestKeyOf(fault), meanings.flat());
+    for (const fault of faults) this.#faulted.set(wordsKeyOf(fault), meanings.flat());
     const listed = meanings.map(([whole]) => whole.targets);
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
     const hitsStore = subject.cluster.instances.some(({ name, kind }) => kind === "store" && reached.has(name));
@@ -411,11 +412,6 @@ export class StepRunner {
 }
 
 /** The table has one fault for each owner, verb and list of targets. */
-/** Returns a key that a fault shares with those that its selector later yields for other pods or nodes. */
-function requestKeyOf({ owner, verb, targets, intent }: Fault): string {
-  return JSON.stringify([owner, verb, intent?.targets ?? targets, intent?.options.namespace]);
-}
-
 function podMarksOf({ verb, podUids = [] }: Fault): string[] {
   return podUids.map((uid) => `${verb} ${uid}`);
 }
