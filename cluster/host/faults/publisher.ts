@@ -24,6 +24,8 @@ export interface PublishResult {
   readonly table: FaultTable;
   /** The running components that have not acknowledged the table. */
   readonly silent: readonly string[];
+  /** When the change began to act, on the wall clock. A failover is timed from here. Earlier releases do not say. */
+  readonly appliedAtMs?: number | undefined;
 }
 
 export interface FaultPublisher {
@@ -114,18 +116,22 @@ export function createFaultPublisher(
     return unacknowledged();
   }
 
-  async function publish(next: FaultTable): Promise<string[]> {
+  async function publish(next: FaultTable): Promise<Omit<PublishResult, "table">> {
+    const sendsSignals = next.faults.some((fault) => fault.outages?.length && !table.faults.includes(fault));
     table = next;
+    const preparedAtMs = deps.clock.now();
     const stopped = await config.enforcer.prepare(table);
     await config.save(table);
+    // The enforcer signals processes at once, whereas every other fault begins with the broadcast.
+    const appliedAtMs = sendsSignals ? preparedAtMs : deps.clock.now();
     const silent = await broadcast(stopped);
     await config.enforcer.enforce(table);
-    return silent;
+    return { silent, appliedAtMs };
   }
 
   async function replaceTable(next: FaultTable): Promise<PublishResult> {
     const before = table.faults;
-    const silent = await publish(next).catch(async (error) => {
+    const published = await publish(next).catch(async (error) => {
       // A failed healing is not undone: the table is right, and the next change tries again.
       if (next.faults.some((fault) => !before.includes(fault))) await publish(withFaults(table, before));
       throw error;
@@ -139,7 +145,7 @@ export function createFaultPublisher(
     const lasting = table.faults.filter(({ forMs }) => forMs !== 0);
     if (lasting.length < table.faults.length) await publish(withFaults(table, lasting));
     carriedOut = table;
-    return { table, silent };
+    return { table, ...published };
   }
 
   async function change(next: FaultTable): Promise<PublishResult> {

@@ -76,7 +76,12 @@ export type ControlResponse =
     readonly clockStep?: ClockStep | null;
   }
   /** `silent` lists the running components that have not acknowledged the table. */
-  | { readonly op: "faults"; readonly table: FaultTable; readonly silent: readonly string[] }
+  | {
+    readonly op: "faults";
+    readonly table: FaultTable;
+    readonly silent: readonly string[];
+    readonly appliedAtMs?: number | undefined;
+  }
   /** Sent to the components that subscribed with `listen`. */
   | { readonly op: "table"; readonly table: FaultTable }
   /** Asks a component that `answersPings` for a heartbeat. After the first ping, it sends no periodic ones. */

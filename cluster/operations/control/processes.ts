@@ -131,8 +131,8 @@ export async function requestFaultChange(
 ): Promise<PublishResult & { readonly isOfEarlierRelease: boolean }> {
   const response = await callSupervisor(name, { op: "faults", change }, platform);
   if (response?.op !== "faults") throw controlError(name, response);
-  const { table, silent } = response;
-  return { table: asFaultTable(table) ?? noFaults, silent, isOfEarlierRelease: !("faults" in table) };
+  const { table, silent, appliedAtMs } = response;
+  return { table: asFaultTable(table) ?? noFaults, silent, appliedAtMs, isOfEarlierRelease: !("faults" in table) };
 }
 
 /** Returns the components' statuses. @throws CliError if no supervisor responds */
