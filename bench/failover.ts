@@ -1,8 +1,11 @@
 import type { ConfigMap } from "../api/gen/types.ts";
 import { configMaps } from "../api/resources.ts";
+import { must } from "../base/assert.ts";
 import { apiRegisters } from "../experiments/engine/clients/api_registers.ts";
-import { FaultInjector } from "../experiments/engine/consistency/fault_injector.ts";
-import { injectFaultsUnderLoad, isAckedWrite, timeToFirstAck } from "../experiments/engine/consistency/strikes.ts";
+import { liveFaultableCluster } from "../cluster/operations/control/mod.ts";
+import { isAckedWrite, timeToFirstAck } from "../experiments/engine/clients/load.ts";
+import { awaitRecovery, exitDetectionMs } from "../experiments/engine/driver/recovery.ts";
+import { injectFaultsUnderLoad } from "./strikes.ts";
 import { LatencyHistogram, type LatencySummary } from "./histograms.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";
@@ -45,17 +48,23 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
   const machine = await describeMachine();
   log(`load average before the run: ${machine.loadAverage.join(" ")}`);
   await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
-  const faultInjector = new FaultInjector(cluster.spec, cluster.platform);
+  const { platform } = cluster;
+  const components = liveFaultableCluster(cluster.spec, platform);
   const namespace = "default";
   let writeCount = 0;
   const { operations, faults } = await injectFaultsUnderLoad(
     {
       clients: [apiRegisters(cluster.client, namespace)],
-      inject: (scenario, draw, signal) => faultInjector.inject(scenario, null, draw, signal),
-      awaitRecovery: () => faultInjector.awaitRecovery(),
-    },
-    {
-      scenario: "leader-kill",
+      async inject() {
+        const { name, pid } = must(await awaitRecovery(components, platform), "the store has a leader");
+        const at = platform.clock.monotonic();
+        Deno.kill(must(pid, "a leader runs"), "SIGKILL");
+        return { target: name, at };
+      },
+      async awaitRecovery() {
+        await platform.timers.sleep(exitDetectionMs);
+        await awaitRecovery(components, platform);
+      },
       repeat: kills,
       pace: { loops: writers },
       writesOnly: true,
@@ -63,7 +72,6 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
       nextKey: () => `write-${writeCount++}`,
       seed: 1,
       settleMs: pauseMs,
-      signal: new AbortController().signal,
       onSettled: (run, { target }, gapMs) =>
         log(
           `kill ${run + 1} of ${kills}: ${target}, writes again after ${gapMs === null ? "?" : Math.round(gapMs)} ms`,

@@ -4,27 +4,42 @@ import {
   exitCode,
   readBounded,
   readUserFile,
+  residentBytes,
   toAbsolutePath,
   usageError,
 } from "../cluster/system/mod.ts";
+import type { ExperimentReport } from "../experiments/engine/analysis/report.ts";
 import { readExperiment } from "../experiments/engine/file/read.ts";
+import type { Experiment } from "../experiments/engine/file/types.ts";
 import { maxRuns } from "../experiments/engine/limits.ts";
+import { checksText } from "../experiments/engine/report/history.ts";
 import { experimentHtml } from "../experiments/engine/report/html.ts";
 import { standardInput } from "../experiments/engine/report/junit.ts";
 import { runTitle, timeText } from "../experiments/engine/report/tables.ts";
 import { experimentText, oneLine } from "../experiments/engine/report/text.ts";
 import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/engine/pipeline.ts";
+import { reexecInOwnNetwork } from "./chaos_machines.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { fetchImages } from "./up.ts";
 
-export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" | "against" | "name" | "out"> {
-  /** They replace the file's. */
-  readonly seed: number | undefined;
-  readonly repeat: number | undefined;
+export interface OutputOptions {
+  readonly out: string | undefined;
   readonly output: "text" | "json";
   readonly json: string | undefined;
   readonly report: string | undefined;
+}
+
+export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" | "against" | "name">, OutputOptions {
+  /** They replace the file's. */
+  readonly seed: number | undefined;
+  readonly repeat: number | undefined;
+}
+
+/** The outcome of the command is the value for `--json` and `-o json`, if there is one, and the exit code. */
+export interface Outcome {
+  readonly json: object | undefined;
+  readonly code: number;
 }
 
 /** @return the exit code */
@@ -36,20 +51,43 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
   const read = await readExperiment(source, file);
   const { seed = read.seed, repeat = read.repeat, virtual, against, name, out } = options;
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
+  // The process that runs on machines takes the end of its input for the end of its parent.
+  if (path === "-" && needsMachines(read)) throw usageError("An experiment on machines must be in a file");
+  return await runAndReport({ ...read, seed, repeat }, { virtual, against, name, out }, options, (report) => ({
+    json: report,
+    code: report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated,
+  }));
+}
+
+/** Runs an experiment, and prints and writes its report. @return the exit code */
+export async function runAndReport(
+  experiment: Experiment,
+  pipeline: Pick<PipelineOptions, "virtual" | "against" | "name" | "out">,
+  options: OutputOptions,
+  outcomeOf: (report: ExperimentReport) => Outcome,
+): Promise<number> {
+  const childCode = needsMachines(experiment) && !pipeline.virtual ? await reexecInOwnNetwork() : null;
+  if (childCode !== null) return childCode;
+  // The paths are resolved first, because traffic to the store changes the working directory.
   const paths = { html: toAbsolutePath(options.report), json: toAbsolutePath(options.json) };
   return await runInterruptible(async (signal) => {
-    const report = await runPipeline(
-      { ...read, seed, repeat },
-      { virtual, against, name, out, signal, onProgress },
-      fetchImages,
-    );
-    const json = JSON.stringify(report, null, 2);
-    if (paths.json !== undefined) await Deno.writeTextFile(paths.json, json + "\n");
+    const report = await runPipeline(experiment, { ...pipeline, signal, onProgress }, fetchImages);
     if (paths.html !== undefined) await Deno.writeTextFile(paths.html, experimentHtml(report));
-    print(options.output === "json" ? json : experimentText(report));
-    if (out !== undefined) printNote(`report: ${out}/report.html`);
-    return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
+    if (options.output === "text") print(experimentText(report));
+    const outcome = outcomeOf(report);
+    if (outcome.json !== undefined) {
+      const json = JSON.stringify(outcome.json, null, 2);
+      if (paths.json !== undefined) await Deno.writeTextFile(paths.json, json + "\n");
+      if (options.output === "json") print(json);
+    }
+    if (paths.html !== undefined) printNote(`report: ${paths.html}`);
+    if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
+    return outcome.code;
   });
+}
+
+function needsMachines({ variants }: Experiment): boolean {
+  return variants.some(({ cluster }) => cluster?.subject === "machines");
 }
 
 /** The events of a live run that are shown as they happen. */
@@ -58,14 +96,18 @@ const shownEvents: readonly string[] = ["fault", "step", "healed", "NotReady", "
 function onProgress(progress: ExperimentProgress): void {
   if (progress.kind === "started") {
     printNote(
-      oneLine(`run ${progress.run} of ${progress.runs} on cluster ${progress.cluster} ${progress.variant}`).trim(),
+      oneLine(
+        `run ${progress.run} of ${progress.runs} on cluster ${progress.cluster}, seed ${progress.seed} ${progress.variant}`,
+      ).trim(),
     );
   } else if (progress.kind === "event") {
     const { atMs, event, object } = progress.event;
     if (shownEvents.includes(event)) {
       printProgress(`   ${timeText(atMs).padStart(8)}  ${oneLine(`${event} ${object}`)}`);
     }
-  } else {
+  } else if (progress.kind === "checked") {
+    printNote(`${checksText(progress.checks)}, ${Math.round(residentBytes(Deno.pid) / 2 ** 20)} MB`);
+  } else if (progress.kind === "finished") {
     const { traffic, problems } = progress.result;
     const failed = traffic.reduce((sum, each) => sum + each.failed, 0);
     (problems.length === 0 ? ok : printFailure)(

@@ -1,17 +1,13 @@
-/** Creates and removes the network namespaces that serve as machines in `chaos run machine-loss`. */
-import { resolve } from "node:path";
+/** Gives an experiment on machines, such as `chaos run machine-loss`, a network namespace of its own. */
 import { failedError, findOnPath, onSignals, requireLinux } from "../cluster/system/mod.ts";
-import { denoRunCommand, ensureHome, ownProgram } from "../cluster/directory/mod.ts";
+import { denoRunCommand, ownProgram } from "../cluster/directory/mod.ts";
 import { engineFlags } from "../cluster/model/mod.ts";
-import { Network, removeMachines } from "../experiments/engine/subjects/machines.ts";
-import { printNote } from "./output.ts";
-
-/** The environment variable that passes the parent command's network namespace to the experiment's process. */
-const outerNetworkVariable = "SAUROPOD_OUTER_NETWORK";
-
-function ownNetwork(): string {
-  return Deno.readLinkSync("/proc/self/ns/net");
-}
+import {
+  claimDirectory,
+  hasOwnNetwork,
+  outerNetworkVariable,
+  ownNetwork,
+} from "../experiments/engine/subjects/three_machines.ts";
 
 /**
  * Re-executes this command in a new network namespace, so that the host's network is never touched. The child has its
@@ -25,8 +21,7 @@ export async function reexecInOwnNetwork(): Promise<number | null> {
       hint: "use sudo; the other scenarios need no root",
     });
   }
-  const outer = Deno.env.get(outerNetworkVariable);
-  if (outer !== undefined && outer !== ownNetwork()) {
+  if (hasOwnNetwork()) {
     const interrupt = () => Deno.kill(Deno.pid, "SIGTERM");
     Deno.stdin.readable.pipeTo(new WritableStream()).then(interrupt, interrupt);
     return null;
@@ -43,22 +38,4 @@ export async function reexecInOwnNetwork(): Promise<number | null> {
   const { code, signal } = await child.status;
   if (signal !== null) (await claimDirectory()).lock.close();
   return code;
-}
-
-/** Locks the machines' directory, and removes what a run that was killed has left there. @throws CliError */
-async function claimDirectory(): Promise<{ directory: string; lock: Deno.FsFile }> {
-  // The leading dot keeps this from colliding with a cluster name.
-  const directory = resolve(await ensureHome(), ".machine-loss");
-  const lock = await Deno.open(`${directory}.lock`, { create: true, write: true, mode: 0o600 });
-  if (!await lock.tryLock(true)) throw failedError("Another machine-loss experiment is running, or still cleaning up");
-  await removeMachines(directory);
-  return { directory, lock };
-}
-
-export async function withMachineNetwork<T>(signal: AbortSignal, body: (network: Network) => Promise<T>): Promise<T> {
-  const { directory, lock } = await claimDirectory();
-  using _lock = lock;
-  printNote(`making three machines in ${directory}`);
-  await using network = await Network.make(directory, signal);
-  return await body(network);
 }

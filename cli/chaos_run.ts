@@ -1,132 +1,71 @@
-import { exitCode, toAbsolutePath, usageError } from "../cluster/system/mod.ts";
-import { analyse, type Recording } from "../experiments/engine/consistency/analysis.ts";
-import { apiSubject } from "../experiments/engine/consistency/api_subject.ts";
-import { compareReports, comparisonText } from "../experiments/engine/consistency/comparison.ts";
-import { etcdSubject, etcdVersion } from "../experiments/engine/consistency/etcd_subject.ts";
-import { runExperiment } from "../experiments/engine/consistency/experiment.ts";
-import { machineSubject } from "../experiments/engine/subjects/machine_subject.ts";
-import { isStoreScenario, type Scenario } from "../experiments/engine/consistency/scenarios.ts";
-import { reportHtml } from "../experiments/engine/consistency/report_html.ts";
-import { reportText } from "../experiments/engine/consistency/report_text.ts";
-import { storeSubject } from "../experiments/engine/consistency/store_subject.ts";
-import type { SystemUnderTest } from "../experiments/engine/consistency/subject.ts";
-import type { Platform } from "../platform/mod.ts";
-import { createCluster, removeCluster } from "../cluster/operations/lifecycle/mod.ts";
-import { cliPlatform } from "../cluster/host/access/mod.ts";
+/** Implements `chaos run SCENARIO`: the flags become an experiment file, and its report becomes the scenario's JSON. */
 import { checkClusterName, readSpec } from "../cluster/directory/mod.ts";
-import { type ClusterSpec, type InjectedStoreBug, type TimerProfile, timersOf } from "../cluster/model/mod.ts";
-import { reexecInOwnNetwork, withMachineNetwork } from "./chaos_machines.ts";
-import { runInterruptible } from "./interruptible.ts";
-import { ok, print, printNote } from "./output.ts";
+import { cliPlatform } from "../cluster/host/access/mod.ts";
+import { exitCode, notReadyError, residentBytes, usageError } from "../cluster/system/mod.ts";
+import { checkSupportsExperiment, scenarioExperiment } from "../experiments/chaos/scenario_experiment.ts";
+import type { ScenarioSettings } from "../experiments/chaos/scenario_file.ts";
+import { nemesisReportOf, scenarioReportOf } from "../experiments/chaos/scenario_json.ts";
+import { isStoreScenario } from "../experiments/chaos/scenarios.ts";
+import type { ExperimentReport } from "../experiments/engine/analysis/report.ts";
+import { etcdVersion } from "../experiments/engine/subjects/etcd.ts";
+import { type Outcome, type OutputOptions, runAndReport } from "./chaos_experiment.ts";
+import { printNote } from "./output.ts";
 
-export interface ChaosRunOptions {
-  readonly scenario: Scenario;
-  readonly name: string;
-  readonly repeat: number;
-  readonly rate: number;
+export interface ChaosRunOptions extends Omit<ScenarioSettings, "seed">, OutputOptions {
+  /** The cluster to use if it exists. */
+  readonly name: string | undefined;
   readonly seed: number | undefined;
-  /** The timer profile of the temporary cluster that is created if the named one does not exist. */
-  readonly timers: TimerProfile;
-  /** Selects whether the workload uses the Kubernetes API or the store's own protocol. */
-  readonly on: "api" | "store";
-  /** A deliberate bug to enable in the store. For tests only. */
-  readonly bug: InjectedStoreBug | undefined;
-  readonly output: "text" | "json";
-  readonly report: string | undefined;
-  readonly json: string | undefined;
+  readonly virtual: boolean;
   /** Another store to run the same experiment against, for comparison. */
   readonly against: "etcd" | undefined;
 }
 
-const upWaitMs = 90_000;
-
-/** Injects faults into a cluster and checks the history that its clients observed. @return the exit code */
+/** @return the exit code */
 export async function chaosRun(options: ChaosRunOptions): Promise<number> {
   checkOptions(options);
-  const code = options.scenario === "machine-loss" ? await reexecInOwnNetwork() : null;
-  if (code !== null) return code;
-  const platform = cliPlatform();
-  // The paths are resolved first, because store experiments change the working directory.
-  const paths = { html: toAbsolutePath(options.report), json: toAbsolutePath(options.json) };
-  return await runInterruptible(async (signal) => {
-    const seed = options.seed ?? platform.random.int(2 ** 31);
-    const sauropodRecording = await runOnSauropod(options, seed, signal);
-    const etcdRuns = options.against === undefined ? [] : await runOnEtcd(options, seed, signal);
-    const report = analyse(sauropodRecording);
-    const comparison = compareReports([report, ...etcdRuns.map((recording) => analyse(recording))]);
-    const result = etcdRuns.length === 0 ? report : comparison;
-    const json = JSON.stringify(result, null, 2);
-    if (paths.json !== undefined) await Deno.writeTextFile(paths.json, json + "\n");
-    if (paths.html !== undefined) {
-      await Deno.writeTextFile(
-        paths.html,
-        reportHtml(report, sauropodRecording, etcdRuns.length === 0 ? null : comparison),
-      );
-      printNote(`report: ${paths.html}`);
-    }
-    print(options.output === "json" ? json : reportText(report));
-    if (options.output === "text" && etcdRuns.length > 0) print(comparisonText(comparison));
-    return report.green ? exitCode.ok : exitCode.violated;
-  });
-}
-
-async function runOnSauropod(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording> {
-  const platform = cliPlatform();
-  if (options.scenario === "machine-loss") {
-    return await withMachineNetwork(signal, async (network) => {
-      const subject = await machineSubject(network, options.timers, platform);
-      return await experimentOn(subject, options, seed, signal, platform);
-    });
-  }
-  await using testCluster = await acquireCluster(options, platform.random.uuid().slice(0, 8));
-  const { spec } = testCluster;
-  if (spec.bug !== undefined) printNote(`TEST-ONLY cluster: its store is wrong on purpose (${spec.bug})`);
-  const subject = options.on === "store" ? storeSubject(spec, platform) : apiSubject(spec, platform);
-  return await experimentOn(subject, options, seed, signal, platform);
-}
-
-/** Runs the experiment on etcd, with its default timers and with ours. Prints a note if etcd is not installed. */
-async function runOnEtcd(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording[]> {
-  const platform = cliPlatform();
-  const version = await etcdVersion();
-  if (version === null) {
+  const { scenario, virtual, out, name = "default" } = options;
+  const existing = virtual || scenario === "machine-loss" ? null : await readSpec(checkClusterName(name));
+  if (existing !== null) checkSupportsExperiment(existing, options);
+  const withEtcd = options.against !== undefined && await etcdVersion() !== null;
+  if (options.against !== undefined && !withEtcd) {
     printNote("no etcd beside it: there is no program of that name (Debian: apt-get install etcd-server)");
-    return [];
   }
-  const { tickMs, heartbeatTicks, electionTicks } = timersOf(options.timers).store;
-  const ours = { heartbeatMs: tickMs * heartbeatTicks, electionMs: tickMs * electionTicks };
-  const recordings: Recording[] = [];
-  for (
-    const [words, timers] of [["default", { heartbeatMs: 100, electionMs: 1_000 }], ["tuned", ours]] as const
-  ) {
-    const subject = await etcdSubject(`etcd ${version}, ${words} timers`, timers, platform);
-    recordings.push(await experimentOn(subject, options, seed, signal, platform));
-  }
-  return recordings;
-}
-
-async function experimentOn(
-  subject: SystemUnderTest,
-  options: ChaosRunOptions,
-  seed: number,
-  signal: AbortSignal,
-  platform: Platform,
-): Promise<Recording> {
-  printNote(
-    `${options.scenario} x${options.repeat} on ${subject.title} under ${options.rate} operations/s, seed ${seed}`,
+  const settings = { ...options, seed: options.seed ?? cliPlatform().random.int(2 ** 31) };
+  if (options.bug !== undefined) printNote(`TEST-ONLY cluster: its store is wrong on purpose (${options.bug})`);
+  return await runAndReport(
+    await scenarioExperiment(settings, existing ?? (virtual ? "virtual" : "temporary"), { withEtcd }),
+    { virtual, out, name: existing?.name },
+    options,
+    (report) => scenario === "nemesis" ? nemesisOutcome(report, settings) : scenarioOutcome(report, settings),
   );
-  return await runExperiment(subject, {
-    ...options,
-    seed,
-    signal,
-    onRun: (run, { target, newLeader, at }) => {
-      const leader = newLeader === null ? "" : `, ${newLeader.name} leads after ${Math.round(newLeader.at - at)} ms`;
-      ok(`${run + 1}/${options.repeat} hit ${target}${leader}`);
-    },
-  }, platform);
 }
 
-function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
+/** With etcd, only Sauropod's own run decides the exit code. @throws CliError if a run could not be carried out */
+function scenarioOutcome({ runs, interrupted }: ExperimentReport, settings: ScenarioSettings): Outcome {
+  if (interrupted) return { json: undefined, code: exitCode.interrupted };
+  for (const { stoppedBy } of runs) if (stoppedBy !== undefined) throw notReadyError(stoppedBy);
+  const reports = runs.map((run) => scenarioReportOf(run, settings));
+  const green = reports[0]?.green ?? false;
+  return { json: reports.length > 1 ? { reports, green } : reports[0], code: green ? exitCode.ok : exitCode.violated };
+}
+
+/** A nemesis that ends early still reports what it has checked. @throws CliError if its traffic never began */
+function nemesisOutcome({ runs: [run], interrupted }: ExperimentReport, settings: ScenarioSettings): Outcome {
+  if (run?.traffic[0] === undefined) {
+    if (interrupted) return { json: undefined, code: exitCode.interrupted };
+    throw notReadyError(run?.stoppedBy ?? "Nothing was measured");
+  }
+  const json = nemesisReportOf(run, settings, { isInterrupted: interrupted, memoryBytes: residentBytes(Deno.pid) });
+  return { json, code: interrupted ? exitCode.interrupted : json.green ? exitCode.ok : exitCode.violated };
+}
+
+function checkOptions({ scenario, on, bug, against, virtual, name }: ChaosRunOptions): void {
+  if (virtual && (bug ?? against ?? name) !== undefined) {
+    throw usageError(
+      "--virtual simulates a cluster of its own, with a sound store: leave out --name, --bug and --against",
+    );
+  }
+  if (scenario === "nemesis") return;
   if (against !== undefined && (on !== "store" || (scenario !== "leader-kill" && scenario !== "pause-leader"))) {
     throw usageError("--against etcd compares leader-kill and pause-leader, on the store itself");
   }
@@ -137,58 +76,4 @@ function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
     throw usageError(`${scenario} hits no member of the store: use --on api`);
   }
   if (bug !== undefined && on !== "store") throw usageError("--bug is judged on the store itself: use --on store");
-}
-
-/** Returns the named cluster, or a temporary one that disposal removes. @throws CliError if it is unsuitable */
-export async function acquireCluster(
-  options: Pick<ChaosRunOptions, "name" | "on" | "bug" | "timers"> & { readonly scenario: string },
-  suffix: string,
-): Promise<AsyncDisposable & { readonly spec: ClusterSpec }> {
-  const existing = await readSpec(checkClusterName(options.name));
-  if (existing !== null) {
-    checkSupportsExperiment(existing, options);
-    return { spec: existing, [Symbol.asyncDispose]: async () => {} };
-  }
-  const name = `chaos-${suffix}`;
-  printNote(`no cluster of that name: making ${name} for this run`);
-  const platform = cliPlatform();
-  const spec = await createCluster(
-    {
-      name,
-      controlPlanes: 3,
-      workers: 0,
-      runtime: "hollow",
-      hollowNodes: options.on === "store" ? 0 : 1,
-      timers: options.timers,
-      port: undefined,
-      bug: options.bug,
-      losesPageCache: options.scenario === "power-loss",
-      storeOnly: options.on === "store",
-    },
-    { waitMs: upWaitMs, onProgress: () => {}, retain: false, mergeKubeconfig: false },
-    platform,
-  );
-  return { spec, [Symbol.asyncDispose]: async () => void await removeCluster(name, platform) };
-}
-
-/** @throws CliError (exit code 2) if the cluster does not support the experiment */
-export function checkSupportsExperiment(
-  spec: ClusterSpec,
-  { on, bug, scenario }: Pick<ChaosRunOptions, "on" | "bug"> & { readonly scenario: string },
-): void {
-  const refuse = (what: string) => {
-    throw usageError(`Cluster "${spec.name}" ${what}`, {
-      hint: "name no existing cluster, and one is made for the run and removed again",
-    });
-  };
-  if (spec.allInOne === true) refuse("runs in one process: nothing of it can be broken by itself");
-  if (bug !== spec.bug) {
-    refuse(bug === undefined ? `is wrong on purpose: ${spec.bug}` : `was not made with --bug ${bug}`);
-  }
-  if (scenario === "power-loss" && spec.losesPageCache !== true) refuse("keeps its page cache: it cannot lose power");
-  if (on === "api" && spec.storeOnly === true) refuse("has no apiservers: use --on store");
-  const targetsStore = on === "store" || isStoreScenario(scenario);
-  if (spec.store !== undefined && targetsStore) {
-    refuse("keeps its objects in a real etcd: it has no store members to break");
-  }
 }

@@ -3,7 +3,8 @@ import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import type { OperationResult } from "../../experiments/engine/clients/registers.ts";
-import { injectFaultsUnderLoad, isAckedWrite, timeToFirstAck } from "../../experiments/engine/consistency/strikes.ts";
+import { isAckedWrite, timeToFirstAck } from "../../experiments/engine/clients/load.ts";
+import { injectFaultsUnderLoad } from "../strikes.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { StoreStep } from "../step_names.ts";
 import { type Client, type RunningStore } from "./target.ts";
@@ -209,21 +210,20 @@ async function gapsStep(running: RunningStore, step: "kill" | "stop", options: S
         faultAt = Infinity;
         if (step === "stop") Deno.kill(pid, "SIGCONT");
       }
-      return { target: `member ${leader}`, at, newLeader: null, notes: [] };
+      return { target: `member ${leader}`, at };
     },
     async awaitRecovery() {
       if (step === "kill") await running.restart(leader);
       await connectToFollower();
     },
   };
-  const { faults, operations } = await injectFaultsUnderLoad(faultSubject, {
-    scenario: step === "kill" ? "leader-kill" : "pause-leader",
+  const { faults, operations } = await injectFaultsUnderLoad({
+    ...faultSubject,
     repeat: step === "kill" ? options.kills : options.stops,
     pace: { perSecond: 1_000 / probeEveryMs, everyMs: probeEveryMs },
     writesOnly: true,
     seed: options.seed,
     settleMs: pauseMs,
-    signal: new AbortController().signal,
   }, platform).finally(() => client?.close());
   const samplesMs = faults.map(({ at }) => {
     const gapMs = timeToFirstAck(at, operations);

@@ -1,12 +1,17 @@
 import type { ControlPlaneComponent, ControlPlaneView, Fault, Plane } from "../../addons/dashboard/mod.ts";
 import { badRequest } from "../../api/status.ts";
 import type { RestClient } from "../../client/types.ts";
-import { FaultInjector } from "../../experiments/engine/consistency/fault_injector.ts";
-import { isStoreScenario, type Scenario, scenarios } from "../../experiments/engine/consistency/scenarios.ts";
+import { isStoreScenario, type Scenario, scenarios } from "../../experiments/chaos/scenarios.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { adminClient, adminTls, readElectionLease } from "../../cluster/host/access/mod.ts";
 import { type ComponentStatus, isPaused } from "../../cluster/host/supervisor/mod.ts";
-import { describeFaults, type FaultTable, lostNodesOf, namesIn } from "../../cluster/host/faults/mod.ts";
+import {
+  describeFaults,
+  type FaultRequest,
+  type FaultTable,
+  lostNodesOf,
+  namesIn,
+} from "../../cluster/host/faults/mod.ts";
 import {
   type ClusterSpec,
   definitionOf,
@@ -20,6 +25,7 @@ import {
   injectFaults,
   liveFaultableCluster,
   requestFaultChange,
+  requireRunning,
 } from "../../cluster/operations/control/mod.ts";
 import { dataDirectory, requireSpec } from "../../cluster/directory/mod.ts";
 import { CliError } from "../../cluster/system/mod.ts";
@@ -43,8 +49,6 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
   readonly #platform: Platform;
   readonly #client: RestClient;
   readonly #http: HttpClient;
-  /** Each fault has its own FaultInjector, because the membership can change between faults. */
-  readonly #faultInjectors: FaultInjector[] = [];
   readonly #watches = new Map<string, number>();
   /** The holder of the leader Lease, by kind of component. */
   readonly #leaseHolders = new Map<string, string | undefined>();
@@ -56,6 +60,7 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
   #own: { readonly story: Story; readonly cleanUp: AsyncDisposableStack } | undefined;
   #idleTimer: { cancel(): void } | undefined;
   #hasFaultsOfNodes = false;
+  #hasFaultsOfComponents = false;
 
   constructor(spec: ClusterSpec, platform: Platform, demo?: Demo) {
     [this.#demo, this.#owner] = [demo, `dashboard-${platform.random.uuid().slice(0, 8)}`];
@@ -65,8 +70,13 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     this.#http = platform.network.http.client({ tls: adminTls(spec), direct: true });
   }
 
+  /** The faults of components end with the dashboard even in a demo, so they have an owner of their own. */
+  get #componentOwner(): string {
+    return `${this.#owner}-components`;
+  }
+
   async view(): Promise<ControlPlaneView> {
-    const all = await new FaultInjector(this.#spec, this.#platform).components();
+    const all = (await requireRunning(this.#spec.name, this.#platform)).components;
     const { table } = await requestFaultChange(this.#spec.name, null, this.#platform);
     void this.#pollApi(all);
     const instances = instancesOf(this.#spec);
@@ -134,8 +144,7 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
 
   async inject({ action, target }: Fault, user: string): Promise<void> {
     const spec = await requireSpec(this.#spec.name);
-    const faultInjector = new FaultInjector(spec, this.#platform);
-    const all = await faultInjector.components();
+    const all = (await requireRunning(spec.name, this.#platform)).components;
     const isPlace = /^(node\/|zone=)[\w.-]+$/.test(target);
     if (isPlace) await this.#changePlace(spec, action, target);
     else if (action === "tour") {
@@ -144,7 +153,6 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
       }
     } else if (action === "heal") {
       await chaosHeal(spec);
-      this.#faultInjectors.length = 0;
     } else if (action === "trial") {
       const scenario = scenariosOf(all).find((each) => each === target);
       if (scenario === undefined) throw badRequest(`This cluster has no scenario "${target}"`);
@@ -154,10 +162,14 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     } else {
       const component = all.find(({ name }) => name === target);
       if (!component?.pid) throw badRequest(`No component "${target}" is running`);
-      if (action !== "isolate") await faultInjector[action]({ ...component, pid: component.pid });
-      else if (definitionOf(component).isRaftMember) await faultInjector.isolate([target], { oneWay: false });
-      else throw badRequest("Only members of the store can be isolated");
-      if (action !== "kill") this.#faultInjectors.push(faultInjector);
+      if (action === "isolate" && !definitionOf(component).isRaftMember) {
+        throw badRequest("Only members of the store can be isolated");
+      }
+      const request: FaultRequest = action === "isolate"
+        ? { verb: "partition", targets: [target, "store"], options: {} }
+        : { verb: action, targets: [target], options: {} };
+      this.#hasFaultsOfComponents ||= action !== "kill";
+      await injectFaults(request, this.#componentOwner, liveFaultableCluster(spec, this.#platform), this.#platform);
     }
     printNote(`${JSON.stringify(user)}: ${action} ${action === "heal" && !isPlace ? "all" : target}`);
     if (action !== "heal" || !target.startsWith("node/")) return;
@@ -171,7 +183,11 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     cleanUp.defer(() => this.#http.close());
     cleanUp.defer(() => this.#endStory());
     cleanUp.defer(async () => await this.#failoverTest?.stop());
-    for (const injector of this.#faultInjectors) await injector.healAll();
+    if (this.#hasFaultsOfComponents) {
+      // The cluster may be gone by now.
+      const ofComponents = { kind: "heal", owner: this.#componentOwner } as const;
+      await requestFaultChange(this.#spec.name, ofComponents, this.#platform).catch(() => {});
+    }
     const heal = { kind: "heal", owner: this.#owner } as const;
     if (this.#hasFaultsOfNodes && this.#demo === undefined) {
       await requestFaultChange(this.#spec.name, heal, this.#platform);

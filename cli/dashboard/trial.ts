@@ -1,11 +1,11 @@
 import type { ChaosResult, ChaosTrial, ChaosTrialMilestone } from "../../addons/dashboard/mod.ts";
-import { analyse } from "../../experiments/engine/consistency/analysis.ts";
-import { apiSubject } from "../../experiments/engine/consistency/api_subject.ts";
-import { runExperiment } from "../../experiments/engine/consistency/experiment.ts";
-import { reportText } from "../../experiments/engine/consistency/report_text.ts";
-import type { Scenario } from "../../experiments/engine/consistency/scenarios.ts";
-import { isAckedWrite } from "../../experiments/engine/consistency/strikes.ts";
-import type { SystemUnderTest } from "../../experiments/engine/consistency/subject.ts";
+import { checkSupportsExperiment, scenarioExperiment } from "../../experiments/chaos/scenario_experiment.ts";
+import type { ScenarioSettings } from "../../experiments/chaos/scenario_file.ts";
+import { scenarioReportOf } from "../../experiments/chaos/scenario_json.ts";
+import type { Scenario } from "../../experiments/chaos/scenarios.ts";
+import { isAckedWrite } from "../../experiments/engine/clients/load.ts";
+import { type ExperimentProgress, runPipeline } from "../../experiments/engine/pipeline.ts";
+import { experimentText } from "../../experiments/engine/report/text.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
 
@@ -16,8 +16,6 @@ export interface RunningTrial {
 }
 
 const requestsPerSecond = 100;
-/** How long the supervisor may still report a killed process as ready. */
-const exitDetectionMs = 300;
 
 /** Starts the equivalent of `cluster chaos run SCENARIO --repeat 1` and exposes its live progress. */
 export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
@@ -32,45 +30,40 @@ export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: P
   let elapsedMs = 0;
   let outcome: ChaosTrial["outcome"] = null;
 
-  const subject = apiSubject(spec, platform);
-  const observed: SystemUnderTest = {
-    ...subject,
-    inject(...args) {
-      // This time is provisional. `onRun` replaces it with the exact time after the fault ends.
-      mark("fault", faultAt = clock.monotonic());
-      return subject.inject(...args);
-    },
-    async awaitRecovery() {
-      if (marks.has("fault")) await platform.timers.sleep(Math.max(0, faultAt + exitDetectionMs - clock.monotonic()));
-      await subject.awaitRecovery();
-      if (marks.has("fault")) mark("recovered", clock.monotonic());
-    },
-  };
+  function onProgress(progress: ExperimentProgress): void {
+    const now = clock.monotonic();
+    if (progress.kind === "operation") {
+      const { record } = progress;
+      elapsedMs = now - startedAt;
+      requests.push([Math.round(record.dueAt - startedAt), Math.round((now - record.dueAt) * 10) / 10, !record.error]);
+      if (!marks.has("write") && isAckedWrite(record) && record.operation.calledAt >= faultAt) mark("write", now);
+    } else if (progress.kind === "event") {
+      const { event, object } = progress.event;
+      if (event === "fault") mark("fault", faultAt = now, object);
+      else if (event === "recovered") mark("recovered", now);
+      else if (event === "leader elected" && !object.startsWith("lease/")) mark("leader", now, object);
+    }
+  }
 
   async function run(): Promise<ChaosResult> {
-    const recording = await runExperiment(observed, {
+    const settings: ScenarioSettings = {
       scenario,
       rate: requestsPerSecond,
       repeat: 1,
+      forMs: 0,
       seed: random.int(2 ** 31),
-      signal: stopped.signal,
-      onRecord(record) {
-        const now = clock.monotonic();
-        elapsedMs = now - startedAt;
-        requests.push([
-          Math.round(record.dueAt - startedAt),
-          Math.round((now - record.dueAt) * 10) / 10,
-          !record.error,
-        ]);
-        if (!marks.has("write") && isAckedWrite(record) && record.operation.calledAt >= faultAt) mark("write", now);
-      },
-      onRun(_, { at, target, newLeader }) {
-        mark("fault", faultAt = at, target);
-        if (newLeader !== null) mark("leader", newLeader.at, newLeader.name);
-      },
-    }, platform);
-    const report = analyse(recording);
+      on: "api",
+      timers: spec.timers,
+      bug: spec.bug,
+    };
+    checkSupportsExperiment(spec, settings);
+    const options = { name: spec.name, signal: stopped.signal, onProgress };
+    const whole = await runPipeline(await scenarioExperiment(settings, spec), options, async () => {});
+    const [result] = whole.runs;
+    if (result === undefined || result.stoppedBy !== undefined) throw new Error(result?.stoppedBy ?? "Interrupted");
+    const report = scenarioReportOf(result, settings);
     const { runs: [timeline], watches } = report;
+    if (timeline?.newLeaderMs) mark("leader", faultAt + timeline.newLeaderMs, timeline.newLeader ?? "");
     if (timeline?.firstAckMs) mark("write", faultAt + timeline.firstAckMs);
     if (timeline?.watchesResumedMs) mark("watches", faultAt + timeline.watchesResumedMs);
     // The new leader's log has an earlier, more accurate election time than the supervisor.
@@ -82,7 +75,7 @@ export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: P
       acknowledged: report.acknowledgedWrites,
       lost: report.lostAcknowledgedWrites,
       watchErrors: watches.gaps + watches.duplicates + watches.disorders,
-      report: reportText(report),
+      report: experimentText(whole),
     };
   }
 

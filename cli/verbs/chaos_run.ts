@@ -1,7 +1,8 @@
 import { ValueError } from "../../base/values/mod.ts";
 import { clusterOptions, parseChoice } from "../../cluster/options/mod.ts";
-import { rateMax, repeatMax } from "../../experiments/engine/clients/limits.ts";
-import { scenarios } from "../../experiments/engine/consistency/scenarios.ts";
+import { rateMax } from "../../experiments/engine/clients/limits.ts";
+import { scenarios } from "../../experiments/chaos/scenarios.ts";
+import { maxRounds } from "../../experiments/engine/limits.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
@@ -15,15 +16,15 @@ function rate(text: string): number {
 const builtIn = [...scenarios, "machine-loss", "nemesis"] as const;
 
 /** The flags that only the built-in scenarios take, with the field of a file that replaces each. */
-const fileFields = { load: "traffic", on: "traffic", timers: "cluster.timers", bug: "", for: "steps" };
+const fileFields = { load: "traffic", on: "traffic", timers: "cluster.timers", bug: "subject.bug", for: "steps" };
 
 export const chaosRun = defineVerb({
   name: "run",
   summary: "run an experiment: inject faults under load, and report what the clients observed",
   takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path, suggests: builtIn } },
   flags: {
-    virtual: { help: "run the file in the simulator, on virtual time" },
-    out: { value: "<directory>", help: "write the file's report as HTML, JSON, JUnit and CSV", parse: path },
+    virtual: { help: "run in the simulator, on virtual time" },
+    out: { value: "<directory>", help: "write the report as HTML, JSON, JUnit and CSV", parse: path },
     name: {
       value: "<name>",
       help: "cluster name; a temporary cluster is created if it does not exist",
@@ -31,9 +32,10 @@ export const chaosRun = defineVerb({
     },
     repeat: {
       value: "<n>",
-      help: `number of faults to inject; at most ${repeatMax}`,
-      parse: positiveIntegerParser(repeatMax),
+      help: `number of runs of a file, or of faults of a scenario; at most ${maxRounds}`,
+      parse: positiveIntegerParser(maxRounds),
       default: 5,
+      defaultText: "the file's repeat, or 1; for a scenario, 5",
     },
     load: {
       value: "<rate>",
@@ -44,7 +46,8 @@ export const chaosRun = defineVerb({
     },
     seed: {
       value: "<n>",
-      help: "random seed for keys, actions and pauses (default: random, and printed)",
+      help:
+        "seed of the first run's random choices (default: the file's seed, or 1; for a scenario, random and printed)",
       parse: parseWholeNumber,
     },
     timers: { ...clusterOptions.timers, help: "timer profile of the temporary cluster" },
@@ -75,8 +78,8 @@ export const chaosRun = defineVerb({
     output: outputFlag,
   },
   flagGroups: {
-    "Common": ["virtual", "out", "repeat", "seed", "name", "against", "output"],
-    "The built-in scenarios only": ["load", "for", "timers", "on", "bug", "json", "report"],
+    "Common": ["virtual", "out", "repeat", "seed", "name", "against", "output", "json", "report"],
+    "The built-in scenarios only": ["load", "for", "timers", "on", "bug"],
   },
   examples: [
     "deno task cluster chaos run examples/experiments/zone.yaml --virtual --out report",
@@ -90,7 +93,7 @@ export const chaosRun = defineVerb({
     if (scenario === null) {
       for (const [flag, field] of Object.entries(fileFields)) {
         if (sources.get(flag) !== "flag") continue;
-        throw usageError(`--${flag} is for the built-in scenarios${field === "" ? "" : `; a file has ${field}`}`);
+        throw usageError(`--${flag} is for the built-in scenarios; a file has ${field}`);
       }
       if (against === "etcd") throw usageError("--against etcd is for leader-kill and pause-leader");
       const [name, repeat] = [
@@ -106,20 +109,25 @@ export const chaosRun = defineVerb({
         repeat,
       });
     }
-    if (virtual || out !== undefined || against === "kubernetes") {
-      throw usageError(
-        `--${virtual ? "virtual" : out === undefined ? "against kubernetes" : "out"} needs an experiment file`,
-        {
-          hint: "deno task cluster examples writes the scenarios as files, into examples/experiments/scenarios",
-        },
-      );
-    }
-    if (scenario === "nemesis") {
-      return (await import("../chaos_nemesis.ts")).chaosNemesis({ ...given, forMs, rate: load });
+    if (against === "kubernetes") {
+      throw usageError("--against kubernetes needs an experiment file", {
+        hint: "deno task cluster examples writes the scenarios as files, into examples/experiments/scenarios",
+      });
     }
     const isStoreOnly = given.bug !== undefined || against !== undefined || scenario === "power-loss";
-    const on = given.on ?? (isStoreOnly ? "store" : "api");
-    return (await import("../chaos_run.ts")).chaosRun({ ...given, against, on, scenario, rate: load });
+    // The nemesis always runs on Sauropod's store.
+    const on = scenario === "nemesis" ? "store" : given.on ?? (isStoreOnly ? "store" : "api");
+    return (await import("../chaos_run.ts")).chaosRun({
+      ...given,
+      scenario,
+      on,
+      forMs,
+      virtual,
+      out,
+      rate: load,
+      against: scenario === "nemesis" ? undefined : against,
+      name: sources.has("name") ? given.name : undefined,
+    });
   },
 });
 

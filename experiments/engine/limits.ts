@@ -2,8 +2,11 @@
 export const maxRuns = 1_000;
 export const maxTraffic = 20;
 export const maxSteps = 500;
+export const maxRounds = 200;
 /** A run ends with a problem when it has sent this many requests, so that its rows fit in memory. */
 export const maxRequests = 1_000_000;
+/** Traffic that is checked in windows has no such limit, and keeps a sample of at most this many requests. */
+export const maxSampledRequests = 100_000;
 /** Further requests fail without being sent, so that a client cannot run out of sockets. */
 export const maxInFlight = 2_000;
 

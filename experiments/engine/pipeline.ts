@@ -1,6 +1,7 @@
 /** Takes an experiment through the pipeline: plan, subject, driver, analysis and report. */
 import { resolve } from "node:path";
 import { loadavg } from "node:os";
+import { must } from "../../base/assert.ts";
 import { checkClusterName, ownVersion, readSpec } from "../../cluster/directory/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import type { ClusterSpec, ImageSource } from "../../cluster/model/mod.ts";
@@ -8,16 +9,20 @@ import { requireUnix, usageError } from "../../cluster/system/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { type ExperimentReport, type FinishedRun, type Provenance, reportOf } from "./analysis/report.ts";
 import { resultOf, type RunResult } from "./analysis/run_result.ts";
+import type { WindowChecks } from "./checkers/window_checks.ts";
+import type { LoadRecord } from "./clients/load.ts";
 import { driveRun } from "./driver/run.ts";
 import { defaultCluster, experimentError } from "./file/read.ts";
-import type { Experiment, Variant } from "./file/types.ts";
-import { expectedCluster, problemsOf } from "./plan/check.ts";
+import type { Experiment } from "./file/types.ts";
+import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
+import { etcdSubject } from "./subjects/etcd.ts";
 import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
 import type { Subject } from "./subjects/subject.ts";
+import { machinesSubject } from "./subjects/three_machines.ts";
 import { virtualProblems } from "./subjects/virtual.ts";
 import { runAllVirtually } from "./driver/virtual_runs.ts";
 
@@ -42,8 +47,11 @@ export type ExperimentProgress =
     readonly runs: number;
     readonly variant: string;
     readonly cluster: string;
+    readonly seed: number;
   }
   | { readonly kind: "event"; readonly event: TimelineEvent }
+  | { readonly kind: "operation"; readonly record: LoadRecord }
+  | { readonly kind: "checked"; readonly checks: WindowChecks }
   | { readonly kind: "finished"; readonly runs: number; readonly result: RunResult };
 
 /** @param fetchImages loads or pulls the images that a cluster names @throws CliError before any step, for bad input */
@@ -88,20 +96,20 @@ export async function runPipeline(
     if (signal.aborted) break;
     const { run, seed, group: { name: variant, variant: description, system } } = each;
     if (system === "live") await fetchImages(description.cluster?.images ?? []);
-    await using subject = system === "kubernetes" && description.cluster !== null
-      ? await kubernetesSubject(
-        expectedCluster(description.cluster.request, system),
-        description.cluster,
-        cliPlatform(),
-      )
-      : await liveSubjectOf(description, existing, options.name);
+    await using subject = await liveSubjectOf(each.group, existing, { name: options.name, signal });
     // Only the running cluster shows which runtime and proxy it has.
     const problems = await problemsOf(description, subject.cluster, system);
     if (problems.length > 0) throw experimentError(experiment.file, problems);
-    onProgress({ kind: "started", run, runs: planned.length, variant, cluster: subject.cluster.spec.name });
+    onProgress({ kind: "started", run, runs: planned.length, variant, seed, cluster: subject.cluster.spec.name });
     await finish(
       each,
-      await driveRun(subject, description, { seed, signal, onEvent: (event) => onProgress({ kind: "event", event }) }),
+      await driveRun(subject, description, {
+        seed,
+        signal,
+        onEvent: (event) => onProgress({ kind: "event", event }),
+        onOperation: (record) => onProgress({ kind: "operation", record }),
+        onChecked: (checks) => onProgress({ kind: "checked", checks }),
+      }),
     );
   }
 
@@ -120,7 +128,7 @@ async function chooseExisting(
   { file, variants }: Experiment,
   { virtual, against, name }: PipelineOptions,
 ): Promise<ClusterSpec | null> {
-  const isDescribed = variants.some(({ cluster }) => cluster !== null);
+  const isDescribed = variants.every(({ cluster }) => cluster !== null);
   if (virtual && name !== undefined) throw usageError("--virtual simulates the file's cluster: leave out --name");
   if (against !== undefined && !isDescribed) throw usageError(`--against ${against} needs a cluster in ${file}`);
   if (virtual) return null;
@@ -140,16 +148,23 @@ export async function requireSound({ file }: Pick<Experiment, "file">, groups: r
     if (variant.cluster === null) continue;
     const { line, request } = variant.cluster;
     const unfit = { live: () => [], virtual: virtualProblems, kubernetes: kubernetesProblems }[system](variant.cluster);
-    const own = unfit.map((why) => `line ${line}: cluster: ${why}`);
+    const own = [...subjectProblems(variant.cluster, system), ...unfit].map((why) => `line ${line}: cluster: ${why}`);
     problems.push(...own.length > 0 ? own : await problemsOf(variant, expectedCluster(request, system), system));
   }
   if (problems.length > 0) throw experimentError(file, problems);
 }
 
-function liveSubjectOf({ cluster }: Variant, existing: ClusterSpec | null, name: string | undefined): Promise<Subject> {
+function liveSubjectOf(
+  { variant: { cluster }, system }: Group,
+  existing: ClusterSpec | null,
+  { name, signal }: { readonly name: string | undefined; readonly signal: AbortSignal },
+): Promise<Subject> {
   const platform = cliPlatform();
-  if (existing !== null) return existingSubject(existing, platform);
-  if (cluster === null) throw new Error("unreachable: every variant without an existing cluster describes one");
+  if (cluster === null) return existingSubject(must(existing, "a variant has a cluster, or one exists"), platform);
+  const expected = expectedCluster(cluster.request, system);
+  if (system === "kubernetes") return kubernetesSubject(expected, cluster, platform);
+  if (cluster.subject === "etcd") return etcdSubject(expected, platform);
+  if (cluster.subject === "machines") return machinesSubject(expected, signal, platform);
   const own = cluster.given.includes("name") ? cluster.request.name : `chaos-${platform.random.uuid().slice(0, 8)}`;
   return temporarySubject(cluster, name ?? own, platform);
 }

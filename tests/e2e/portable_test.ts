@@ -85,7 +85,10 @@ Deno.test(skipIf(reasonToSkip, "a cluster runs where 127.0.0.1 is the only loopb
   });
 
   await t.step("chaos run leader-kill finds a new leader and no violation", async () => {
-    assert.match(await cluster("chaos", "run", "leader-kill", "--repeat", "1", "--load", "20"), /1\/1 hit store-\d/);
+    assert.match(
+      await cluster("chaos", "run", "leader-kill", "--repeat", "1", "--load", "20"),
+      /leader elected +store-\d[^]*Verdict: green/,
+    );
   });
 
   await t.step("bench scheduling runs its cluster, of another home, beside this one", async () => {

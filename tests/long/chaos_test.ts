@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import type { Report } from "../../experiments/engine/consistency/analysis.ts";
+import type { ScenarioReport } from "../../experiments/chaos/scenario_json.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
+import { assertShape, scenarioShape } from "../sim/scenario_shapes.ts";
 
 Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader twice, passes and cleans up", async () => {
   await using test = await TestHome.make();
@@ -11,8 +12,10 @@ Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader 
     { timeoutMs: 90_000 },
   );
   assert.ok(ran.stdout.startsWith("{"), `exit ${ran.code}\n${ran.stdout}\n${ran.stderr}`);
-  const report = JSON.parse(ran.stdout) as Report; // our own program's output
+  const report = JSON.parse(ran.stdout) as ScenarioReport; // our own program's output
   assert.equal(ran.code, 0, JSON.stringify({ ...report, runs: report.runs }, null, 1));
+  assertShape(report, scenarioShape);
+  assert.ok(report.runs.every(({ notes }) => notes.length > 0));
   assert.equal(report.kills, 2);
   assert.equal(report.linearizable.verdict, "linearizable");
   assert.equal(report.lostAcknowledgedWrites, 0);
@@ -29,7 +32,7 @@ Deno.test("a power-loss chaos run on a store that skips fsync detects lost write
     { timeoutMs: 90_000 },
   );
   assert.ok(ran.stdout.startsWith("{"), `exit ${ran.code}\n${ran.stdout}\n${ran.stderr}`);
-  const report = JSON.parse(ran.stdout) as Report; // our own program's output
+  const report = JSON.parse(ran.stdout) as ScenarioReport; // our own program's output
   assert.equal(ran.code, 4);
   assert.equal(report.linearizable.verdict, "violated");
   assert.ok(report.lostAcknowledgedWrites > 0);

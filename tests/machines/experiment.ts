@@ -1,7 +1,7 @@
 /** `chaos run machine-loss`, and what it leaves when it is ended early. */
 import assert from "node:assert/strict";
 import { exists, listDirectory } from "../../cluster/system/files.ts";
-import type { Report } from "../../experiments/engine/consistency/analysis.ts";
+import type { ScenarioReport } from "../../experiments/chaos/scenario_json.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { processesUnder, TestHome } from "../e2e/harness.ts";
 
@@ -40,7 +40,7 @@ export function defineExperimentTests(): void {
       await running.status;
       const { code, stdout, stderr } = await test.cluster([...command, "-o", "json"], { timeoutMs: 400_000 });
       assert.equal(code, 0, stdout + stderr);
-      const report: Report = JSON.parse(stdout);
+      const report: ScenarioReport = JSON.parse(stdout);
       assert.deepEqual([report.conclusion, report.kills, report.newLeaderMs.count], ["green", 1, 1]);
       await untilClean();
     });

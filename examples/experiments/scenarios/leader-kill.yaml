@@ -1,9 +1,12 @@
 # The store's leader is killed.
 apiVersion: sauropod.dev/v1alpha1
 kind: Experiment
-cluster: { workers: 1, runtime: hollow }
+cluster: { controlPlanes: 3, workers: 1, runtime: hollow, timers: fast }
 traffic:
   - { api: 100rps, timeout: 5s }
 steps:
   - { kill: leader }
-repeat: 5
+  - { settle: 1.5s }
+rounds: 5
+seed: 1
+expect: { gap: 1m }

@@ -1,9 +1,12 @@
-# All control planes lose power at once. Only in virtual time do they also lose what they had not synced.
+# All members of the store lose power at once, and with it what they had not synced.
 apiVersion: sauropod.dev/v1alpha1
 kind: Experiment
-cluster: { workers: 1, runtime: hollow }
+cluster: { controlPlanes: 3, workers: 1, runtime: hollow, timers: fast }
 traffic:
   - { store: 100rps, timeout: 5s }
 steps:
-  - { kill: "control-plane-0,control-plane-1,control-plane-2", for: 1s }
-repeat: 5
+  - { kill: [control-plane-0, control-plane-1, control-plane-2], for: 1s }
+  - { settle: 1.5s }
+rounds: 5
+seed: 1
+expect: { gap: 1m }

@@ -26,7 +26,7 @@ const longestBreak = 200;
 /** A request that was due this shortly before a step may have been sent after it. */
 const sendingMs = 100;
 
-const waiting: readonly StepRow["kind"][] = ["sleep", "wait"];
+const waiting: readonly StepRow["kind"][] = ["sleep", "wait", "settle", "nemesis"];
 const mending: readonly StepRow["kind"][] = ["heal", "resume", "uncordon"];
 
 /** Returns the steps that change something in the cluster. */

@@ -1,8 +1,11 @@
 /** Reduces the recording of one run to its figures. */
+import { omitUndefined } from "../../../base/objects.ts";
 import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
-import { analyse, type Report } from "../consistency/analysis.ts";
+import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { RequestRow, RunRecording, Setup, StepRow, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
 import { type Caveat, caveatsOf } from "./caveats.ts";
+import { type Failover, failoverOf } from "./failover.ts";
+import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } from "./history.ts";
 import { type Outage, outagesOf } from "./outages.ts";
 
 export interface TrafficResult {
@@ -25,10 +28,11 @@ export interface TrafficResult {
   readonly latencyMs: Percentiles;
   readonly errors: Readonly<Record<string, number>>;
   /** The verdict on the history of the API or the store. */
-  readonly history?: Pick<
-    Report,
-    "conclusion" | "acknowledgedWrites" | "lostAcknowledgedWrites" | "watches" | "linearizable"
-  >;
+  readonly history?: HistoryVerdict;
+  /** For the same traffic, the time that each fault's failover took. */
+  readonly failover?: Failover;
+  /** For traffic with `window`, what the checks found. */
+  readonly windows?: WindowChecks;
   /** The requests that succeeded and failed in each `bucketMs` of the run. */
   readonly buckets: { readonly bucketMs: number; readonly ok: readonly number[]; readonly failed: readonly number[] };
 }
@@ -46,6 +50,10 @@ export interface RunResult {
   readonly caveats: readonly Caveat[];
   readonly notes: readonly string[];
   readonly problems: readonly string[];
+  /** The problem that kept the run from doing what the file says, if there was one. */
+  readonly stoppedBy?: string;
+  /** How many faults of each kind the `nemesis` steps injected. */
+  readonly nemesis?: Readonly<Record<string, number>>;
 }
 
 const bucketsMax = 150;
@@ -55,8 +63,10 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
   const traffic = recording.traffic.map((each) => trafficResult(each, recording));
   const timeline = [...recording.timeline, ...recording.traffic.flatMap((each) => failureEvents(each, recording.steps))]
     .map((each) => ({ ...each, atMs: Math.round(each.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
-  const problems = [...recording.problems, ...traffic.flatMap(historyProblems)];
-  const hasReaction = timeline.some(({ event }) => !["fault", "step", "affected", "healed"].includes(event));
+  const problems = [...recording.problems, ...traffic.flatMap(problemsOfChecks)];
+  const hasReaction = timeline.some(({ event }) =>
+    !["fault", "step", "affected", "healed", "recovered"].includes(event)
+  );
   if (problems.length === 0 && traffic.length === 0 && !hasReaction) {
     problems.push("nothing was measured: there is no traffic, and the run ended before the cluster reacted");
   }
@@ -70,12 +80,13 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     caveats: caveatsOf(recording),
     notes: recording.traffic.flatMap(({ notes = [] }) => notes),
     problems,
+    ...omitUndefined({ stoppedBy: recording.problems[0], nemesis: recording.nemesis }),
   };
 }
 
 function trafficResult(
-  { name, rate, requests, isFailing, isModelled = false, history }: TrafficRecording,
-  { durationMs, steps }: RunRecording,
+  { name, rate, requests, isFailing, isModelled = false, history, windows }: TrafficRecording,
+  { durationMs, steps, faults = [] }: RunRecording,
 ): TrafficResult {
   const outages = outagesOf(requests, steps).map(({ outage }) => outage);
   const failures = requests.filter(hasFailed);
@@ -102,7 +113,8 @@ function trafficResult(
     errors: Object.fromEntries(
       [...Map.groupBy(failures, ({ error }) => error)].map(([error, rows]) => [error, rows.length]),
     ),
-    ...history && { history: checkHistory(history) },
+    ...history && { history: checkHistory(history), failover: failoverOf(history, faults) },
+    ...windows && { windows },
     buckets: { bucketMs, ok: counts(requests.filter((row) => !hasFailed(row))), failed: counts(failures) },
   };
 }
@@ -135,30 +147,10 @@ function failureEvents({ name, requests, isFailing }: TrafficRecording, steps: r
   });
 }
 
-function checkHistory(history: NonNullable<TrafficRecording["history"]>): NonNullable<TrafficResult["history"]> {
-  // The checks need only the history. The other fields serve the timeline of a named scenario.
-  const unused = {
-    subject: "",
-    scenario: "leader-kill",
-    seed: 0,
-    rate: 0,
-    timers: "",
-    faults: [],
-    shed: 0,
-    probes: [],
-  } as const;
-  const { conclusion, acknowledgedWrites, lostAcknowledgedWrites, watches, linearizable } = analyse({
-    ...unused,
-    ...history,
-  });
-  return { conclusion, acknowledgedWrites, lostAcknowledgedWrites, watches, linearizable };
-}
-
-function historyProblems({ name, history }: TrafficResult): string[] {
-  if (history === undefined || history.conclusion === "green") return [];
-  const { lostAcknowledgedWrites: lost, watches: { gaps, duplicates, disorders }, linearizable } = history;
+function problemsOfChecks({ name, history, failover, windows }: TrafficResult): string[] {
   return [
-    `${name}: linearizability is ${linearizable.verdict}; ${lost} acknowledged writes are lost; watches missed ${gaps} ` +
-    `events, repeated ${duplicates} and reordered ${disorders}`,
-  ];
+    ...history === undefined ? [] : historyProblems(history),
+    ...failover?.unanswered.map((target) => `nothing succeeded after the fault of ${target}`) ?? [],
+    ...windows === undefined ? [] : windowProblems(windows),
+  ].map((problem) => `${name}: ${problem}`);
 }

@@ -6,21 +6,19 @@ export const maxInFlight = 2_000;
 export const retryPauseMs = 5;
 /** Extra reads per pace period from a possibly deposed leader, which may serve stale data for only milliseconds. */
 export const staleLeaderReads = 2;
-/** The maximum number of operations recorded per experiment, so that the history fits in memory. */
-export const operationsMax = 200_000;
+/** The events that a watcher keeps. They outnumber the requests of the longest run, but not those of a demo. */
+export const watchEventsMax = 1_100_000;
 export const rateMax = 2_000;
-export const repeatMax = 200;
 /** The request timeout. A write that times out has an unknown outcome. */
 export const requestTimeoutMs = 5_000;
-/** The duration of undisturbed load before the first fault and after each recovery. */
-export const settleMs = 1_500;
+/** The latency in this time before a fault is the baseline against which an operation is late. */
+export const undisturbedMs = 1_500;
 /** Operations that are due within this time after a fault count towards the report's "during" phase. */
 export const faultWindowMs = 1_000;
 /** The timeout of a read pinned to one member, which does not respond while it is down. */
 export const pinnedReadTimeoutMs = 1_000;
 /** The number of bytes at the end of each member's log that are searched for role changes. */
 export const maxLogTailBytes = 256 * 1024;
-export const pauseMs = 2_000;
 /** The experiment fails if a component takes longer than this to recover. */
 export const recoveryMaxMs = 30_000;
 /** The interval for polling the current leader, which is the resolution of the "new leader" figure. */
@@ -34,8 +32,6 @@ export const cleanUpMs = 20_000;
 /** A write later than this, or than three times the undisturbed p99, counts as late. */
 export const slowOperationMs = 50;
 export const etcdStatusMs = 500;
-/** How long a lost machine stays off. It exceeds the timeouts of clients, Leases and its Node. */
-export const machineOffMs = 13_000;
 /** The timeouts for one CLI command on a machine, and for three machines to become ready. */
 export const machineCommandMs = 240_000;
 export const machinesReadyMs = 60_000;

@@ -171,6 +171,25 @@ export function startLoad(
   };
 }
 
+export function isAckedWrite(record: LoadRecord): boolean {
+  return record.operation.outcome.kind === "done";
+}
+
+/** Returns the time from `at` to the first acknowledgement of a write that began after it, or null if there is none. */
+export function timeToFirstAck(at: number, operations: readonly LoadRecord[]): number | null {
+  let first: number | null = null;
+  for (const record of operations) {
+    const { calledAt, returnedAt } = record.operation;
+    if (isAckedWrite(record) && calledAt >= at && (first === null || returnedAt < first)) first = returnedAt;
+  }
+  return first === null ? null : first - at;
+}
+
+/** Returns whether an operation constrains the history. One that was never sent, or a read without a response, does not. */
+export function isCheckable({ untried, operation: { action, outcome } }: LoadRecord): boolean {
+  return !untried && !(action.kind === "get" && outcome.kind === "unknown");
+}
+
 function outcomeOf(answer: OperationResult, action: LiveRegisterAction): RegisterOutcome {
   switch (answer.kind) {
     case "done":

@@ -1,6 +1,7 @@
 import { configMaps } from "../../../api/resources.ts";
 import { ApiError, atLeast, latest } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
+import { poll } from "../../../platform/async/mod.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { Register } from "./api_registers.ts";
@@ -60,7 +61,7 @@ export function startWatcher(
         seen,
         (event) => {
           // Record events as they arrive. Order and duplicates are checked afterwards.
-          if (events.length < limits.operationsMax) events.push({ ...event, at: deps.clock.monotonic() });
+          if (events.length < limits.watchEventsMax) events.push({ ...event, at: deps.clock.monotonic() });
           seen = latest(seen, event.resourceVersion);
         },
         (version) => void (seen = latest(seen, version)),
@@ -87,6 +88,19 @@ export function startWatcher(
       await running;
     },
   };
+}
+
+/** Waits until every watcher has seen version `acknowledged`, and whatever later version another has seen. */
+export async function drainWatchers(
+  watchers: readonly Watcher[],
+  acknowledged: string,
+  deps: { readonly clock: Clock; readonly timers: Timers },
+): Promise<void> {
+  // Only watchers learn the versions of API deletes and of writes with an unknown outcome.
+  const newest = () =>
+    watchers.map(({ record }) => record.events.at(-1)?.resourceVersion ?? "").reduce(latest, acknowledged);
+  const drain = { timeoutMs: limits.drainMs, intervalMs: 20 };
+  await poll(deps, drain, () => watchers.every((each) => atLeast(each.seen, newest())));
 }
 
 /** Collects the events after `from` until version `until` or a timeout. Returns null if they were compacted. */

@@ -1,26 +1,76 @@
 /** Traffic to the API or the store: reads, writes and watches whose history is checked after the run. */
-import { drainWatchers } from "../consistency/experiment.ts";
+import { latest } from "../../../client/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { keyCount } from "../clients/limits.ts";
-import { type LoadRecord, startLoad } from "../clients/load.ts";
-import { startWatcher } from "../clients/watchers.ts";
+import { type Load, type LoadConfig, type LoadRecord, startLoad } from "../clients/load.ts";
+import type { Registers } from "../clients/registers.ts";
+import { drainWatchers, startWatcher } from "../clients/watchers.ts";
 import type { RegisterTraffic } from "../file/types.ts";
 import { requestErrors } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { RequestLog } from "./request_log.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
+export interface RegisterTrafficHooks {
+  /** Returns the place among the store's members of a leader that may have been deposed. It gets extra reads. */
+  readonly doubtedMember?: () => number | undefined;
+  readonly onOperation?: ((record: LoadRecord) => void) | undefined;
+}
+
 export async function startRegisterTraffic(
   traffic: RegisterTraffic,
   subject: Subject,
   seed: number,
+  { doubtedMember, onOperation }: RegisterTrafficHooks = {},
 ): Promise<TrafficSource> {
   const { platform } = subject;
   const users = subject.registers(traffic.kind);
-  const configs = await users.watchers().catch((error) => users.close().then(() => Promise.reject(error)));
+  const closeAndReject = (error: unknown) => users.close().then(() => Promise.reject(error));
+  const configs = await users.watchers().catch(closeAndReject);
+  const probes = traffic.probe && await users.startProbes?.(traffic.probe).catch(closeAndReject);
   const watchers = configs.map((config) => startWatcher(config, platform));
-  const [log, operations]: [RequestLog, LoadRecord[]] = [new RequestLog(), []];
+  const log = new RequestLog();
+  const operations: LoadRecord[] = [];
+  const load = startLoggedLoad(traffic, {
+    seed,
+    nextKey: (draw) => `register-${draw(keyCount)}`,
+    doubted: () => users.members?.[doubtedMember?.() ?? -1] ?? null,
+    onRecord(record) {
+      operations.push(record);
+      onOperation?.(record);
+    },
+  }, { log, clients: users.clients, platform });
+  return log.asSource(traffic.name, {
+    stop: async () => void await Promise.all([load.stop(), probes?.stop()]),
+    async finish() {
+      try {
+        const from = configs[0]?.from ?? "";
+        const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, from);
+        await drainWatchers(watchers, acknowledged, platform);
+        const history = {
+          operations,
+          shed: load.shed,
+          watches: watchers.map(({ record }) => record),
+          replayed: await users.replay(from, acknowledged),
+          probes: probes?.records ?? null,
+        };
+        return { requests: log.rows, history };
+      } finally {
+        await Promise.all(watchers.map((watcher) => watcher.stop()));
+        await users.close();
+      }
+    },
+  });
+}
+
+/** Starts the load at the traffic's rate, and adds a row to the log for each operation that counts as a request. */
+export function startLoggedLoad(
+  traffic: RegisterTraffic,
+  config: Omit<LoadConfig, "pace" | "onShed">,
+  { log, clients, platform }: { log: RequestLog; clients: readonly Registers[]; platform: Platform },
+): Load {
   function onRecord(record: LoadRecord): void {
-    operations.push(record);
+    config.onRecord(record);
     const { action, returnedAt } = record.operation;
     // Some reads of the store go to one member on purpose, and fail while it is down. They serve only the history.
     if (traffic.kind === "store" && action.kind === "get") return;
@@ -31,22 +81,5 @@ export async function startRegisterTraffic(
   }
   const onShed = (dueMs: number) => log.add({ dueMs, latencyMs: 0, pod: "", error: "not sent: too many in flight" });
   const pace = { perSecond: traffic.rate, everyMs: Math.max(5, 1_000 / traffic.rate) };
-  const load = startLoad(
-    { pace, seed, nextKey: (draw) => `register-${draw(keyCount)}`, onRecord, onShed },
-    users.clients,
-    platform,
-  );
-  return log.asSource(traffic.name, {
-    stop: () => load.stop(),
-    async finish() {
-      try {
-        const watched = { watchers, from: configs[0]?.from ?? "", operations };
-        const replayed = await drainWatchers(users, watched, new AbortController().signal, platform);
-        return { requests: log.rows, history: { operations, watches: watchers.map(({ record }) => record), replayed } };
-      } finally {
-        await Promise.all(watchers.map((watcher) => watcher.stop()));
-        await users.close();
-      }
-    },
-  });
+  return startLoad({ ...config, pace, onRecord, onShed }, clients, platform);
 }

@@ -6,9 +6,22 @@ export class RequestLog {
   readonly rows: RequestRow[] = [];
   #lastFailure = { endedAtMs: -Infinity, error: "" };
   #lastSuccessAtMs = -Infinity;
+  readonly #rowsMax: number;
+  #added = 0;
+  /** One request in this many has a row. */
+  stride = 1;
+
+  /** @param rowsMax whenever the log reaches this length, it drops every second row, and takes half as many from then on */
+  constructor(rowsMax = Infinity) {
+    this.#rowsMax = rowsMax;
+  }
 
   add(row: RequestRow): void {
-    this.rows.push(row);
+    if (this.#added++ % this.stride === 0) this.rows.push(row);
+    if (this.rows.length >= this.#rowsMax) {
+      for (const kept of this.rows.splice(0).filter((_, i) => i % 2 === 0)) this.rows.push(kept);
+      this.stride *= 2;
+    }
     const endedAtMs = row.dueMs + row.latencyMs;
     if (row.error === "") this.#lastSuccessAtMs = Math.max(this.#lastSuccessAtMs, endedAtMs);
     else if (endedAtMs >= this.#lastFailure.endedAtMs) this.#lastFailure = { endedAtMs, error: row.error };

@@ -7,6 +7,8 @@ import { type ClusterTimers, readTimer, runtimeOf, timerNames, timersOf } from "
 import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/system/mod.ts";
 import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
+import type { WindowChecks } from "../checkers/window_checks.ts";
+import type { LoadRecord } from "../clients/load.ts";
 import { workloadResources } from "../file/steps.ts";
 import type { ObjectName, Traffic, Variant } from "../file/types.ts";
 import * as limits from "../limits.ts";
@@ -16,17 +18,23 @@ import { startApplicationTraffic } from "./application_traffic.ts";
 import { ClusterView } from "./cluster_view.ts";
 import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
+import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { ServiceModel } from "./service_model.ts";
 import { StepRunner } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
 import type { TrafficSource } from "./traffic_source.ts";
+import { startWindowedTraffic } from "./windowed_traffic.ts";
 
 export interface RunOptions {
   readonly seed: number;
   /** Ends the run early. It still heals, and returns what it has. */
   readonly signal: AbortSignal;
   readonly onEvent?: ((event: TimelineEvent) => void) | undefined;
+  /** Is called with each operation on the API or the store, unless its traffic is checked in windows. */
+  readonly onOperation?: ((record: LoadRecord) => void) | undefined;
+  /** Is called now and then with what the checks in windows have found so far. */
+  readonly onChecked?: ((checks: WindowChecks) => void) | undefined;
 }
 
 const pollMs = 250;
@@ -37,7 +45,9 @@ const settleMs = 30_000;
 export function driveRun(subject: Subject, variant: Variant, options: RunOptions): Promise<RunRecording> {
   return subject.drive(async () => {
     using view = new ClusterView(subject);
-    await raceTimeout(subject.platform.timers, settleMs, view.start(), () => {
+    // The view of a store without an API stays empty.
+    const synced = subject.cluster.spec.storeOnly ? Promise.resolve() : view.start();
+    await raceTimeout(subject.platform.timers, settleMs, synced, () => {
       throw notReadyError("The cluster's API does not respond", { hint: "deno task cluster status shows why" });
     });
     view.faults = (await subject.changeFaults(null)).table;
@@ -73,7 +83,15 @@ class Run {
     const systemObjects = needsSystemPods ? "all" : subject.dial === null ? "none" : "dependencies";
     const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, { systemObjects });
     const { containers, traffic } = variant;
-    this.#steps = new StepRunner({ subject, view, timeline, containers, traffic, signal: this.#signal });
+    this.#steps = new StepRunner({
+      subject,
+      view,
+      timeline,
+      containers,
+      traffic,
+      seed: options.seed,
+      signal: this.#signal,
+    });
   }
 
   get #nowMs(): number {
@@ -102,6 +120,8 @@ class Run {
       durationMs: end.atMs - originMs,
       traffic,
       steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
+      faults: await this.#steps.faultLog.finish(),
+      ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
       faultProblems: [...this.#view.faultProblems],
       timeline: this.#originMs === Infinity ? [] : timeline,
       podsBefore: this.#podsBefore ?? end.pods,
@@ -125,12 +145,16 @@ class Run {
   }
 
   async #begin(): Promise<void> {
-    const { platform } = this.#subject;
+    const { platform, cluster, client } = this.#subject;
+    // Steps that expect a whole cluster afterwards must also begin with one.
+    if (cluster.spec.storeOnly || this.#variant.steps.some(({ kind }) => kind === "settle" || kind === "nemesis")) {
+      await awaitRecovery(cluster, platform, this.#signal);
+    }
     await this.#steps.awaitReady(
       this.#workloads(),
       (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
     );
-    const model = new ServiceModel(this.#view, platform, await dnsTtlMsOf(this.#subject.client));
+    const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     for (const [i, each] of this.#variant.traffic.entries()) {
       this.#sources.push(await this.#startTraffic(each, model, i));
     }
@@ -191,8 +215,16 @@ class Run {
       case "lease":
         return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, events: this.#timeline.events });
       case "api":
-      case "store":
-        return startRegisterTraffic(traffic, subject, seed);
+      case "store": {
+        const { onOperation, onChecked = () => {} } = this.#options;
+        const { windowMs } = traffic;
+        if (windowMs !== undefined) {
+          const abort = (why: string) => this.#tooLong.abort(new CliError(exitCode.violated, why));
+          return startWindowedTraffic(traffic, subject, { seed, windowMs, onChecked, abort });
+        }
+        const doubtedMember = () => this.#steps.faultLog.doubtedMember;
+        return startRegisterTraffic(traffic, subject, seed, { doubtedMember, onOperation });
+      }
     }
   }
 
@@ -209,6 +241,9 @@ class Run {
 
   /** A request takes its timeout to fail, and a slow traffic needs some requests to meet a bad pod. */
   get #quietMs(): number {
+    // A file that ends with `settle` has said itself how long the cluster is watched after it has recovered.
+    const last = this.#variant.steps.at(-1);
+    if (last?.kind === "settle") return last.ms;
     const needs = this.#variant.traffic.map(({ timeoutMs, rate }) =>
       timeoutMs + Math.max(limits.quietMs, 50_000 / rate)
     );
@@ -231,6 +266,7 @@ class Run {
         if (step.kind === "fault" || step.kind === "drain") this.#podsBefore ??= this.#view.podRows();
         if (!await this.#attempt(`line ${step.line}: ${step.text}`, () => this.#steps.run(step))) return;
       }
+      if (this.#variant.steps.at(-1)?.kind === "settle") return;
       const { monitorGraceMs, podEvictionMs } = this.#timers.node;
       await this.#attempt("recovery", async () => {
         await platform.timers.sleep(this.#quietMs, this.#signal);
@@ -246,12 +282,13 @@ class Run {
     const sinceMs = endMs - this.#quietMs;
     const failing = this.#sources.map((source) => source.troubleSince(sinceMs) !== null);
     await Promise.all(this.#sources.map((source) => source.stop()));
-    const { isShared, platform } = this.#subject;
+    const { isShared, platform, cluster } = this.#subject;
     const hasHistory = this.#variant.traffic.some(({ kind }) => kind === "api" || kind === "store");
     if (isShared || hasHistory) {
       await this.#attempt("cannot heal", () => this.#steps.healAll());
       const isServing = () => this.#subject.client.raw("/api/v1/namespaces/default").then(() => true, () => false);
-      await poll(platform, { timeoutMs: settleMs, intervalMs: pollMs }, isServing);
+      if (cluster.spec.storeOnly) await awaitRecovery(cluster, platform).catch(() => {});
+      else await poll(platform, { timeoutMs: settleMs, intervalMs: pollMs }, isServing);
     }
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
@@ -277,10 +314,11 @@ class Run {
   }
 
   #setup(): Setup {
-    const { system, isShared, dial, cluster: { spec } } = this.#subject;
+    const { system, title, isShared, dial, cluster: { spec } } = this.#subject;
     const timers = timerNames.map((name) => [name, readTimer(this.#timers, name)]);
     return {
       system,
+      ...title !== undefined && { subject: title },
       isShared,
       controlPlanes: spec.controlPlanes,
       workers: spec.workers,

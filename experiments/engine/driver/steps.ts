@@ -3,30 +3,37 @@ import { rolloutHistory } from "../../../addons/dashboard/core/rollout.ts";
 import type { Deployment, Pod } from "../../../api/gen/types.ts";
 import * as resources from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
+import { type Prng, prng } from "../../../base/prng.ts";
 import {
   addition,
   type Fault,
   faultKinds,
+  type FaultRequest,
   type FaultTable,
   isHealedBy,
   lostNodesOf,
   namesIn,
   planFaults,
+  resolveTargets,
   wordsKeyOf,
 } from "../../../cluster/host/faults/mod.ts";
-import { isReady, type ManifestObject, timersOf } from "../../../cluster/model/mod.ts";
+import { isReady, type ManifestObject } from "../../../cluster/model/mod.ts";
 import { applyObjects } from "../../../cluster/operations/lifecycle/mod.ts";
 import { drain } from "../../../cluster/operations/reshape/mod.ts";
 import { parseTarget } from "../../../cluster/sim/readiness.ts";
 import { notReadyError } from "../../../cluster/system/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
-import { ofStoreElection, timerText } from "../analysis/causes.ts";
+import { timerText } from "../analysis/causes.ts";
 import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts";
+import { chooseComponents } from "../plan/component_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { type ClusterView, objectText } from "./cluster_view.ts";
+import { FaultLog } from "./fault_log.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
+import { type NemesisKind, runNemesis } from "./nemesis.ts";
 import { NodeChanges } from "./node_changes.ts";
+import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
 import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";
@@ -35,8 +42,8 @@ const pollMs = 250;
 const acknowledgeMs = 10_000;
 /** A status lags behind a fault or a change, so `wait` needs its object to stay ready for this long. */
 const steadyMs = 1_000;
-/** How long the store's leader is watched after a fault of a member, and how often. */
-const election = { timeoutMs: 30_000, intervalMs: 25 };
+/** `settle` waits up to this much longer, so that faults do not synchronize with periodic activity. */
+const settleJitterMs = 250;
 
 export interface StepContext {
   readonly subject: Subject;
@@ -45,6 +52,8 @@ export interface StepContext {
   readonly containers: ContainerTimes;
   /** The traffic whose pods the steps may reach. */
   readonly traffic?: readonly Traffic[];
+  /** It decides the random choices of steps. The default is 1. */
+  readonly seed?: number;
   readonly signal: AbortSignal;
   readonly onEvictionRefused?: (reason: string) => void;
 }
@@ -53,7 +62,6 @@ export class StepRunner {
   readonly #context: StepContext;
   readonly #owner: string;
   readonly #nodeChanges: NodeChanges;
-  readonly #watchesEnd = new AbortController();
   /** The nodes that faults have hit. */
   readonly hitNodes = new Set<string>();
   /** The steps so far. The times are those of the monotonic clock. */
@@ -62,13 +70,15 @@ export class StepRunner {
   /** The meanings of the words of each drain, and those of each fault, by the key of the fault. */
   readonly #drained: Meaning[] = [];
   readonly #faulted = new Map<string, readonly Meaning[]>();
-  #storeLeader = "";
-  /** The last fault of a member of the store. */
-  #storeFault = { atMs: 0, closesConnections: false };
-  #healedAtMs = -Infinity;
+  readonly faultLog: FaultLog;
+  /** How many faults of each kind the `nemesis` steps have injected. */
+  readonly nemesisCounts: Partial<Record<NemesisKind, number>> = {};
+  readonly #random: Prng;
 
   constructor(context: StepContext) {
     this.#context = context;
+    this.faultLog = new FaultLog(context);
+    this.#random = prng(context.seed ?? 1);
     this.#targets = new StepTargets(context.view, context.subject.cluster);
     this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
     const { client, isShared, platform: { disk }, cluster: { spec } } = context.subject;
@@ -90,6 +100,10 @@ export class StepRunner {
         return await this.#heal(step.kind === "resume" ? "pause" : undefined, step.target, "by a step");
       case "sleep":
         return await platform.timers.sleep(step.ms, signal);
+      case "settle":
+        return await this.#settle(step.ms);
+      case "nemesis":
+        return await this.#runNemesis(step.ms, step.line);
       case "wait":
         return await this.awaitReady([step.object], step.timeoutMs, steadyMs, step.replicas);
       case "drain": {
@@ -277,7 +291,8 @@ export class StepRunner {
     return nodeNamesOf(await this.#targets.resolve(side).catch(() => []))[0];
   }
 
-  async #inject({ request }: Step & { kind: "fault" }): Promise<void> {
+  async #inject(step: Step & { kind: "fault" }): Promise<void> {
+    const request = await this.#withChosenComponents(step.request);
     const { subject, view, timeline, signal, traffic = [] } = this.#context;
     const targets = request.targets.map((each) => this.#targets.placed(each));
     const namespace = typeof request.options.namespace === "string" ? request.options.namespace : undefined;
@@ -292,17 +307,12 @@ export class StepRunner {
     for (const fault of faults) this.#faulted.set(wordsKeyOf(fault), meanings.flat());
     const listed = meanings.map(([whole]) => whole.targets);
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
-    const hitsStore = subject.cluster.instances.some(({ name, kind }) => kind === "store" && reached.has(name));
-    if (hitsStore) this.#storeLeader = (await this.#storeLeaders())[0] ?? "";
+    const coming = await this.faultLog.expect(request, faults, listed.flat());
     signal.throwIfAborted();
     const { unaffected } = this.#noteReach(
       faultKinds[request.verb].takes === "sides" ? listed : [listed.flat()],
       faults,
     );
-    if (hitsStore) {
-      const closesConnections = request.verb === "kill" && listed.flat().some(({ kind }) => kind === "component");
-      this.#storeFault = { atMs: subject.platform.clock.monotonic(), closesConnections };
-    }
     for (const { targets, lines, outages = [] } of faults) {
       timeline.add(
         "fault",
@@ -313,12 +323,12 @@ export class StepRunner {
     }
     const dependencies = [
       ...unaffected.length > 0 ? [] : podDependenciesOf(listed.flat(), { view, traffic }),
-      ...controlPlanesOf(listed.flat(), view, this.#storeLeader),
+      ...controlPlanesOf(listed.flat(), view, coming.storeLeader?.name ?? ""),
     ];
     for (const { object, cause } of dependencies) timeline.add("affected", object, cause);
-    const { table, silent } = await subject.changeFaults(addition(faults));
+    const { table, silent, appliedAtMs } = await subject.changeFaults(addition(faults));
     view.faults = table;
-    if (hitsStore) this.#watchElection().catch(() => {});
+    coming.injected(appliedAtMs);
     const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
     if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
     const forMs = request.options.for;
@@ -341,29 +351,51 @@ export class StepRunner {
     );
   }
 
-  async #storeLeaders(): Promise<string[]> {
-    const { cluster } = this.#context.subject;
-    const stores = new Set(cluster.instances.filter(({ kind }) => kind === "store").map(({ name }) => name));
-    const states = await cluster.states({ withLeases: false });
-    return states.filter(({ name, role }) => stores.has(name) && role === "leader").map(({ name }) => name);
+  async #settle(calmMs: number): Promise<void> {
+    const { subject: { cluster, platform }, timeline, signal } = this.#context;
+    const sinceFaultMs = platform.clock.monotonic() - (this.faultLog.records.at(-1)?.at ?? -Infinity);
+    await platform.timers.sleep(Math.max(0, exitDetectionMs - sinceFaultMs), signal);
+    await this.faultLog.awaitElection();
+    await awaitRecovery(cluster, platform, signal);
+    timeline.add("recovered", "cluster", "every component is ready");
+    await platform.timers.sleep(calmMs + this.#random.int(settleJitterMs), signal);
+    this.faultLog.noteSettled();
   }
 
-  async #watchElection(): Promise<void> {
-    const { subject: { platform, cluster: { spec } }, timeline } = this.#context;
-    let wasVacant = false;
-    await poll(platform, { ...election, signal: this.#watchesEnd.signal }, async () => {
-      const leaders = await this.#storeLeaders();
-      // A paused or cut-off leader still claims its role.
-      const leader = leaders.find((name) => name !== this.#storeLeader || wasVacant);
-      wasVacant ||= leaders.length === 0;
-      if (leader === undefined) return false;
-      this.#storeLeader = leader;
-      const { atMs, closesConnections } = this.#storeFault;
-      const nowMs = platform.clock.monotonic();
-      const evidence = { waitedMs: nowMs - atMs, closesConnections, sinceHealMs: nowMs - this.#healedAtMs };
-      timeline.add("leader elected", leader, ofStoreElection(timersOf(spec.timers, spec.timerOverrides), evidence));
-      return true;
+  #runNemesis(forMs: number, line: number): Promise<void> {
+    const { subject, signal } = this.#context;
+    return runNemesis(forMs, {
+      subject,
+      signal,
+      random: this.#random,
+      inject: (request) =>
+        this.run({ kind: "fault", request, line, text: [request.verb, ...request.targets].join(" ") }),
+      heal: async (verbs) => {
+        for (const verb of verbs) await this.#heal(verb, undefined, "by the nemesis");
+      },
+      onFault: (kind) => void (this.nemesisCounts[kind] = (this.nemesisCounts[kind] ?? 0) + 1),
     });
+  }
+
+  /** Waits for a leader if the request names one, since an election may be under way, and resolves `one-of/` and its like. */
+  async #withChosenComponents(request: FaultRequest): Promise<FaultRequest> {
+    const { subject: { cluster, platform }, signal } = this.#context;
+    const words = request.targets.join(",");
+    const leading = request.options.leader === true
+      ? words
+      : /(^|[,|]|machine-of\/)leader\b/.test(words)
+      ? "leader"
+      : "";
+    if (leading !== "" && !/[/=]/.test(leading)) {
+      const options = { namespace: "default", kindMeans: "leader" } as const;
+      const hasLeader = () => resolveTargets(leading, cluster, options).then(() => true, () => false);
+      await poll(platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, hasLeader);
+    }
+    const draw = (bound: number) => this.#random.int(bound);
+    return {
+      ...request,
+      targets: await Promise.all(request.targets.map((each) => chooseComponents(each, cluster, draw))),
+    };
   }
 
   async #heal(verb: string | undefined, target: string | undefined, cause: string): Promise<void> {
@@ -387,7 +419,8 @@ export class StepRunner {
 
   async #end(faults: readonly Fault[], cause: string): Promise<void> {
     const { subject, view, timeline } = this.#context;
-    const atMs = this.#healedAtMs = subject.platform.clock.monotonic();
+    const atMs = subject.platform.clock.monotonic();
+    this.faultLog.noteHealing();
     for (const [verb, some] of Map.groupBy(faults, ({ verb }) => verb)) {
       const change = { kind: "heal", owner: this.#owner, verb } as const;
       // A selector may stand for thousands of faults, which one change can end.
@@ -400,7 +433,7 @@ export class StepRunner {
 
   /** Ends the run's faults. */
   async healAll(): Promise<void> {
-    this.#watchesEnd.abort();
+    this.faultLog.endWatches();
     const { subject, view } = this.#context;
     view.faults = (await subject.changeFaults({ kind: "heal", owner: this.#owner })).table;
   }
@@ -411,7 +444,6 @@ export class StepRunner {
   }
 }
 
-/** The table has one fault for each owner, verb and list of targets. */
 function podMarksOf({ verb, podUids = [] }: Fault): string[] {
   return podUids.map((uid) => `${verb} ${uid}`);
 }

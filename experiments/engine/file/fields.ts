@@ -2,7 +2,7 @@
 import { normalizeToAscii, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import type { ConfigReader, DocumentNode, FieldHandler } from "../../../cluster/compat/config/mod.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
-import type { Flag, Flags, ParsedValue } from "../../../cluster/model/mod.ts";
+import { type Flag, type Flags, injectableStoreBugs, type ParsedValue } from "../../../cluster/model/mod.ts";
 import { duration, parseFlagValue, parseFraction, parseObjectName } from "../../../cluster/options/mod.ts";
 import { rateMax } from "../clients/limits.ts";
 
@@ -103,6 +103,23 @@ function rated(help: string) {
   return { value: "<rate>", help: `${help}: true, or the rate`, parse } as const satisfies Flag;
 }
 
+function parseWindow(text: string): number {
+  const ms = duration(text);
+  if (ms < 1_000 || ms > 60_000) throw new ValueError("Must be from 1s to 1m.");
+  return ms;
+}
+
+export const subjectFields = {
+  kind: {
+    value: "<kind>",
+    help: "a whole cluster, only its store, etcd in the store's place, or a cluster on three machines",
+    choices: ["cluster", "store", "etcd", "machines"],
+    default: "cluster",
+  },
+  losesPageCache: { help: "a killed member of the store loses what it had not synced, as in a power failure" },
+  bug: { value: "<bug>", help: "disable one safety rule of the store", choices: injectableStoreBugs },
+} as const satisfies Flags;
+
 /** The fields of each kind of traffic. */
 export const trafficFields = {
   service: {
@@ -113,8 +130,24 @@ export const trafficFields = {
   },
   ingress: { ingress: named("Ingress to send requests to"), ...requestFields },
   lease: { lease: named("Lease whose holder must be renewing it"), namespace: namespaceField, ...paceFields },
-  api: { api: rated("read, write and watch ConfigMaps, and check the history"), ...paceFields },
-  store: { store: rated("read, write and watch keys of the store, and check the history"), ...paceFields },
+  api: {
+    api: rated("read, write and watch ConfigMaps, and check the history"),
+    probe: {
+      value: "<kind>",
+      help: "also create pods or ReplicaSets, and time the scheduler or the controller manager",
+      choices: ["bind", "reconcile"],
+    },
+    ...paceFields,
+  },
+  store: {
+    store: rated("read, write and watch keys of the store, and check the history"),
+    window: {
+      value: "<duration>",
+      help: "check the history in windows of this length, so that memory stays level",
+      parse: parseWindow,
+    },
+    ...paceFields,
+  },
 } as const satisfies Record<string, Flags>;
 
 export const expectFields = {

@@ -17,7 +17,14 @@ import { configurableFlags, defaultValues, parseWholeNumber } from "../../../clu
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
 import { CliError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
-import { containerFields, expectFields, experimentFormat, readFields } from "./fields.ts";
+import {
+  containerFields,
+  expectFields,
+  experimentFormat,
+  type FieldValues,
+  readFields,
+  subjectFields,
+} from "./fields.ts";
 import { readSteps } from "./steps.ts";
 import { readTraffic } from "./traffic.ts";
 import type { ClusterDescription, Experiment, Step, Traffic, Variant } from "./types.ts";
@@ -53,6 +60,15 @@ export async function defaultCluster(): Promise<ClusterDescription> {
 
 export function experimentError(file: string, problems: readonly string[]): CliError {
   return configErrorOf(file, { problems }, "docs/experiments.md");
+}
+
+function withSubject(
+  cluster: ClusterDescription,
+  { kind, bug, losesPageCache }: FieldValues<typeof subjectFields>,
+): ClusterDescription {
+  const withoutApi = { storeOnly: true, workers: 0, hollowNodes: 0, runtime: "hollow" } as const;
+  const request = { ...cluster.request, bug, losesPageCache, ...(kind === "store" || kind === "etcd") && withoutApi };
+  return { ...cluster, subject: kind, request };
 }
 
 class FileReader {
@@ -93,12 +109,16 @@ class FileReader {
     const empty: DocumentNode = { kind: "scalar", text: "", line: tree.line, path: "" };
     let [clusterTree, containersTree, expectTree]: (DocumentNode | undefined)[] = [];
     let [traffic, steps]: [Traffic[], Step[]] = [[], []];
+    let subjectTree: DocumentNode | undefined;
+    let rounds = 1;
     builder.fields(tree, {
       apiVersion: ignoreField,
       kind: ignoreField,
       metadata: ignoreField,
       vary: ignoreField,
       cluster: (each) => clusterTree = each,
+      subject: (each) => subjectTree = each,
+      rounds: (each) => rounds = builder.value(each, (text) => parseIntegerBetween(text, 1, limits.maxRounds)) ?? 1,
       containers: (each) => containersTree = each,
       expect: (each) => expectTree = each,
       traffic: (each) => traffic = readTraffic(builder, each),
@@ -112,12 +132,15 @@ class FileReader {
     if (this.isSound && traffic.length === 0 && Object.keys(expect).length > 0) {
       builder.refuse(expectTree ?? tree, "there is no traffic to judge");
     }
+    const subject = subjectTree && readFields(builder, subjectTree, subjectFields);
+    const cluster = (clusterTree ?? subjectTree) === undefined ? null : await this.cluster(clusterTree ?? empty);
+    const round = await Promise.all(steps.map((step) => this.#withObjects(step)));
     return {
       name,
-      cluster: clusterTree === undefined ? null : await this.cluster(clusterTree),
+      cluster: cluster !== null && subject !== undefined ? withSubject(cluster, subject) : cluster,
       containers: { startMs: start, stopMs: stop },
       traffic,
-      steps: await Promise.all(steps.map((step) => this.#withObjects(step))),
+      steps: Array.from({ length: rounds }, () => round).flat(),
       expect,
     };
   }
@@ -157,6 +180,7 @@ class FileReader {
       const given = [...configuration.values.keys(), ...lists];
       return {
         line: tree.line,
+        subject: "cluster" as const,
         request,
         given,
         waitMs: Number(resolved.values.wait),

@@ -2,7 +2,7 @@ import { configJsonSchema, schemaOfField } from "../../../cluster/compat/config/
 import { faultKinds } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import * as limits from "../limits.ts";
-import { containerFields, expectFields, experimentFormat, trafficFields } from "./fields.ts";
+import { containerFields, expectFields, experimentFormat, subjectFields, trafficFields } from "./fields.ts";
 import { clusterFields } from "./read.ts";
 import { stepFields } from "./steps.ts";
 
@@ -44,12 +44,20 @@ export function experimentJsonSchema(): Schema {
       kind: { const: experimentFormat.kind },
       metadata: { type: "object" },
       cluster: { description: "the cluster to create for each run, as for up -f", ...cluster },
+      subject: object(subjectFields),
       containers: object(containerFields),
       traffic: { type: "array", maxItems: limits.maxTraffic, items: { anyOf: kindsOf(trafficFields) } },
       steps: {
         type: "array",
         maxItems: limits.maxSteps,
         items: { anyOf: [...faults, ...kindsOf(stepFields), { enum: ["heal", "resume"] }] },
+      },
+      rounds: {
+        description: "times that one run takes the steps",
+        type: "integer",
+        minimum: 1,
+        maximum: limits.maxRounds,
+        default: 1,
       },
       vary: {
         description: "paths of fields, each with its values",

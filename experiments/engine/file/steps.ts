@@ -4,7 +4,7 @@ import { trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import { type ConfigBuilder, type DocumentNode, ignoreField, taintOfText } from "../../../cluster/compat/config/mod.ts";
 import { faultKinds, type FaultVerb, faultVerbs, parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
-import { parseWholeNumber } from "../../../cluster/options/mod.ts";
+import { duration, parseWholeNumber } from "../../../cluster/options/mod.ts";
 import * as limits from "../limits.ts";
 import { chooseKind, namespaceField, readFields } from "./fields.ts";
 import type { Action, ObjectName, Step } from "./types.ts";
@@ -25,6 +25,22 @@ export const stepFields = {
   heal: { heal: { value: "<target>", help: "end the run's faults of a target, or all", parse: trimSpaceAndQuotes } },
   resume: { resume: { value: "<target>", help: "end the pause of a target, or all", parse: trimSpaceAndQuotes } },
   sleep: { sleep: { value: "<duration>", help: "let time pass", parse: parseFaultDuration, required: true } },
+  settle: {
+    settle: {
+      value: "<duration>",
+      help: "wait until every component is ready and the store has a leader, and then for this long",
+      parse: parseFaultDuration,
+      required: true,
+    },
+  },
+  nemesis: {
+    nemesis: {
+      value: "<duration>",
+      help: "inject random faults into the members of the store for this long",
+      parse: duration,
+      required: true,
+    },
+  },
   wait: {
     wait: text("wait until a workload, Service, pod or node is ready"),
     replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
@@ -132,6 +148,14 @@ function readAction(
     case "sleep": {
       const given = readFields(reader, item, stepFields.sleep);
       return given && { kind, ms: given.sleep };
+    }
+    case "settle": {
+      const given = readFields(reader, item, stepFields.settle);
+      return given && { kind, ms: given.settle };
+    }
+    case "nemesis": {
+      const given = readFields(reader, item, stepFields.nemesis);
+      return given && { kind, ms: given.nemesis };
     }
     case "wait": {
       const given = readFields(reader, item, stepFields.wait);

@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../../base/objects.ts";
 import type { ConfigReader, DocumentNode } from "../../../cluster/compat/config/mod.ts";
 import * as limits from "../limits.ts";
 import { chooseKind, readFields, trafficFields } from "./fields.ts";
@@ -45,11 +46,21 @@ function readItem(reader: ConfigReader, tree: DocumentNode): Traffic | undefined
     case "api": {
       // `api: {rate: 100}` is as natural as `api: 100rps`.
       const given = readFields(reader, flattened(tree, kind), trafficFields.api);
-      return given && { ...common({ ...given, rate: given.api ?? given.rate }, kind), kind };
+      return given &&
+        {
+          ...common({ ...given, rate: given.api ?? given.rate }, kind),
+          kind,
+          ...omitUndefined({ probe: given.probe }),
+        };
     }
     case "store": {
       const given = readFields(reader, flattened(tree, kind), trafficFields.store);
-      return given && { ...common({ ...given, rate: given.store ?? given.rate }, kind), kind };
+      return given &&
+        {
+          ...common({ ...given, rate: given.store ?? given.rate }, kind),
+          kind,
+          ...omitUndefined({ windowMs: given.window }),
+        };
     }
   }
 }

@@ -26,6 +26,8 @@ export interface Variant {
 
 export interface ClusterDescription {
   readonly line: number;
+  /** The subject is a whole cluster, only its store, etcd in the store's place, or a cluster on three machines. */
+  readonly subject: "cluster" | "store" | "etcd" | "machines";
   readonly request: UpRequest;
   /** The names of the fields that the file sets. */
   readonly given: readonly string[];
@@ -68,6 +70,10 @@ export interface LeaseTraffic extends TrafficBase {
 
 export interface RegisterTraffic extends TrafficBase {
   readonly kind: "api" | "store";
+  /** The work that traffic to the API also gives the scheduler or the controller manager. */
+  readonly probe?: "bind" | "reconcile" | undefined;
+  /** Traffic to the store is checked while it runs, in windows of this length, and its history is not kept. */
+  readonly windowMs?: number | undefined;
 }
 
 export type Traffic = ApplicationTraffic | LeaseTraffic | RegisterTraffic;
@@ -82,7 +88,7 @@ export interface ObjectName {
 export type Action =
   | { readonly kind: "fault"; readonly request: FaultRequest }
   | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
-  | { readonly kind: "sleep"; readonly ms: number }
+  | { readonly kind: "sleep" | "settle" | "nemesis"; readonly ms: number }
   | {
     readonly kind: "wait";
     readonly object: ObjectName;

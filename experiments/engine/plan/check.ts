@@ -12,9 +12,10 @@ import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
 import { hostTarget, parseObjectReference, placedResources } from "../file/steps.ts";
-import type { Step, Traffic, Variant } from "../file/types.ts";
+import type { ClusterDescription, Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
+import { chooseComponents } from "./component_targets.ts";
 import { withSimulatedPods } from "../subjects/virtual.ts";
 
 /** Returns the cluster that a request will most likely become. It has no objects. */
@@ -25,6 +26,7 @@ export function expectedCluster(request: UpRequest, system: System): Pick<Faulta
     ...{ version: 1, name: "experiment", clusterId: "experiment", slice: 64, port: apiServerPort } as const,
     ...{ controlPlanes, workers, hollowNodes, timers, proxyMode: "nft" } as const,
     ...allInOne && { allInOne },
+    ...request.storeOnly && { storeOnly: true },
     runtime: system !== "live" || runtime === "auto" ? "container" : runtime,
   };
   if (system === "live") return { spec, instances: instancesOf(spec) };
@@ -55,7 +57,9 @@ export async function problemsOf(
     }
   }
   for (const each of variant.traffic) await at(each.line, each.name, () => checkTraffic(each, variant, spec, system));
-  for (const step of variant.steps) await at(step.line, step.text, () => checkStep(step, variant, cluster, system));
+  for (const step of new Set(variant.steps)) {
+    await at(step.line, step.text, () => checkStep(step, variant, cluster, system));
+  }
   return problems;
 }
 
@@ -63,6 +67,10 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
   if (traffic.kind === "store" && (spec.store !== undefined || spec.allInOne || system === "kubernetes")) {
     throw usageError("this cluster's store has no members that a client could reach; use api");
   }
+  if (traffic.kind !== "store" && spec.storeOnly) throw usageError("a store alone has no API; use store");
+  const subject = variant.cluster?.subject;
+  if (subject === "etcd" && "windowMs" in traffic) throw usageError("etcd's history is not checked in windows");
+  if (subject === "machines" && traffic.kind !== "api") throw usageError("machines take only traffic to the API");
   if (traffic.kind !== "service" && traffic.kind !== "ingress") return;
   requireObject(variant, traffic.kind === "service" ? "services" : "ingresses", traffic.namespace, traffic.target);
   if (traffic.protocol === "tcp" && spec.proxyMode !== "nft" && runtimeOf(spec).images !== "none") {
@@ -70,7 +78,37 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
   }
 }
 
-async function checkStep(step: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
+/** Returns the step with one of the names for which `one-of/` or `machine-of/` may stand. */
+async function withExampleTargets(step: Step, cluster: FaultableCluster): Promise<Step> {
+  if (step.kind !== "fault") return step;
+  const targets = await Promise.all(step.request.targets.map((each) => chooseComponents(each, cluster, () => 0)));
+  return { ...step, request: { ...step.request, targets } };
+}
+
+/** @throws CliError if the step needs more than a store alone, etcd or the machines have */
+function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableCluster, system: System): void {
+  const subject = variant.cluster?.subject;
+  if (step.kind === "nemesis") {
+    if (subject === "etcd" || subject === "machines" || system === "kubernetes" || spec.store || spec.allInOne) {
+      throw usageError("the nemesis needs Sauropod's store, as processes on this machine");
+    }
+    return;
+  }
+  if (["sleep", "settle", "heal", "resume"].includes(step.kind)) return;
+  const request = step.kind === "fault" ? step.request : undefined;
+  if (spec.storeOnly && request === undefined) throw usageError("a store alone has no API");
+  if (subject === "etcd" && request?.verb !== "kill" && request?.verb !== "pause") {
+    throw usageError("etcd's members can only be killed or paused");
+  }
+  const isMachine = (words: string) => /^control-plane-\d+$/.test(words);
+  if (subject === "machines" && (request?.verb !== "kill" || !request.targets.every(isMachine))) {
+    throw usageError("machines can only be lost, as in kill: machine-of/leader");
+  }
+}
+
+async function checkStep(given: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
+  const step = await withExampleTargets(given, cluster);
+  requireSubjectCan(step, variant, cluster, system);
   const targets = step.kind === "fault" ? step.request.targets : "target" in step && step.target ? [step.target] : [];
   const placed = [...targets.join(",").matchAll(hostTarget)]
     .map(([, , reference = ""]) => parseObjectReference(reference, "default", placedResources));
@@ -92,6 +130,20 @@ async function checkStep(step: Step, variant: Variant, cluster: FaultableCluster
     const needsNodes = step.kind !== "heal" && step.kind !== "resume";
     if (needsNodes && found.some(({ nodes }) => nodes.length === 0)) throw usageError("not a node or a zone");
   }
+}
+
+/** Returns why a file's `subject` does not fit the rest of its `cluster`, or the system. */
+export function subjectProblems({ subject, request, given, objects }: ClusterDescription, system: System): string[] {
+  const changesStore = request.bug !== undefined || request.losesPageCache === true;
+  if (system !== "live") return subject !== "cluster" || changesStore ? ["this subject only runs live"] : [];
+  if (request.bug !== undefined && subject !== "store") return ["subject.bug needs subject.kind: store"];
+  if (subject === "cluster") return [];
+  if (changesStore && subject !== "store") return [`subject.kind: ${subject} keeps its page cache`];
+  const followed = { store: ["controlPlanes", "name", "wait"], etcd: ["controlPlanes"], machines: [] }[subject];
+  const isFollowed = (name: string) =>
+    name === "timers" || subject !== "machines" && name === "timer" || followed.some((each) => each === name);
+  const others = [...given.filter((name) => !isFollowed(name)), ...objects.length > 0 ? ["manifests"] : []];
+  return others.map((name) => `subject.kind: ${subject} takes no ${name}`);
 }
 
 /** Refuses an object that the manifests lack, unless an add-on or an operator among them could create it. */

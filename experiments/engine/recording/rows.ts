@@ -1,6 +1,9 @@
 /** The recording of a run, which is all that analysis and reports read. Times are milliseconds since the run began. */
 import type { TimerName, TimerProfile } from "../../../cluster/model/mod.ts";
-import type { Recording as History } from "../consistency/analysis.ts";
+import type { WindowChecks } from "../checkers/window_checks.ts";
+import type { LoadRecord } from "../clients/load.ts";
+import type { ProbeRecord } from "../clients/probes.ts";
+import type { WatchedEvent, WatchRecord } from "../clients/watchers.ts";
 import type { Step, Traffic } from "../file/types.ts";
 
 /** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
@@ -50,7 +53,8 @@ export type EventName =
   | "Ready"
   | "endpoints added"
   | "last renewal"
-  | "leader elected";
+  | "leader elected"
+  | "recovered";
 
 export interface TimelineEvent {
   readonly atMs: number;
@@ -63,6 +67,8 @@ export interface TimelineEvent {
 
 export interface Setup {
   readonly system: System;
+  /** The name of the subject in reports, unless it is a whole cluster on one machine. */
+  readonly subject?: string;
   /** Whether the cluster existed before the run. */
   readonly isShared: boolean;
   readonly controlPlanes: number;
@@ -115,7 +121,41 @@ export interface TrafficRecording {
   /** The nodes that a partition kept from every ready endpoint for longest, while requests from outside could reach one. */
   readonly cutOff?: { readonly nodes: readonly string[]; readonly durationMs: number } | undefined;
   /** For traffic to the API or the store, the operations and watch events to be checked. */
-  readonly history?: Pick<History, "operations" | "watches" | "replayed">;
+  readonly history?: History;
+  /** For traffic with `window`, which keeps no history, what the checks found. */
+  readonly windows?: WindowChecks;
+}
+
+/** A history is what the clients of the API or the store saw. Its times are those of the monotonic clock. */
+export interface History {
+  readonly operations: readonly LoadRecord[];
+  /** The operations that were not sent, because too many were in flight. */
+  readonly shed: number;
+  readonly watches: readonly WatchRecord[];
+  /** The events as a new watch replayed them after the run. If null, only the watchers' events are available. */
+  readonly replayed: readonly Omit<WatchedEvent, "at">[] | null;
+  /** Null if the traffic has no `probe`. */
+  readonly probes: readonly ProbeRecord[] | null;
+}
+
+/** A change of role that a member of the store has logged. */
+export interface MemberLogEvent {
+  readonly member: string;
+  /** Milliseconds after the fault. */
+  readonly atMs: number;
+  readonly what: string;
+}
+
+/** A fault that a step injected. Its times are those of the monotonic clock, like those of a history. */
+export interface FaultRecord {
+  readonly target: string;
+  readonly at: number;
+  /** The next leader of the store, the scheduler or the controller manager, if the fault hit one of those. */
+  readonly newLeader: { readonly at: number; readonly name: string } | null;
+  /** The changes of role that the members of the store logged between the fault and the next one. */
+  readonly notes: readonly MemberLogEvent[];
+  /** Whether a `settle` step has since found the cluster recovered. */
+  readonly hasSettled: boolean;
 }
 
 /** A pod as it was at some moment of the run. */
@@ -136,6 +176,9 @@ export interface RunRecording {
   readonly durationMs: number;
   readonly traffic: readonly TrafficRecording[];
   readonly steps: readonly StepRow[];
+  readonly faults?: readonly FaultRecord[];
+  /** How many faults of each kind the `nemesis` steps injected. */
+  readonly nemesis?: Readonly<Record<string, number>>;
   /** A sentence for each fault that at some time could not follow its targets. */
   readonly faultProblems: readonly string[];
   readonly timeline: readonly TimelineEvent[];

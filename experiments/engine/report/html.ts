@@ -5,6 +5,7 @@ import type { RunResult, TrafficResult } from "../analysis/run_result.ts";
 import { htmlPage, htmlTable } from "../common/page.ts";
 import { bottom, escapeHtml, left, line, right, roundTicks, svg, text, width } from "../common/plot.ts";
 import type { EventName } from "../recording/rows.ts";
+import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
 const height = 266;
@@ -28,6 +29,10 @@ export function experimentHtml(report: ExperimentReport): string {
     paragraph(tables.verdictReason(report)),
     ...tables.findingsOf(report).map(([label, words]) => paragraph(`${label}: ${words}`, findingClasses[label])),
     ...traffic.length > 1 ? [htmlTable(traffic), paragraph(tables.windowText(report))] : [],
+    ...historySections(report).flatMap((each) => [
+      `<h2>${escapeHtml(each.title)}</h2>`,
+      "table" in each ? htmlTable(each.table, "words") : `<pre>${escapeHtml(each.drawing)}</pre>`,
+    ]),
     ...report.comparisons.length > 0
       ? ["<h2>Differences</h2>", htmlTable(tables.comparisonTable(report.comparisons))]
       : [],

@@ -33,8 +33,9 @@ export function setupText(
   const changed = timerNames.filter((name) => timersMs[name] !== readTimer(timersOf(timerProfile), name));
   return [
     ...rest.system === "kubernetes" ? [`Kubernetes ${rest.kubernetesVersion}`] : [],
-    counted(controlPlanes, "control plane"),
-    `${counted(workers, "worker")} (${runtime})`,
+    ...rest.subject === undefined
+      ? [counted(controlPlanes, "control plane"), `${counted(workers, "worker")} (${runtime})`]
+      : [rest.subject],
     ...hollowNodes > 0 ? [counted(hollowNodes, "simulated node")] : [],
     ...zones > 0 ? [counted(zones, "zone")] : [],
     `timers ${[timerProfile, ...changed.map((name) => `${name}=${timerText(timersMs[name])}`)].join(" ")}`,

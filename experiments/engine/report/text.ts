@@ -1,6 +1,7 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import { virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
+import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
 const timelinesMax = 3;
@@ -58,6 +59,9 @@ export function experimentText(report: ExperimentReport): string {
       ? `--out writes the timelines of the other ${worst.length - timelinesMax} variants.`
       : "",
     traffic.length > 1 ? `${tableText(traffic)}\n${tables.windowText(report)}` : "",
+    ...historySections(report).map((each) =>
+      `${oneLine(each.title)}:\n${"table" in each ? tableText(each.table) : each.drawing}`
+    ),
     report.comparisons.length > 0 ? tableText(tables.comparisonTable(report.comparisons)) : "",
     tables.otherNotes(report).map(oneLine).join("\n"),
     [

@@ -18,7 +18,7 @@ import { type SimulatedFaults, startHollowNodes } from "../../../kubelet/mod.ts"
 import { poll, pollUntil } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { etcdMembers, freePorts } from "../../../store/etcd/test_etcd.ts";
-import { apiUsers } from "../consistency/api_subject.ts";
+import { apiUsers } from "../clients/api_users.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import { apiServerFlags, Program, writeIdentities } from "./kubernetes_programs.ts";
 import { runIfKilled } from "./live.ts";

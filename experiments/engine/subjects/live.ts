@@ -11,21 +11,20 @@ import {
   removeCluster,
   type UpRequest,
 } from "../../../cluster/operations/lifecycle/mod.ts";
-import { type Command, notReadyError } from "../../../cluster/system/mod.ts";
+import type { Command } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../../proxy/mod.ts";
-import { apiUsers, reachableApiUrls } from "../consistency/api_subject.ts";
-import { connectMembers, storeUsers } from "../consistency/store_subject.ts";
+import { apiUsers, reachableApiUrls } from "../clients/api_users.ts";
+import { connectMembers, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription } from "../file/types.ts";
+import { withOwnFaultTable } from "./earlier_release.ts";
+import { readMemberLogEvents } from "./member_log.ts";
 import type { Dial, Subject } from "./subject.ts";
 
 export async function existingSubject(spec: ClusterSpec, platform: Platform): Promise<Subject> {
-  if ((await requestFaultChange(spec.name, null, platform)).isOfEarlierRelease) {
-    throw notReadyError(`Cluster "${spec.name}" runs an earlier release, which cannot run experiment files`, {
-      hint: `deno task cluster upgrade --all --name ${spec.name}`,
-    });
-  }
-  return liveSubject(spec, platform);
+  const { isOfEarlierRelease } = await requestFaultChange(spec.name, null, platform);
+  const subject = liveSubject(spec, platform);
+  return isOfEarlierRelease ? withOwnFaultTable(subject) : subject;
 }
 
 export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
@@ -34,6 +33,7 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
   const directory = openSync(dataDirectory(spec.name), "r");
   return {
     system: "live",
+    title: spec.storeOnly ? `the store alone${spec.bug === undefined ? "" : `, with the bug ${spec.bug}`}` : undefined,
     isShared: true,
     platform,
     client: adminClient(spec, platform),
@@ -46,6 +46,8 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
       kind === "api"
         ? apiUsers(reachableApiUrls(spec), adminTls(spec), platform)
         : storeUsers(connectMembers(spec, platform), platform),
+    connectStore: () => connectMembers(spec, platform),
+    memberLog: (sinceWallMs) => readMemberLogEvents(spec, sinceWallMs),
     drive: (work) => work(),
     [Symbol.asyncDispose]: async () => closeSync(directory),
   };

@@ -10,18 +10,22 @@ import {
 } from "../../../cluster/host/faults/mod.ts";
 import { TargetObjectCache } from "../../../cluster/operations/control/mod.ts";
 import type { ByteConnection, Platform } from "../../../platform/mod.ts";
-import type { RegisterUsers } from "../consistency/subject.ts";
-import type { System } from "../recording/rows.ts";
+import type { StoreConnections } from "../clients/store_users.ts";
+import type { RegisterUsers } from "../clients/users.ts";
+import type { MemberLogEvent, System } from "../recording/rows.ts";
 
 export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
 
 /** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
 export interface Subject extends AsyncDisposable {
   readonly system: System;
+  /** The name of the subject in reports, unless it is a whole cluster on one machine. */
+  readonly title?: string | undefined;
   /** Whether the cluster outlives the run, so that the run must undo its changes. */
   readonly isShared: boolean;
   /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
+  /** These two must not be used if the cluster's spec is `storeOnly`. */
   readonly client: RestClient;
   readonly transport: Transport;
   readonly cluster: FaultableCluster;
@@ -33,6 +37,10 @@ export interface Subject extends AsyncDisposable {
   changeFaults(change: FaultChange | null): Promise<PublishResult>;
   /** Returns new clients for traffic to the API or the store. */
   registers(kind: "api" | "store"): RegisterUsers;
+  /** Connects to the members of Sauropod's store, if they can be reached. */
+  connectStore?(): StoreConnections;
+  /** Returns the changes of role that the members of the store have logged since a time of the wall clock. */
+  memberLog?(sinceWallMs: number): Promise<MemberLogEvent[]>;
   /** Runs `work`, and advances virtual time until it has ended. */
   drive<T>(work: () => Promise<T>): Promise<T>;
 }

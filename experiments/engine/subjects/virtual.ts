@@ -16,8 +16,8 @@ import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { simulatedOptions, Simulation } from "../../../cluster/sim/sim_cluster.ts";
 import { apiTransport } from "../../../cluster/wiring/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
-import { apiUsers } from "../consistency/api_subject.ts";
-import { connectAddresses, storeUsers } from "../consistency/store_subject.ts";
+import { apiUsers } from "../clients/api_users.ts";
+import { connectAddresses, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription, Step } from "../file/types.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 
@@ -78,7 +78,9 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     timers,
     storeOptions: parseStoreFlags(request),
     capacity: simulatedCapacity(request),
-    hasFaultyDisks: steps.some((step) => step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks),
+    hasFaultyDisks: steps.some((step) =>
+      step.kind === "nemesis" || step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks
+    ),
   });
   const driver = new SimulationDriver(world);
   await using stack = new AsyncDisposableStack();
@@ -119,6 +121,7 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
       kind === "api"
         ? apiUsers(apiServerUrls(spec), tls, platform)
         : storeUsers(connectAddresses(storeClientAddresses(spec), platform), platform),
+    connectStore: () => connectAddresses(storeClientAddresses(spec), platform),
     drive,
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
   };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseRoleChange } from "./notes.ts";
+import { parseRoleChange } from "./member_log.ts";
 
 Deno.test("parseRoleChange() extracts the time and new Raft role from a store log line, and returns null for other lines", () => {
   const line = '{"time":"2026-11-26T16:11:57.419Z","level":"info","component":"store-0","msg":"role changed",';

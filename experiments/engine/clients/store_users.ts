@@ -2,15 +2,17 @@ import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { connectStore, type Store, StoreError, type TxnRequest } from "../../../store/mod.ts";
 import { dataDirectory } from "../../../cluster/directory/home.ts";
-import { processesOf, storeClientAddresses } from "../../../cluster/model/topology.ts";
+import { storeClientAddresses } from "../../../cluster/model/topology.ts";
 import type { ClusterSpec } from "../../../cluster/model/spec.ts";
-import { FaultInjector } from "./fault_injector.ts";
-import * as limits from "../clients/limits.ts";
-import type { LiveRegisterAction, OperationResult, Registers } from "../clients/registers.ts";
-import type { RegisterUsers, SystemUnderTest } from "./subject.ts";
-import { replayWatch, type WatcherConfig } from "../clients/watchers.ts";
+import * as limits from "./limits.ts";
+import type { LiveRegisterAction, OperationResult, Registers } from "./registers.ts";
+import type { RegisterUsers } from "./users.ts";
+import { replayWatch, type WatcherConfig } from "./watchers.ts";
 
-export const storePrefix = "/chaos/";
+/** Returns a prefix for the keys of one traffic. */
+export function newPrefix({ random }: Platform): string {
+  return `/chaos/${random.uuid().slice(0, 8)}/`;
+}
 
 export interface StoreConnections {
   /** Clients that each start on a different member and fail over to the others. */
@@ -57,13 +59,10 @@ export function connectAddresses(addresses: readonly string[], platform: Platfor
 }
 
 /** Returns clients and watchers that use keys under a new prefix. `close` removes the keys and closes the connections. */
-export function storeUsers(
-  connections: StoreConnections,
-  platform: Platform,
-): RegisterUsers & { readonly prefix: string } {
-  const prefix = `${storePrefix}${platform.random.uuid().slice(0, 8)}/`;
+export function storeUsers(connections: StoreConnections, platform: Platform): RegisterUsers {
+  const prefix = newPrefix(platform);
   return {
-    prefix,
+    members: connections.pinned.map((store) => storeRegisters(store, [], prefix, 0)),
     clients: connections.free.map((free, i) => storeRegisters(free, connections.pinned, prefix, i)),
     async watchers() {
       const from = `${(await firstOf(connections.free).status()).revision}`;
@@ -71,51 +70,18 @@ export function storeUsers(
     },
     replay: (from, until) =>
       replayWatch(watchPrefix(firstOf(connections.free), prefix).open, from, until, platform.timers),
-    async close() {
-      const [key, rangeEnd] = prefixRange(prefix);
-      await firstOf(connections.free).txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] })
-        .catch(() => {});
-      connections.close();
-    },
+    close: () => removeKeysAndClose(connections, prefix),
   };
 }
 
-/** Returns a subject that tests the store directly through the protocol that the apiservers use. */
-export function storeSubject(spec: ClusterSpec, platform: Platform): SystemUnderTest {
-  const connections = connectMembers(spec, platform);
-  const faultInjector = new FaultInjector(spec, platform);
-  const { prefix, ...users } = storeUsers(connections, platform);
-  let deposedLeader: Registers | null = null;
-  return {
-    ...users,
-    title: spec.bug === undefined ? "sauropod store" : `sauropod store with ${spec.bug}`,
-    timers: spec.timers,
-    doubted: () => deposedLeader,
-    awaitRecovery: () => faultInjector.awaitRecovery(),
-    async inject(scenario, draw, signal) {
-      const hit = (name: string) => {
-        const at = processesOf(spec).filter((each) => each.kind === "store").findIndex((each) => each.name === name);
-        const store = connections.pinned[at];
-        // A paused leader gets extra reads only with an injected bug, so that comparisons with etcd use equal load.
-        const getsExtraReads = scenario === "partition-leader" ||
-          (scenario === "pause-leader" && spec.bug !== undefined);
-        if (getsExtraReads && store !== undefined) deposedLeader = storeRegisters(store, [], prefix, 0);
-      };
-      try {
-        return await faultInjector.inject(scenario, null, draw, signal, hit);
-      } finally {
-        deposedLeader = null;
-      }
-    },
-    probes: () => Promise.resolve(null),
-    async close() {
-      await faultInjector.healAll();
-      await users.close();
-    },
-  };
+export async function removeKeysAndClose(connections: StoreConnections, prefix: string): Promise<void> {
+  const [key, rangeEnd] = prefixRange(prefix);
+  await firstOf(connections.free).txn({ compare: [], success: [{ kind: "delete", key, rangeEnd }], failure: [] })
+    .catch(() => {});
+  connections.close();
 }
 
-function firstOf(stores: readonly Store[]): Store {
+export function firstOf(stores: readonly Store[]): Store {
   const [first] = stores;
   if (first === undefined) throw new Error("unreachable: a store has members");
   return first;

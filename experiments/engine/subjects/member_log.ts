@@ -3,13 +3,7 @@ import { readTextIfPresent } from "../../../cluster/system/files.ts";
 import { processesOf } from "../../../cluster/model/topology.ts";
 import type { ClusterSpec } from "../../../cluster/model/spec.ts";
 import * as limits from "../clients/limits.ts";
-
-export interface MemberLogEvent {
-  readonly member: string;
-  /** Milliseconds after the fault. */
-  readonly atMs: number;
-  readonly what: string;
-}
+import type { MemberLogEvent } from "../recording/rows.ts";
 
 const roles: Readonly<Record<string, string>> = {
   preCandidate: "suspects the leader, asks for pre-votes",
@@ -50,13 +44,4 @@ export function parseRoleChange(line: string): { readonly wallMs: number; readon
   } catch {
     return null; // The first line may be truncated.
   }
-}
-
-/** One injected fault, as recorded. Monotonic milliseconds. */
-export interface FaultRecord {
-  readonly target: string;
-  readonly at: number;
-  readonly newLeader: { readonly at: number; readonly name: string } | null;
-  /** The lines that the store's members have logged since the fault. */
-  readonly notes: readonly MemberLogEvent[];
 }

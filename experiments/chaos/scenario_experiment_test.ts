@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { CliError, exitCode } from "../cluster/system/errors.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { checkSupportsExperiment } from "./chaos_run.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { checkSupportsExperiment } from "./scenario_experiment.ts";
 
 const spec: ClusterSpec = {
   version: 1,

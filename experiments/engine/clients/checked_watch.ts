@@ -1,7 +1,7 @@
 import type { Clock, Timers } from "../../../platform/mod.ts";
 import type { Store, Watch } from "../../../store/mod.ts";
-import { prefixRange } from "../../engine/consistency/store_subject.ts";
-import type { WatchChecker } from "../../engine/checkers/watch_checks.ts";
+import { prefixRange } from "./store_users.ts";
+import type { WatchChecker } from "../checkers/watch_checks.ts";
 
 export interface CheckedWatch {
   readonly judge: WatchChecker;

@@ -8,8 +8,8 @@ export const scenarios = [
   "scheduler-kill",
   "controller-kill",
 ] as const;
-/** `machine-loss` is separate because it creates its own machines instead of using a running cluster. */
-export type Scenario = typeof scenarios[number] | "machine-loss";
+/** The list leaves out `machine-loss`, which makes its own machines, and `nemesis`, which has no single fault. */
+export type Scenario = typeof scenarios[number] | "machine-loss" | "nemesis";
 
 /** Whether a scenario hits only the store's members, so that it can run on any store. */
 export function isStoreScenario(scenario: string): boolean {

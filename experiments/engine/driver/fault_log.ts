@@ -1,0 +1,181 @@
+/** Records when each fault of a run took effect, and watches the election that follows it. */
+import { parseTime } from "../../../api/time.ts";
+import { type ComponentState, type Fault, faultKinds, type FaultRequest } from "../../../cluster/host/faults/mod.ts";
+import { components, type Instance, timersOf } from "../../../cluster/model/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { ofStoreElection } from "../analysis/causes.ts";
+import { leaderPollMs, recoveryMaxMs } from "../clients/limits.ts";
+import type { FaultRecord } from "../recording/rows.ts";
+import { componentsOf, type Subject } from "../subjects/subject.ts";
+import type { ClusterView } from "./cluster_view.ts";
+import { storeStates } from "./recovery.ts";
+import type { Target } from "./step_targets.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** Polling costs the simulator more than it would gain in resolution. */
+const virtualPollMs = 25;
+
+type OpenRecord = { -readonly [Field in keyof FaultRecord]: FaultRecord[Field] };
+
+/** A fault that is about to be injected. */
+export interface ComingFault {
+  /** The leader of the store, if the fault reaches one of its members. */
+  readonly storeLeader: ComponentState | undefined;
+  /** Is called once the fault is in effect. @param appliedAtMs since when, on the wall clock, if the subject says */
+  injected(appliedAtMs: number | undefined): void;
+}
+
+export class FaultLog {
+  readonly #subject: Subject;
+  readonly #view: ClusterView;
+  readonly #timeline: Timeline;
+  readonly #signal: AbortSignal;
+  readonly records: OpenRecord[] = [];
+  /** The last fault of the store, until the members' logs have been read for it. */
+  #unread: { readonly record: OpenRecord; readonly wallMs: number } | undefined;
+  #storeWatch = new AbortController();
+  readonly #end = new AbortController();
+  /** The watch of the election that the kill of a leader makes certain. */
+  #certainElection: Promise<unknown> = Promise.resolve();
+  #healedAtMs = -Infinity;
+  /** The place among the store's members of a leader that is cut off from the others, and may still answer reads. */
+  doubtedMember: number | undefined;
+
+  constructor(
+    { subject, view, timeline, signal }: {
+      subject: Subject;
+      view: ClusterView;
+      timeline: Timeline;
+      signal: AbortSignal;
+    },
+  ) {
+    this.#signal = signal;
+    this.#subject = subject;
+    this.#view = view;
+    this.#timeline = timeline;
+  }
+
+  /** Notes the state before a fault, so that nothing slow comes between the fault and its watch. */
+  async expect({ verb }: FaultRequest, faults: readonly Fault[], targets: readonly Target[]): Promise<ComingFault> {
+    const { cluster, platform: { clock } } = this.#subject;
+    await this.#readNotes();
+    const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
+    const members = cluster.instances.filter(({ kind }) => kind === "store");
+    const hitsStore = members.some(({ name }) => reached.has(name));
+    const storeLeader = hitsStore ? (await storeStates(cluster)).find(({ role }) => role === "leader") : undefined;
+    const named = aimedAt(verb, faults, targets);
+    const instances = named.flatMap((each) => each.instances);
+    const hitsLeader = instances.some(({ name }) => name === storeLeader?.name);
+    const holder = instances.find((each) => this.#holderOf(each) === each.name);
+    // A paused leader is doubted only with a planted bug, so that a comparison with etcd has equal load.
+    const isDoubted = verb === "partition" || verb === "pause" && cluster.spec.bug !== undefined;
+    if (hitsLeader && isDoubted) this.doubtedMember = members.findIndex(({ name }) => name === storeLeader?.name);
+    return {
+      storeLeader,
+      injected: (appliedAtMs) => {
+        const wallMs = appliedAtMs ?? clock.now();
+        const at = clock.monotonic() - Math.max(0, clock.now() - wallMs);
+        const target = named.map(({ name }) => name).join(", ");
+        const record: OpenRecord = { target, at, newLeader: null, notes: [], hasSettled: false };
+        this.records.push(record);
+        if (hitsStore) this.#unread = { record, wallMs };
+        const closesConnections = verb === "kill" && named.some(({ kind }) => kind === "component");
+        const watch = hitsStore
+          ? this.#watchStore(record, storeLeader, closesConnections)
+          : holder && this.#watchLease(record, holder, wallMs);
+        const ended = watch?.catch(() => {});
+        if (verb === "kill" && ended && (hitsLeader || !hitsStore)) this.#certainElection = ended;
+      },
+    };
+  }
+
+  noteHealing(): void {
+    this.#healedAtMs = this.#subject.platform.clock.monotonic();
+    this.doubtedMember = undefined;
+  }
+
+  /** Waits until a killed leader has a successor, or the watch for it has given up. */
+  async awaitElection(): Promise<void> {
+    await this.#certainElection;
+  }
+
+  noteSettled(): void {
+    const last = this.records.at(-1);
+    if (last !== undefined) last.hasSettled = true;
+  }
+
+  endWatches(): void {
+    this.#end.abort();
+  }
+
+  async finish(): Promise<readonly FaultRecord[]> {
+    this.endWatches();
+    await this.#readNotes();
+    return this.records;
+  }
+
+  async #readNotes(): Promise<void> {
+    if (this.#unread === undefined) return;
+    const { record, wallMs } = this.#unread;
+    this.#unread = undefined;
+    record.notes = await this.#subject.memberLog?.(wallMs) ?? [];
+  }
+
+  #polling(...signals: AbortSignal[]) {
+    const intervalMs = this.#subject.system === "live" ? leaderPollMs : virtualPollMs;
+    return {
+      timeoutMs: recoveryMaxMs,
+      intervalMs,
+      signal: AbortSignal.any([this.#signal, this.#end.signal, ...signals]),
+    };
+  }
+
+  /** An election belongs to the last fault of the store before it, so this ends the watch of an earlier one. */
+  async #watchStore(record: OpenRecord, before: ComponentState | undefined, closesConnections: boolean): Promise<void> {
+    const { platform, cluster } = this.#subject;
+    this.#storeWatch.abort();
+    this.#storeWatch = new AbortController();
+    const polling = this.#polling(this.#storeWatch.signal);
+    let wasVacant = false;
+    const leader = await poll(platform, polling, async () => {
+      const leaders = (await storeStates(cluster)).filter(({ role }) => role === "leader");
+      // A paused or cut-off leader still claims its role.
+      const found = leaders.find(({ name, pid }) => name !== before?.name || pid !== before.pid || wasVacant);
+      wasVacant ||= leaders.length === 0;
+      return found;
+    });
+    if (leader === undefined || polling.signal.aborted) return;
+    const at = platform.clock.monotonic();
+    record.newLeader = { at, name: leader.name };
+    const evidence = { waitedMs: at - record.at, closesConnections, sinceHealMs: at - this.#healedAtMs };
+    const timers = timersOf(cluster.spec.timers, cluster.spec.timerOverrides);
+    this.#timeline.add("leader elected", leader.name, ofStoreElection(timers, evidence));
+  }
+
+  /** The timeline sees this election in the Lease by itself. The successor may be the restarted target. */
+  async #watchLease(record: OpenRecord, holder: Instance, sinceWallMs: number): Promise<void> {
+    const { platform } = this.#subject;
+    const name = await poll(platform, this.#polling(), () => this.#holderOf(holder, sinceWallMs));
+    if (name !== undefined) record.newLeader = { at: platform.clock.monotonic(), name };
+  }
+
+  /** Returns who holds the Lease of an instance's kind, and has renewed it since a time of the wall clock. */
+  #holderOf({ kind }: Instance, sinceWallMs = 0): string | undefined {
+    const leases = (components[kind].leases ?? []).map((name) => this.#view.leases.get(`kube-system/${name}`)?.spec);
+    const isRenewed = (renewTime = "") => (parseTime(renewTime) ?? 0) > sinceWallMs;
+    const isOwn = (holder?: string) => this.#subject.cluster.instances.some(({ name }) => name === holder);
+    return leases.find((lease) => isOwn(lease?.holderIdentity) && isRenewed(lease?.renewTime))?.holderIdentity;
+  }
+}
+
+/** Returns the targets that a fault is aimed at, among all that its words can mean. */
+function aimedAt(verb: FaultRequest["verb"], faults: readonly Fault[], targets: readonly Target[]): readonly Target[] {
+  // In `kill: scheduler`, the plan has chosen one instance of the kind.
+  if (faultKinds[verb].takes === "targets") {
+    const chosen = new Set(faults.flatMap((fault) => fault.targets));
+    return targets.filter(({ name }) => chosen.has(name));
+  }
+  // In `partition: [leader, store]`, the kind only stands for the others.
+  const named = targets.filter(({ isOfKind }) => !isOfKind);
+  return named.length > 0 ? named : targets;
+}
