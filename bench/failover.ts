@@ -6,7 +6,7 @@ import { liveFaultableCluster } from "../cluster/operations/control/mod.ts";
 import { isAckedWrite, timeToFirstAck } from "../experiments/engine/clients/load.ts";
 import { awaitRecovery, exitDetectionMs } from "../experiments/engine/driver/recovery.ts";
 import { injectFaultsUnderLoad } from "./strikes.ts";
-import { LatencyHistogram, type LatencySummary } from "./histograms.ts";
+import { LatencyHistogram, type LatencySummary } from "../experiments/engine/common/histogram.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";
 

@@ -1,5 +1,5 @@
 import { escapeHtml } from "../experiments/engine/common/plot.ts";
-import type { LatencyHistogram } from "./histograms.ts";
+import type { LatencyHistogram } from "../experiments/engine/common/histogram.ts";
 
 /** Writes a result as JSON, one .hgrm file per latency and a self-contained HTML page. */
 export async function writeReport(

@@ -2,7 +2,7 @@ import { nodes as nodesInfo, pods as podsInfo } from "../api/resources.ts";
 import type { Node, Pod } from "../api/gen/types.ts";
 import { prng } from "../base/prng.ts";
 import { CliError, exitCode } from "../cluster/system/errors.ts";
-import type { LatencyHistogram, LatencySummary } from "./histograms.ts";
+import type { LatencyHistogram, LatencySummary } from "../experiments/engine/common/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 import { profileCluster } from "./profile.ts";
 import { cpuPerPod, round } from "./steady/figures.ts";

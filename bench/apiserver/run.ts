@@ -2,7 +2,7 @@ import { describeMachine, type Machine } from "../machine.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { profileCluster } from "../profile.ts";
 import type { ApiStep } from "../step_names.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { killApiServers } from "./failover.ts";
 import { applyDefinitions, measureMemoryPerCrd } from "./definitions.ts";
 import { cachedObjectOverhead, residentBytes } from "./memory.ts";
@@ -152,16 +152,16 @@ async function definitionsStep(
     { what: "memory a definition, minutes after its use", value: definitionMemory.idle / 1_024, unit: "KiB", goal: "" },
     { what: "resident growth a definition, garbage of applying", value: growth / count / 1_024, unit: "KiB", goal: "" },
     { what: "CPU of the apiservers a definition", value: figures["cpuMsPerCall"] ?? 0, unit: "ms", goal: "" },
-    { what: "first list of a new kind p50", value: percentile(samplesMs, 0.5) ?? 0, unit: "ms", goal: "" },
-    { what: "first list of a new kind, max", value: percentile(samplesMs, 1) ?? 0, unit: "ms", goal: "" },
+    { what: "first list of a new kind p50", value: percentile(samplesMs, 50) ?? 0, unit: "ms", goal: "" },
+    { what: "first list of a new kind, max", value: percentile(samplesMs, 100) ?? 0, unit: "ms", goal: "" },
   ]);
 }
 
 function createFigures({ figures, samplesMs }: StepResult): Figure[] {
   return [
     { what: "create 2 KB pod, 16 clients", value: figures["perSecond"] ?? 0, unit: "/s", goal: ">= 2000" },
-    { what: "create p50", value: percentile(samplesMs, 0.5) ?? 0, unit: "ms", goal: "" },
-    { what: "create p99", value: percentile(samplesMs, 0.99) ?? 0, unit: "ms", goal: "" },
+    { what: "create p50", value: percentile(samplesMs, 50) ?? 0, unit: "ms", goal: "" },
+    { what: "create p99", value: percentile(samplesMs, 99) ?? 0, unit: "ms", goal: "" },
     { what: "CPU of the apiservers a create", value: figures["cpuUsPerCall"] ?? 0, unit: "us", goal: "" },
   ];
 }
@@ -176,8 +176,8 @@ function listFigures({ figures, samplesMs }: StepResult): Figure[] {
       goal: ">= 300",
     },
     { what: "LIST as the client has it", value: figures["megabytesPerSecond"] ?? 0, unit: "MB/s", goal: "" },
-    { what: "LIST until the first byte, p50", value: percentile(samplesMs, 0.5) ?? 0, unit: "ms", goal: "<= 20" },
-    { what: "LIST until the first byte, max", value: percentile(samplesMs, 1) ?? 0, unit: "ms", goal: "" },
+    { what: "LIST until the first byte, p50", value: percentile(samplesMs, 50) ?? 0, unit: "ms", goal: "<= 20" },
+    { what: "LIST until the first byte, max", value: percentile(samplesMs, 100) ?? 0, unit: "ms", goal: "" },
   ];
 }
 
@@ -191,7 +191,7 @@ function fanoutFigures({ figures }: StepResult): Figure[] {
 
 function killFigures({ figures, samplesMs }: StepResult): Figure[] {
   return [
-    { what: "apiserver SIGKILL: client's gap p50", value: percentile(samplesMs, 0.5) ?? 0, unit: "ms", goal: "" },
+    { what: "apiserver SIGKILL: client's gap p50", value: percentile(samplesMs, 50) ?? 0, unit: "ms", goal: "" },
     { what: "apiserver SIGKILL: longest gap", value: figures["longestGapMs"] ?? 0, unit: "ms", goal: "<= 100" },
     { what: "apiserver SIGKILL: lists again", value: figures["relists"] ?? 0, unit: "", goal: "0" },
   ];

@@ -1,4 +1,4 @@
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import type { FailureCounts } from "./vitals.ts";
 
 /** The figures of one interval of a long run. Its disruption counts are cumulative since the run began. */
@@ -29,7 +29,7 @@ export function driftViolations(stretches: readonly IntervalFigures[]): string[]
   const third = Math.floor(stretches.length / 3);
   const checkGrowth = (what: string, factorMax: number, of: (stretch: IntervalFigures) => number) => {
     const [before = 0, after = 0] = [stretches.slice(-2 * third, -third), stretches.slice(-third)]
-      .map((part) => percentile(part.map(of), 0.5) ?? 0);
+      .map((part) => percentile(part.map(of), 50) ?? 0);
     return after > before * factorMax ? [`${what} grew from ${before} to ${after}`] : [];
   };
   return [

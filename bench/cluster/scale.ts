@@ -6,7 +6,7 @@ import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import { table } from "../../cli/output.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { inParallel } from "../workers.ts";
 import { PodWaiter } from "./arrivals.ts";
 import { bareNode, smallPod } from "./objects.ts";
@@ -67,7 +67,7 @@ async function latencies(cluster: LiveCluster, size: { nodes: number; pods: numb
       await call(i);
       samples.push(performance.now() - startedAt);
     }
-    figures[`${what}, p50 ms`] = percentile(samples, 0.5) ?? NaN;
+    figures[`${what}, p50 ms`] = percentile(samples, 50) ?? NaN;
     figures[`${what}, longest ms`] = Math.max(...samples);
   }
   const namespace = "default";

@@ -5,7 +5,7 @@ import { residentBytes } from "../../cluster/system/processes.ts";
 import { type ApiTarget, createPods, measureWatchFanout } from "../apiserver/steps.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { ClusterStep } from "../step_names.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { inParallel } from "../workers.ts";
 import { PodWaiter } from "./arrivals.ts";
 import { smallPod } from "./objects.ts";
@@ -74,7 +74,7 @@ async function create(subject: Subject, sized: (usual: number) => number): Promi
   const { figures, samplesMs } = await createPods(target, { count: sized(7_000), clients, prefix: "pod" });
   return {
     "create: pods/s": figures["perSecond"] ?? NaN,
-    "create: p99, ms": percentile(samplesMs, 0.99) ?? NaN,
+    "create: p99, ms": percentile(samplesMs, 99) ?? NaN,
     "create: CPU a pod, us": figures["cpuUsPerCall"] ?? NaN,
   };
 }

@@ -6,7 +6,7 @@ import { startContainerd, testImage } from "../../kubelet/runtime/cri/testing.ts
 import type { Figure } from "../apiserver/run.ts";
 import { type LiveCluster, startLiveCluster, type WorkerOptions } from "../live_cluster.ts";
 import { profileCluster } from "../profile.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { openPodLoad } from "./pods.ts";
 import { cpuByProcessKind, pidsOf, privateBytes } from "./processes.ts";
 
@@ -98,8 +98,8 @@ async function measure(cluster: LiveCluster, options: MeasureOptions): Promise<L
   const perPod = Object.values(cpuPerPod).reduce((all, each) => all + each, 0);
   const figures = [
     row("cluster: private memory", clusterBytes / 1e6, "MB"),
-    row("created -> Running, p50", percentile(sequentialResult, 0.5) ?? 0, "ms", "<= 150"),
-    row("created -> Running, p99", percentile(sequentialResult, 0.99) ?? 0, "ms"),
+    row("created -> Running, p50", percentile(sequentialResult, 50) ?? 0, "ms", "<= 150"),
+    row("created -> Running, p99", percentile(sequentialResult, 99) ?? 0, "ms"),
     row(`${options.burst} pods at once: first runs`, (burst[0] ?? 0) / 1_000, "s"),
     row(`${options.burst} pods at once: all run`, (burst.at(-1) ?? 0) / 1_000, "s", "<= 6"),
     row("CPU a pod, all processes", perPod, "ms"),

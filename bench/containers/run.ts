@@ -2,7 +2,7 @@ import { containerdMissing } from "../../kubelet/runtime/cri/testing.ts";
 import type { Figure } from "../apiserver/run.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import type { ContainerStep } from "../step_names.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { benchLiveCluster, type LiveOptions, type LiveResult } from "./live.ts";
 import { benchContainerStart, type ContainerStartResult } from "./start.ts";
 import { benchUnpack, type UnpackCosts } from "./unpack.ts";
@@ -73,7 +73,7 @@ function startFigures({ startMs, runMs, runcRunMs, execMs, shimBytes, sandboxByt
 }
 
 function unpackFigures({ ours, tar }: UnpackCosts): Figure[] {
-  const [own, others] = [ours, tar].map((seconds) => percentile(seconds, 0.5) ?? 0) as [number, number];
+  const [own, others] = [ours, tar].map((seconds) => percentile(seconds, 50) ?? 0) as [number, number];
   return [
     { what: "unpacking 90 MB, CPU", value: own, unit: "s", goal: "" },
     { what: "the same by tar, CPU", value: others, unit: "s", goal: "" },

@@ -6,7 +6,7 @@ import { requireRunning } from "../../cluster/operations/control/processes.ts";
 import { propagationPolicies, type PropagationPolicy } from "../../federation/mod.ts";
 import { mapLimit, pollUntil } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { LatencyHistogram } from "../histograms.ts";
+import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
 import { cpuSeconds } from "../machine.ts";
 import { type Clusters, secondsSince } from "./clusters.ts";
 

@@ -5,7 +5,7 @@ import { balancerUrl } from "../../cluster/model/addresses.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import type { NetworkInput, RecordFigure } from "./types.ts";
 
 const names = Array.from({ length: 200 }, (_, i) => `web-${i}`);
@@ -62,7 +62,7 @@ export async function benchDns(
       note(`${name}: answers a second`, "", answers / seconds);
       const paced = await dnsperf(port, "-v", "-Q", `${pacedPerSecond}`);
       const latenciesMs = [...paced.matchAll(/^> .* ([\d.]+)$/gm)].map(([, each]) => 1000 * Number(each));
-      note(`${name}: p99 at ${pacedPerSecond} a second`, "ms", percentile(latenciesMs, 0.99));
+      note(`${name}: p99 at ${pacedPerSecond} a second`, "ms", percentile(latenciesMs, 99));
     }
   }
 }

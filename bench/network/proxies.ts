@@ -2,7 +2,7 @@ import { networkPolicies, pods } from "../../api/resources.ts";
 import type { Host } from "../../proxy/testing/hosts.ts";
 import { type Plane, World } from "../../proxy/testing/world.ts";
 import { cpuSeconds } from "../machine.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import type { NetworkInput, RecordFigure } from "./types.ts";
 
 const timeoutMs = 30_000;
@@ -33,9 +33,7 @@ export async function benchServices(
       samples.push(await connectMs(client, hostname, hostname === last ? 80 : 8080));
     }
   }
-  const [direct = NaN, served = NaN] = [...connects.values()].map((samples) =>
-    1000 * (percentile(samples, 0.5) ?? NaN)
-  );
+  const [direct = NaN, served = NaN] = [...connects.values()].map((samples) => 1000 * (percentile(samples, 50) ?? NaN));
   note(`${plane}: connect to a pod, p50`, "us", direct);
   note(`${plane}: connect to a ClusterIP, p50 more`, "us", served - direct);
 
@@ -50,7 +48,7 @@ export async function benchServices(
       }),
     );
   }
-  for (const p of [50, 99]) note(`${plane}: endpoint change, p${p}`, "ms", percentile(changes, p / 100));
+  for (const p of [50, 99]) note(`${plane}: endpoint change, p${p}`, "ms", percentile(changes, p));
 }
 
 /** Measures NetworkPolicies that each let one pod reach one other. Only the last policy has real pods. */
@@ -74,7 +72,7 @@ export async function benchPolicies(
   const connectUs = async () => {
     const all: number[] = [];
     for (let i = 0; i < 10 * samples; i++) all.push(1000 * await connectMs(client, server.ip, 8080));
-    return percentile(all, 0.5) ?? NaN;
+    return percentile(all, 50) ?? NaN;
   };
   const baselineUs = await connectUs();
   note("policies: cold sync", "ms", await timed(() => world.startProxy(1)));
@@ -87,7 +85,7 @@ export async function benchPolicies(
     world.objects.put(pods, pod("client-0", next.ip));
     changes.push(await timed(() => poll(passes)));
   }
-  note("policies: a new pod is let in, p50", "ms", percentile(changes, 0.5));
+  note("policies: a new pod is let in, p50", "ms", percentile(changes, 50));
 }
 
 async function timed(act: () => Promise<unknown>): Promise<number> {

@@ -1,6 +1,7 @@
 import { formatResultTable as tableOfFigures } from "../apiserver/run.ts";
 import { describeMachine, type Machine } from "../machine.ts";
-import { percentile, round } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { round } from "../store/compare.ts";
 import { benchDns } from "./dns.ts";
 import { benchPolicies, benchServices } from "./proxies.ts";
 import type { NetworkInput, RecordFigure } from "./types.ts";
@@ -34,7 +35,7 @@ export async function benchNetwork(input: NetworkInput, log: (line: string) => v
 export function tableOf({ figures, machine }: NetworkResult): string {
   const rows = figures.map(({ runs, ...figure }) => ({
     ...figure,
-    value: percentile(runs, 0.5) ?? NaN,
+    value: percentile(runs, 50) ?? NaN,
     goal: `${round(Math.min(...runs))} to ${round(Math.max(...runs))}`,
   }));
   return tableOfFigures({ figures: rows, machine });

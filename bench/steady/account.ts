@@ -1,12 +1,12 @@
 import type { Lease } from "../../api/gen/types.ts";
 import { configMaps, leases, pathOf } from "../../api/resources.ts";
 import { table } from "../../cli/output.ts";
-import { LatencyHistogram, type LatencySummary } from "../histograms.ts";
+import { LatencyHistogram, type LatencySummary } from "../../experiments/engine/common/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";
 import type { costBreakdownSteps } from "../step_names.ts";
-import { percentile } from "../store/compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { inParallel } from "../workers.ts";
 import { benchmarkPod } from "../../experiments/bench/input/workload.ts";
 import { counterNames, type Counts, measureCountersDuring } from "./counters.ts";
@@ -195,5 +195,5 @@ async function measureWakeUp(rate: number): Promise<WakeUpCost> {
   const backToBack = Array.from({ length: warmUpRuns }, timeWork).slice(warmUpRuns / 2);
   const afterSleep: number[] = [];
   await runAtRate(rate, rate, async () => void afterSleep.push(timeWork()));
-  return { backToBackUs: percentile(backToBack, 0.5) ?? NaN, afterSleepUs: percentile(afterSleep, 0.5) ?? NaN };
+  return { backToBackUs: percentile(backToBack, 50) ?? NaN, afterSleepUs: percentile(afterSleep, 50) ?? NaN };
 }

@@ -1,4 +1,4 @@
-import { LatencyHistogram } from "../histograms.ts";
+import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 
 const pollMs = 500;

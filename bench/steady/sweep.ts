@@ -6,7 +6,7 @@ import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { untilQuiet } from "../../experiments/engine/common/cpu_time.ts";
 import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
-import type { LatencySummary } from "../histograms.ts";
+import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds, describeMachine, type Machine } from "../machine.ts";
 import { cpuPerPod, round } from "./figures.ts";

@@ -1,5 +1,6 @@
 import { eventually } from "../workers.ts";
 import { utf8 } from "../../base/bytes.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { etcdVersion } from "../../store/etcd/test_etcd.ts";
 import { etcdTarget } from "./etcd.ts";
@@ -100,7 +101,7 @@ async function runTarget(target: Target, steps: readonly StoreStep[], options: C
     await Deno.remove(directory, { recursive: true });
   }
   for (const { step, samplesMs, figures } of runs) {
-    const p50 = percentile(samplesMs, 0.5);
+    const p50 = percentile(samplesMs, 50);
     options.log(
       `${target.name.padEnd(10)} ${step.padEnd(6)} ${p50 === null ? "" : `p50 ${round(p50)} ms `}` +
         Object.entries(figures).map(([name, value]) => `${name} ${round(value)}`).join(" "),
@@ -128,11 +129,6 @@ async function untilFirstWrite(running: RunningStore, began: number): Promise<nu
   });
   client.close();
   return performance.now() - began;
-}
-
-export function percentile(samples: readonly number[], share: number): number | null {
-  const sorted = [...samples].sort((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? null;
 }
 
 export function round(value: number): number {

@@ -1,5 +1,6 @@
 import { alignColumns } from "../../base/text_table.ts";
-import { type CompareResult, percentile, round, type Run } from "./compare.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { type CompareResult, round, type Run } from "./compare.ts";
 import type { StoreStep } from "../step_names.ts";
 
 interface Row {
@@ -12,26 +13,27 @@ interface Row {
   readonly rate?: boolean;
 }
 
-const samples = (share: number) => (runs: readonly Run[]) => percentile(runs.flatMap((run) => run.samplesMs), share);
+const samples = (percent: number) => (runs: readonly Run[]) =>
+  percentile(runs.flatMap((run) => run.samplesMs), percent);
 
 const figure = (name: string) => (runs: readonly Run[]): number | null =>
   runs.length === 0 ? null : runs.reduce((sum, run) => sum + (run.figures[name] ?? 0), 0) / runs.length;
 
 const rows: readonly Row[] = [
-  { what: "put 2 KB, one client, p50", step: "put", unit: "ms", of: samples(0.5), goal: "<= 0.5" },
-  { what: "put 2 KB, one client, p99", step: "put", unit: "ms", of: samples(0.99), goal: "<= 1.5" },
+  { what: "put 2 KB, one client, p50", step: "put", unit: "ms", of: samples(50), goal: "<= 0.5" },
+  { what: "put 2 KB, one client, p99", step: "put", unit: "ms", of: samples(99), goal: "<= 1.5" },
   { what: "CPU of the members a put", step: "put", unit: "us", of: figure("cpuUsPerCall"), goal: "" },
   { what: "put 2 KB, 64 clients", step: "put64", unit: "/s", of: figure("perSecond"), goal: ">= 3x", rate: true },
-  { what: "put 2 KB, 64 clients, p99", step: "put64", unit: "ms", of: samples(0.99), goal: "" },
+  { what: "put 2 KB, 64 clients, p99", step: "put64", unit: "ms", of: samples(99), goal: "" },
   { what: "CPU of the members a put, 64 clients", step: "put64", unit: "us", of: figure("cpuUsPerCall"), goal: "" },
-  { what: "linearizable get p50", step: "get", unit: "ms", of: samples(0.5), goal: "<= 0.25" },
-  { what: "linearizable get p99", step: "get", unit: "ms", of: samples(0.99), goal: "" },
-  { what: "put -> watch event p50", step: "watch", unit: "ms", of: samples(0.5), goal: "<= 0.6" },
-  { what: "leader SIGKILL -> next write, p50", step: "kill", unit: "ms", of: samples(0.5), goal: "<= 20" },
-  { what: "leader SIGKILL -> next write, max", step: "kill", unit: "ms", of: samples(1), goal: "<= 100" },
-  { what: "leader SIGSTOP -> next write, p50", step: "stop", unit: "ms", of: samples(0.5), goal: "" },
-  { what: "leader SIGSTOP -> next write, max", step: "stop", unit: "ms", of: samples(1), goal: "<= 300" },
-  { what: "start -> first write, p50", step: "start", unit: "ms", of: samples(0.5), goal: "<= 300" },
+  { what: "linearizable get p50", step: "get", unit: "ms", of: samples(50), goal: "<= 0.25" },
+  { what: "linearizable get p99", step: "get", unit: "ms", of: samples(99), goal: "" },
+  { what: "put -> watch event p50", step: "watch", unit: "ms", of: samples(50), goal: "<= 0.6" },
+  { what: "leader SIGKILL -> next write, p50", step: "kill", unit: "ms", of: samples(50), goal: "<= 20" },
+  { what: "leader SIGKILL -> next write, max", step: "kill", unit: "ms", of: samples(100), goal: "<= 100" },
+  { what: "leader SIGSTOP -> next write, p50", step: "stop", unit: "ms", of: samples(50), goal: "" },
+  { what: "leader SIGSTOP -> next write, max", step: "stop", unit: "ms", of: samples(100), goal: "<= 300" },
+  { what: "start -> first write, p50", step: "start", unit: "ms", of: samples(50), goal: "<= 300" },
   { what: "memory of the largest member", step: "memory", unit: "MB", of: figure("residentMbMax"), goal: "<= 200" },
 ];
 

@@ -9,7 +9,7 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
-import { LatencyHistogram } from "../histograms.ts";
+import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { FailoverResult } from "../../bench/failover.ts";
-import type { LatencySummary } from "../../bench/histograms.ts";
+import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
 import type { SchedulingResult } from "../../bench/scheduling.ts";
 import type { CostBreakdownResult } from "../../bench/steady/account.ts";
 import type { SweepResult } from "../../bench/steady/sweep.ts";

@@ -1,6 +1,6 @@
 /** Judges traffic to the store while it runs, and keeps only counts, so that memory stays level. */
-import { build } from "hdr-histogram-js";
 import type { Clock } from "../../../platform/mod.ts";
+import { LatencyHistogram } from "../common/histogram.ts";
 import { checkLinearizable, type RegisterOperation } from "./linearizability/check.ts";
 import { drawHistory, reduceHistory } from "./linearizability/reduce.ts";
 import type { WatchFindings } from "./watch_audit.ts";
@@ -47,7 +47,7 @@ export interface WindowChecks {
 /** Counts the outcomes of operations, their latency, and the longest time without an acknowledged write. */
 export class OperationTally {
   readonly #counts = { reads: 0, acknowledgedWrites: 0, refused: 0, unknown: 0, untried: 0 };
-  readonly #latencyMicros = build({ highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
+  readonly #latency = new LatencyHistogram();
   #lastAckAt: number;
   #longestPauseMs = 0;
 
@@ -59,7 +59,7 @@ export class OperationTally {
     const names = { unknown: "unknown", read: "reads", refused: "refused", done: "acknowledgedWrites" } as const;
     this.#counts[untried ? "untried" : names[outcome.kind]]++;
     if (outcome.kind === "unknown") return;
-    this.#latencyMicros.recordValue(Math.max(1, Math.round((returnedAt - dueAt) * 1_000)));
+    this.#latency.record(returnedAt - dueAt);
     if (outcome.kind !== "done") return;
     this.#longestPauseMs = Math.max(this.#longestPauseMs, returnedAt - this.#lastAckAt);
     this.#lastAckAt = returnedAt;
@@ -67,11 +67,10 @@ export class OperationTally {
 
   /** @param now counts the current pause, which would go unrecorded if no write ever succeeded again */
   figures(now: number): Pick<WindowChecks, "operations" | "latencyMs" | "longestPauseMs"> {
-    const latency = this.#latencyMicros;
-    const at = (percentile: number) => latency.totalCount === 0 ? 0 : latency.getValueAtPercentile(percentile) / 1_000;
+    const { p50, p99, p999, max } = this.#latency.summary("ms");
     return {
       operations: { ...this.#counts },
-      latencyMs: { p50: at(50), p99: at(99), p999: at(99.9), max: at(100) },
+      latencyMs: { p50, p99, p999, max },
       longestPauseMs: Math.round(Math.max(this.#longestPauseMs, now - this.#lastAckAt)),
     };
   }

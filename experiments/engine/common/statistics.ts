@@ -7,9 +7,23 @@ export interface Percentiles {
   readonly max: number | null;
 }
 
-/** Returns the smallest sample that `percent` of them do not exceed, or NaN if there is none. */
+/**
+ * Defines a percentile for every report, by the nearest-rank method: it is the smallest sample that `percent` of the
+ * samples do not exceed. Returns the position of that sample in ascending order, counted from 1.
+ */
+export function nearestRank(count: number, percent: number): number {
+  // A rounding error must not lift a whole number to the next rank.
+  return Math.max(1, Math.ceil(count * percent / 100 - 1e-9));
+}
+
+/** Returns a percentile of samples that are in ascending order, or NaN if there is none. */
 export function quantile(sorted: ArrayLike<number>, percent: number): number {
-  return sorted[Math.max(0, Math.ceil(sorted.length * percent / 100 - 1e-9) - 1)] ?? NaN;
+  return sorted[nearestRank(sorted.length, percent) - 1] ?? NaN;
+}
+
+/** Returns a percentile of samples in any order, or null if there is none. */
+export function percentile(samples: readonly number[], percent: number): number | null {
+  return samples.length === 0 ? null : quantile(Float64Array.from(samples).sort(), percent);
 }
 
 export function percentiles(valuesMs: Iterable<number | null>): Percentiles {

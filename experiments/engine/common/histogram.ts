@@ -1,4 +1,5 @@
 import * as hdr from "hdr-histogram-js";
+import { nearestRank } from "./statistics.ts";
 
 /** Percentiles of one latency. The unit is the suffix of the report field that holds the summary. */
 export interface LatencySummary {
@@ -13,7 +14,10 @@ export interface LatencySummary {
 
 const highestMicroseconds = 3_600e6;
 
-/** An HDR histogram of durations: microseconds, three significant digits. */
+/**
+ * An HDR histogram of durations, for runs that are too long to keep every sample. Its percentiles are those of
+ * `statistics.ts`, in whole microseconds and to three significant digits.
+ */
 export class LatencyHistogram {
   readonly #histogram = hdr.build({
     bitBucketSize: 32,
@@ -30,12 +34,17 @@ export class LatencyHistogram {
     this.#histogram.recordValue(Math.min(highestMicroseconds, Math.max(1, Math.round(milliseconds * 1_000))));
   }
 
+  #microsecondsAt(percent: number): number {
+    // The library is asked for the middle of the rank, so that its own rounding cannot choose a neighbouring sample.
+    const middleOfRank = 100 * (nearestRank(this.count, percent) - 0.5) / this.count;
+    // The library answers with the upper edge of a bucket, which may lie beyond the largest value seen.
+    return Math.min(this.#histogram.getValueAtPercentile(middleOfRank), this.#histogram.maxValue);
+  }
+
   summary(unit: "ms" | "us"): LatencySummary {
     const scale = unit === "ms" ? 1_000 : 1;
     const value = (microseconds: number) => this.count === 0 ? 0 : Math.round(microseconds / scale * 1_000) / 1_000;
-    // A percentile is the upper edge of its bucket, which may lie beyond the largest value seen.
-    const at = (percentile: number) =>
-      value(Math.min(this.#histogram.getValueAtPercentile(percentile), this.#histogram.maxValue));
+    const at = (percent: number) => value(this.#microsecondsAt(percent));
     return {
       count: this.count,
       mean: value(this.#histogram.mean),
@@ -60,7 +69,7 @@ export class LatencyHistogram {
     const steps = 120;
     for (let i = 0; i <= steps; i++) {
       const percentile = 100 * (1 - 10 ** (-decades * i / steps));
-      points.push({ percentile, ms: this.#histogram.getValueAtPercentile(percentile) / 1_000 });
+      points.push({ percentile, ms: this.#microsecondsAt(percentile) / 1_000 });
     }
     return points;
   }
