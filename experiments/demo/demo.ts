@@ -13,7 +13,9 @@ import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import { liveSubject, temporaryCluster } from "../engine/subjects/live.ts";
 import { applicationOf } from "../survey/losses.ts";
-import { Story, type StoryRecorder } from "./story.ts";
+import { adaptTourFile } from "./own_application.ts";
+import { Story } from "./story.ts";
+import type { StoryRecorder } from "./story_traffic.ts";
 import { Tour } from "./tour.ts";
 import { readTour, type TourStep } from "./tour_files.ts";
 
@@ -84,9 +86,15 @@ export async function startDemo(
   });
   await using stack = new AsyncDisposableStack();
   const request = {
-    ...{ name: await freeName(platform), controlPlanes: 3, workers: options.workers, zones: 3, hollowNodes: 0 },
-    ...{ runtime: isSimulated ? "hollow" : "container", timers: "fast", port: undefined } as const,
-  };
+    name: await freeName(platform),
+    controlPlanes: 3,
+    workers: options.workers,
+    zones: 3,
+    hollowNodes: 0,
+    runtime: isSimulated ? "hollow" : "container",
+    timers: "fast",
+    port: undefined,
+  } as const;
   const { spec } = stack.use(
     await temporaryCluster(request, { waitMs: options.waitMs, defersStandbys: true }, platform),
   );
@@ -109,7 +117,9 @@ export async function startDemo(
   stack.defer(() => story.close());
   const cleanUp = stack.move();
   return {
-    ...{ spec, story, tour },
+    spec,
+    story,
+    tour,
     view: () => ({ ...story.snapshot(), isSimulated, tour: tour.view() }),
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
   };
@@ -120,19 +130,11 @@ function servicesFirst(objects: readonly ManifestObject[]): ManifestObject[] {
   return objects.toSorted((a, b) => Number(b.object.kind === "Service") - Number(a.object.kind === "Service"));
 }
 
-/** For the user's application, the built-in tour loses the steps that bring manifests, and the others aim at `workload`. */
 function tourOf({ file, tour }: DemoOptions, workload: string): Promise<TourStep[]> {
   if (tour !== undefined) return readTour(tour);
-  return readTour(programFile("examples/demo/tour"), (source) => {
-    if (file === undefined) return source;
-    if (/thumbs|broken/.test(source)) return null;
-    // The texts describe how a Deployment behaves.
-    const told = workload.startsWith("deployment/") ? source : source.replace(/^ +text(\.zh)?:.*\n/gm, "");
-    return told.replaceAll("deployment/web", workload).replace(/^cluster:.*\n/m, "").replace(
-      /^ +- \{ service: web.*\n/m,
-      "",
-    );
-  });
+  const builtInTour = programFile("examples/demo/tour");
+  if (file === undefined) return readTour(builtInTour);
+  return readTour(builtInTour, (document) => adaptTourFile(document, workload));
 }
 
 async function freeName({ disk }: Platform): Promise<string> {

@@ -5,6 +5,7 @@ import { programFile } from "../../platform/program/mod.ts";
 import { requireSound } from "../engine/pipeline.ts";
 import { commandOf } from "./commands.ts";
 import { Narrator } from "./narrator.ts";
+import { adaptTourFile } from "./own_application.ts";
 import { owedRollbacks } from "./tour.ts";
 import { readTour } from "./tour_files.ts";
 
@@ -68,4 +69,30 @@ Deno.test("each step of the demo tour is a valid experiment, with English and Ch
 Deno.test("the guided demo records a pending rollback if the user quits after its deliberately broken Deployment update", async () => {
   const { steps = [] } = (await readTour(programFile("examples/demo/tour")))[2]?.variant ?? {};
   assert.deepEqual([0, 1, 2, 3, 4].map((done) => owedRollbacks(steps, done).length), [0, 1, 1, 0, 0]);
+});
+
+Deno.test("for the user's application, the tour leaves out the steps with manifests and aims the others at its workload", async () => {
+  const tourFor = (workload: string) =>
+    readTour(programFile("examples/demo/tour"), (document) => adaptTourFile(document, workload));
+  const steps = await tourFor("statefulset/db");
+  assert.deepEqual(steps.map(({ title }) => title.en), [
+    "Self-healing",
+    "A rolling update",
+    "A node is lost",
+    "A zone is lost",
+    "The store loses its leader",
+    "Two stores of three, then one",
+  ]);
+  assert.deepEqual(steps.map(({ variant }) => variant.traffic.map(({ name }) => name).join()), [
+    "",
+    "",
+    "",
+    "",
+    "api",
+    "api",
+  ]);
+  assert.match(JSON.stringify(steps[2]?.variant.steps), /node-of\/statefulset\/db/);
+  assert.doesNotMatch(JSON.stringify(steps.map(({ variant }) => variant)), /deployment\/web|app\.yaml/);
+  assert.ok(steps.every(({ text }) => text.en === "" && text.zh === ""));
+  assert.ok((await tourFor("deployment/shop")).every(({ text }) => text.en !== "" && text.en !== text.zh));
 });

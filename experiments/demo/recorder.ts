@@ -2,7 +2,7 @@ import { Mutex } from "../../platform/async/mod.ts";
 import { csvLine } from "../engine/common/formats.ts";
 import { writeFiles } from "../engine/common/output_files.ts";
 import { csvHeads, requestLines } from "../engine/report/directory.ts";
-import type { StoryRecorder } from "./story.ts";
+import type { StoryRecorder } from "./story_traffic.ts";
 
 /** Writes a story's requests and timeline as they happen, in the files and columns of an experiment. @throws CliError */
 export async function recordInto(directory: string): Promise<StoryRecorder & AsyncDisposable> {

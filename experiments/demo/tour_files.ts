@@ -13,10 +13,14 @@ export interface TourStep extends TourStepView {
 
 const maxSteps = 100;
 
-/** Reads a file, or those of a directory in the order of their names. @param edit changes each text, or drops it @throws CliError */
+/**
+ * Reads a file, or those of a directory in the order of their names.
+ * @param edit returns a changed copy of each parsed file, or null to leave the file out
+ * @throws CliError
+ */
 export async function readTour(
   path: string,
-  edit: (source: string) => string | null = (source) => source,
+  edit?: (document: unknown) => object | null,
 ): Promise<TourStep[]> {
   const isDirectory = await Deno.stat(path).then(({ isDirectory }) => isDirectory, () => false);
   const names = isDirectory ? (await Array.fromAsync(Deno.readDir(path))).map(({ name }) => name) : [];
@@ -30,8 +34,12 @@ export async function readTour(
   }
   const steps: TourStep[] = [];
   for (const file of files) {
-    const source = edit(await readUserFile(file));
-    if (source === null) continue;
+    let source = await readUserFile(file);
+    if (edit !== undefined) {
+      const edited = edit(parseYaml(source).value);
+      if (edited === null) continue;
+      source = JSON.stringify(edited);
+    }
     const { variants: [variant, second] } = await readExperiment(source, file);
     if (variant === undefined || second !== undefined) {
       throw usageError(`Cannot use ${file}: a step of a tour has no vary`);
