@@ -8,11 +8,17 @@ export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/m
 
 /** The flags of `chaos run FILE`. */
 export interface ExperimentOptions {
+  /** Runs in virtual time, on a simulated cluster. By default the run is live. */
   readonly virtual?: boolean;
+  /** Also runs the experiment on Kubernetes, for comparison. By default only Sauropod runs. */
   readonly against?: "kubernetes";
+  /** The cluster to use if the experiment has no `cluster` of its own. */
   readonly name?: string;
+  /** A directory for the files of the report. By default no file is written. */
   readonly out?: string;
+  /** The seed of the first run. Defaults to the file's `seed`, or else 1. */
   readonly seed?: number;
+  /** The number of runs of each variant. Defaults to the file's `repeat`, or else 1. */
   readonly repeat?: number;
   /** Ends the experiment early. It then heals, cleans up and reports what it has. */
   readonly signal?: AbortSignal;
@@ -30,7 +36,8 @@ const optionsShape = shape.object<ExperimentOptions>({}, {
 
 /**
  * Runs an experiment as `chaos run` does, and resolves with its report, with its `verdict`. It rejects if the
- * experiment is invalid or its cluster does not start.
+ * experiment is invalid or its cluster does not start. By default each variant runs once, live, with seed 1, unless
+ * the experiment says otherwise, and no file is written.
  * @param experiment the path of a file, or its fields, in which `apiVersion` and `kind` may be left out
  * @example
  * ```ts

@@ -43,6 +43,10 @@ export interface BenchmarkOptions {
 
 /**
  * Runs a benchmark as `bench` does, and resolves with its report. It rejects if an option or a file is invalid.
+ *
+ * By default it makes one live run with seed 1, on a temporary cluster with one control plane, and writes no file. Without
+ * `input`, it creates 1,500 pods at 100 a second, which each request `cpu=100m,memory=500Mi` and never end. They are
+ * placed on 100 nodes of the shape `cpu=4,memory=32Gi`.
  * @example
  * ```ts
  * import { runBenchmark } from "sauropod";
