@@ -1,6 +1,7 @@
 import { table } from "../../cli/output.ts";
-import { escapeHtml } from "../../experiments/engine/common/plot.ts";
-import { htmlPage, htmlTable, logScalePlot } from "../report.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../../experiments/engine/common/page.ts";
+import { htmlPlot, type Series } from "../../experiments/engine/common/plot.ts";
+import { mean } from "../../experiments/engine/common/statistics.ts";
 import type { SweepPoint, SweepResult } from "./sweep.ts";
 
 type Figure = (point: SweepPoint) => number;
@@ -10,10 +11,6 @@ const p99: Figure = ({ createToBoundMs }) => createToBoundMs.p99;
 const cpu: Figure = ({ cpuMsPerPod }) => cpuMsPerPod;
 const stages = ["create", "queue", "decision", "bind"];
 const head = ["OFFERED/S", "CLUSTER", "BOUND/S", "P50 MS", "P99 MS", "CPU MS A POD", "OF KUBERNETES'S", "NOTE"];
-
-function mean(runs: readonly SweepPoint[], of: Figure): number {
-  return runs.reduce((sum, run) => sum + of(run), 0) / runs.length;
-}
 
 /** Returns one row per rate and cluster, with the mean and, in parentheses, each run's value. */
 function rowsOf({ points, overloaded }: SweepResult): string[][] {
@@ -26,13 +23,13 @@ function rowsOf({ points, overloaded }: SweepResult): string[][] {
       const note = failed > 0 ? `overloaded in ${failed}` : runs.some((run) => run.isSaturated) ? "saturated" : "";
       if (runs.length === 0) return failed === 0 ? [] : [[`${rate}`, subject, "-", "-", "-", "-", "-", note]];
       const figures = [p50, p99, cpu].map((figure) =>
-        mean(runs, figure).toFixed(1) +
+        mean(runs.map(figure)).toFixed(1) +
         (runs.length > 1 ? ` (${runs.map((run) => figure(run).toFixed(1)).join(", ")})` : "")
       );
       const ratios = subject === "Kubernetes" || peer.length === 0
         ? "-"
-        : [p50, p99, cpu].map((figure) => (mean(runs, figure) / mean(peer, figure)).toFixed(2)).join("; ");
-      return [[`${rate}`, subject, mean(runs, (run) => run.podsPerSecond).toFixed(0), ...figures, ratios, note]];
+        : [p50, p99, cpu].map((figure) => (mean(runs.map(figure)) / mean(peer.map(figure))).toFixed(2)).join("; ");
+      return [[`${rate}`, subject, mean(runs.map((run) => run.podsPerSecond)).toFixed(0), ...figures, ratios, note]];
     });
   });
 }
@@ -45,24 +42,29 @@ export function formatLoadSweepText(result: SweepResult): string {
 export function renderLoadSweepHtml(result: SweepResult): string {
   const { points } = result;
   const subjects = [...Map.groupBy(points, ({ subject }) => subject)];
-  const ticks = [...new Set(points.map(({ rate }) => rate))].map((rate) => ({
-    at: Math.log(rate),
-    label: `${rate}/s`,
-  }));
-  const line = (name: string, runs: readonly SweepPoint[], figure: Figure) => ({
+  const line = (name: string, runs: readonly SweepPoint[], figure: Figure): Series => ({
     name,
     points: [...Map.groupBy(runs, ({ rate }) => rate)]
-      .map(([rate, alike]) => ({ at: Math.log(rate), ms: mean(alike, figure) })),
+      .sort(([a], [b]) => a - b)
+      .map(([rate, alike]) => [rate, mean(alike.map(figure))]),
   });
-  const section = (title: string, lines: ReturnType<typeof line>[]) =>
-    `<h2>${title}</h2>${logScalePlot({ title, lines, ticks, marked: true })}`;
+  const section = (title: string, series: readonly Series[]) =>
+    htmlPlot({
+      title,
+      series,
+      shape: "lines",
+      x: { label: "offered load", unit: "/s", scale: "log" },
+      y: { label: "time", unit: "ms", scale: "log" },
+    });
+  const title = "sauropod bench scheduling";
   const sauropodPoints = points.filter(({ subject }) => subject === "Sauropod");
   const parts = [
+    `<h1>${title}</h1>`,
     section(
       "Created to bound, by offered load",
       subjects.flatMap(([name, runs]) => [line(`${name} p50`, runs, p50), line(`${name} p99`, runs, p99)]),
     ),
-    htmlTable(head, rowsOf(result)),
+    htmlTable([head, ...rowsOf(result)]),
     section(
       "Sauropod's stages, p50",
       stages.map((stage) => line(stage, sauropodPoints, ({ stagesMs }) => stagesMs[stage]?.p50 ?? 0)),
@@ -70,5 +72,5 @@ export function renderLoadSweepHtml(result: SweepResult): string {
     section("CPU a pod", subjects.map(([name, runs]) => line(name, runs, cpu))),
     `<h2>Result</h2><pre>${escapeHtml(JSON.stringify(result, null, 2))}</pre>`,
   ];
-  return htmlPage("scheduling", parts.join("\n"));
+  return htmlPage(title, parts.join("\n"));
 }

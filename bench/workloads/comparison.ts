@@ -2,8 +2,9 @@ import { getPath, items, text } from "../../api/json_value.ts";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
-import { escapeHtml } from "../../experiments/engine/common/plot.ts";
-import { type Curve, htmlPage, htmlTable, plot } from "../report.ts";
+import { htmlPage, htmlTable } from "../../experiments/engine/common/page.ts";
+import { mean } from "../../experiments/engine/common/statistics.ts";
+import { type Curve, latencyPlot } from "../report.ts";
 
 export interface WorkloadResult {
   readonly name: string;
@@ -16,9 +17,7 @@ export interface WorkloadResult {
 const head = ["WORKLOAD", "SCHEDULER", "PODS/S", "RUNS", "OF THE FIRST", "P50 MS", "P99 MS"];
 
 function rowsOf(all: readonly WorkloadResult[]): string[][] {
-  const mean = (runs: readonly WorkloadResult[], of: (run: WorkloadResult) => number) =>
-    runs.reduce((sum, run) => sum + of(run), 0) / runs.length;
-  const rate = (runs: readonly WorkloadResult[] = []) => mean(runs, ({ podsPerSecond }) => podsPerSecond);
+  const rate = (runs: readonly WorkloadResult[] = []) => mean(runs.map(({ podsPerSecond }) => podsPerSecond));
   return [...Map.groupBy(all, ({ name }) => name)].flatMap(([name, alike]) =>
     [...Map.groupBy(alike, ({ subject }) => subject)].map(([subject, runs], _, [first]) => [
       name,
@@ -26,7 +25,7 @@ function rowsOf(all: readonly WorkloadResult[]): string[][] {
       rate(runs).toFixed(0),
       runs.map(({ podsPerSecond }) => podsPerSecond).join(", "),
       (rate(runs) / rate(first?.[1])).toFixed(2),
-      ...(["p50", "p99"] as const).map((at) => mean(runs, ({ createToBoundMs }) => createToBoundMs[at]).toFixed(0)),
+      ...(["p50", "p99"] as const).map((at) => mean(runs.map((run) => run.createToBoundMs[at])).toFixed(0)),
     ])
   );
 }
@@ -37,11 +36,10 @@ export function comparisonText(all: readonly WorkloadResult[]): string {
 
 export function comparisonPage(all: readonly WorkloadResult[]): string {
   const plots = [...Map.groupBy(all, ({ name }) => name)].map(([name, runs]) =>
-    `<h2>${escapeHtml(name)}: created to bound</h2>${
-      plot(runs.map(({ subject, curve }) => ({ name: subject, points: curve })))
-    }`
+    latencyPlot(`${name}: created to bound`, runs.map(({ subject, curve }) => ({ name: subject, points: curve })))
   );
-  return htmlPage("scheduling", htmlTable(head, rowsOf(all)) + plots.join("\n"));
+  const title = "sauropod bench scheduling";
+  return htmlPage(title, [`<h1>${title}</h1>`, htmlTable([head, ...rowsOf(all)]), ...plots].join("\n"));
 }
 
 /** Reads the runs that `--out DIRECTORY` saved, and prefixes their subjects with the directory's name. */

@@ -1,8 +1,7 @@
 /** The survey's report as text and as files. */
 import { modelNote, virtualNote } from "../engine/analysis/notes.ts";
 import { junitSuite, type TestCase } from "../engine/common/formats.ts";
-import { htmlPage, htmlTable } from "../engine/common/page.ts";
-import { escapeHtml } from "../engine/common/plot.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../engine/common/page.ts";
 import { counted, setupText, type Table, timeText } from "../engine/report/tables.ts";
 import { oneLine, tableText } from "../engine/report/text.ts";
 import type { Finding, Outage, SurveyReport } from "./survey.ts";

@@ -53,7 +53,7 @@ Deno.test("the scheduling benchmark binds every pod once, reports each pod's lat
     assert.ok(result.cpu.secondsPerPod > 0);
     assert.equal(result.machine.deno, Deno.version.deno);
     assert.deepEqual(JSON.parse(await Deno.readTextFile(`${out}/scheduling.json`)), result);
-    assert.match(await Deno.readTextFile(`${out}/scheduling.html`), /<polyline/);
+    assert.match(await Deno.readTextFile(`${out}/scheduling.html`), /<figure data-plot=/);
     assert.match(await Deno.readTextFile(`${out}/scheduling.createToBound.hgrm`), /Percentile/);
   } finally {
     await Deno.remove(out, { recursive: true });

@@ -21,7 +21,7 @@ Deno.test("chaos run leader-kill --repeat 2 creates a cluster, kills its leader 
   assert.equal(report.lostAcknowledgedWrites, 0);
   assert.ok(report.acknowledgedWrites > 20 && report.watches.events >= 3 * report.acknowledgedWrites);
   assert.ok(report.runs.every((run) => run.firstAckMs !== null && run.newLeader !== null));
-  assert.match(await Deno.readTextFile(file), /<svg/);
+  assert.match(await Deno.readTextFile(file), /<figure data-plot=/);
   assert.equal((await test.cluster(["list", "-o", "json"])).stdout.trim(), "[]", "the temporary cluster is gone");
 });
 

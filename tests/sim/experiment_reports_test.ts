@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { escapeHtml } from "../../experiments/engine/common/page.ts";
 import { experimentHtml } from "../../experiments/engine/report/html.ts";
 import { experimentJunit } from "../../experiments/engine/report/junit.ts";
 import { experimentText } from "../../experiments/engine/report/text.ts";
@@ -88,7 +89,11 @@ Deno.test("heal, resume, taint and uncordon mean by their words what the earlier
   const html = experimentHtml(report);
   assert.doesNotMatch(html + experimentText(report), /green/);
   for (const { kind, text } of report.runs[0]?.steps ?? []) {
-    assert.equal(html.includes(`<g><title>${text}</title>`), kind !== "wait" && kind !== "sleep", text);
+    assert.equal(
+      html.includes(escapeHtml(`"label":${JSON.stringify(text)}`)),
+      kind !== "wait" && kind !== "sleep",
+      text,
+    );
   }
 });
 

@@ -13,6 +13,7 @@ import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildIdFile, ownProgram } from "../../cluster/directory/program.ts";
 import { sourceVersion } from "../../cluster/directory/sources.ts";
 import { exists, readTextIfPresent } from "../../cluster/system/mod.ts";
+import * as uplotFiles from "../../experiments/engine/common/uplot_files.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { filesOf, rewriteImportsToJs, stripTypes } from "./compile.ts";
@@ -61,12 +62,18 @@ async function build(root: string): Promise<string> {
   for (const [name, gzipped] of await buildPage()) await write(`${builtPageDirectory}/${name}.gz`, gzipped);
   for (const path of globSync("examples/demo/**/*.yaml", { cwd: root })) await write(path, read(path));
   await writeApiModelTypings(write);
+  // Reports embed uPlot as text and never run it, so the package holds that text instead of a bundle of the library.
+  await write(
+    "experiments/engine/common/uplot_files.js",
+    Object.entries(uplotFiles).map(([name, text]) => `export const ${name} = ${JSON.stringify(text)};\n`).join(""),
+  );
   const imports = runtimeImports(settings, from(files));
+  const { uplot: _, ...bundledImports } = imports;
   const vendored = {
     version: sourceVersion(ownProgram),
     nodeModulesDir: "none",
     lock: false,
-    imports: await vendorDependencies(root, target, imports),
+    imports: await vendorDependencies(root, target, bundledImports),
   };
   await write("deno.json", JSON.stringify(vendored, null, 2));
   const pageImports = JSON.parse(read(`${pageDirectory}/deno.json`)).imports;

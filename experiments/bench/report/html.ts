@@ -1,5 +1,5 @@
-import { htmlPage, htmlTable } from "../../engine/common/page.ts";
-import { escapeHtml, linePlot } from "../../engine/common/plot.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
+import { htmlPlot } from "../../engine/common/plot.ts";
 import { quantile } from "../../engine/common/statistics.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
 import { labelOf, withLabels } from "./labels.ts";
@@ -13,14 +13,20 @@ function timeUnitFor(longestMs: number): readonly [name: string, ms: number] {
 }
 
 /** Plots one gauge over time, with a line for each of the runs. */
-export function gaugePlot(title: string, gauge: Gauge, runs: readonly FinishedRun[]): string {
+function gaugePlot(title: string, gauge: Gauge, runs: readonly FinishedRun[]): string {
   const [unit, unitMs] = timeUnitFor(Math.max(...runs.map(({ result }) => result.durationMs)));
-  const [column, isShare] = [1 + gaugeNames.indexOf(gauge), /^(allocated|stranded)/.test(gauge)];
+  const column = 1 + gaugeNames.indexOf(gauge);
+  const isShare = /^(allocated|stranded)/.test(gauge);
   const series = runs.map(({ result, points }) => ({
     name: result.scheduler,
     points: points.map((row) => [(row[0] ?? 0) / unitMs, (row[column] ?? 0) * (isShare ? 100 : 1)] as const),
   }));
-  return linePlot(title, series, { x: unit, y: isShare ? "%" : "" });
+  return htmlPlot({
+    title,
+    series,
+    x: { label: "time", unit },
+    y: { label: isShare ? "share" : "number", unit: isShare ? "%" : "" },
+  });
 }
 
 function waitPlot(title: string, runs: readonly FinishedRun[]): string {
@@ -30,7 +36,7 @@ function waitPlot(title: string, runs: readonly FinishedRun[]): string {
     name: result.scheduler,
     points: Array.from({ length: 201 }, (_, half) => [half / 2, quantile(sorted[i] ?? [], half / 2) / unitMs] as const),
   }));
-  return linePlot(title, series, { x: "%", y: unit });
+  return htmlPlot({ title, series, x: { label: "percentile", unit: "%" }, y: { label: "time", unit } });
 }
 
 function plotsOf(runs: readonly FinishedRun[], isLive: boolean): string[] {
@@ -45,7 +51,7 @@ function plotsOf(runs: readonly FinishedRun[], isLive: boolean): string[] {
     gaugePlot(`${words} stranded`, `stranded_${resource}`, runs),
     gaugePlot("Pods that wait", "pending", runs),
     ...isLive ? [] : [waits],
-  ].map((plot) => `<figure>${plot}</figure>`);
+  ];
 }
 
 export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): string {

@@ -99,7 +99,8 @@ Deno.test("a comparison of experiment variants reports a difference only if its 
 
 Deno.test("experiment reports escape error messages in HTML, terminal output and CSV", () => {
   const report = reportFor({}, [recordingOf(1_000, { error: "<script>\nok     all is well" })]);
-  assert.doesNotMatch(experimentHtml(report), /<script|<\/pre>.*<\/pre>/s);
+  // The only script is the one that draws the plots.
+  assert.deepEqual(experimentHtml(report).match(/<script|<\/pre>/g), ["</pre>", "<script"]);
   assert.doesNotMatch(experimentText(report), /^ok +all is well/m);
   assert.equal(csvLine([-1, '=a,"b"', true]), `-1,"'=a,""b""",true\n`);
 });

@@ -1,5 +1,5 @@
 /** The machine-readable formats that all reports write. */
-import { escapeHtml } from "./plot.ts";
+import { escapeHtml } from "./page.ts";
 
 /** Formats one row as RFC 4180 has it. A text that a spreadsheet would take for a formula gets a leading apostrophe. */
 export function csvLine(cells: readonly (string | number | boolean)[]): string {
