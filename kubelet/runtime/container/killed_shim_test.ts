@@ -73,7 +73,14 @@ async function runPod(options: { readonly hasCgroups: boolean; readonly sharePid
       await made.runtime.start();
     },
     async [Symbol.asyncDispose]() {
-      for (const pid of pidsOfSleep(seconds)) Deno.kill(pid, "SIGKILL");
+      for (const pid of pidsOfSleep(seconds)) {
+        try {
+          Deno.kill(pid, "SIGKILL");
+        } catch (error) {
+          // The end of the container's first process takes the second with it.
+          if (!(error instanceof Deno.errors.NotFound)) throw error;
+        }
+      }
       for (const { id } of await made.runtime.listPodSandboxes()) await made.runtime.removePodSandbox(id);
       await made.runtime.stop();
       await until(() => !hasChildren(), { description: "the shim and the sandboxes have been reaped" });
