@@ -38,7 +38,8 @@ class CurrentInformer<T extends KubeObject> {
   #patience: Promise<void> = Promise.resolve();
 
   constructor(info: ResourceInfo, options: { namespace?: string }, onCaughtUp: () => void, deps: TargetObjectDeps) {
-    this.informer = createInformer<T>(deps.client, info, options, deps);
+    // Only a watch that sets `gatherMs` gets a bookmark at once, which shows that nothing of its kind has changed.
+    this.informer = createInformer<T>(deps.client, info, { ...options, gatherMs: 0 }, deps);
     this.#readVersion = async () =>
       (await deps.client.list(info, { ...options, limit: 1 })).metadata.resourceVersion ?? "";
     this.#onCaughtUp = onCaughtUp;
