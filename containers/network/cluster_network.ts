@@ -77,7 +77,11 @@ export interface ClusterNetwork {
   addUnreachableRoutes(): Promise<void>;
   setUp(): Promise<NetworkCapabilities>;
   /** Replaces the simulated losses of packets. */
-  dropPackets(losses: readonly PacketLoss[], exemptions: Omit<PacketLossExemptions, "relay">): Promise<void>;
+  dropPackets(
+    losses: readonly PacketLoss[],
+    exemptions: Omit<PacketLossExemptions, "relay">,
+    options: { readonly isHealing: boolean },
+  ): Promise<void>;
   /** Removes everything except the unreachable routes, including the leftover links of pods. */
   tearDown(): Promise<void>;
   removeUnreachableRoutes(): Promise<void>;
@@ -120,8 +124,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       const made = await makeTable(forwarding);
       return { ...made, lacking: [...lacking, ...made.lacking] };
     },
-    dropPackets(losses, exemptions) {
-      const message = packetLossMessage(tables.faults, losses, { ...exemptions, relay: config.relay });
+    dropPackets(losses, exemptions, options) {
+      const message = packetLossMessage(tables.faults, losses, { ...exemptions, relay: config.relay }, options);
       return launcher.changeNetwork([nftablesCall(`write table ${tables.faults}`, message)]);
     },
     async tearDown() {

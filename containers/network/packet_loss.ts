@@ -2,7 +2,17 @@
 import { parseRange } from "./addresses.ts";
 import type { Attribute } from "./netlink.ts";
 import { type Chain, emptyLayout, emptyTable, layoutChanges } from "./nftables/changes.ts";
-import { matchRange, originalDestination, port, randomField, sourcePort } from "./nftables/fields.ts";
+import {
+  addToSet,
+  matchRange,
+  matchSet,
+  originalDestination,
+  port,
+  randomField,
+  sourceAddress,
+  sourcePort,
+  tcpSequenceNumber,
+} from "./nftables/fields.ts";
 import {
   accept,
   address,
@@ -13,7 +23,9 @@ import {
   leaveChain,
   matchDirection,
   matchDnatted,
+  matchNewConnection,
   matchProtocol,
+  messageTypes,
 } from "./rules.ts";
 import { parseIpv4Range } from "../../base/ip.ts";
 
@@ -42,14 +54,28 @@ const hooks = ["input", "forward", "output"] as const;
 const original = matchDirection("original");
 const reply = matchDirection("reply");
 
-/** Returns the message that replaces the table, or deletes it if there are no losses. */
+/**
+ * A packet that is dropped here is not yet in the conntrack table, so a retransmitted SYN would be translated to another
+ * endpoint of its Service. Between real machines it keeps its endpoint. The SYNs that a cut has dropped are therefore
+ * remembered, for as long as Linux repeats one, and dropped again wherever they lead.
+ */
+const lostSyns = { name: "lost-syns", key: [sourceAddress, sourcePort, tcpSequenceNumber], timeoutMs: 130_000 };
+const translatedSyn = [...matchDnatted(), ...matchNewConnection(), ...matchProtocol("TCP")];
+const cutChain = "cut";
+
+/**
+ * Returns the message that replaces the table's rules, or deletes it if there are no losses.
+ * @param options.isHealing a loss has ended, so the connection attempts that were lost may succeed now
+ */
 export function packetLossMessage(
   table: string,
   losses: readonly PacketLoss[],
   { kubeletAddress, relayedRanges, relay }: PacketLossExemptions,
+  { isHealing }: { readonly isHealing: boolean },
 ): Uint8Array<ArrayBuffer> {
   if (losses.length === 0) return encodeTransaction(dropTable(table));
   const chains = new Map<string, Chain>();
+  chains.set(cutChain, { rules: [[...translatedSyn, ...addToSet(lostSyns.key, lostSyns.name)], drop()] });
   const base: Record<typeof hooks[number], Rule[]> = { input: [], forward: [], output: [] };
   const beforeExemptions: Rule[] = [];
   const relayEnd = (side: "from" | "to") =>
@@ -94,15 +120,16 @@ export function packetLossMessage(
   const exemptions = (["from", "to"] as const)
     .flatMap((side) => [matches(side, `${kubeletAddress}/32`), ...relayEnd(side)])
     .map((test) => [...test, ...accept()]);
+  const repeatedSyn = [...translatedSyn, ...matchSet(lostSyns.key, "in", lostSyns.name), ...drop()];
   for (const hook of hooks) {
     chains.set(hook, {
       at: { hook, type: "filter", priority },
-      rules: [...beforeExemptions, ...exemptions, ...base[hook]],
+      rules: [...beforeExemptions, ...exemptions, repeatedSyn, ...base[hook]],
     });
   }
   return encodeTransaction([
-    ...emptyTable(table),
-    ...layoutChanges(table, emptyLayout, { sets: new Map(), chains }, []),
+    ...isHealing ? emptyTable(table) : [[messageTypes.newTable, [[1, table]]] as const],
+    ...layoutChanges(table, emptyLayout, { sets: new Map([[lostSyns.name, lostSyns]]), chains }, []),
   ]);
 }
 
@@ -145,7 +172,7 @@ function viaNodePort(cidr: string): Attribute[] {
 const lots = 0x10000;
 
 function lossOf(share: number): Attribute[] {
-  if (share >= 1) return drop();
+  if (share >= 1) return jump(cutChain);
   // The kernel stores the lot in little-endian order and compares in big-endian order, which only permutes the lots.
   const last = (Math.max(1, Math.round(share * lots)) - 1) * lots;
   return [...matchRange(randomField(lots), "in", { first: 0, last }), ...drop()];

@@ -30,7 +30,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
   const directoryOf = (node: string) => `${dataDirectory(currentSpec().name)}/data/kubelet-${node}`;
   const hasProcesses = (node: string) =>
     runtimeOf(currentSpec()).images !== "none" && workersOf(currentSpec()).some((worker) => worker.node === node);
-  let hasRules = false;
+  let writtenLosses = 0;
 
   function findContained(node: string, podUid?: string): Set<number> {
     if (!runtimeOf(currentSpec()).managesContainers) return new Set();
@@ -72,10 +72,12 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
       const spec = currentSpec();
       const relayedRanges = [serviceCidr(spec), controlPlaneCidr(spec)];
       const losses = hasOwnPodNetwork(spec) ? faults.flatMap((fault) => lossOf(fault, relayedRanges)) : [];
-      if (losses.length === 0 && !hasRules) return;
+      if (losses.length + writtenLosses === 0) return;
       const network = await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${clusterPaths.network}`, platform);
-      await network?.dropPackets(losses, { kubeletAddress: probeSourceAddress(spec), relayedRanges });
-      hasRules = losses.length > 0;
+      await network?.dropPackets(losses, { kubeletAddress: probeSourceAddress(spec), relayedRanges }, {
+        isHealing: losses.length < writtenLosses,
+      });
+      writtenLosses = losses.length;
     },
   };
 }

@@ -14,6 +14,8 @@ export interface SetSchema {
   readonly key: readonly Field[];
   /** The fields of a map's values; absent for a plain set. */
   readonly value?: readonly Field[];
+  /** Makes it a set to which rules add elements, each of which expires after this time. */
+  readonly timeoutMs?: number;
 }
 
 export interface Chain {
@@ -61,7 +63,7 @@ function newChain(table: string, name: string, { at }: Chain): NftChange {
   return [messageTypes.newChain, [[1, table], [3, name], ...hook]];
 }
 
-function newSet(table: string, name: string, { key, value }: SetSchema, id: number): NftChange {
+function newSet(table: string, name: string, { key, value, timeoutMs }: SetSchema, id: number): NftChange {
   const typeOf = (fields: readonly Field[]) => fields.reduce((all, { type }) => all << 6 | type, 0);
   const isMap = 8;
   const mapAttributes: Attribute[] = value === undefined ? [] : [[3, isMap], [6, typeOf(value)], [7, 4 * value.length]];
@@ -72,7 +74,17 @@ function newSet(table: string, name: string, { key, value }: SetSchema, id: numb
     [5, 4 * key.length],
     [10, id],
     ...mapAttributes,
+    ...timeoutMs === undefined ? [] : dynamicSetAttributes(timeoutMs),
   ]];
+}
+
+function dynamicSetAttributes(timeoutMs: number): Attribute[] {
+  const hasTimeouts = 0x10;
+  const isUpdatedByRules = 0x20;
+  const elementsMax = 262_144;
+  const timeout = new DataView(new ArrayBuffer(8));
+  timeout.setBigUint64(0, BigInt(timeoutMs));
+  return [[3, hasTimeouts | isUpdatedByRules], [9, [[1, elementsMax]]], [11, new Uint8Array(timeout.buffer)]];
 }
 
 /** A set or map element, encoded with `value` from fields.ts. */

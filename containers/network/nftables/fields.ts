@@ -22,6 +22,7 @@ export const sourceAddress: Field = headerField(types.address, headers.network, 
 export const destinationAddress: Field = headerField(types.address, headers.network, 16, 4);
 export const sourcePort: Field = headerField(types.port, headers.transport, 0, 2);
 export const port: Field = headerField(types.port, headers.transport, 2, 2);
+export const tcpSequenceNumber: Field = headerField(types.number, headers.transport, 4, 4);
 export const protocol: Field = {
   type: types.protocol,
   bytes: 1,
@@ -82,6 +83,12 @@ export function matchRange(
 
 export function matchSet(key: readonly Field[], is: "in" | "outside", set: string): Attribute[] {
   return [...loadAll(key), expression("lookup", [[1, set], [2, firstWord], [5, is === "in" ? 0 : 1]])];
+}
+
+/** Adds the packet's key to a set with `timeoutMs`. If the set is full, the rest of the rule is skipped. */
+export function addToSet(key: readonly Field[], set: string): Attribute[] {
+  const add = 0;
+  return [...loadAll(key), expression("dynset", [[1, set], [3, add], [4, firstWord]])];
 }
 
 /** DNATs to the address and port that `map` has for the key. Without a match, the next rule is evaluated. */
