@@ -8,4 +8,4 @@ export {
   startProxy,
 } from "./proxy.ts";
 export { routesOf, serviceOf } from "./core/table.ts";
-export { lowPortOffset } from "./limits.ts";
+export { dialTimeoutMs, lowPortOffset } from "./limits.ts";

@@ -50,8 +50,16 @@ export function caveatsOf({ steps, traffic, faultProblems }: RunRecording): Cave
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
+    ...steps.some(({ kind, reach }) => kind === "fault" && reach?.servingPods) ? traffic.flatMap(retryCaveat) : [],
     ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
   ];
+}
+
+function retryCaveat({ name, hidesLostPods }: TrafficRecording): Caveat[] {
+  const text =
+    `A userspace proxy relays ${name}, and tries another endpoint when one is silent for 2 s. kube-proxy does ` +
+    "not, so requests that would fail on Kubernetes may have succeeded. A timeout of 2 s or less shows them.";
+  return hidesLostPods ? [{ text, inconclusive: [name] }] : [];
 }
 
 function cutOffCaveat({ name, cutOff }: TrafficRecording): Caveat[] {

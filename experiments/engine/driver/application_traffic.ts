@@ -2,6 +2,7 @@
 import type { Ingress, IngressBackend, Service } from "../../../api/gen/types.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
 import { prng } from "../../../base/prng.ts";
+import { dialTimeoutMs } from "../../../proxy/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import { startOpenLoop } from "../common/open_loop.ts";
 import type { ApplicationTraffic, ObjectName, Traffic } from "../file/types.ts";
@@ -122,6 +123,14 @@ export function startApplicationTraffic(
     inFlight.add(done);
   }
 
+  /** Returns whether a proxy's retries can turn the loss of a pod into a slow success within the timeout. */
+  function hidesLostPods(): boolean {
+    const { namespace, name } = servicesBehind(traffic, view).backend ?? {};
+    const { clusterIP, sessionAffinity } = view.services.get(`${namespace}/${name}`)?.spec ?? {};
+    const isRelayed = subject.cluster.spec.proxyMode !== "nft" || sessionAffinity === "ClientIP";
+    return traffic.kind === "service" && !isModelled && clusterIP !== "None" && isRelayed && timeoutMs > dialTimeoutMs;
+  }
+
   function remarks(): Pick<TrafficRecording, "notes" | "caveats"> {
     const { namespace, name } = servicesBehind(traffic, view).backend ?? {};
     const service = view.services.get(`${namespace}/${name}`);
@@ -157,7 +166,13 @@ export function startApplicationTraffic(
       await Promise.all(inFlight);
       client?.close();
     },
-    finish: async () => ({ requests: log.rows, isModelled, cutOff: cutOffClients.result(traffic.rate), ...remarks() }),
+    finish: async () => ({
+      requests: log.rows,
+      isModelled,
+      cutOff: cutOffClients.result(traffic.rate),
+      hidesLostPods: hidesLostPods(),
+      ...remarks(),
+    }),
   });
 }
 

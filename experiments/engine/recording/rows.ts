@@ -118,6 +118,8 @@ export interface TrafficRecording {
   /** How the traffic treated its Service, and the settings of that Service which it did not test. */
   readonly notes?: readonly string[];
   readonly caveats?: readonly string[];
+  /** Whether a userspace proxy relays the requests, and their timeout leaves it time to try another endpoint. */
+  readonly hidesLostPods?: boolean;
   /** The nodes that a partition kept from every ready endpoint for longest, while requests from outside could reach one. */
   readonly cutOff?: { readonly nodes: readonly string[]; readonly durationMs: number } | undefined;
   /** For traffic to the API or the store, the operations and watch events to be checked. */
