@@ -34,7 +34,7 @@ export async function chaosInject(spec: ClusterSpec, request: FaultRequest): Pro
     else if (name === undefined || fault.verb !== "kill" && fault.verb !== "pause") {
       fault.lines.forEach((line) => ok(line));
     } else if (fault.verb === "kill") ok(`killed ${name}${role === "" ? "" : ` (${role})`}, pid ${pid}`);
-    else ok(`paused ${name}, pid ${pid}; cluster chaos resume ${name} resumes it`);
+    else ok(`paused ${name}, pid ${pid}; deno task cluster chaos resume ${name} resumes it`);
   }
   noteSilence(silent);
   const forMs = Math.max(...faults.map(({ forMs = Infinity }) => forMs));
