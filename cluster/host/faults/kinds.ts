@@ -330,7 +330,11 @@ export async function planFaults(
   cluster: FaultableCluster,
 ): Promise<Fault[]> {
   const forMs = request.options.for;
-  const drafts = await faultKinds[verb].plan(request, cluster, false);
+  // Each fault keeps the options in its intent, and the command line passes all its targets among them.
+  const options = Object.fromEntries(
+    Object.entries(request.options).filter(([name]) => name in faultKinds[verb].options),
+  );
+  const drafts = await faultKinds[verb].plan({ targets: request.targets, options }, cluster, false);
   return drafts.map((draft) => ({ ...typeof forMs === "number" && { forMs }, ...draft, verb, owner }));
 }
 
