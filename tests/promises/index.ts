@@ -77,7 +77,7 @@ export const promises: Readonly<Record<string, string>> = {
   "recovery.md": `
     A member refuses to start when its log is missing => store/lost_data_test.ts => lost their data refuse to start
     Putting the right directory back is always enough => store/lost_data_test.ts => starts again with the current one
-    If one of them is interrupted, repeat it => tests/long/recovery_test.ts => recover restores its data
+    If one of these commands is interrupted => tests/long/recovery_test.ts => recover restores its data
     The old data stay in => tests/long/recovery_test.ts => its members can all be replaced
     The whole log is used => store/lost_data_test.ts => one surviving member has every acknowledged write
     a member started on one is refused => tests/long/recovery_test.ts => recover restores its data
