@@ -58,11 +58,14 @@ export function gatesInForce(version: KubernetesVersion, stored: readonly GateSe
 function readTerms(version: KubernetesVersion, terms: readonly string[]) {
   const allGates = Object.keys(gateHistories) as GateName[];
   const byLowerCase = new Map(allGates.map((gate) => [gate.toLowerCase(), gate]));
-  const [named, grouped] = [new Map<GateName, boolean>(), new Map<GateName, boolean>()];
+  const named = new Map<GateName, boolean>();
+  const grouped = new Map<GateName, boolean>();
   const problems: string[] = [];
   for (const term of terms) {
-    const [name, isOn] = [term.replace(/=false$/, ""), !term.endsWith("=false")];
-    const [gate, stage] = [byLowerCase.get(name.toLowerCase()), stageOfGroup.get(name.toLowerCase())];
+    const name = term.replace(/=false$/, "");
+    const isOn = !term.endsWith("=false");
+    const gate = byLowerCase.get(name.toLowerCase());
+    const stage = stageOfGroup.get(name.toLowerCase());
     if (stage !== undefined) {
       for (const each of allGates) {
         const state = gateState(each, version);

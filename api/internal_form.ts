@@ -60,7 +60,8 @@ export function diffInternalForms(
   if (stringifyWithBigints([old, next]).length > 2 * sourceLengthMax) return "";
   const linesOf = (value: object) =>
     goJson(structure(asRecord(value), `io.k8s.api.${type}`, at, fields), 1).split("\n");
-  const [before, after] = [linesOf(old), linesOf(next)];
+  const before = linesOf(old);
+  const after = linesOf(next);
   return Math.max(before.length, after.length) > diffLinesMax ? "" : unifiedDiff(before, after);
 }
 

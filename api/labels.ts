@@ -349,7 +349,8 @@ export function validateExpression(
   { compares = false, checkValues = true } = {},
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const [at, count] = [`${path}.values`, values?.length ?? 0];
+  const at = `${path}.values`;
+  const count = values?.length ?? 0;
   if (operator === "In" || operator === "NotIn") {
     if (count === 0) errors.push(required(at, "must be specified when `operator` is 'In' or 'NotIn'"));
   } else if (operator === "Exists" || operator === "DoesNotExist") {

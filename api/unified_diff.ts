@@ -67,7 +67,9 @@ function longestRun(
   positions: ReadonlyMap<string | undefined, readonly number[]>,
   { aStart, aEnd, bStart, bEnd }: Span,
 ): Span {
-  let [i, j, size] = [aStart, bStart, 0];
+  let i = aStart;
+  let j = bStart;
+  let size = 0;
   /** The length of the run that ends at the previous line of `a` and at this line of `b`. */
   let lengths = new Map<number, number>();
   for (let inA = aStart; inA < aEnd; inA++) {

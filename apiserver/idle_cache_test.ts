@@ -26,7 +26,9 @@ Deno.test("IdleEvictingCache computes a value once while it is in use, and again
 Deno.test("IdleEvictingCache stays within its size limit by evicting entries that were not read recently", async () => {
   const time = new VirtualTime();
   const cache = new IdleEvictingCache(time, { idleMs: 100, max: 2 });
-  const [a, b, c] = [counted(cache), counted(cache), counted(cache)];
+  const a = counted(cache);
+  const b = counted(cache);
+  const c = counted(cache);
   a.ask();
   b.ask();
   await time.advance(100);

@@ -66,7 +66,8 @@ Deno.test("the WASM score engine's least-allocated score equals int64 arithmetic
   const random = prng(1);
   const count = 64;
   const engine = engineWith(Array.from({ length: count }, () => 1));
-  const [allocatable, used] = [engine.columns[nodeColumns.allocMemory], engine.columns[nodeColumns.nonZeroMemory]];
+  const allocatable = engine.columns[nodeColumns.allocMemory];
+  const used = engine.columns[nodeColumns.nonZeroMemory];
   assert.ok(allocatable && used);
   const nothing = { ...request, cpu: 0, nonZeroCpu: 0 };
   for (let round = 0; round < 2_000; round++) {
@@ -88,7 +89,8 @@ Deno.test("the WASM score engine rounds the balanced-allocation score exactly as
   const random = prng(2);
   const count = 64;
   const engine = engineWith(Array.from({ length: count }, () => 4_000));
-  const [cpu, memory] = [engine.columns[nodeColumns.usedCpu], engine.columns[nodeColumns.usedMemory]];
+  const cpu = engine.columns[nodeColumns.usedCpu];
+  const memory = engine.columns[nodeColumns.usedMemory];
   const allocatable = engine.columns[nodeColumns.allocMemory]?.fill(100 * 2 ** 20);
   assert.ok(cpu && memory && allocatable);
   for (let round = 0; round < 200; round++) {

@@ -59,7 +59,8 @@ Deno.test("BTree agrees with a sorted array over 20,000 random sets, deletes and
       assert.equal(tree.size, twin.pairs.length);
       if (i % 250 === 0) {
         tree.check();
-        const [a, b] = [key(), key()];
+        const a = key();
+        const b = key();
         assert.deepEqual(collect(tree, a, b), twin.range(a, b));
         assert.deepEqual(collect(tree, a, null), twin.range(a, null));
         assert.deepEqual(collect(tree, "", null, 3), twin.range("", null).slice(0, 3));

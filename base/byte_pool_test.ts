@@ -27,7 +27,9 @@ Deno.test("BytePool never changes a buffer that it has handed out, whatever is a
 
 Deno.test("BytePool packs small allocations into one shared buffer, and gives a large allocation its own", () => {
   const pool = new BytePool();
-  const [first, long, second] = [pool.take(100), pool.take(20_000), pool.utf8("text")];
+  const first = pool.take(100);
+  const long = pool.take(20_000);
+  const second = pool.utf8("text");
   assert.equal(first.buffer, second.buffer);
   assert.equal(long.buffer.byteLength, long.length);
 });

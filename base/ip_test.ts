@@ -58,7 +58,8 @@ Deno.test("the IPv4-only address and CIDR helpers agree with the dual-stack ones
       const value = parseIpv4(text) ?? NaN;
       assert.equal(formatIpv4(value), text);
       assert.equal(ipBytes(new IpValue(BigInt(value), 32)).join("."), text);
-      const [cidr, range] = [parseCidr(`${text}/${prefix}`), parseIpv4Range(`${text}/${prefix}`)];
+      const cidr = parseCidr(`${text}/${prefix}`);
+      const range = parseIpv4Range(`${text}/${prefix}`);
       assert.ok(cidr !== undefined && range !== undefined);
       assert.equal(`${formatIpv4(range.first)}/${prefix}`, cidrText(clearHostBits(cidr)));
       assert.equal(range.last - range.first + 1, 2 ** (32 - prefix));

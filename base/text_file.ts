@@ -62,7 +62,8 @@ function decodeUtf8(bytes: Uint8Array): string {
 
 function firstInvalidByte(bytes: Uint8Array): number {
   const text = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true }).decode(bytes);
-  let [from, offset] = [0, 0];
+  let from = 0;
+  let offset = 0;
   for (;;) {
     const at = text.indexOf("\ufffd", from);
     if (at < 0) return offset;

@@ -48,7 +48,8 @@ async function measure({ etcd, apiServer }: Subject, suite: readonly string[]): 
 /** Compares Sauropod's envtest binaries with the etcd and kube-apiserver on the PATH, in the order A B B A. */
 export async function benchEnvtest(rounds: number, suite: readonly string[]): Promise<EnvtestResult> {
   const machine = await describeMachine();
-  const [etcd, apiServer] = [await findOnPath("etcd"), await findOnPath("kube-apiserver")];
+  const etcd = await findOnPath("etcd");
+  const apiServer = await findOnPath("kube-apiserver");
   const directory = await Deno.makeTempDir({ prefix: "sauropod-bench-" });
   try {
     using _assets = await writeAssets(directory, { mode: "api", isSelfContained: false, kubectl: "kubectl" });

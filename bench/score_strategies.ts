@@ -28,7 +28,8 @@ interface Subject {
   readonly fails?: true;
 }
 
-const [gpu, gpuMilli] = ["nvidia.com/gpu", "sauropod.dev/gpu-milli"];
+const gpu = "nvidia.com/gpu";
+const gpuMilli = "sauropod.dev/gpu-milli";
 const withGpu = [{ name: "cpu", weight: 1 }, { name: "memory", weight: 1 }, { name: gpu, weight: 3 }];
 const shape = [{ utilization: 0, score: 0 }, { utilization: 80, score: 10 }, { utilization: 100, score: 3 }];
 

@@ -84,7 +84,8 @@ function currentExtras(extras: ClusterExtras, spec: ClusterSpec): ClusterExtras 
   const plain = { isHollow: false, labels: {}, taints: [] };
   const listed = extras.nodes.filter(({ isHollow }) => !isHollow);
   const workers = workerNumbers(spec).map((number) => {
-    const [{ labels, taints }, options] = [listed[number - 1] ?? plain, spec.workerOptions?.[number]];
+    const { labels, taints } = listed[number - 1] ?? plain;
+    const options = spec.workerOptions?.[number];
     return { ...plain, labels, taints, ...options && { options } };
   });
   const listedHollow = extras.nodes.filter(({ isHollow }) => isHollow);

@@ -40,7 +40,10 @@ export async function demo(flags: DemoFlags): Promise<void> {
   const onNote = (line: string) => (notes.push(line), printNote(line));
   {
     await using demo = await startDemo(flags, {
-      ...{ platform, recorder, onNote, onStart: () => printProgress("Starting three zones") },
+      platform,
+      recorder,
+      onNote,
+      onStart: () => printProgress("Starting three zones"),
       enableAddOn: (spec, name) => enableAddOn(spec, name, flags.waitMs, { isQuiet: true }),
     });
     const { spec } = demo;

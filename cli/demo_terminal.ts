@@ -21,7 +21,8 @@ function headingOf(demo: Demo): string[] {
 }
 
 function mapOf({ story: { view }, spec, view: snapshot }: Demo): string[] {
-  const [lost, { podRates }] = [lostNodesOf(view.faults, instancesOf(spec)), snapshot()];
+  const lost = lostNodesOf(view.faults, instancesOf(spec));
+  const { podRates } = snapshot();
   const pods = view.pods.list().filter((pod) => pod.metadata?.namespace !== "kube-system" && !isMirrorPod(pod));
   const rows = view.nodes.list().map((node) => {
     const name = node.metadata?.name ?? "";
@@ -98,7 +99,8 @@ export async function showInTerminal(
   const stop = AbortSignal.any([signal, quit.signal]);
   const reading = Deno.stdin.readable.pipeTo(new WritableStream({ write }), { signal: stop, preventCancel: true })
     .catch(() => {});
-  let [printed, heading] = [new Map<number, string>(), ""];
+  let printed = new Map<number, string>();
+  let heading = "";
   try {
     await poll(platform, { timeoutMs: Infinity, intervalMs: refreshMs, signal: stop }, () => {
       if (Deno.stdout.isTerminal()) return void redraw(fitted(screenOf(demo, notes)));

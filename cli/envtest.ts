@@ -59,7 +59,8 @@ export async function envtest({ mode, kubernetesVersion, dir, command }: Envtest
 /** Runs the suite on each version, and prints a table. @returns the exit code of the first run that failed, or 0 */
 async function runOnEach(versions: readonly string[], run: (version: string) => Promise<SuiteResult>): Promise<number> {
   const rows: string[][] = [];
-  let [firstFailure, isInterrupted] = [0, false];
+  let firstFailure = 0;
+  let isInterrupted = false;
   using _signals = onSignals(() => isInterrupted = true);
   for (const version of versions) {
     if (isInterrupted) {

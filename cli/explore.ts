@@ -66,8 +66,16 @@ export async function exploreOperator(request: ExploreFlags): Promise<number> {
   let report: Report;
   try {
     report = await explore({
-      ...{ scenario, runs, seed, jobs, mode, replay, directory },
-      ...{ restMs: request.rest, settleMs: request.settle, waitMs: request.wait },
+      scenario,
+      runs,
+      seed,
+      jobs,
+      mode,
+      replay,
+      directory,
+      restMs: request.rest,
+      settleMs: request.settle,
+      waitMs: request.wait,
       features: featuresOf(resolveVersionSettings(request, printNote)),
       command: request.operator,
       allowCrashes: request.allowCrashes,

@@ -56,7 +56,8 @@ export function useAlternateScreen(): Disposable {
 /** Returns a status line that updates in place, at most ten times a second, and only if stderr is a terminal. */
 export function progressLine(): { show(text: string): void; clear(): void } {
   const isTerminal = Deno.stderr.isTerminal();
-  let [shownAtMs, isShown] = [0, false];
+  let shownAtMs = 0;
+  let isShown = false;
   const write = (text: string) => writeText(Deno.stderr, `\r\x1b[K${escapeForTerminal(text)}`);
   return {
     show(text) {

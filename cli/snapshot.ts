@@ -116,7 +116,8 @@ async function complete(spec: ClusterSpec, restored: RestoredStore): Promise<voi
   const isCopy = summary.clusterId !== spec.clusterId;
   const root = dataDirectory(spec.name);
   for (const line of await createMissingVolumes(restored, { spec, root, isCopy }, cliPlatform())) printNote(line);
-  const [{ savedVersion }, { version }] = [restored.objects, featuresOf(spec)];
+  const { savedVersion } = restored.objects;
+  const { version } = featuresOf(spec);
   if (savedVersion !== undefined && savedVersion !== version) {
     printNote(
       `The snapshot's nodes ran Kubernetes ${savedVersion}, and its objects may not fit this cluster's ${version}`,

@@ -123,7 +123,8 @@ export function etcdctlHint(spec: ClusterSpec): string {
 
 function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatus): string[] {
   if (memoryGrowth === undefined) return [];
-  const [held, explained] = [formatMegabytes(memoryGrowth.bytes), formatMegabytes(memoryGrowth.explainedBytes)];
+  const held = formatMegabytes(memoryGrowth.bytes);
+  const explained = formatMegabytes(memoryGrowth.explainedBytes);
   return [
     "",
     `${name}: holds ${held} of memory, and the cluster's data explains at most ${explained}`,

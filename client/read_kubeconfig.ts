@@ -53,7 +53,9 @@ export function readKubeconfig(content: string, context?: string): Access {
   const selected = selectContext([parseKubeconfig(content, "the kubeconfig")], context);
   const { server, cluster, user } = selected;
   const ca = pem(cluster, "certificate-authority");
-  const [cert, key, token] = [pem(user, "client-certificate"), pem(user, "client-key"), inlineToken(selected)];
+  const cert = pem(user, "client-certificate");
+  const key = pem(user, "client-key");
+  const token = inlineToken(selected);
   const external = ["exec", "tokenFile"].find((field) => user.fields[field]);
   if (external !== undefined && token === "" && !(cert && key)) {
     throw new KubeconfigError(

@@ -32,7 +32,8 @@ Deno.test("readKubeconfig() refuses credentials that it cannot use, rather than 
 });
 
 Deno.test("a client reuses the token of a kubeconfig's exec credential plugin, and sends a new one after it expires", async () => {
-  let [now, runs] = [0, 0];
+  let now = 0;
+  let runs = 0;
   const file = { ...config, users: [{ name: "two", user: { exec: { command: "plugin" } } }] };
   const access = await openKubeconfig({
     defaultPaths: () => ["config"],

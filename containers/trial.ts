@@ -106,7 +106,8 @@ function tryOverlay(steps: SyscallListBuilder, isRootless: boolean): void {
 
 /** In a user namespace the access-time flags must match those of the host's /proc. */
 function tryProc(steps: SyscallListBuilder): void {
-  const [flags, noAccessTimes] = [MS.NOSUID | MS.NODEV | MS.NOEXEC, 1024];
+  const flags = MS.NOSUID | MS.NODEV | MS.NOEXEC;
+  const noAccessTimes = 1024;
   const defaultMount = steps.may("mount", "proc", "lower", "proc", flags, 0);
   steps.must(trialSteps.proc, "mount", "proc", "lower", "proc", flags | noAccessTimes, 0);
   defaultMount.next.zero = steps.may("getpid");

@@ -110,7 +110,8 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     spec: V2HorizontalPodAutoscalerSpec,
     context: ReconcileContext,
   ): Promise<ScalingFindings> {
-    const [key, namespace] = [keyOf(autoscaler), autoscaler.metadata?.namespace ?? ""];
+    const key = keyOf(autoscaler);
+    const namespace = autoscaler.metadata?.namespace ?? "";
     const { features } = context;
     const target = await targetOf(spec.scaleTargetRef, namespace);
     if ("problem" in target) {

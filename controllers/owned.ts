@@ -22,7 +22,8 @@ export function watchOwned<T extends KubeObject>(children: Informer<T>, changed:
     added: changed,
     updated(old, child) {
       // The compiler does not see that a Readonly<T> is a KubeObject when T extends it.
-      const [before, after] = [old as KubeObject, child as KubeObject];
+      const before = old as KubeObject;
+      const after = child as KubeObject;
       if (controllerOf(before.metadata)?.uid !== controllerOf(after.metadata)?.uid) changed(old);
       changed(child);
     },

@@ -15,7 +15,8 @@ export async function reportOfVerb<Report>(
     ...["run", "--allow-all", "--quiet", "--no-check", `--config=${programFile("deno.json")}`],
     ...[programFile("cluster/main.ts"), ...args],
   ], { env: { DENO_NO_UPDATE_CHECK: "1", ...process.env, SAUROPOD_LAUNCHER_PID: String(process.pid) } });
-  let [output, errors] = ["", ""];
+  let output = "";
+  let errors = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => output += text);
   child.stderr.setEncoding("utf8").on("data", (text: string) => errors = (errors + text).slice(-8_000));
   child.stdin.on("error", () => {}).end(input);

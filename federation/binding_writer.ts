@@ -86,7 +86,8 @@ export class BindingWriter {
     const { client, bindings } = this.#hub;
     const reference = referenceOf(template);
     const { namespace, apiVersion, kind, name } = reference;
-    const [info, informer] = [bindings.info(namespace), bindings.informer(namespace)];
+    const info = bindings.info(namespace);
+    const informer = bindings.informer(namespace);
     const ownerReferences = [{ apiVersion, kind, name, uid: template.metadata?.uid ?? "", controller: true }];
     const finalizers = [...otherFinalizers(binding), ...hasFinalizer ? [bindingFinalizer] : []];
     const metadata = { ...binding?.metadata, annotations, ownerReferences, finalizers };

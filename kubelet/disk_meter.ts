@@ -44,7 +44,8 @@ export function createDiskMeter(disk: Disk, clock: Clock): DiskMeter {
 }
 
 async function measureTree(disk: Disk, directory: string): Promise<TreeSize> {
-  let [bytes, files] = [0, 0];
+  let bytes = 0;
+  let files = 0;
   const pending = [directory];
   for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
     const info = await disk.inspect(current);

@@ -136,7 +136,8 @@ export class PodWorker {
    * @return false if the pod is already ending at least as quickly
    */
   evict(failure: PodFailure): boolean {
-    const [before, { graceSeconds = Infinity }] = [this.#state.failure, failure];
+    const before = this.#state.failure;
+    const { graceSeconds = Infinity } = failure;
     if (before !== null && (before.graceSeconds ?? Infinity) <= graceSeconds) return false;
     this.#state.failure = before === null ? failure : { ...before, graceSeconds };
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", failure.reason, failure.message);
@@ -159,7 +160,8 @@ export class PodWorker {
   }
 
   update(pod: Readonly<PodObject>): void {
-    const [known = "", seen = ""] = [this.#pod.metadata?.resourceVersion, pod.metadata?.resourceVersion];
+    const known = this.#pod.metadata?.resourceVersion ?? "";
+    const seen = pod.metadata?.resourceVersion ?? "";
     // The informer may lag behind the response to our own write.
     if (known !== "" && seen !== "" && !atLeast(seen, known)) return;
     this.#apiUid = pod.metadata?.uid ?? null;
@@ -409,7 +411,8 @@ export class PodWorker {
   }
 
   async #resize(containers: readonly ResizedContainer[]): Promise<void> {
-    const [after, sandboxId] = [this.#pod, currentSandbox(this.#observed)?.id ?? ""];
+    const after = this.#pod;
+    const sandboxId = currentSandbox(this.#observed)?.id ?? "";
     const recordEvent = (type: "Normal" | "Warning", reason: string, message: string) =>
       this.#node.events.event(referenceTo(pods, after), type, reason, message);
     try {

@@ -17,7 +17,8 @@ export async function resizeContainers(
   const { runtime, podPidsLimit } = node;
   // Plain processes have no limits.
   if (!runtime.isolates) return;
-  const [old, wanted] = [podResources(pods.before, podPidsLimit), podResources(pods.after, podPidsLimit)];
+  const old = podResources(pods.before, podPidsLimit);
+  const wanted = podResources(pods.after, podPidsLimit);
   await runtime.updateSandboxResources?.(sandboxId, larger(old, wanted));
   for (const { id, name, resources } of containers) {
     await runtime.updateResources(id, containerResources(pods.after, { name, resources }));

@@ -34,7 +34,8 @@ export interface UsageReporter {
 export function createUsageReporter(deps: UsageDeps): UsageReporter {
   const { clock, disk, nodeName } = deps;
   /** The last two samples that are at least `usageWindowMs` apart. CPU rates need a window this long to be useful. */
-  let [older, newer]: [UsageSample | null, UsageSample | null] = [null, null];
+  let older: UsageSample | null = null;
+  let newer: UsageSample | null = null;
   let latest: { readonly atMs: number; readonly sample: Promise<UsageSample> } | null = null;
 
   async function machineFiles(): Promise<ProcFileContents> {

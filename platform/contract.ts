@@ -77,7 +77,8 @@ const timerCases: ContractCase[] = [
     name: "Random gives floats below 1, integers below the bound, bytes of the length asked for and version 4 UUIDs",
     async run({ a }) {
       for (let i = 0; i < 1000; i++) {
-        const [float, integer] = [a.random.next(), a.random.int(7)];
+        const float = a.random.next();
+        const integer = a.random.int(7);
         ok(float >= 0 && float < 1 && Number.isInteger(integer) && integer >= 0 && integer < 7);
       }
       const large = a.random.bytes(100_000);
@@ -220,10 +221,8 @@ const diskCases: ContractCase[] = [
       equal(await a.disk.tryLock(path, { shared: false }), null);
       equal(await a.disk.tryLock(path, { shared: true }), null);
       exclusiveLock?.release();
-      const [first, second] = [
-        await a.disk.tryLock(path, { shared: true }),
-        await a.disk.tryLock(path, { shared: true }),
-      ];
+      const first = await a.disk.tryLock(path, { shared: true });
+      const second = await a.disk.tryLock(path, { shared: true });
       ok(exclusiveLock !== null && first !== null && second !== null);
       first.release();
       equal(await a.disk.tryLock(path, { shared: false }), null);
@@ -246,7 +245,8 @@ const diskCases: ContractCase[] = [
     name: "disk: a scratch file reads back what was appended, and leaves no directory entry",
     async run({ a, directory }) {
       const scratch = a.disk.openScratch(directory);
-      const [first, second] = [scratch.append(utf8("one and")), scratch.append(utf8("two"))];
+      const first = scratch.append(utf8("one and"));
+      const second = scratch.append(utf8("two"));
       equal(fromUtf8(scratch.read(first, 7)), "one and");
       equal(fromUtf8(scratch.read(second, 3)), "two");
       equal(fromUtf8(scratch.read(first + 4, 3)), "and");

@@ -27,7 +27,8 @@ function end(words: readonly string[], then: "silence" | "end" | "fault") {
 }
 
 Deno.test("splice() in half-close mode lets one side finish sending and still receive", async () => {
-  const [client, server] = [end(["question"], "end"), end(["an", "swer"], "end")];
+  const client = end(["question"], "end");
+  const server = end(["an", "swer"], "end");
   let parts = 0;
   const options = { bufferBytes: 16, until: "both", onHeard: () => void parts++ } as const;
   await splice(client.connection, server.connection, options);
@@ -37,7 +38,8 @@ Deno.test("splice() in half-close mode lets one side finish sending and still re
 
 Deno.test("splice() closes both sides when either fails, or when one ends and half-close is off", async () => {
   for (const [then, until] of [["fault", "both"], ["end", "either"]] as const) {
-    const [client, server] = [end(["bye"], then), end([], "silence")];
+    const client = end(["bye"], then);
+    const server = end([], "silence");
     await splice(client.connection, server.connection, { bufferBytes: 16, until });
     deepEqual(server.heard, ["bye"]);
     await Promise.all([client.closed, server.closed]);

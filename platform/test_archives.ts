@@ -52,7 +52,8 @@ export const archivesCases: readonly ArchivesCase[] = [
       equal(fromUtf8(tree.read(`${nonUtf8Name}/again`, 0, 100)), "\0\0\0\0\0end\0\0");
       equal(tree.readLink("link"), `${nonUtf8Name}/nowhere`);
       deepEqual(tree.readExtended(`${nonUtf8Name}/file`).get("user.note"), new Uint8Array([0, 255]));
-      const [stat, other] = [tree.stat(`${nonUtf8Name}/file`), tree.stat(`${nonUtf8Name}/again`)];
+      const stat = tree.stat(`${nonUtf8Name}/file`);
+      const other = tree.stat(`${nonUtf8Name}/again`);
       deepEqual([stat?.mode, stat?.modified, stat?.sizeBytes, stat?.names], [0o640, described.modified, 10, 2]);
       equal(stat?.inode, other?.inode);
       if (tree.privileged) deepEqual([stat?.uid, tree.stat("link")?.gid], [7, 8]);

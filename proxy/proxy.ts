@@ -253,7 +253,8 @@ class ServiceProxy {
     const { kernel } = this.#deps;
     const names = [this.#config.nodeName, ...this.#machine.nodes.map(({ name }) => name)];
     const zones = new Map(names.map((name) => [name, this.#services.zoneOf(name)]));
-    const [before, policies] = [this.#enforced, this.#policies?.current ?? null];
+    const before = this.#enforced;
+    const policies = this.#policies?.current ?? null;
     const all = String([...zones]) !== String([...this.#routeContext.zones]) ||
       holdsPods(before) !== holdsPods(policies);
     this.#routeContext = { ...this.#routeContext, zones };

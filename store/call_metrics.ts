@@ -42,7 +42,8 @@ export function callMetrics(metrics: Metrics): CallMetrics {
   function countersOf(service: string, grpc_method: string, kind: "read" | "write" | "stream"): CallCounters {
     const grpc_type = kind === "stream" ? "bidi_stream" : "unary";
     const labels = { grpc_service: `etcdserverpb.${service}`, grpc_method, grpc_type };
-    const [begun, succeeded] = [started.with(labels), handled.with({ ...labels, grpc_code: "OK" })];
+    const begun = started.with(labels);
+    const succeeded = handled.with({ ...labels, grpc_code: "OK" });
     return {
       started: () => begun.add(),
       handled(code) {

@@ -236,11 +236,9 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
   "a watch filters out puts or deletes, whether it is catching up or up to date": async (scene) => {
     const { revision } = await scene.run([scene.put("a"), scene.put("b")]);
     await scene.run([{ kind: "delete", key: scene.key("a") }]);
-    const [puts, deletes, neither] = [
-      scene.watch({ startRevision: revision, noDelete: true }),
-      scene.watch({ startRevision: revision, noPut: true, prevKv: true }),
-      scene.watch({ startRevision: revision, noPut: true, noDelete: true }),
-    ];
+    const puts = scene.watch({ startRevision: revision, noDelete: true });
+    const deletes = scene.watch({ startRevision: revision, noPut: true, prevKv: true });
+    const neither = scene.watch({ startRevision: revision, noPut: true, noDelete: true });
     await puts.until(() => puts.events.length >= 2);
     await deletes.until(() => deletes.events.length >= 1);
     await neither.until(() => neither.created() !== null);
@@ -258,7 +256,8 @@ const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
     for (const watch of [puts, deletes, neither]) watch.cancel();
   },
   "a cancelled watch gets no more events, and other watches continue": async (scene) => {
-    const [one, two] = [scene.watch(), scene.watch()];
+    const one = scene.watch();
+    const two = scene.watch();
     await one.until(() => one.created() !== null);
     await two.until(() => two.created() !== null);
     one.cancel();

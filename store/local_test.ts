@@ -112,7 +112,8 @@ Deno.test("the single-node key-value store refuses an empty key in a watch", asy
 
 Deno.test("createLocalStore() reports a lease's remaining TTL and keys, and lists all leases", async () => {
   await withStore(async (store, world) => {
-    const [first, second] = [await store.leaseGrant(10, 7n), await store.leaseGrant(60, 3n)];
+    const first = await store.leaseGrant(10, 7n);
+    const second = await store.leaseGrant(60, 3n);
     await put(store, "k2", first.id);
     await put(store, "k1", first.id);
     await world.run(2_500);

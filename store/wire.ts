@@ -165,7 +165,8 @@ function asTxn(fields: readonly unknown[]): TxnRequest {
 
 function compareFields(compare: Compare): unknown[] {
   const value = compare.target === "lease" ? leaseIdField(compare.value) : compare.value;
-  const [op, target] = [compareOps.indexOf(compare.op), compareTargets.indexOf(compare.target)];
+  const op = compareOps.indexOf(compare.op);
+  const target = compareTargets.indexOf(compare.target);
   return [compare.key, compare.rangeEnd ?? null, op, target, value];
 }
 

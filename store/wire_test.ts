@@ -84,7 +84,8 @@ function txn(random: Prng, depth: number): TxnRequest {
 }
 
 function pair(random: Prng, version = 1 + random.int(9)): KeyValue {
-  const [createRevision, modRevision] = [big(random) as Revision, big(random) as Revision];
+  const createRevision = big(random) as Revision;
+  const modRevision = big(random) as Revision;
   return { key: bytes(random), value: bytes(random), createRevision, modRevision, version, lease: BigInt(big(random)) };
 }
 

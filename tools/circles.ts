@@ -11,7 +11,8 @@ export interface ImportCycle {
  * file directly in a package counts as a folder. At deeper levels, only imports between two subfolders count.
  */
 function foldersOf({ from, to }: Edge): readonly [string, string] | null {
-  const [a, b] = [from.split("/"), to.split("/")];
+  const a = from.split("/");
+  const b = to.split("/");
   let depth = 0;
   while (a[depth] === b[depth]) depth++;
   const isFolder = (path: readonly string[]) => path.length > depth + 1;

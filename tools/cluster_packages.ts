@@ -26,7 +26,8 @@ function indexOf(path: string): number {
 
 /** Returns the rule that forbids an import of a file in `cluster/`, or null. Tests are not judged here. */
 export function violatedClusterRule(from: string, to: string): string | null {
-  const [source, target] = [indexOf(from), indexOf(to)];
+  const source = indexOf(from);
+  const target = indexOf(to);
   if (target < 0) return `${to} lies in no package of tools/cluster_packages.ts`;
   if (source === target) return null;
   if (source >= 0 && target > source) return "a package of cluster/ imports only those listed before it";

@@ -169,7 +169,8 @@ function platformViolation({ from, to }: Edge): string | null {
 export function violatedImportRule(edge: Edge): string | null {
   const { from, to } = edge;
   if (/^[a-z]+:/.test(to)) return externalViolation(edge);
-  const [source, target] = [packageOf(from), packageOf(to)];
+  const source = packageOf(from);
+  const target = packageOf(to);
   if (!packages.has(source)) return `${source} is not a package: add it to tools/import_rules.ts`;
   if (target === "cli" && !isTest(from) && !cliImporters.some((prefix) => from.startsWith(prefix))) {
     return "cli is imported only by cluster/main.ts, bench, tools and tests";

@@ -171,6 +171,38 @@ const commentNamesSubject: Deno.lint.Rule = {
   },
 };
 
+/** Returns the expression inside `as const`, or the expression itself. */
+function withoutCast(node: Deno.lint.Expression): Deno.lint.Expression {
+  return node.type === "TSAsExpression" ? node.expression : node;
+}
+
+/** `{ ...{ a, b }, c }` is `{ a, b, c }`, written so that the formatter keeps several properties on one line. */
+const noLiteralSpread: Deno.lint.Rule = {
+  create: (context) => ({
+    "ObjectExpression > SpreadElement"(node: Deno.lint.SpreadElement) {
+      if (withoutCast(node.argument).type !== "ObjectExpression") return;
+      context.report({ node, message: "An object literal is spread into another", hint: "Write its properties here" });
+    },
+  }),
+};
+
+/** `const [a, b] = [x, y]` makes its reader pair names with values by counting. */
+const noParallelDeclaration: Deno.lint.Rule = {
+  create: (context) => ({
+    VariableDeclarator(node) {
+      const values = node.init && withoutCast(node.init);
+      if (node.id.type !== "ArrayPattern" || values?.type !== "ArrayExpression") return;
+      // A list with a spread is a real list, of which the pattern takes the first items.
+      if (values.elements.some((each) => each?.type === "SpreadElement")) return;
+      context.report({
+        node,
+        message: "Several values are declared through one array",
+        hint: "Declare each on its own",
+      });
+    },
+  }),
+};
+
 const plugin: Deno.lint.Plugin = {
   name: "sauropod",
   rules: {
@@ -178,8 +210,10 @@ const plugin: Deno.lint.Plugin = {
     "no-ambient-effect": noAmbientEffect,
     "no-await-in-core": noAwaitInCore,
     "no-deno-outside": noDenoOutside,
+    "no-literal-spread": noLiteralSpread,
     "no-loose-assertion": noLooseAssertion,
     "no-module-state": noModuleState,
+    "no-parallel-declaration": noParallelDeclaration,
     "no-retired-name": noRetiredName,
   },
 };

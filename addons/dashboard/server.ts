@@ -154,7 +154,8 @@ async function proxyToApi(request: Request, path: string, { upstream }: Session)
 }
 
 function fileResponse(files: PageFiles, name: string): Response | null {
-  const [bytes, type] = [files.get(name), contentTypes[name.slice(name.lastIndexOf(".") + 1)]];
+  const bytes = files.get(name);
+  const type = contentTypes[name.slice(name.lastIndexOf(".") + 1)];
   if (bytes === undefined || type === undefined) return null;
   return new Response(bytes, { headers: { ...securityHeaders, "content-type": type, "content-encoding": "gzip" } });
 }

@@ -90,7 +90,9 @@ Deno.test("dashboard: the API proxy forwards only the session's credentials, and
 
 Deno.test("dashboard: signing out ends a session's streams; idle and surplus sessions end too", async () => {
   await using world = await startWorld();
-  const [ann, bob, eve] = [await world.signIn("ann"), await world.signIn("bob"), await world.signIn("eve")];
+  const ann = await world.signIn("ann");
+  const bob = await world.signIn("bob");
+  const eve = await world.signIn("eve");
   const channel = await world.stream("/watch", ann);
   const closed = new Promise((resolve) => channel.onClose = resolve);
   await new Promise((resolve) => channel.onMessage = resolve);

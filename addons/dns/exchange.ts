@@ -51,7 +51,8 @@ export async function exchange(
 function readAnswer(bytes: Uint8Array, message: Message): ExchangeResult | null {
   try {
     const answer = decodeMessage(bytes);
-    const [asked, answered] = [message.questions[0], answer.questions[0]];
+    const asked = message.questions[0];
+    const answered = answer.questions[0];
     const matchesQuery = answer.isResponse && answer.id === message.id && asked !== undefined &&
       answered !== undefined &&
       asked.type === answered.type && nameKey(asked.name) === nameKey(answered.name);

@@ -7,7 +7,8 @@ import { failureCacheMs } from "./limits.ts";
 
 Deno.test("the DNS forwarder caches a failed lookup briefly, and queries the upstream server again once that expires", async () => {
   const platform = createDenoPlatform({ component: "dns", logSink: () => {} });
-  let [now, dials] = [0, 0];
+  let now = 0;
+  let dials = 0;
   const dial = () => {
     dials++;
     return Promise.reject(new NetworkError("unreachable"));

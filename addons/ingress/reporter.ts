@@ -35,7 +35,8 @@ export function startReporter(
   let reportedWarnings = new Set<string>();
 
   async function writeStatus(uid: string): Promise<void> {
-    const [change, found] = [plan.statuses.get(uid), view.find(uid)];
+    const change = plan.statuses.get(uid);
+    const found = view.find(uid);
     if (change === undefined || found === undefined) return;
     const [info, object] = found;
     const status = change(getPath(object, "status"), clock.now());
@@ -43,7 +44,8 @@ export function startReporter(
   }
 
   async function writeService(name: string): Promise<void> {
-    const [wanted, present] = [plan.services.get(name), view.service(`${namespace}/${name}`)];
+    const wanted = plan.services.get(name);
+    const present = view.service(`${namespace}/${name}`);
     if (present === undefined) return void (wanted && await client.create(services, wanted));
     const resourceVersion = present.metadata?.resourceVersion ?? "";
     if (wanted === undefined) {

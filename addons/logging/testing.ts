@@ -28,7 +28,8 @@ export const sampleStartMs = Date.parse("2026-03-28T00:00:00Z");
 export async function testStore(options: Partial<StoreOptions> = {}, replaced: Partial<StoreDeps> = {}) {
   const platform = createDenoPlatform({ component: "test" });
   const directory = options.directory ?? await Deno.makeTempDir({ prefix: "sauropod-logs-" });
-  const [time, warnings] = [{ nowMs: sampleStartMs }, new Array<string>()];
+  const time = { nowMs: sampleStartMs };
+  const warnings = new Array<string>();
   const clock = { ...platform.clock, now: () => time.nowMs };
   const warn = (reason: string, message: string) => void warnings.push(`${reason} ${message}`);
   const deps = { ...platform, clock, log: silentLog, openDatabase, warn, ...replaced };

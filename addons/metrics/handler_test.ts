@@ -16,7 +16,8 @@ const usage = "metrics.k8s.io/v1beta1/namespaces/shop/pods";
 
 /** Ann may read everything, and nobody else anything. */
 function server() {
-  const [meters, series] = [new Map<string, NodeMeters>(), new Map<string, PodSeries>()];
+  const meters = new Map<string, NodeMeters>();
+  const series = new Map<string, PodSeries>();
   const handler = createHandler({
     view: {
       nodes: () => [],
@@ -143,6 +144,7 @@ Deno.test("Heapster's model API lists names and returns series, only to users wh
 
 Deno.test("metrics.k8s.io/v1 answers as v1beta1 does, under its own version", async () => {
   const { get } = server();
-  const [beta, stable] = [await get(usage), await get(usage.replace("v1beta1", "v1"))];
+  const beta = await get(usage);
+  const stable = await get(usage.replace("v1beta1", "v1"));
   assert.deepEqual(stable, { ...beta, kind: "PodMetricsList", apiVersion: "metrics.k8s.io/v1" });
 });

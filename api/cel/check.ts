@@ -250,7 +250,8 @@ class Checker implements CheckResult {
   #resolve(place: Node, name: string, types: readonly Type[], fitting: Overload[] = []): Type {
     let result: Type | undefined;
     for (const overload of overloadsOf(name) ?? []) {
-      const [a, b] = [this.#unifier.variable(), this.#unifier.variable()];
+      const a = this.#unifier.variable();
+      const b = this.#unifier.variable();
       const instantiate = (type: Type): Type =>
         type.name === "A" ? a : type.name === "B" ? b : namedType(type.name, ...type.params.map(instantiate));
       if (!this.#unifier.fits(types, overload.params.map(instantiate))) continue;

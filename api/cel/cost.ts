@@ -53,7 +53,9 @@ interface Estimate {
 type SizedEstimate = Estimate & { readonly size: number };
 type Locals = (name: string) => Estimate | undefined;
 
-const [listCost, mapCost, messageCost] = [10, 30, 40];
+const listCost = 10;
+const mapCost = 30;
+const messageCost = 40;
 
 /** The cost of each macro's expansion: a fixed part, and a per-item part that excludes the body. */
 const loopCosts: Readonly<Record<string, readonly [once: number, each: number]>> = {

@@ -199,7 +199,8 @@ Deno.test("parseYaml() reads YAML 1.1 as Kubernetes does and bounds aliases", ()
   equal(decoded.object.metadata?.name, "b");
   const lines = ["a: &a [x,x,x,x,x,x,x,x,x,x]"];
   for (let i = 1; i < 9; i++) {
-    const [name, before] = ["abcdefghij"[i], "abcdefghij"[i - 1]];
+    const name = "abcdefghij"[i];
+    const before = "abcdefghij"[i - 1];
     lines.push(`${name}: &${name} [${Array(9).fill(`*${before}`).join(",")}]`);
   }
   refused(lines.join("\n"), /^the object provided is unrecognized .*yaml: /, pod, mediaTypes.yaml);

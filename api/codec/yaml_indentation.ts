@@ -20,7 +20,10 @@ const flowToken = new RegExp(
 /** Returns the text with every line inside brackets or quotes indented further than its parent. */
 export function indentFlowNodes(text: string): string {
   const parts: string[] = [];
-  let [at, parentColumn, addedSpaces, isInScalar] = [0, -1, 0, false];
+  let at = 0;
+  let parentColumn = -1;
+  let addedSpaces = 0;
+  let isInScalar = false;
   while (at < text.length) {
     lineHead.lastIndex = at;
     const [head = "", indent = "", dashes = "", key] = lineHead.exec(text) ?? [];

@@ -35,7 +35,8 @@ export const resourceQuota = defineKind<ResourceQuota>(resourceQuotas, {
     anyGenerateName: true,
     check: validateQuota,
     checkUpdate({ spec }, old) {
-      const [now, before] = [new Set(spec?.scopes), new Set(old.spec?.scopes)];
+      const now = new Set(spec?.scopes);
+      const before = new Set(old.spec?.scopes);
       return now.symmetricDifference(before).size === 0 ? [] : [invalid("spec.scopes", spec?.scopes, immutableText)];
     },
     checkStatus: validateQuotaStatus,
@@ -59,7 +60,8 @@ function requestsAboveLimits(hard: Readonly<Record<string, string>>): string[] {
   return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((resource) => {
     const isShort = (resource === "cpu" || resource === "memory") && hard[`requests.${resource}`] === undefined;
     const name = isShort ? resource : `requests.${resource}`;
-    const [request, limit] = [hard[name], hard[`limits.${resource}`]];
+    const request = hard[name];
+    const limit = hard[`limits.${resource}`];
     if (request === undefined || limit === undefined || parseQuantity(request).nanos <= parseQuantity(limit).nanos) {
       return [];
     }

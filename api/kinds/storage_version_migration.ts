@@ -26,7 +26,8 @@ function check({ spec }: Migration): FieldError[] {
 }
 
 function checkStatus(next: Migration, old: Migration): FieldError[] {
-  const [before, after] = [statesOf(old), statesOf(next)];
+  const before = statesOf(old);
+  const after = statesOf(next);
   const faults = Object.entries({ Succeeded: "Success", Failed: "Failed" })
     .filter(([type]) => before.includes(type) && !after.includes(type))
     .map(([, word]) => `${word} condition cannot be set to false once it is true`);

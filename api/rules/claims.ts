@@ -102,7 +102,8 @@ export function requestedStorage({ spec }: PersistentVolumeClaim): Quantity {
 }
 
 export function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const [now = {}, before = {}] = [next.spec, structuredClone(old.spec)];
+  const now = next.spec ?? {};
+  const before = structuredClone(old.spec) ?? {};
   normalizeDataSources(before, before);
   const [annotation, oldAnnotation] = [next, old].map(({ metadata }) =>
     metadata?.annotations?.[storageClassAnnotation]
@@ -185,7 +186,8 @@ function storageResourceAt(name: string, path: string): FieldError[] {
 }
 
 export function validateClaimStatus({ status = {} }: PersistentVolumeClaim): FieldError[] {
-  const [statuses, allocated] = ["status.allocatedResourceStatuses", "status.allocatedResources"];
+  const statuses = "status.allocatedResourceStatuses";
+  const allocated = "status.allocatedResources";
   return [
     ...Object.entries(status.capacity ?? {}).flatMap(([name, text]) =>
       validateStorageAmount(text, `status.capacity[${name}]`)

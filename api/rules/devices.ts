@@ -91,7 +91,8 @@ export function validateBindingConditions(
   },
   path: string,
 ): FieldError[] {
-  const [readyAt, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
+  const readyAt = `${path}.bindingConditions`;
+  const failedAt = `${path}.bindingFailureConditions`;
   const known = new Set(ready);
   const errors = [
     ...validateBoundedList(ready, 4, readyAt, validateQualifiedName, ""),

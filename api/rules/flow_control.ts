@@ -113,7 +113,8 @@ function subjectErrors(subject: FlowcontrolV1Subject, path: string): FieldError[
     return [notSupported(`${path}.kind`, subject.kind ?? "", ["Group", "ServiceAccount", "User"])];
   }
   return subjectFields.flatMap(([kind, field]) => {
-    const [at, value] = [`${path}.${field}`, subject[field]];
+    const at = `${path}.${field}`;
+    const value = subject[field];
     if (kind !== subject.kind) {
       return value === undefined ? [] : [forbidden(at, `${field} is forbidden when subject kind is not '${kind}'`)];
     }

@@ -206,7 +206,8 @@ class DisabledFields {
       .flatMap((gate) => gatedFields[gate]?.map((field) => ({ gate: String(gate), field })) ?? []);
     for (const { gate, field } of [...disabled, ...ungatedFields.map((field) => ({ gate: field, field }))]) {
       const dot = field.lastIndexOf(".");
-      const [type, name] = [`io.k8s.api.${field.slice(0, dot)}`, field.slice(dot + 1)];
+      const type = `io.k8s.api.${field.slice(0, dot)}`;
+      const name = field.slice(dot + 1);
       // The codec has already removed the fields that the version does not have.
       if (absentFields(type, features.version).includes(name)) continue;
       this.#byType.set(type, [...this.#byType.get(type) ?? [], { gate, findUses: usesOf(field, name) }]);

@@ -90,11 +90,13 @@ export function ipWarnings(text: string | undefined, path: string): string[] {
 
 /** Like {@linkcode ipWarnings}, for a CIDR. */
 export function cidrWarnings(text: string, path: string): string[] {
-  const [read, cidr] = [readCidr(text), parseLenientCidr(text)];
+  const read = readCidr(text);
+  const cidr = parseLenientCidr(text);
   if (read === undefined || cidr === undefined) return [];
   const { address } = cidr;
   const network = clearHostBits(cidr);
-  const [given, canonical] = [quote(text), quote(cidrText(network))];
+  const given = quote(text);
+  const canonical = quote(cidrText(network));
   const warnings = [];
   if (network.address.bits !== address.bits) {
     const single = quote(`${ipText(address)}/${read.ip.width}`);

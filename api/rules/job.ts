@@ -110,7 +110,8 @@ function validateGenerated(job: Job, { template, selector }: JobSpec, old: Job |
     labels?.[key] !== value && (needsPrefixed || !key.includes("/"))
   )
     .map(([key, value]) => {
-      const [at, detail] = [`spec.template.metadata.labels[${key}]`, `must be '${value}'`];
+      const at = `spec.template.metadata.labels[${key}]`;
+      const detail = `must be '${value}'`;
       return labels?.[key] === undefined ? required(at, detail) : invalid(at, labels, detail);
     });
   if (!isUsableSelector(selector) || matchesLabelSelector(selector, expected)) return errors;

@@ -83,7 +83,8 @@ function validateAmounts(item: LimitRangeItem, name: string, path: string): Fiel
       reported !== "default" ? reported : low === "min" ? low : high,
     )
   );
-  const [ratio, widest] = [amount("maxLimitRequestRatio"), amount("max") / amount("min")];
+  const ratio = amount("maxLimitRequestRatio");
+  const widest = amount("max") / amount("min");
   const shown = `ratio ${textOf("maxLimitRequestRatio")}`;
   if (ratio < 1) errors.push(refuse("maxLimitRequestRatio", `${shown} is less than 1`));
   if (ratio > widest) {

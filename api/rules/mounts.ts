@@ -61,7 +61,8 @@ function validateOptions(mount: VolumeMount, container: Container, path: string)
 function validateDevices(container: Container, volumes: ReadonlyMap<string, Volume>, path: string): FieldError[] {
   const mountNames = new Set(container.volumeMounts?.map(({ name }) => name));
   const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath));
-  const [repeatsName, repeatsPath] = [duplicateDetector(), duplicateDetector()];
+  const repeatsName = duplicateDetector();
+  const repeatsPath = duplicateDetector();
   return validateEach(container.volumeDevices, path, ({ name, devicePath }, at) => {
     const errors: FieldError[] = [];
     const volume = volumes.get(name);

@@ -107,7 +107,8 @@ export function applyAppArmorAnnotations({ metadata, spec }: Pod): void {
 }
 
 export function validatePodAnnotationUpdate(next: Pod, old: Pod): FieldError[] {
-  const [now = {}, before = {}] = [next.metadata?.annotations, old.metadata?.annotations];
+  const now = next.metadata?.annotations ?? {};
+  const before = old.metadata?.annotations ?? {};
   return Object.keys({ ...before, ...now }).flatMap((key) => {
     const what = key.startsWith(appArmorPrefix)
       ? "AppArmor annotations"

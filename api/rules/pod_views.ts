@@ -49,7 +49,8 @@ function validateResources(
 ): FieldError[] {
   const errors: FieldError[] = [];
   for (const list of ["requests", "limits"] as const) {
-    const [now, before] = [next?.[list] ?? {}, old?.[list] ?? {}];
+    const now = next?.[list] ?? {};
+    const before = old?.[list] ?? {};
     for (const name of new Set([...Object.keys(before), ...Object.keys(now)])) {
       if (now[name] === before[name]) continue;
       if (!resizable.has(name)) errors.push(forbidden(path, "only cpu and memory resources are mutable"));
@@ -61,7 +62,8 @@ function validateResources(
 
 function validateMemoryLimit(next: Container, old: Container | undefined, path: string): FieldError[] {
   const policy = next.resizePolicy?.find(({ resourceName }) => resourceName === "memory")?.restartPolicy;
-  const [now, before] = [next.resources?.limits?.memory, old?.resources?.limits?.memory];
+  const now = next.resources?.limits?.memory;
+  const before = old?.resources?.limits?.memory;
   if (policy === "RestartContainer" || now === undefined) return [];
   if (before !== undefined && compareQuantities(parseQuantity(now), parseQuantity(before)) >= 0) return [];
   const text = `memory limits cannot be ${before === undefined ? "added" : "decreased"} unless resizePolicy is`;

@@ -186,8 +186,10 @@ function portWarnings(containers: readonly ContainerAtPath[]): string[] {
 }
 
 function portConflict(a: ContainerPort, b: ContainerPort): string | null {
-  const [aIp, bIp] = [a.hostIP ?? "", b.hostIP ?? ""];
-  const [aPort, bPort] = [a.hostPort ?? 0, b.hostPort ?? 0];
+  const aIp = a.hostIP ?? "";
+  const bIp = b.hostIP ?? "";
+  const aPort = a.hostPort ?? 0;
+  const bPort = b.hostPort ?? 0;
   if (aIp === bIp && aPort === bPort) return "duplicate";
   if (aPort === 0 || bPort === 0) return "overlapping";
   return aPort === bPort && (aIp === "") !== (bIp === "") ? "dangerously ambiguous" : null;

@@ -24,7 +24,8 @@ export function createAdmissionChain(
   needs: AdmissionDeps,
 ): AdmissionChain {
   const plugins = definitions.map(({ make }) => make(needs));
-  const [early, late] = [stepsOf(plugins, "mutate"), stepsOf(plugins, "validate")];
+  const early = stepsOf(plugins, "mutate");
+  const late = stepsOf(plugins, "validate");
   const generic = plugins.filter(({ seesUnstored }) => seesUnstored);
   const unstored = [...stepsOf(generic, "mutate"), ...stepsOf(generic, "validate")];
   return {

@@ -15,7 +15,8 @@ export const ownerReferencesPermission: AdmissionPluginDefinition = {
   make: ({ authorizer, catalog }) => ({
     validate({ info, subresource, namespace, name, object, old }, { user }) {
       if (object === null || (info === pods && subresource === "status")) return;
-      const [before, after] = [old?.metadata?.ownerReferences ?? [], object.metadata?.ownerReferences ?? []];
+      const before = old?.metadata?.ownerReferences ?? [];
+      const after = object.metadata?.ownerReferences ?? [];
       if (equalJson(before, after)) return;
       const refuse = (why: string) => forbidden(info, displayName(object), why);
       const mayFinalize = (owner: { group: string; resource: string }, namespace: string, name: string) =>

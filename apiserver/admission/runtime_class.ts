@@ -62,7 +62,8 @@ async function checkOverhead(objects: ObjectDeps, { metadata, spec }: Pod): Prom
 function sameAmounts(a: Record<string, string>, b: Record<string, string>): boolean {
   const names = Object.keys(a);
   return names.length === Object.keys(b).length && names.every((name) => {
-    const [left, right] = [a[name], b[name]];
+    const left = a[name];
+    const right = b[name];
     return left !== undefined && right !== undefined &&
       compareQuantities(parseQuantity(left), parseQuantity(right)) === 0;
   });

@@ -120,7 +120,8 @@ function httpsUrl(value: unknown, path: string): string {
 }
 
 function parseMapping(value: unknown, path: string, needsPrefix = true): ClaimMapping | null {
-  const [claim, expression] = [text(getPath(value, "claim")), text(getPath(value, "expression"))];
+  const claim = text(getPath(value, "claim"));
+  const expression = text(getPath(value, "expression"));
   if (claim !== "" && expression !== "") {
     throw new AuthenticationConfigError(`${path}: claim and expression can't both be set`);
   }

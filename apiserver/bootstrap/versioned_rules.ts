@@ -6,15 +6,15 @@ import type { Feature, Features } from "../../api/versions/mod.ts";
 import type { PolicyRule } from "../authz/policy_rule.ts";
 import { type DefaultRole, nonResourceRule, readVerbs, rule, writeVerbs } from "./role_terms.ts";
 
-const [edit, view, node, scheduler] = [
-  "system:aggregate-to-edit",
-  "system:aggregate-to-view",
-  "system:node",
-  "system:kube-scheduler",
-];
+const edit = "system:aggregate-to-edit";
+const view = "system:aggregate-to-view";
+const node = "system:node";
+const scheduler = "system:kube-scheduler";
 const controller = (name: string) => `system:controller:${name}`;
 const taintEviction = controller("device-taint-eviction-controller");
-const [certificates, devices, scheduling] = ["certificates.k8s.io", "resource.k8s.io", "scheduling.k8s.io"];
+const certificates = "certificates.k8s.io";
+const devices = "resource.k8s.io";
+const scheduling = "scheduling.k8s.io";
 
 /** The roles, and bindings of the same names, that exist only with a feature. */
 const roleFeatures: Readonly<Record<string, Feature>> = {

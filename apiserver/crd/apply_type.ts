@@ -9,7 +9,8 @@ const scalar: ApplyType = { kind: "scalar" };
  * Fields without a schema are owned leaf by leaf. @see KEP-555, topologies
  */
 export function applyTypeOfSchema(schema: Schema): ApplyType {
-  const [root, fixed] = [nodeType(schema), resourceFields()];
+  const root = nodeType(schema);
+  const fixed = resourceFields();
   const field = (name: string): ApplyType | undefined =>
     fixed.get(name) ?? (root.kind === "struct" ? root.field(name) : root.kind === "map" ? root.of : untyped);
   return { kind: "struct", atomic: false, field };

@@ -90,7 +90,8 @@ class RuleEvaluator {
 
   #checkAll(place: ValueAtPath): void {
     const { value, old = null, schema, path } = place;
-    const [self, oldSelf] = [converter(value, schema), converter(old, schema)];
+    const self = converter(value, schema);
+    const oldSelf = converter(old, schema);
     for (const compiled of this.#rules.at(schema)) {
       const { rule, problem, isTransition } = compiled;
       if (this.#stopped) return;

@@ -140,7 +140,8 @@ class Validator {
 
   #number(value: number | bigint, schema: Schema, path: string): void {
     const { maximum, minimum, exclusiveMaximum, exclusiveMinimum, multipleOf } = schema.props;
-    const [type, format] = [schema.intOrString ? "" : schema.type, formatOf(schema, this.#features)];
+    const type = schema.intOrString ? "" : schema.type;
+    const format = formatOf(schema, this.#features);
     const fits = (number: number | bigint, what: string) => {
       if (isInRange(number, type, format)) return true;
       if (!this.#features.has("crdChecksNumberFormats")) return true;

@@ -74,9 +74,11 @@ export function namesErrors(names: Partial<CustomResourceDefinitionNames>, path:
 }
 
 function storedVersionErrors({ spec, status }: Definition): FieldError[] {
-  const [path, stored = []] = ["status.storedVersions", status?.storedVersions];
+  const path = "status.storedVersions";
+  const stored = status?.storedVersions ?? [];
   if (stored.length === 0) return [invalid(path, null, "must have at least one stored version")];
-  const [storedNames, names] = [new Set(stored), new Set(spec.versions.map(({ name }) => name))];
+  const storedNames = new Set(stored);
+  const names = new Set(spec.versions.map(({ name }) => name));
   const missing = (name: string) =>
     `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until ` +
     `a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
@@ -124,10 +126,8 @@ function preservationErrors({ spec }: Definition): FieldError[] {
 
 function conversionErrors({ spec: { conversion } }: Definition, old: Definition | undefined): FieldError[] {
   const { strategy, webhook: { clientConfig, conversionReviewVersions: versions = [] } = {} } = conversion ?? {};
-  const [configPath, versionsPath] = [
-    "spec.conversion.webhookClientConfig",
-    "spec.conversion.conversionReviewVersions",
-  ];
+  const configPath = "spec.conversion.webhookClientConfig";
+  const versionsPath = "spec.conversion.conversionReviewVersions";
   if (strategy !== "Webhook") {
     const text = "should not be set when strategy is not set to Webhook";
     return [

@@ -101,7 +101,8 @@ function listErrors(props: Props, path: string): FieldError[] {
 
 function mapListErrors(props: Props, items: Props | undefined, path: string): FieldError[] {
   const { "x-kubernetes-list-map-keys": keys = [] } = props;
-  const [keysPath, ifMap] = [`${path}.x-kubernetes-list-map-keys`, "x-kubernetes-list-type is map"];
+  const keysPath = `${path}.x-kubernetes-list-map-keys`;
+  const ifMap = "x-kubernetes-list-type is map";
   const errors = keys.length === 0 ? [required(keysPath, `must not be empty if ${ifMap}`)] : [];
   if (props.items === undefined) return [...errors, required(`${path}.items`, `must have a schema if ${ifMap}`)];
   if (items === undefined) {
@@ -119,7 +120,8 @@ function mapListErrors(props: Props, items: Props | undefined, path: string): Fi
   for (const key of new Set(keys)) {
     const property = Object.hasOwn(properties, key) ? properties[key] : undefined;
     if (property === undefined) continue;
-    const [at, isKey] = [`${path}.items.properties[${key}]`, "this property is in x-kubernetes-list-map-keys, so it"];
+    const at = `${path}.items.properties[${key}]`;
+    const isKey = "this property is in x-kubernetes-list-map-keys, so it";
     if (type === "object" && (property.type === "array" || property.type === "object")) {
       errors.push(invalid(`${at}.type`, type, `must be a scalar type if parent array's ${ifMap}`));
     }
@@ -159,7 +161,8 @@ function isBlank(text: string | undefined): boolean {
 
 function ruleErrors(given: ValidationRule, path: string, schema: () => Schema): FieldError[] {
   const { rule, message, messageExpression, reason, fieldPath } = given;
-  const [blank, broken] = ["must be non-empty if specified", "must not contain line breaks"];
+  const blank = "must be non-empty if specified";
+  const broken = "must not contain line breaks";
   const errors = validateOptionalOneOf(reason, `${path}.reason`, reasons);
   if (isBlank(rule)) errors.push(required(`${path}.rule`, "rule is not specified"));
   else if (isBlank(message)) errors.push(invalid(`${path}.message`, message, blank));

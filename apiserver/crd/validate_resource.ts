@@ -56,7 +56,8 @@ export function resourceValidation(
       return withRules(errors, object, old, warn);
     },
     validateStatusUpdate(object, old, warn) {
-      const [status, schema] = [getPath(object, "status"), compiled().schema.properties.get("status")];
+      const status = getPath(object, "status");
+      const schema = compiled().schema.properties.get("status");
       const errors = [
         ...validateMetaUpdate(object.metadata, old.metadata),
         ...status === undefined || schema === undefined

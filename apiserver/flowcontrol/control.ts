@@ -186,7 +186,8 @@ export class FlowControl {
 
   #refresh(): void {
     const seen = this.#seenVersions;
-    const [schemas, levels] = [this.#schemas, this.#levels];
+    const schemas = this.#schemas;
+    const levels = this.#levels;
     const sizes = schemas.size + levels.size;
     if (seen.schemas === schemas.changedAt && seen.levels === levels.changedAt && seen.sizes === sizes) return;
     this.#seenVersions = { schemas: schemas.changedAt, levels: levels.changedAt, sizes };

@@ -22,7 +22,8 @@ export interface Cidr {
 /** Returns undefined for invalid text, for fewer than four addresses, and for an IPv4 range larger than /8. */
 export function parseServiceRange(text: string): Cidr | undefined {
   const network = parseCidr(text);
-  const [family, bits] = [familyOf(text), (network?.address.width ?? 0) - (network?.prefix ?? 0)];
+  const family = familyOf(text);
+  const bits = (network?.address.width ?? 0) - (network?.prefix ?? 0);
   if (network === undefined || bits < 2 || (family === "IPv4" && bits > 24)) return undefined;
   return { text, family, network: clearHostBits(network), size: 2 ** Math.min(bits, 24) };
 }

@@ -76,7 +76,8 @@ export async function handleBinding(
 
 /** Returns the target node's name. @throws ApiError 500 for an invalid target, as upstream does */
 function targetOf(binding: KubeObject): string {
-  const [kind, name] = [text(getPath(binding, "target", "kind")), text(getPath(binding, "target", "name"))];
+  const kind = text(getPath(binding, "target", "kind"));
+  const name = text(getPath(binding, "target", "name"));
   const problems = [
     ...(kind === "" || kind === "Node" ? [] : [notSupported("target.kind", kind, ["Node", "<empty>"])]),
     ...(name === "" ? [required("target.name")] : []),

@@ -49,7 +49,8 @@ export async function handleEviction(
   await requireActiveNamespace(registry, pods, namespace, name);
   const kind = { group: "policy", version: "v1", kind: "Eviction" };
   await admitPosted(registry.admission, request, writeContext(exchange), kind, eviction);
-  const [inQuery, inBody] = [request.query.getAll("dryRun"), asStrings(getPath(eviction, "deleteOptions", "dryRun"))];
+  const inQuery = request.query.getAll("dryRun");
+  const inBody = asStrings(getPath(eviction, "deleteOptions", "dryRun"));
   if (inQuery.length > 0 && inBody.length > 0 && inQuery.join() !== inBody.join()) {
     throw errorWithoutReason(
       `Non-matching dry-run options in request and content: [${inQuery.join(" ")}] and [${inBody.join(" ")}]`,

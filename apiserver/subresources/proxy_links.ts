@@ -54,7 +54,8 @@ export function rewriteUrl(url: string, { prefix, backendHost, host }: ProxyLoca
 export function rewriteHtml(html: string, location: ProxyLocation): string {
   const opening = /<!--|<([a-z][^\s/>]*)/gi;
   const attribute = /[\s/]*([^\s/>][^\s/>=]*)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|([^\s>]*)))?/dy;
-  let [rewritten, copied] = ["", 0];
+  let rewritten = "";
+  let copied = 0;
   for (let tag = opening.exec(html); tag !== null; tag = opening.exec(html)) {
     const element = tag[1]?.toLowerCase();
     attribute.lastIndex = opening.lastIndex;

@@ -11,7 +11,8 @@ function connectedPair(): [ByteConnection, ByteConnection] {
     const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>({}, {}, { highWaterMark: 100 });
     return { reader: readable.getReader(), writer: writable.getWriter() };
   };
-  const [there, back] = [pipe(), pipe()];
+  const there = pipe();
+  const back = pipe();
   const end = (from: typeof there, to: typeof there): ByteConnection => ({
     remote: "test",
     async read(into) {

@@ -131,10 +131,8 @@ Deno.test("an autoscaling/v1 HPA supports apply, Table output, protobuf and disc
   assert.equal(again.spec.targetCPUUtilizationPercentage, 75);
   assert.equal(again.metadata.managedFields[0].apiVersion, "autoscaling/v1");
   const accept = "application/json;as=Table;v=v1;g=meta.k8s.io";
-  const [table, same] = [
-    good(await server.get(v1, { headers: { accept } })),
-    good(await server.get(v2, { headers: { accept } })),
-  ];
+  const table = good(await server.get(v1, { headers: { accept } }));
+  const same = good(await server.get(v2, { headers: { accept } }));
   const titles = table.columnDefinitions.map(({ name }: { name: string }) => name);
   assert.deepEqual(titles, ["Name", "Reference", "Targets", "MinPods", "MaxPods", "Replicas", "Age"]);
   assert.deepEqual(table.rows[0].cells.slice(0, 6), ["h", "Deployment/d", "cpu: <unknown>/75%", "1", 3, 0]);

@@ -87,7 +87,8 @@ Deno.test("after an encryption key rotation the new key encrypts, the old one de
       assert.equal(before, after);
     }
     assert.match(await raw(store), /^\{"kind":"Secret"/);
-    const [one, two] = [{ aesgcm: { keys: [key("k1", 1)] } }, { aesgcm: { keys: [key("k2", 2), key("k1", 1)] } }];
+    const one = { aesgcm: { keys: [key("k1", 1)] } };
+    const two = { aesgcm: { keys: [key("k2", 2), key("k1", 1)] } };
     await run([one, { identity: {} }], async (server) => {
       await rewrite(server);
       assert.match(await raw(store), /^k8s:enc:aesgcm:v1:k1:/);

@@ -529,7 +529,8 @@ Deno.test("a field selector supplies the resource name for authorizing a list, b
     roleRef: { kind: "Role", name: "r" },
   });
   await server.get(`${rbac}/rolebindings`);
-  const [path, as] = [`${configMaps}?fieldSelector=metadata.name=a`, { commonName: "jane", organizations: [] }];
+  const path = `${configMaps}?fieldSelector=metadata.name=a`;
+  const as = { commonName: "jane", organizations: [] };
   assert.equal((await server.get(path, { as })).code, 200);
   assert.equal((await server.post(path, { metadata: { name: "b" } }, { as })).code, 403);
 });

@@ -7,7 +7,8 @@ const headers = { accept: "application/json;drop=metadata.managedFields" };
 
 Deno.test("drop=metadata.managedFields omits managedFields only for the client that requests it", async () => {
   await using server = await start();
-  const [lean, whole] = [await server.watch(`${path}?watch=1`, { headers }), await server.watch(`${path}?watch=1`)];
+  const lean = await server.watch(`${path}?watch=1`, { headers });
+  const whole = await server.watch(`${path}?watch=1`);
   const alike = { managedFields: '"managedFields":[' };
   const made = await server.post(path, { metadata: { name: "a", annotations: alike }, data: alike }, { headers });
   const { body } = await server.get(`${path}/a`);

@@ -132,7 +132,8 @@ Deno.test("an empty map or list is refused where Kubernetes refuses it, also in 
   await using server = await startAt({});
   const claims = await server.post(templates, templateOf({ resources: { claims: [] } }));
   assert.match(claims.body.message, /claims may not be set for Resources at pod-level/);
-  const [configMaps, immutable] = [pathOf(r.configMaps, "default"), { metadata: { name: "c" }, immutable: true }];
+  const configMaps = pathOf(r.configMaps, "default");
+  const immutable = { metadata: { name: "c" }, immutable: true };
   assert.equal((await server.post(configMaps, { ...immutable, binaryData: {} })).code, 201);
   assert.equal((await server.put(`${configMaps}/c`, { ...immutable, binaryData: {} })).code, 422);
 });

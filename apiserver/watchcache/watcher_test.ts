@@ -116,7 +116,9 @@ function standingTime() {
 }
 
 Deno.test("a watch whose client read nothing between two stall checks is closed, but an idle or slow one is not", async () => {
-  const [idle, slow, stalled] = [watcher(), watcher(), watcher()];
+  const idle = watcher();
+  const slow = watcher();
+  const stalled = watcher();
   const reader = slow.watcher.body.getReader();
   for (let revision = 1; revision <= 3; revision++) {
     for (const each of [slow, stalled]) each.watcher.offer(new Change(resource, revision, object("a", revision), null));

@@ -42,7 +42,8 @@ function withoutUnit(value: string, bare: "ms" | "s" | "h" | undefined): number 
 }
 
 function sumOfParts(value: string): number {
-  let [sum, end] = [0, 0];
+  let sum = 0;
+  let end = 0;
   for (const match of value.matchAll(part)) {
     const [whole, number = "", word = ""] = match;
     const unit = unitAliases.find(([pattern]) => pattern.test(word))?.[1] ?? word;

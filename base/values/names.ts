@@ -49,7 +49,8 @@ const comparedMax = 64;
 
 /** Counts the insertions, deletions, substitutions and adjacent transpositions that turn one word into the other. */
 function editDistance(first: string, second: string): number {
-  const [a, b] = [first.slice(0, comparedMax), second.slice(0, comparedMax)];
+  const a = first.slice(0, comparedMax);
+  const b = second.slice(0, comparedMax);
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {

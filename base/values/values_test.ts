@@ -221,7 +221,8 @@ Deno.test("every value parser returns a valid value or throws ValueError for any
 Deno.test("numbers, sizes and durations are read as they were written, in every unit", () => {
   const random = prng(3);
   for (let run = 0; run < 300; run++) {
-    const [count, parts] = [random.int(1_000_000), [random.int(24), random.int(60), random.int(60)] as const];
+    const count = random.int(1_000_000);
+    const parts = [random.int(24), random.int(60), random.int(60)] as const;
     equal(parseWholeNumber(String(count)), count);
     equal(parseByteCount(`${count}Ki`), count * 1024);
     const [h, m, s] = parts;

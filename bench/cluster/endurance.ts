@@ -43,7 +43,8 @@ export async function benchEndurance(input: EnduranceOptions, log: (line: string
 
   async function churn(): Promise<void> {
     while (performance.now() < endAt) {
-      const [pod, startedAt] = [smallPod(createdCount++), performance.now()];
+      const pod = smallPod(createdCount++);
+      const startedAt = performance.now();
       try {
         await running.create(pod);
         current.latency.record(performance.now() - startedAt);
@@ -62,7 +63,8 @@ export async function benchEndurance(input: EnduranceOptions, log: (line: string
     await (left === 1 ? load : timers.sleep((endAt - performance.now()) / left));
     const { startedAt, latency, failures } = current;
     current = begin();
-    const [{ p50, p99 }, now] = [latency.summary("ms"), await failureCountsOf(cluster)];
+    const { p50, p99 } = latency.summary("ms");
+    const now = await failureCountsOf(cluster);
     intervals.push({
       podsPerSecond: Math.round(latency.count / (current.startedAt - startedAt) * 1_000),
       p50Ms: Math.round(p50),

@@ -57,7 +57,8 @@ function idleStep(name: ClusterStep, flags: readonly string[]): Step {
       // The full garbage collections that follow a start are not part of the rest.
       await sleep(sized(45_000));
       // The span is a multiple of the components' periods of 4 and 10 s.
-      const [before, spanMs] = [sum(cluster, cpuSeconds), sized(20_000)];
+      const before = sum(cluster, cpuSeconds);
+      const spanMs = sized(20_000);
       await sleep(spanMs);
       return {
         [`${name}: % of a core`]: (sum(cluster, cpuSeconds) - before) * 1e5 / spanMs,
@@ -91,10 +92,12 @@ async function fanout(subject: Subject, sized: (usual: number) => number): Promi
 }
 
 async function hollow(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
-  const [nodes, count] = [sized(5_000), sized(10_000)];
+  const nodes = sized(5_000);
+  const count = sized(10_000);
   await using cluster = await subject.start(["--workers=0", `--hollow-nodes=${nodes}`]);
   using running = await PodWaiter.of(cluster.client, "status.phase=Running");
-  const [startedAt, before] = [performance.now(), sum(cluster, cpuSeconds)];
+  const startedAt = performance.now();
+  const before = sum(cluster, cpuSeconds);
   await inParallel(count, 512, (i) => running.create(smallPod(i)));
   return {
     [`hollow: up with ${nodes} nodes, s`]: cluster.upMs / 1_000,

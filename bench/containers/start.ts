@@ -28,7 +28,8 @@ export async function benchContainerStart({ runs }: { readonly runs: number }): 
     LatencyHistogram,
     LatencyHistogram,
   ];
-  let [shimBytes, sandboxBytes] = [0, 0];
+  let shimBytes = 0;
+  let sandboxBytes = 0;
   await withWorld(async (world) => {
     for (let warmUp = -2; warmUp < runs; warmUp++) {
       const spec = world.spec(["true"]);

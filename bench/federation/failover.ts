@@ -24,7 +24,8 @@ export async function measureFailovers({ hub, members, platform, log }: Clusters
   const all = [...members.keys()];
   /** Waits until each named member has `each` Ready pods. Returns the lowest total that it observed. */
   async function untilReady(names: readonly string[], each: number): Promise<number> {
-    let [fewest, counts] = [Infinity, [0]];
+    let fewest = Infinity;
+    let counts = [0];
     await pollUntil(
       platform,
       { ...pollOptions, description: () => `${each} pods in each, not ${counts}` },

@@ -12,7 +12,8 @@ import { type Clusters, secondsSince } from "./clusters.ts";
 
 const namespace = "default";
 const labels = { bench: "federation" };
-const [warmUps, samples] = [50, 200];
+const warmUps = 50;
+const samples = 200;
 /** The pause between single objects, so that the hub is idle when each is created. */
 const pauseMs = 100;
 const creationsAtOnce = 32;

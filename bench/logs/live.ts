@@ -11,7 +11,10 @@ import { startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { Figures } from "./figures.ts";
 
-const [ticks, bursts, burstLines, quietPods] = [30, 3, 60_000, 20];
+const ticks = 30;
+const bursts = 3;
+const burstLines = 60_000;
+const quietPods = 20;
 const programs = {
   collector: "/sauropod/main.js collector",
   "log store": "/sauropod/main.js store",

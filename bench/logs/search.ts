@@ -13,7 +13,9 @@ export interface SearchOptions {
   readonly against: "opensearch" | undefined;
 }
 
-const [pods, batchLines, dayMs] = [200, 1_000, 86_400_000];
+const pods = 200;
+const batchLines = 1_000;
+const dayMs = 86_400_000;
 const newest = (query: string) => ({ query: { query_string: { query } }, size: 100, sort: { "@timestamp": "desc" } });
 const errorsOf = (round: number) => `kubernetes.namespace_name:ns-${round % 20} AND level:error`;
 
@@ -62,7 +64,8 @@ export async function benchSearch(
 
   for (const { name, ask } of targets) {
     await ask("PUT /_index_template/t", { index_patterns: ["logstash-*"], template: { mappings: sampleMappings } });
-    let [ms, written] = [0, 0];
+    let ms = 0;
+    let written = 0;
     for (const { bulk, plain, count } of batches(lines)) {
       signal.throwIfAborted();
       if (name === "ours") await Deno.writeTextFile(file, plain, { append: true });
@@ -73,7 +76,8 @@ export async function benchSearch(
       ms += performance.now() - startedAt;
       if ((written += count) < lines / 10) continue;
       figures.add(`lines stored, ${name}`, "a second", 1000 * written / ms);
-      [ms, written] = [0, 0];
+      ms = 0;
+      written = 0;
     }
     await ask("POST /_refresh");
   }
@@ -119,7 +123,8 @@ function* batches(lines: number): Generator<{ bulk: string; plain: string; count
     const count = Math.min(batchLines, lines - first);
     let plain = "";
     const entries = Array.from({ length: count }).flatMap((_, at) => {
-      const [time, pod] = [new Date(sampleStartMs + (first + at) * dayMs / lines).toISOString(), random.int(pods)];
+      const time = new Date(sampleStartMs + (first + at) * dayMs / lines).toISOString();
+      const pod = random.int(pods);
       const [level, end] = random.int(50) === 0 ? ["ERROR", "upstream timed out"] : ["INFO", "status=200"];
       const text = `${level} GET /api/orders/${random.int(1e6)} user=u${random.int(50_000)}x took ${
         random.int(900)

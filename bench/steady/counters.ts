@@ -98,7 +98,8 @@ async function startPerf(pids: readonly number[]): Promise<(() => Promise<Thread
     throw error;
   }
   const report = new Response(perf.stderr).text();
-  const [input, output] = [perf.stdin.getWriter(), perf.stdout.getReader()];
+  const input = perf.stdin.getWriter();
+  const output = perf.stdout.getReader();
   await input.write(Uint8Array.of(10)).catch(() => {});
   const { done: hasFailed } = await output.read();
   async function stop(): Promise<ThreadCalls> {

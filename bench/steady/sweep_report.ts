@@ -19,7 +19,9 @@ function rowsOf({ points, overloaded }: SweepResult): string[][] {
     const of = <T extends Pick<SweepPoint, "subject" | "rate">>(all: readonly T[], subject: string) =>
       all.filter((each) => each.rate === rate && each.subject === subject);
     return ["Sauropod", "Kubernetes"].flatMap((subject) => {
-      const [runs, peer, failed] = [of(points, subject), of(points, "Kubernetes"), of(overloaded, subject).length];
+      const runs = of(points, subject);
+      const peer = of(points, "Kubernetes");
+      const failed = of(overloaded, subject).length;
       const note = failed > 0 ? `overloaded in ${failed}` : runs.some((run) => run.isSaturated) ? "saturated" : "";
       if (runs.length === 0) return failed === 0 ? [] : [[`${rate}`, subject, "-", "-", "-", "-", "-", note]];
       const figures = [p50, p99, cpu].map((figure) =>

@@ -19,7 +19,8 @@ export const logs = defineVerb({
   async run({ output, out, only, ...options }) {
     const code = only === "search" ? null : await reexecInNewNamespaces(Deno.args);
     if (code !== null) return code;
-    const [machine, figures] = [await describeMachine(), new Figures()];
+    const machine = await describeMachine();
+    const figures = new Figures();
     if (only !== "search") await (await import("../logs/live.ts")).benchLiveLogging(figures, log);
     if (only !== "live") {
       log(`storing and searching ${options.lines} lines`);

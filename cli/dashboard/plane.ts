@@ -103,7 +103,10 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
     });
     const failoverTest = this.#failoverTest?.view() ?? null;
     return {
-      ...{ components, faults: describeFaults(table), scenarios: scenariosOf(all), trial: failoverTest },
+      components,
+      faults: describeFaults(table),
+      scenarios: scenariosOf(all),
+      trial: failoverTest,
       lostNodes: Object.fromEntries(lostNodesOf(table, instances)),
       story: this.#demo?.view() ?? this.#ownStory()?.snapshot(),
     };

@@ -96,10 +96,8 @@ export const chaosRun = defineVerb({
         throw usageError(`--${flag} is for the built-in scenarios; a file has ${field}`);
       }
       if (against === "etcd") throw usageError("--against etcd is for leader-kill and pause-leader");
-      const [name, repeat] = [
-        sources.has("name") ? given.name : undefined,
-        sources.has("repeat") ? given.repeat : undefined,
-      ];
+      const name = sources.has("name") ? given.name : undefined;
+      const repeat = sources.has("repeat") ? given.repeat : undefined;
       return (await import("../chaos_experiment.ts")).chaosExperiment(word, {
         ...given,
         against,

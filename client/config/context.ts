@@ -53,10 +53,8 @@ export function parseKubeconfig(content: string, file: string): KubeconfigEntry 
 export function selectContext(files: readonly KubeconfigEntry[], wanted: string | undefined): Context {
   const name = wanted ?? files.map(({ fields }) => text(fields["current-context"])).find(Boolean) ?? "";
   const context = findEntry(files, "context", name).fields;
-  const [cluster, user] = [
-    findEntry(files, "cluster", text(context.cluster)),
-    findEntry(files, "user", text(context.user)),
-  ];
+  const cluster = findEntry(files, "cluster", text(context.cluster));
+  const user = findEntry(files, "user", text(context.user));
   const server = text(cluster.fields.server).replace(/\/$/, "");
   if (!/^https?:\/\/./.test(server)) throw new KubeconfigError(`Context "${name}" has no server URL`);
   return { name, namespace: text(context.namespace), server, cluster, user };
@@ -84,7 +82,8 @@ export function findEntry(
 
 /** Returns the context's TLS, proxy, basic auth and impersonation settings, or undefined if it has none. */
 export function httpOverridesOf({ name, server, cluster, user }: Context): HttpOverrides | undefined {
-  const [serverName, proxyUrl] = [text(cluster.fields["tls-server-name"]), text(cluster.fields["proxy-url"])];
+  const serverName = text(cluster.fields["tls-server-name"]);
+  const proxyUrl = text(cluster.fields["proxy-url"]);
   if (proxyUrl !== "" && !/^(https?|socks5):$/.test(URL.parse(proxyUrl)?.protocol ?? "")) {
     throw new KubeconfigError(`The proxy-url of context "${name}" must begin with http://, https:// or socks5://`);
   }

@@ -27,7 +27,8 @@ Deno.test("a component that the supervisor has pinged sends heartbeats only on r
   const world = createWorld({ seed: 1 });
   const { platform } = world.host("machine");
   const received: unknown[] = [];
-  let [connections, ping] = [0, () => {}];
+  let connections = 0;
+  let ping = () => {};
   await world.complete(platform.network.frames.listen(`unix:${clusterPaths.control}`, {}, (connection) => {
     connections++;
     connection.onFrame = (frame) => void received.push(parseObjectOrEmpty(frame).op);

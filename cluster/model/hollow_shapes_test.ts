@@ -8,7 +8,8 @@ Deno.test("simulated nodes take their resources from the --node-* flags, overrid
   const common = optionsOfWorker({ nodeCpus: 4_000, nodePods: 20, nodeResources: ["a.io/b=2"], evictionHard: "x" }, 0);
   const hollowShapes = hollowShapesOf(common, [gpus, gpus, {}]);
   assert.deepEqual(hollowShapes?.groups.map(({ count }) => count), [2, 1]);
-  const [large, plain] = [{ ...gpus, maxPods: 20 }, { cpuMillis: 4_000, maxPods: 20, resources: { "a.io/b": "2" } }];
+  const large = { ...gpus, maxPods: 20 };
+  const plain = { cpuMillis: 4_000, maxPods: 20, resources: { "a.io/b": "2" } };
   assert.deepEqual(effectiveHollowShapes({ hollowNodes: 4, hollowShapes }), [large, large, plain, plain]);
   assert.equal(hollowShapesOf({ evictionHard: "x" }, [{}, {}]), undefined);
 });

@@ -29,7 +29,9 @@ export function resolveSettings(
     hollowNodes: nodes.filter((node) => node.isHollow).length,
   };
   for (const [name, { variable }] of Object.entries(fields)) {
-    const [source, here, count] = [sources.get(name), said?.get(name), counts[name]];
+    const source = sources.get(name);
+    const here = said?.get(name);
+    const count = counts[name];
     if (source !== undefined) origins[name] = source === "flag" ? `--${kebabCase(name)}` : variable ?? source;
     else if (count !== undefined) [values[name], origins[name]] = [count, `${read?.file}, nodes`];
     else if (here !== undefined) [values[name], origins[name]] = [here.value, `${read?.file}, line ${here.line}`];

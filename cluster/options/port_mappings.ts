@@ -39,7 +39,8 @@ export function parseProtocol(text: string): Pick<PortMapping, "protocol"> {
 
 function portRange(text: string): number[] {
   const [, from = text, to = from] = /^(\d+)-(\d+)$/.exec(text) ?? [];
-  const [first, length] = [parsePortNumber(from), parsePortNumber(to) - parsePortNumber(from) + 1];
+  const first = parsePortNumber(from);
+  const length = parsePortNumber(to) - parsePortNumber(from) + 1;
   if (length < 1 || length > maxMappings) {
     throw new ValueError(`A range ascends, and the limit is ${maxMappings} ports.`);
   }

@@ -142,7 +142,8 @@ export function parseNodeResources(text: string): string[] {
       throw new values.ValueError("Not a resource with a domain and an amount, such as nvidia.com/gpu=8.");
     }
     const quantity = tryParseQuantity(amount);
-    const [unit, most] = [10n ** 9n, BigInt(Number.MAX_SAFE_INTEGER)];
+    const unit = 10n ** 9n;
+    const most = BigInt(Number.MAX_SAFE_INTEGER);
     if (!quantity || quantity.nanos < 0n || quantity.nanos % unit !== 0n || quantity.nanos > most * unit) {
       throw new values.ValueError(`The amount of ${name} must be a whole number below 8Pi, such as 8 or 16Gi.`);
     }

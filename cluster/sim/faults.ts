@@ -21,7 +21,10 @@ export class SimFaultEnforcer implements FaultEnforcer {
 
   /** @param admin the host of the cluster's clients, which has the faults of the balancer's links */
   constructor(world: World, supervisor: SimSupervisor, admin: SimHost) {
-    [this.#world, this.#supervisor, this.#admin, this.#timers] = [world, supervisor, admin, admin.platform.timers];
+    this.#world = world;
+    this.#supervisor = supervisor;
+    this.#admin = admin;
+    this.#timers = admin.platform.timers;
   }
 
   async prepare(): Promise<ReadonlySet<string>> {
@@ -35,7 +38,8 @@ export class SimFaultEnforcer implements FaultEnforcer {
     network.heal();
     network.resetLinks();
     for (const { cut, delayMs, jitterMs, lossRate, ...ends } of table.links) {
-      const [from, to] = [hostOf(ends.from)?.name, hostOf(ends.to)?.name];
+      const from = hostOf(ends.from)?.name;
+      const to = hostOf(ends.to)?.name;
       if (from === undefined || to === undefined) continue;
       if (cut) network.partitionOneWay([from], [to]);
       else network.setLink(from, to, { lossRate, ...delayMs + jitterMs > 0 && { delayMs, jitterMs } });

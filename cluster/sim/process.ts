@@ -101,7 +101,9 @@ export class SimProcess implements SimMachine {
   exit(code: number): void {
     if (this.running) this.host.crash({ keepDisk: true });
     this.#owner.pool.exited(this.#instance.name, { pid: this.#pid, code });
-    [this.current, this.ready, this.#role] = [null, false, ""];
+    this.current = null;
+    this.ready = false;
+    this.#role = "";
   }
 
   /** Simulates SIGTERM, followed by SIGKILL after the grace period. */
@@ -115,7 +117,8 @@ export class SimProcess implements SimMachine {
   }
 
   #report(ready: boolean, role: string): void {
-    [this.ready, this.#role] = [ready, role];
+    this.ready = ready;
+    this.#role = role;
     this.#owner.pool.report({ name: this.#instance.name, pid: this.#pid, ready, role, detail: "" });
   }
 }

@@ -84,7 +84,8 @@ async function partitionSources(
   sources: readonly CopySource[],
   unpack: boolean,
 ): Promise<{ readonly packed: readonly Archive[]; readonly plain: readonly CopySource[] }> {
-  const [packed, plain]: [Archive[], CopySource[]] = [[], []];
+  const packed: Archive[] = [];
+  const plain: CopySource[] = [];
   for (const source of sources) {
     const at = "text" in source || !unpack ? null : resolveInRoot(source.files, source.path);
     const isTarArchive = "files" in source && at?.entry?.kind === "file" &&

@@ -127,7 +127,8 @@ function cacheMount(values: Options, { buildContext, disk, cachesDirectory, line
 }
 
 function secretMount(values: Options, { buildContext, disk, line }: MountContext): PreparedMount {
-  const [named, variable] = [values.text("target"), values.text("env")];
+  const named = values.text("target");
+  const variable = values.text("env");
   const id = values.text("id") || values.text("source") || named.slice(named.lastIndexOf("/") + 1);
   const attributes = values.attributes(0o400);
   const key = ["secret", id, named, variable, attributes];

@@ -48,7 +48,9 @@ export class TestBuilds {
   }
 
   async build(dockerfile: string, change: Partial<BuildRequest> & TestBuildOptions = {}): Promise<BuildResult> {
-    const [steps, notes, output]: [string[], string[], string[]] = [[], [], []];
+    const steps: string[] = [];
+    const notes: string[] = [];
+    const output: string[] = [];
     const decoder = new TextDecoder();
     const disk = createDisk();
     const launcher = openLauncher(`${this.#workDirectory}/machine`);

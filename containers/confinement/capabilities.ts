@@ -32,7 +32,8 @@ export interface CapabilityRequest {
  */
 export function containerCapabilities({ privileged, add, drop }: CapabilityRequest, held: readonly string[]): string[] {
   if (privileged) return [...held];
-  const [added, dropped] = [add.map(checkedName), drop.map(checkedName)];
+  const added = add.map(checkedName);
+  const dropped = drop.map(checkedName);
   const granted = new Set(dropped.includes("ALL") ? [] : added.includes("ALL") ? capabilityNames : defaultCapabilities);
   for (const name of added) granted.add(name);
   for (const name of dropped) granted.delete(name);

@@ -37,7 +37,8 @@ export function matchesPlatform({ os, architecture }: ImagePlatform, machine: Ho
 /** @throws {ImageError} */
 export function requirePlatformMatch(platform: ImagePlatform, machine: HostPlatform, what: string): void {
   if (matchesPlatform(platform, machine)) return;
-  const [theirs, ours] = [platformText(platform), platformText({ ...machine, variant: "" })];
+  const theirs = platformText(platform);
+  const ours = platformText({ ...machine, variant: "" });
   throw new ImageError("noMatch", `no match for platform in manifest: ${what} is for ${theirs}, not for ${ours}`);
 }
 

@@ -108,7 +108,8 @@ export class LayerWriter implements TarSink {
 
   /** Returns an entry's location, creating any missing parent directories. */
   #locate(parents: readonly string[], name: string): EntryLocation {
-    let [parent, parentPath] = [this.#root, ""];
+    let parent = this.#root;
+    let parentPath = "";
     for (const part of parents) {
       const path = parentPath === "" ? part : `${parentPath}/${part}`;
       parent = this.#directoryAt({ path, name: part, parent, parentPath });

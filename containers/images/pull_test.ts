@@ -109,7 +109,8 @@ simTest(
     await push(registry, { name: "app", layers });
     const node = world.host("node");
     const store = await simStore(node, plainHttp("hub"));
-    const [abort, reason] = [new AbortController(), new Error("the pod has gone")];
+    const abort = new AbortController();
+    const reason = new Error("the pod has gone");
     node.platform.timers.schedule(500, () => abort.abort(reason));
     await assert.rejects(store.pull("hub:5000/app", { signal: abort.signal }), reason);
     isStuck = false;

@@ -89,7 +89,8 @@ async function upload(
     return place;
   };
   const headers = { "content-type": "application/octet-stream" };
-  const [body, empty] = [() => readChunks(disk, path), new Uint8Array(0)];
+  const body = () => readChunks(disk, path);
+  const empty = new Uint8Array(0);
   for (let attempt = 1;; attempt++) {
     try {
       const uploadUrl = await locationOf(await registry.ask({ method: "POST", path: uploads, body: empty, signal }));

@@ -117,7 +117,8 @@ Deno.test("a layer that adds a file without its parent directory's tar entry kee
 
 Deno.test("a layer that occurs twice in an image is mounted once, at its topmost position", async () => {
   await withStore(async (store) => {
-    const [empty, other] = [tarOf([]), tarOf([{ path: "a" }])];
+    const empty = tarOf([]);
+    const other = tarOf([{ path: "a" }]);
     const image = await load(store, { name: "app", layers: [empty, base, empty, other] });
     assert.equal(image.layers.length, 3);
     const order = await load(store, { name: "same", layers: [base, empty, other] });

@@ -20,7 +20,8 @@ export interface DeviceRule {
   readonly access: "m" | "rm" | "rwm";
 }
 
-const [ptmx, pseudoTerminals] = [[5, 2], [136, null]] as const;
+const ptmx = [5, 2] as const;
+const pseudoTerminals = [136, null] as const;
 
 function deviceRules({ devices }: Pick<ContainerSpec, "devices">): DeviceRule[] {
   return [
@@ -51,7 +52,8 @@ export function restrictDevices(steps: SyscallListBuilder, spec: ContainerSpec):
 
 const BPF = { PROG_LOAD: 5, PROG_ATTACH: 8, PROG_TYPE_CGROUP_DEVICE: 15, CGROUP_DEVICE: 6, F_ALLOW_MULTI: 2 } as const;
 /** These descriptor numbers are fixed because `bpf_attr` is encoded before the list runs. */
-const [cgroupFd, filterFd] = [102, 103];
+const cgroupFd = 102;
+const filterFd = 103;
 
 function attachFilter(steps: SyscallListBuilder, directory: string, filter: Uint8Array): void {
   const label = "attach the device filter (needs a kernel with CONFIG_CGROUP_BPF)";

@@ -114,7 +114,8 @@ async function checkAllowList(world: TestWorld, cgroup: Pick<ContainerSpec, "cgr
     { type: "b", major: 60, minor: 2, readOnly: true },
   ] as const;
   const { stdout, stderr } = await world.run(script, { ...cgroup, capabilities: ["MKNOD", "SYS_ADMIN"], devices });
-  const [refused, allowed] = ["Operation not permitted", "No such device or address"];
+  const refused = "Operation not permitted";
+  const allowed = "No such device or address";
   equal(stderr, "");
   deepEqual(stdout.trimEnd().split("\n"), [
     "c 1 5 , ",

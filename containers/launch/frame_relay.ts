@@ -29,7 +29,9 @@ export interface FrameRelayStarter {
 
 /** The largest segment that the kernel offloads, with its Ethernet header and struct virtio_net_hdr. */
 const frameBytes = 65_536 + 64;
-const [SOL_PACKET, PACKET_VNET_HDR, SO_RCVBUF] = [263, 15, 8];
+const SOL_PACKET = 263;
+const PACKET_VNET_HDR = 15;
+const SO_RCVBUF = 8;
 /** The requested receive buffer size. The kernel caps it at net.core.rmem_max. */
 const wantedBufferBytes = 4 << 20;
 
@@ -51,7 +53,8 @@ function frameRelayList({ linkIndex, socket, peerSocket }: FrameRelaySpec): Call
   const linkAddress = Uint8Array.of(AF.PACKET, 0, ...ipv4, ...int(linkIndex), ...new Uint8Array(12)); // struct sockaddr_ll
   steps.must("bind the packet socket", "bind", link, linkAddress, linkAddress.length);
 
-  const [own, peer] = [unixAddress(socket), unixAddress(peerSocket)];
+  const own = unixAddress(socket);
+  const peer = unixAddress(peerSocket);
   const channel = steps.must("open a unix socket", "socket", AF.UNIX, SOCK.DGRAM | SOCK.CLOEXEC, 0);
   steps.may("unlinkat", AT_FDCWD, socket, 0);
   steps.must(`bind ${socket}`, "bind", channel, own, own.length);

@@ -30,7 +30,9 @@ export class OutputLimit {
   /** Copies until EOF, and loses what cannot be written. @param file opened for reading and appending */
   copy(steps: SyscallListBuilder, from: Argument, file: Call): void {
     if (this.#maxBytes === undefined) return steps.relay(from, file, { lossy: true });
-    const [buffer, probe, notice] = [new Uint8Array(bufferBytes), new Uint8Array(8), utf8(droppedOutputNotice)];
+    const buffer = new Uint8Array(bufferBytes);
+    const probe = new Uint8Array(8);
+    const notice = utf8(droppedOutputNotice);
     // A list cannot compare sizes. Reading one byte at the limit returns 0 while the file is shorter.
     const isFull = () => steps.may("pread64", file, probe, 1, valueAt(this.#lastOffset));
 

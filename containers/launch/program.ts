@@ -82,7 +82,8 @@ function loadFilter(steps: SyscallListBuilder, filter: Uint8Array | null): void 
 export function setCapabilities(steps: SyscallListBuilder, kept: ReadonlySet<number>): void {
   let mask = 0n;
   for (const number of kept) mask |= 1n << BigInt(number);
-  const [low, high] = [Number(mask & 0xffff_ffffn), Number(mask >> 32n)];
+  const low = Number(mask & 0xffff_ffffn);
+  const high = Number(mask >> 32n);
   const header = encodeInt32s([LINUX_CAPABILITY_VERSION_3, 0]);
   steps.must("set capabilities", "capset", header, encodeInt32s([low, low, 0, high, high, 0]));
 }

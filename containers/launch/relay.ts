@@ -47,7 +47,8 @@ const listenBacklog = 1024;
 const bytesOfAddress = 16;
 /** How long the response direction may continue after the client has finished sending. */
 const halfCloseSeconds = 24 * 3600;
-const [ignoreSignal, bytesOfSignalSet] = [1, 8];
+const ignoreSignal = 1;
+const bytesOfSignalSet = 8;
 const shutdownWrite = 1; // SHUT_WR
 
 function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[] {

@@ -53,7 +53,8 @@ for (const [name, change] of Object.entries(cases)) {
       });
       const theirs = await runByRunc(world, spec);
       const ours = await world.run(spec.argv, spec);
-      const [seenByUs, seenByThem] = [(ours.stdout + ours.stderr).split("\n"), theirs.split("\n")];
+      const seenByUs = (ours.stdout + ours.stderr).split("\n");
+      const seenByThem = theirs.split("\n");
       ok(seenByThem.length > 50, theirs);
       deepEqual(
         {

@@ -165,7 +165,8 @@ function execPause(steps: SyscallListBuilder, { marks }: SandboxSpec, processor:
 
 /** Closes all descriptors. SIGCHLD is ignored, so the kernel reaps orphans that are reparented here. */
 function sleepForever(steps: SyscallListBuilder): void {
-  const [ignore, bytesOfSignalSet] = [1, 8];
+  const ignore = 1;
+  const bytesOfSignalSet = 8;
   steps.may("rt_sigaction", SIGCHLD, wordArray(ignore, 0, 0, 0), 0, bytesOfSignalSet);
   steps.may("close_range", 0, 0xffff_ffff, 0);
   const sleep = steps.may("ppoll", 0, 0, 0, 0, 0);

@@ -9,7 +9,8 @@ import type { ProgramSpec } from "./types.ts";
 
 /** System call numbers, keyed by architecture (AUDIT_ARCH_*). */
 type Calls = ReadonlyMap<number, readonly number[]>;
-const [x86, arm] = [0xc000_003e, 0xc000_00b7];
+const x86 = 0xc000_003e;
+const arm = 0xc000_00b7;
 
 /** The numbers of chown, fchown, lchown and fchownat. Arm64 has only fchown and fchownat. */
 const chownCalls: Calls = new Map([[x86, [92, 93, 94, 260]], [arm, [55, 54]]]);
@@ -54,9 +55,13 @@ export function emulateMultipleIds(
 
 /** Assembles a classic BPF filter under which the given calls return 0 without running. All other calls are allowed. */
 function fakeSuccessFilter(calls: Calls): Uint8Array {
-  const [load, ifEqual, ret] = [0x20, 0x15, 0x06];
-  const [numberOffset, architectureOffset] = [0, 4];
-  const [allow, success] = [0x7fff_0000, 0x0005_0000]; // SECCOMP_RET_ALLOW, and SECCOMP_RET_ERRNO with errno 0
+  const load = 0x20;
+  const ifEqual = 0x15;
+  const ret = 0x06;
+  const numberOffset = 0;
+  const architectureOffset = 4;
+  const allow = 0x7fff_0000;
+  const success = 0x0005_0000; // SECCOMP_RET_ALLOW, and SECCOMP_RET_ERRNO with errno 0
   const program: [code: number, ifTrue: number, ifFalse: number, k: number][] = [[load, 0, 0, architectureOffset]];
   for (const [architecture, numbers] of calls) {
     program.push([ifEqual, 0, numbers.length + 3, architecture], [load, 0, 0, numberOffset]);

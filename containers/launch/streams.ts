@@ -49,7 +49,8 @@ function openInput(steps: SyscallListBuilder, { directory }: ContainerSpec): Inp
   }
   const open = (flags: number) => steps.must("open stdin", "openat", AT_FDCWD, "stdin", flags | O.CLOEXEC, 0);
   const readWriteFd = open(O.RDWR); // opening only one end of a FIFO would block until the other is opened
-  const [reader, writer] = [open(O.RDONLY), open(O.WRONLY)];
+  const reader = open(O.RDONLY);
+  const writer = open(O.WRONLY);
   steps.may("close", readWriteFd);
   return { directory, reader, writer };
 }
@@ -64,7 +65,8 @@ function pipeStreams(
   idMapping: IdMapping,
   input: Input | null,
 ): Streams {
-  const [uid, gid] = [idMapping.uid(spec.uid) ?? 0, idMapping.gid(spec.gid) ?? 0];
+  const uid = idMapping.uid(spec.uid) ?? 0;
+  const gid = idMapping.gid(spec.gid) ?? 0;
   if (input !== null) steps.may("fchown", input.reader, uid, gid);
   const outputs = ["stdout", "stderr"].map((name, index) => {
     const ends = new Uint8Array(16);

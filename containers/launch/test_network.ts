@@ -24,7 +24,9 @@ function address(last: number) {
 }
 
 if (import.meta.main) {
-  const [bridge, outside, inside] = [link(50, "bridge0"), link(51, "outside0"), link(52, "eth0")];
+  const bridge = link(50, "bridge0");
+  const outside = link(51, "outside0");
+  const inside = link(52, "eth0");
   const vethCalls = [
     call("host", "connect eth0", createVethMessage(outside, inside, bridge.index)),
     call("host", "switch outside0 on", linkUpMessage(outside.index)),

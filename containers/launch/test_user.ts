@@ -3,7 +3,8 @@ import { deepStrictEqual as deepEqual, match, strictEqual as equal } from "node:
 import { showLayers, withWorld } from "./testing.ts";
 
 if (import.meta.main) {
-  const [uid, gid] = [Deno.uid() ?? 0, Deno.gid() ?? 0];
+  const uid = Deno.uid() ?? 0;
+  const gid = Deno.gid() ?? 0;
   const users = { uids: [[0, uid, 1]], gids: [[0, gid, 1]] } as const;
   await withWorld(async (world) => {
     const change = { hasOwnUsers: true };

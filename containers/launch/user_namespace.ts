@@ -14,7 +14,8 @@ export const identityMapping: IdMapping = { uid: (id) => id, gid: (id) => id };
 
 /** @param maps the contents of `/proc/PID/uid_map` and `/proc/PID/gid_map` */
 export function parseIdMapping(maps: { readonly uids: string; readonly gids: string }): IdMapping {
-  const [uids, gids] = [parseMap(maps.uids), parseMap(maps.gids)];
+  const uids = parseMap(maps.uids);
+  const gids = parseMap(maps.gids);
   return { uid: (id) => toHostId(uids, id), gid: (id) => toHostId(gids, id) };
 }
 

@@ -35,7 +35,8 @@ export function createClusterLink(nodeAddress: string, otherCidr: string): Clust
   const to = parseRange(otherCidr);
   const endOf = (cluster: Uint8Array, host: number) => cluster.with(2, 255).with(3, host);
   const gateway = endOf(to.address, 1);
-  const [near, far] = [linkForAddress(gateway), linkForAddress(endOf(to.address, 2))];
+  const near = linkForAddress(gateway);
+  const far = linkForAddress(endOf(to.address, 2));
   // The relay does not rewrite frames, so they need the MAC address of the other cluster's link to this cluster.
   const neighbour = {
     index: near.index,

@@ -7,7 +7,8 @@ import { createPodNetwork } from "./pod_network.ts";
 /** No node has this /24. Unlike in the cluster's other reserved blocks, only its first address is local to the host. */
 const probeBlock = 238;
 /** Some firewalls let all high ports pass, so the second is only for a process that cannot bind the first. */
-const [privilegedPort, unprivilegedPort] = [9, 19_009];
+const privilegedPort = 9;
+const unprivilegedPort = 19_009;
 const labels = {
   input: "connect to the host",
   output: "connect from the host",
@@ -47,7 +48,8 @@ async function probeOnPort(
   const { clusterCidr, directory, marks, hooks = allHooks } = config;
   const block = `${clusterCidr.split(".", 2).join(".")}.${probeBlock}`;
   const network = createPodNetwork({ ...config, podCidr: `${block}.0/24` }, deps);
-  const [client, server] = [`${block}.2`, `${block}.3`];
+  const client = `${block}.2`;
+  const server = `${block}.3`;
   const sandboxes: { readonly pid: number; readonly ended: Promise<void> }[] = [];
   const run = async (address: string, calls: readonly NetworkCall[]) => {
     const spec = { directory: `${directory}/${address}`, network: [...network.callsFor(address), ...calls], marks };
@@ -62,7 +64,8 @@ async function probeOnPort(
   try {
     await cleanUp(); // An earlier probe may have been killed.
     const networkOf = await run(server, []);
-    const [host, pod] = [socketAddress(network.nodeAddress, port), socketAddress(server, port)];
+    const host = socketAddress(network.nodeAddress, port);
+    const pod = socketAddress(server, port);
     // Both targets listen, because a refusal could also come from a firewall's REJECT.
     await run(client, [
       { side: "host", kind: "listen", label: "listen on the host", address: host },

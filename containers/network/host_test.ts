@@ -47,7 +47,8 @@ Deno.test("overlaps() agrees with a comparison of first and last addresses for r
         const first = start - start % size;
         return { first, last: first + size - 1 };
       };
-      const [left, right] = [span(a), span(b)];
+      const left = span(a);
+      const right = span(b);
       const text = ({ start, bits }: typeof a) => `10.64.${start >> 8}.${start & 255}/${bits}`;
       const expected = left.first <= right.last && right.first <= left.last;
       assert.equal(overlaps(parseRange(text(a)), parseRange(text(b))), expected, `${text(a)} ${text(b)}`);

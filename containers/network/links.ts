@@ -100,7 +100,9 @@ export function neighbourEntryMessage(
   table: "arp" | "fdb",
   { index, address, hardwareAddress }: { index: number; address: Uint8Array; hardwareAddress: Uint8Array },
 ): Uint8Array<ArrayBuffer> {
-  const [bridgeFamily, permanent, ofDevice] = [7, 0x80, 2];
+  const bridgeFamily = 7;
+  const permanent = 0x80;
+  const ofDevice = 2;
   const head = new Uint8Array(12); // struct ndmsg
   head[0] = table === "arp" ? afInet : bridgeFamily;
   new DataView(head.buffer).setInt32(4, index, true);
@@ -125,19 +127,23 @@ export function linkUpMessage(index: number): Uint8Array<ArrayBuffer> {
 
 /** Enables forwarding of the packets that arrive on a link, also where /proc/sys is read-only. */
 export function enableForwardingMessage(index: number): Uint8Array<ArrayBuffer> {
-  const [settings, forwarding] = [1, 1];
+  const settings = 1;
+  const forwarding = 1;
   return familyMessage(index, [afInet, [[settings, [[forwarding, 1]]]]]);
 }
 
 /** Enables proxy ARP, so the host replies on this link for addresses that it routes through another. */
 export function proxyArpMessage(index: number): Uint8Array<ArrayBuffer> {
-  const [settings, proxyArp] = [1, 3];
+  const settings = 1;
+  const proxyArp = 3;
   return familyMessage(index, [afInet, [[settings, [[proxyArp, 1]]]]]);
 }
 
 /** Disables automatic IPv6 addresses on a link. Fails with EAFNOSUPPORT if the kernel has no IPv6. */
 export function disableIpv6Message(index: number): Uint8Array<ArrayBuffer> {
-  const [internet6, addressMode, none] = [10, 8, 1];
+  const internet6 = 10;
+  const addressMode = 8;
+  const none = 1;
   return familyMessage(index, [internet6, [[addressMode, Uint8Array.of(none)]]]);
 }
 

@@ -46,7 +46,8 @@ const innerIndex = 100;
 export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, { launcher }: NetworkDeps): NodeNetwork {
   const range = parseRange(podCidr);
   const hostRange = (bytes: Uint8Array<ArrayBuffer>) => ({ address: bytes, bits: 32 });
-  const [inner, node] = [hostRange(range.address.with(3, 0)), hostRange(range.address.with(3, 1))];
+  const inner = hostRange(range.address.with(3, 0));
+  const node = hostRange(range.address.with(3, 1));
   /** The address at which the namespace reaches the node's ports on the host. No pod is given it. */
   const alias = hostRange(range.address.with(3, 255));
   /** The gateway is the cluster's first address, which the host owns. The node address is local on both sides. */

@@ -85,7 +85,8 @@ export function packetLossMessage(
       ...matchRange(side === "to" ? port : sourcePort, "in", { first: relay.port, last: relay.port }),
     ]];
   losses.forEach(({ from, to, share }, index) => {
-    const [name, lose] = [`loss-${index}`, lossOf(share)];
+    const name = `loss-${index}`;
+    const lose = lossOf(share);
     const [side, ranges] = from === null ? ["to", to ?? []] as const : ["from", from] as const;
     if (from !== null && to !== null) {
       const rules = to.flatMap((cidr) => [[...matches("to", cidr), ...lose], [...viaNodePort(cidr), ...lose]]);

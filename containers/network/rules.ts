@@ -113,7 +113,8 @@ export function compareExpression(operator: number, value: Uint8Array): Attribut
 
 /** Loads `field & mask ^ xor`, where the field is an address or the four bytes of both ports. */
 export function loadMasked(field: "from" | "to" | "ports", mask: Uint8Array, xor = new Uint8Array(4)): Attribute[] {
-  const [networkHeader, transportHeader] = [1, 2];
+  const networkHeader = 1;
+  const transportHeader = 2;
   const header = field === "ports" ? transportHeader : networkHeader;
   const offset = { from: 12, to: 16, ports: 0 }[field];
   return [
@@ -133,19 +134,23 @@ export function address(side: "from" | "to", is: "in" | "outside", range: Ipv4Ci
 
 /** Matches packets that start a connection (`ct state new`). */
 export function matchNewConnection(): Attribute[] {
-  const [state, isNew] = [0, 8];
+  const state = 0;
+  const isNew = 8;
   return connectionHas(state, isNew);
 }
 
 /** Matches packets of known connections (`ct state established,related`). */
 export function matchEstablished(): Attribute[] {
-  const [state, established, related] = [0, 2, 4];
+  const state = 0;
+  const established = 2;
+  const related = 4;
   return connectionHas(state, established | related);
 }
 
 /** Matches connections whose destination was translated (`ct status dnat`). */
 export function matchDnatted(): Attribute[] {
-  const [status, receiverTranslated] = [2, 0x20];
+  const status = 2;
+  const receiverTranslated = 0x20;
   return connectionHas(status, receiverTranslated);
 }
 

@@ -27,7 +27,9 @@ const link = (index: number, name: string) => ({ index, name, hardwareAddress: U
 
 /** Starts a host behind the default route. It responds on the cluster's addresses, so leaked packets are detected. */
 async function runOutside({ launcher, directory }: TestWorld) {
-  const [bridge, cable, inner] = [link(50, "uplink0"), link(51, "cable0"), link(52, "eth0")];
+  const bridge = link(50, "uplink0");
+  const cable = link(51, "cable0");
+  const inner = link(52, "eth0");
   await launcher.changeNetwork([
     routeCall("switch lo on", linkUpMessage(loopbackIndex)),
     routeCall("make uplink0", createBridgeMessage(bridge)),
@@ -120,7 +122,8 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(externalHost.pid, "10.64.1.7"), "", "the world outside begins no connection with a pod");
 
   // Simulates a pod that an earlier release attached to the bridge and that has survived an upgrade.
-  const [port, eth0] = [link(60, "old0"), link(61, "eth0")];
+  const port = link(60, "old0");
+  const eth0 = link(61, "eth0");
   const old = await launcher.runSandbox(sandboxSpec(`${directory}/old`, {
     network: [
       routeCall("connect eth0", createVethMessage(port, eth0, linkForAddress(ipv4Bytes(one.nodeAddress)).index)),

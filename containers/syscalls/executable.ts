@@ -12,7 +12,10 @@ export const maxSyscallListBytes = 16 * 1024 * 1024;
  * executable cannot be overwritten (ETXTBSY).
  */
 export function bootProgram(processor: CpuArchitecture): Uint8Array {
-  const [read, write, isPrivate, isFixed] = [1, 2, 2, 16];
+  const read = 1;
+  const write = 2;
+  const isPrivate = 2;
+  const isFixed = 16;
   const abort = new Call("exit_group", 126);
   const open = new Call("openat", AT_FDCWD, "list", O.RDONLY | O.CLOEXEC, 0);
   const map = new Call("mmap", syscallListAddress, maxSyscallListBytes, read | write, isPrivate | isFixed, open, 0);

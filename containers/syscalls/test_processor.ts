@@ -66,7 +66,8 @@ export function decodeX86(code: Uint8Array, at: number): Decoded {
   if ((prefix & 0xf8) !== 0x48) throw new Error(`Unknown instruction at ${at}`);
   const isConditional = byte(1) === 0x0f;
   const opcodeAt = isConditional ? 2 : 1;
-  const [opcode, modes] = [byte(opcodeAt), byte(opcodeAt + 1)];
+  const opcode = byte(opcodeAt);
+  const modes = byte(opcodeAt + 1);
   const register = x86Registers[((modes >> 3) & 7) | ((prefix & 4) << 1)] ?? "";
   const other = x86Registers[(modes & 7) | ((prefix & 1) << 3)] ?? "";
   const mode = modes >> 6;
@@ -99,7 +100,8 @@ export function decodeX86(code: Uint8Array, at: number): Decoded {
 export function decodeArm(code: Uint8Array, at: number): Decoded {
   const word = new DataView(code.buffer, code.byteOffset).getUint32(at, true);
   const register = (shift: number) => `x${(word >>> shift) & 31}`;
-  const [to, base] = [register(0), register(5)];
+  const to = register(0);
+  const base = register(5);
   const done = (text: string, operation: Operation): Decoded => ({ length: 4, text, operation });
   const immediate = (word >>> 5) & 0xffff;
   if (word >>> 21 === 0b11010010101) {

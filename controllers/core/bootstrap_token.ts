@@ -42,7 +42,8 @@ export function signingTokens(all: readonly Readonly<Secret>[], now: number): Ma
     if (!isTokenSecret(secret) || data(secret, "usage-bootstrap-signing") !== "true") continue;
     const expiration = data(secret, "expiration");
     if (expiration !== "" && !((parseTime(expiration) ?? 0) > now)) continue;
-    const [id, key] = [data(secret, "token-id"), data(secret, "token-secret")];
+    const id = data(secret, "token-id");
+    const key = data(secret, "token-secret");
     if (id !== "" && key !== "") tokens.set(id, key);
   }
   return tokens;

@@ -36,10 +36,8 @@ Deno.test("reconcileAggregation() empties a role whose sources are gone, and lea
 
 Deno.test("reconcileAggregation() drops stale rules from two aggregated ClusterRoles that select each other", () => {
   const source = role("c", [["get"]], { both: "true" });
-  const [a, b] = [
-    aggregate("a", "both", role("", [["list"]]).rules),
-    aggregate("b", "both", role("", [["watch"]]).rules),
-  ];
+  const a = aggregate("a", "both", role("", [["list"]]).rules);
+  const b = aggregate("b", "both", role("", [["watch"]]).rules);
   for (const each of [a, b]) assert.deepEqual(wanted(each, [a, b, source]), source.rules);
 });
 

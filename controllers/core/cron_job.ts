@@ -195,7 +195,8 @@ function oldest(jobs: Readonly<Job>[], now: number, keep = Infinity): Readonly<J
   }
   const nameOf = (job: Readonly<Job>) => job.metadata?.name ?? "";
   const byStart = (a: Readonly<Job>, b: Readonly<Job>) => {
-    const [x, y] = [startOf(a), startOf(b)];
+    const x = startOf(a);
+    const y = startOf(b);
     return x === y ? (nameOf(a) < nameOf(b) ? -1 : 1) : x - y;
   };
   return jobs.sort(byStart).slice(0, Math.max(0, jobs.length - keep));

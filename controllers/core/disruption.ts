@@ -153,7 +153,8 @@ function conditionsOf(
   message: string,
   now: number,
 ) {
-  const [type, status] = ["DisruptionAllowed", reason === "SufficientPods" ? "True" : "False"];
+  const type = "DisruptionAllowed";
+  const status = reason === "SufficientPods" ? "True" : "False";
   const observedGeneration = (reason === "SyncFailed" ? stored?.observedGeneration : metadata?.generation) ?? 0;
   return setConditions(stored?.conditions, [{ type, status, reason, message }], now)
     .map((each) => each.type === type && observedGeneration > 0 ? { ...each, observedGeneration } : each);

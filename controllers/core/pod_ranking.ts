@@ -23,7 +23,8 @@ export function podsToDelete(
       const difference = value - (b.rank[i] ?? 0);
       if (difference !== 0) return difference;
     }
-    const [x, y] = [a.pod.metadata?.name ?? "", b.pod.metadata?.name ?? ""];
+    const x = a.pod.metadata?.name ?? "";
+    const y = b.pod.metadata?.name ?? "";
     return x < y ? -1 : x > y ? 1 : 0;
   });
   return ranked.slice(0, Math.max(0, count)).map(({ pod }) => pod);

@@ -22,7 +22,8 @@ export function nextTriggerTimeState(
   const pods = new Map<string, string>();
   let earliest: string | undefined;
   for (const pod of selected) {
-    const [name, time] = [pod.metadata?.name ?? "", podCondition(pod, "Ready")?.lastTransitionTime];
+    const name = pod.metadata?.name ?? "";
+    const time = podCondition(pod, "Ready")?.lastTransitionTime;
     if (time === undefined) continue;
     pods.set(name, time);
     if (time > (before?.pods.get(name) ?? "") && (earliest === undefined || time < earliest)) earliest = time;

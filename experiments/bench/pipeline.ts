@@ -84,7 +84,10 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     const workload = benchCase.workloadFor(seed);
     const recording: RunRecording = virtual
       ? await runVirtually(workload, contender, seed, {
-        ...{ features: featuresOf(versionSettings), modules: createUserModules(), clock: createClock(), signal },
+        features: featuresOf(versionSettings),
+        modules: createUserModules(),
+        clock: createClock(),
+        signal,
         pause: pauses(onStatus),
       })
       : await (await import("./live/run.ts")).runLive(workload, contender, seed, { ...options, signal, onStatus });
@@ -120,13 +123,16 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
     interrupted: signal.aborted,
     clock: virtual ? "virtual" : "live",
-    ...{ version: ownVersion(), kubernetesVersion: versionSettings.kubernetesVersion, machine },
+    version: ownVersion(),
+    kubernetesVersion: versionSettings.kubernetesVersion,
+    machine,
     options: {
       ...given,
       ...given.policy && { policy: given.policy.map(parsePolicy) },
       ...given.rate === Infinity && { rate: "max" },
     },
-    ...{ schedulers: contenders, skipped },
+    schedulers: contenders,
+    skipped,
     notes: [...new Set([...input.notes, ...notes, ...notesOn(runs, contenders, options)])],
     summaries,
     comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),
@@ -154,7 +160,8 @@ function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[],
 
 /** Returns a function that lets signals and the progress line through a few times a second. */
 function pauses(onStatus: (text: string) => void): (share: number) => Promise<void> {
-  const [clock, timers] = [createClock(), createTimers()];
+  const clock = createClock();
+  const timers = createTimers();
   let pausedAtMs = clock.monotonic();
   return async (share) => {
     if (clock.monotonic() - pausedAtMs < 200) return;

@@ -19,8 +19,12 @@ async function bench(inputs: Readonly<Record<string, string>>, options: BenchOpt
     for (const [name, text] of Object.entries(inputs)) await Deno.writeTextFile(`${directory}/${name}`, text);
     const pathOf = (...names: string[]) => names.filter((name) => name in inputs).map((name) => `${directory}/${name}`);
     const report = await runBench({
-      ...{ virtual: true, out: `${directory}/out`, schedulerConfig: pathOf("config.yaml") },
-      ...{ input: pathOf("pods.csv", "pods.yaml")[0], nodesFile: pathOf("nodes.csv", "nodes.yaml")[0], ...options },
+      virtual: true,
+      out: `${directory}/out`,
+      schedulerConfig: pathOf("config.yaml"),
+      input: pathOf("pods.csv", "pods.yaml")[0],
+      nodesFile: pathOf("nodes.csv", "nodes.yaml")[0],
+      ...options,
     }, { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} });
     const files = Object.fromEntries(
       [...Deno.readDirSync(`${directory}/out`)].map((
@@ -140,7 +144,8 @@ Deno.test("the fragmentation-aware policy schedules more fractional-GPU pods tha
 });
 
 const pluginConfig = JSON.stringify({
-  ...{ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration" },
+  apiVersion: "kubescheduler.config.k8s.io/v1",
+  kind: "KubeSchedulerConfiguration",
   profiles: [{
     plugins: { multiPoint: { enabled: [{ name: "Mine" }] } },
     pluginConfig: [{ name: "Mine", args: { module: "plugin.ts" } }],

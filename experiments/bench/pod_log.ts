@@ -81,7 +81,8 @@ export class PodLog {
 
   /** A pod without a node has waited until its own end, or the run's. */
   waitMsOf(row: number): number {
-    const [boundMs = NaN, endedMs = NaN] = [this.boundMs[row], this.endedMs[row]];
+    const boundMs = this.boundMs[row] ?? NaN;
+    const endedMs = this.endedMs[row] ?? NaN;
     const untilMs = !Number.isNaN(boundMs) ? boundMs : !Number.isNaN(endedMs) ? endedMs : this.endMs;
     return untilMs - (this.arrivedMs[row] ?? 0);
   }
@@ -109,7 +110,8 @@ export class PodLog {
   }
 
   end(row: number, atMs: number, isPreempted: boolean): void {
-    const [demand, node] = [this.#demands.get(row), this.nodes[row]];
+    const demand = this.#demands.get(row);
+    const node = this.nodes[row];
     if (demand === undefined) return;
     this.#demands.delete(row);
     this.endedMs[row] = atMs;

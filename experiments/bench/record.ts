@@ -59,7 +59,8 @@ function tableOf(head: readonly string[], rows: readonly Row[]): string {
 
 function nodeRow(node: Readonly<Node>): Row {
   const { cpu, memory, pods, extended } = allocatableOf(node);
-  const [model = "", zone = ""] = [labelOf(node, gpuModelLabel), labelOf(node, zoneLabel)];
+  const model = labelOf(node, gpuModelLabel) ?? "";
+  const zone = labelOf(node, zoneLabel) ?? "";
   return {
     cells: [node.metadata?.name ?? "", cpu, memory, gpuMilliIn(extended) / 1_000, model, pods, zone],
     others: othersOf(extended),
@@ -101,7 +102,8 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
     ...[cpu, memory, gpuMilli / 1_000, models?.join("|") ?? "", Math.min(spec?.priority ?? 0, 1e9)],
     ...[group === undefined ? "" : `${metadata?.namespace}.${group}`, isPinned ? spec?.nodeName ?? "" : ""],
   ];
-  const [name, others] = [keyOf(pod), othersOf(requestOf(pod).extended)];
+  const name = keyOf(pod);
+  const others = othersOf(requestOf(pod).extended);
   return {
     createdMs,
     boundMs,
@@ -139,8 +141,10 @@ export async function recordTrace(
   { forMs, signal }: { readonly forMs: number; readonly signal: AbortSignal },
   platform: Platform,
 ): Promise<RecordedTrace> {
-  const [nodes, lives] = [new Map<string, Row>(), new Map<string, PodLife>()];
-  const [reserved, restricted] = [new Set<string>(), new Set<string>()];
+  const nodes = new Map<string, Row>();
+  const lives = new Map<string, PodLife>();
+  const reserved = new Set<string>();
+  const restricted = new Set<string>();
   const startMs = platform.clock.now();
   const onNode = (node: Readonly<Node>) => {
     const name = node.metadata?.name ?? "";

@@ -102,7 +102,8 @@ export class ClusterUsage {
 
   summaryOf(gauge: Gauge): GaugeSummary {
     const i = 1 + gaugeNames.indexOf(gauge);
-    const [spanMs, end] = [this.#nowMs - this.#firstMs, this.#last[i] ?? 0];
+    const spanMs = this.#nowMs - this.#firstMs;
+    const end = this.#last[i] ?? 0;
     return { mean: spanMs > 0 ? (this.#integrals[i] ?? 0) / spanMs : end, peak: this.#peaks[i] ?? 0, end };
   }
 
@@ -116,7 +117,8 @@ export class ClusterUsage {
 
   #closeInstant(lastsMs: number): void {
     this.settle();
-    const [row, { pending, running, nodesInUse }] = [this.#last, this.#counts];
+    const row = this.#last;
+    const { pending, running, nodesInUse } = this.#counts;
     [row[0], row[1], row[2], row[9]] = [this.#nowMs, pending, running, nodesInUse];
     for (const i of resourceIndexes) {
       row[3 + i] = this.#allocated[i] / (this.capacity[i] || 1);
@@ -144,7 +146,10 @@ export class ClusterUsage {
     const [freeCpu, freeMemory, freeGpu] = free;
     const gpus = freeGpu > 0 && this.#gpusOf?.(name) ||
       { whole: Math.floor(freeGpu / 1_000), shares: [freeGpu % 1_000] };
-    let [all, unfit, gpuPods, unusable] = [0, 0, 0, 0];
+    let all = 0;
+    let unfit = 0;
+    let gpuPods = 0;
+    let unusable = 0;
     for (const [{ cpu, memory, gpuMilli, models }, weight] of this.#sample) {
       const usable = gpuMilli > 0 && (models?.includes(model) ?? true) ? usableGpuMilli(gpus, gpuMilli) : 0;
       const fits = pods < maxPods && cpu <= freeCpu && memory <= freeMemory && (gpuMilli === 0 || usable > 0);

@@ -23,7 +23,8 @@ export function observeWatches(
   clock: Clock,
   onForbidden: (error: ApiError) => void,
 ): ObservedClient {
-  let [closedMs, watches] = [0, 0];
+  let closedMs = 0;
+  let watches = 0;
   let failedAtMs: number | undefined;
   let reason: string | undefined;
   const totalMs = () => closedMs + (failedAtMs === undefined ? 0 : clock.monotonic() - failedAtMs);
@@ -41,7 +42,8 @@ export function observeWatches(
       });
     },
     async *watch(info, options) {
-      const [startMs, isFirst] = [clock.monotonic(), watches++ === 0];
+      const startMs = clock.monotonic();
+      const isFirst = watches++ === 0;
       [closedMs, failedAtMs] = [totalMs(), undefined];
       try {
         for await (const change of client.watch<never>(info, options)) {

@@ -28,7 +28,8 @@ const appearMs = 5_000;
 /** Returns the rollback that an abandoned step still needs, because it has made the update and would leave it in place. */
 export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[] {
   const isChange = ({ kind }: Step) => kind === "apply" || kind === "restart" || kind === "rollback";
-  const [last, next] = [steps.slice(0, doneCount).findLast(isChange), steps.slice(doneCount).find(isChange)];
+  const last = steps.slice(0, doneCount).findLast(isChange);
+  const next = steps.slice(doneCount).find(isChange);
   return last !== undefined && last.kind !== "rollback" && next?.kind === "rollback" ? [next] : [];
 }
 
@@ -40,7 +41,8 @@ export class Tour implements AsyncDisposable {
   #isClosed = false;
 
   constructor(steps: readonly TourStep[], deps: TourDeps) {
-    [this.#steps, this.#deps] = [steps, deps];
+    this.#steps = steps;
+    this.#deps = deps;
   }
 
   view(): TourView {
@@ -51,7 +53,8 @@ export class Tour implements AsyncDisposable {
   play(index: number): boolean {
     const step = this.#steps[index];
     if (step === undefined || this.#isClosed) return false;
-    const [before, abort] = [this.#playing, new AbortController()];
+    const before = this.#playing;
+    const abort = new AbortController();
     before.abort.abort();
     const at = this.#at = { index, state: "running" as TourView["state"], command: "" };
     const ended = before.ended.then(async () => {

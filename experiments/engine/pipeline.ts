@@ -115,8 +115,15 @@ export async function runPipeline(
 
   const { file, source, seed, repeat } = experiment;
   const provenance: Provenance = {
-    ...{ file, source, seed, repeat, version: ownVersion(), clock: options.virtual ? "virtual" : "live" } as const,
-    ...{ cores: navigator.hardwareConcurrency, loadAverage, interrupted: signal.aborted },
+    file,
+    source,
+    seed,
+    repeat,
+    version: ownVersion(),
+    clock: options.virtual ? "virtual" : "live",
+    cores: navigator.hardwareConcurrency,
+    loadAverage,
+    interrupted: signal.aborted,
   };
   const report = reportOf(provenance, groups, finished);
   if (out !== undefined) await finishDirectory(out, report);

@@ -112,7 +112,9 @@ class Run {
   #stopping: Promise<void> = Promise.resolve();
 
   constructor(settings: RunSettings, baseline: Baseline | null, platform: Platform) {
-    [this.#settings, this.#baseline, this.#platform] = [settings, baseline, platform];
+    this.#settings = settings;
+    this.#baseline = baseline;
+    this.#platform = platform;
     this.kubeconfig = `${settings.directory}/${platform.random.uuid()}.json`;
     this.operator = new OperatorProcess(settings.command, this.kubeconfig, platform);
     this.injector = new FaultInjector({
@@ -130,10 +132,13 @@ class Run {
     this.#follow(server);
     await Deno.writeTextFile(this.kubeconfig, keys.kubeconfig(server.url), { mode: 0o600 });
     await this.#perform({ apply: scenario.setup, delete: [] }, transport, false);
-    const [states, steps]: [ClusterState[], StepActivity[]] = [[], []];
-    let [watched, failure]: [Set<string>, Failure | null] = [new Set(), null];
+    const states: ClusterState[] = [];
+    const steps: StepActivity[] = [];
+    let watched: Set<string> = new Set();
+    let failure: Failure | null = null;
     for (let index = 0; index <= scenario.steps.length && failure === null; index++) {
-      const [step, own] = [scenario.steps[index - 1], faults.filter((fault) => fault.step === index)];
+      const step = scenario.steps[index - 1];
+      const own = faults.filter((fault) => fault.step === index);
       this.#eventLog.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
       if (own.some(({ kind }) => kind === "down")) {
         this.#record("! the operator is down while this is applied, and then starts again");

@@ -65,7 +65,8 @@ function isHistory(object: Json): boolean {
 
 export function stateOf(objects: readonly Json[], ignored: readonly IgnoreRule[]): ClusterState {
   const generated = new Map(objects.flatMap(({ metadata }): [string, string][] => {
-    const [name, prefix] = [text(getPath(metadata, "name")), text(getPath(metadata, "generateName"))];
+    const name = text(getPath(metadata, "name"));
+    const prefix = text(getPath(metadata, "generateName"));
     // A StatefulSet's pods have a generateName too, but their ordinal is not random.
     return prefix !== "" && /^[a-z0-9]{5}$/.test(name.slice(Math.min(prefix.length, 58))) ? [[name, `${prefix}*`]] : [];
   }));
@@ -135,7 +136,8 @@ export function diffStates(
   masked: ReadonlySet<string> = new Set(),
 ): Difference[] {
   return [...new Set([...expected.keys(), ...actual.keys()])].sort().flatMap((object): Difference[] => {
-    const [before, after] = [expected.get(object), actual.get(object)];
+    const before = expected.get(object);
+    const after = actual.get(object);
     if (before === undefined || after === undefined) {
       return [{ object, field: "", expected: before && "present", actual: after && "present" }];
     }

@@ -156,7 +156,8 @@ function totalOutage(evidence: Evidence): Diagnosis[] {
 }
 
 function placementOf(workload: Workload, pods: readonly PodRow[], loss: Loss): Diagnosis {
-  const [nodes, zones] = [new Set(pods.map(({ node }) => node)), new Set(pods.map(({ zone }) => zone))];
+  const nodes = new Set(pods.map(({ node }) => node));
+  const zones = new Set(pods.map(({ zone }) => zone));
   const { spec } = workload.template;
   const constraints = [
     ...spec?.nodeName ? ["nodeName"] : [],

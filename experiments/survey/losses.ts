@@ -135,7 +135,9 @@ export function lossesOf({ controlPlanes, workers, zones }: Topology, { workload
       places.flatMap(([kind, names]) =>
         names.map((place) => ({
           name: `${kind === "drain" ? "drain" : "loss"} of ${place}${isInRollout ? " in a rollout" : ""}`,
-          ...{ kind, place, isInRollout },
+          kind,
+          place,
+          isInRollout,
           steps: lossSteps({ kind, isInRollout }, kind === "zone" ? `zone=${place}` : place, workloads),
         }))
       )

@@ -37,7 +37,8 @@ function adapted(object: KubeObject, all: readonly ManifestObject[]): KubeObject
     each.kind === "HorizontalPodAutoscaler" && namespaceOf(each) === namespaceOf(object) &&
     each.spec?.scaleTargetRef?.kind === object.kind && each.spec?.scaleTargetRef?.name === object.metadata?.name
   );
-  const [{ replicas = 1 } = {}, { minReplicas = 1 } = {}] = [(object as Deployment).spec, autoscaler?.spec];
+  const { replicas = 1 } = (object as Deployment).spec ?? {};
+  const { minReplicas = 1 } = autoscaler?.spec ?? {};
   return replicas > 0 && minReplicas > replicas ? withSpec({ replicas: minReplicas }) : object;
 }
 

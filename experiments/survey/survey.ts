@@ -109,7 +109,8 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
   const trials: Trial[] = [];
   let setup: Setup | null = null;
   const jobs = experiment.variants.map((variant, i) => {
-    const [loss, cluster] = [must(losses[i], "a variant for each loss"), must(variant.cluster, "a cluster")];
+    const loss = must(losses[i], "a variant for each loss");
+    const cluster = must(variant.cluster, "a cluster");
     // Further control planes triple the cost of a run, and matter only if one is lost.
     const controlPlanes = loss.kind === "zone" || loss.kind === "control plane" ? options.controlPlanes : 1;
     // The losses of one kind share a seed and a cluster, and so meet the same placement of the pods.
@@ -140,15 +141,13 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
   trials.sort((a, b) => losses.indexOf(a.loss) - losses.indexOf(b.loss));
   const findings = findingsOf(trials, application, options);
   return {
-    ...{
-      clock: "virtual",
-      files: paths,
-      version: ownVersion(),
-      seed,
-      setup,
-      losses: trials.length,
-      interrupted: signal.aborted,
-    } as const,
+    clock: "virtual",
+    files: paths,
+    version: ownVersion(),
+    seed,
+    setup,
+    losses: trials.length,
+    interrupted: signal.aborted,
     green: findings.length === 0 && !signal.aborted,
     findings,
     checks: checksOf(application),

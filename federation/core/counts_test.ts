@@ -71,7 +71,8 @@ Deno.test("an HPA split across clusters gets valid min and max replicas that sum
       const bounds = (field: string) =>
         rendered(autoscaler({ minReplicas, maxReplicas }), clusters, field).map(numberOrZero);
       if (maxReplicas < clusters.length) return throws(() => bounds("maxReplicas"), DivisionError);
-      const [mins, maxes] = [bounds("minReplicas"), bounds("maxReplicas")];
+      const mins = bounds("minReplicas");
+      const maxes = bounds("maxReplicas");
       deepEqual([sum(mins), sum(maxes)], [Math.max(minReplicas, clusters.length), maxReplicas]);
       ok(mins.every((min, i) => min >= 1 && min <= Number(maxes[i])));
     }),

@@ -25,7 +25,8 @@ export interface JobContext extends PlacementContext {
 export function decideJobPlacement(job: JobContext): PlacementDecision {
   const { previous, settings: { placement = {} }, template } = job;
   const completions = completionsOf(template);
-  const [divides, wasDivided] = [asksForDivision(placement), asksForDivision(previous.placement ?? {})];
+  const divides = asksForDivision(placement);
+  const wasDivided = asksForDivision(previous.placement ?? {});
   if (completions === undefined || !(divides || wasDivided)) return decidePlacement(job);
 
   const shares = wasDivided ? heldShares(job, completions) : wholeCopies(job, completions);
@@ -112,7 +113,8 @@ function followMembers(
       continue;
     }
     const last = (count: "succeeded" | "failed") => share[count] ?? numberOrZero(job.statuses.get(name)?.[count]);
-    const [succeeded, failed] = [Math.min(completions, last("succeeded")), last("failed")];
+    const succeeded = Math.min(completions, last("succeeded"));
+    const failed = last("failed");
     const rest = hasEnded ? 0 : completions - succeeded;
     const successor = rest === 0 || isIndexed(job.template) ? undefined : freeMember(job, [...shares, ...next]);
     if (rest === 0 || successor !== undefined) {

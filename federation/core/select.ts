@@ -163,7 +163,8 @@ export function overridesOf(
 }
 
 function compareNames(a: Readonly<KubeObject>, b: Readonly<KubeObject>): number {
-  const [first = "", second = ""] = [a.metadata?.name, b.metadata?.name];
+  const first = a.metadata?.name ?? "";
+  const second = b.metadata?.name ?? "";
   return first < second ? -1 : Number(first > second);
 }
 

@@ -257,7 +257,8 @@ Deno.test("pod sync runs all preStop hooks at once, and stops sidecars after the
   const memory = createPodWorkerState(start);
   const metadata = { ...served.metadata, deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 5 };
   const pod = podOf(served.spec, { metadata });
-  const [s1, s2] = [container({ name: "s1" }), container({ name: "s2" })];
+  const s1 = container({ name: "s1" });
+  const s2 = container({ name: "s2" });
   assert.deepEqual(ending(step(inputOf(pod, [s1, s2, container()]), memory)), ["c", "+s2", "+s1"]);
   assert.deepEqual(ending(step(inputOf(pod, [s1, s2, container(ended)]), memory)), [], "the hook of s2 still runs");
   memory.prepared.set(s2.id, true);

@@ -10,7 +10,8 @@ export interface NodeMount {
 
 /** Returns the rest of `path` below `directory`, such as `/b` or "" for the directory itself, or null if it is elsewhere. */
 function below(directory: string, path: string): string | null {
-  const [outer, inner] = [pathParts(directory), pathParts(path)];
+  const outer = pathParts(directory);
+  const inner = pathParts(path);
   if (!outer.every((part, i) => inner[i] === part)) return null;
   return inner.slice(outer.length).map((part) => `/${part}`).join("");
 }

@@ -20,7 +20,9 @@ export function victimsFor<T extends Readonly<Pod>>(
   const preemptible = others.filter((each) => !isCriticalPod(each) && (each.spec?.priority ?? 0) < priorityOf(pod));
   if (shortfallAfter(missing, preemptible).size > 0) return null;
   const of = (qosClass: string) => preemptible.filter((each) => podQosClass(each) === qosClass);
-  const [bestEffort, burstable, guaranteed] = [of("BestEffort"), of("Burstable"), of("Guaranteed")];
+  const bestEffort = of("BestEffort");
+  const burstable = of("Burstable");
+  const guaranteed = of("Guaranteed");
   const first = choose(guaranteed, shortfallAfter(missing, [...bestEffort, ...burstable]));
   const second = choose(burstable, shortfallAfter(missing, [...bestEffort, ...first]));
   return [...choose(bestEffort, shortfallAfter(missing, [...first, ...second])), ...second, ...first];

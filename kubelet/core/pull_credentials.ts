@@ -78,7 +78,8 @@ function covers(place: string, image: string): boolean {
   if (!rest.startsWith(path)) return false;
   const [patternName = "", patternPort = ""] = pattern.split(":");
   const [name = "", port = ""] = host.split(":");
-  const [globs, labels] = [patternName.split("."), name.split(".")];
+  const globs = patternName.split(".");
+  const labels = name.split(".");
   return patternPort === port && globs.length === labels.length &&
     globs.every((glob, i) => matches(glob, labels[i] ?? ""));
 }
@@ -90,7 +91,10 @@ function split(reference: string): [host: string, path: string] {
 
 /** Matches a glob with `*` wildcards, in O(glob length × label length) for any pattern. */
 function matches(glob: string, label: string): boolean {
-  let [at, i, star, from] = [0, 0, -1, 0];
+  let at = 0;
+  let i = 0;
+  let star = -1;
+  let from = 0;
   while (i < label.length) {
     if (glob[at] === "*") [star, from] = [at++, i];
     else if (at < glob.length && glob[at] === label[i]) [at, i] = [at + 1, i + 1];

@@ -47,7 +47,8 @@ export function simulatedStartMs(pod: Readonly<Pod>): number | undefined {
 
 /** Returns the delay until a container is ready, or Infinity for never. @throws Error for a bad annotation */
 export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number {
-  const [afterMs, startMs] = [duration(pod, "ready-after") ?? 0, simulatedStartMs(pod)];
+  const afterMs = duration(pod, "ready-after") ?? 0;
+  const startMs = simulatedStartMs(pod);
   if (isOn(pod, "never-ready")) return Infinity;
   if (startMs === undefined) return afterMs;
   const { startupProbe, readinessProbe } = containerNamed(pod, name) ?? {};

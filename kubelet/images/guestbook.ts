@@ -64,7 +64,8 @@ class RequestError extends Error {
 /** Returns a Service's URL from the variables `NAME_SERVICE_HOST` and `NAME_SERVICE_PORT`. */
 function serviceUrl(name: string): string {
   const prefix = `${name.toUpperCase().replaceAll("-", "_")}_SERVICE`;
-  const [host, servicePort] = [Deno.env.get(`${prefix}_HOST`), Deno.env.get(`${prefix}_PORT`)];
+  const host = Deno.env.get(`${prefix}_HOST`);
+  const servicePort = Deno.env.get(`${prefix}_PORT`);
   if (host !== undefined && servicePort !== undefined) return `http://${host}:${servicePort}`;
   console.error(`${prefix}_HOST and ${prefix}_PORT are not set: create the Service ${name} before this pod`);
   Deno.exit(1);

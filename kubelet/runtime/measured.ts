@@ -36,7 +36,9 @@ export function measuredRuntime(runtime: ContainerRuntime, { metrics, clock }: D
   );
   function measured(operation_type: string, call: (...args: unknown[]) => unknown) {
     const labels = { operation_type };
-    const [calls, failures, duration] = [total.with(labels), errors.with(labels), seconds.with(labels)];
+    const calls = total.with(labels);
+    const failures = errors.with(labels);
+    const duration = seconds.with(labels);
     return async (...args: unknown[]) => {
       const startedAt = clock.monotonic();
       try {

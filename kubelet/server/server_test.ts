@@ -197,7 +197,8 @@ Deno.test("containerLogs?follow delivers the final output of a container that is
   withPod(
     ["sh", "-c", "trap 'echo goodbye; exit' TERM; echo hello; sleep 600 & wait"],
     async ({ ask, runtime, id }) => {
-      let [text, removing] = ["", Promise.resolve()];
+      let text = "";
+      let removing = Promise.resolve();
       for await (const bytes of (await ask("/containerLogs/default/web/main?follow=true")).body ?? []) {
         if ((text += fromUtf8(bytes)) !== "hello\n") continue;
         await runtime.stopContainer(id, 60_000);

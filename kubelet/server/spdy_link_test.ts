@@ -9,7 +9,8 @@ function connectedCarriers(): [SpdyTransport, SpdyTransport] {
     const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>({}, {}, { highWaterMark: 100 });
     return { reader: readable.getReader(), writer: writable.getWriter() };
   };
-  const [there, back] = [pipe(), pipe()];
+  const there = pipe();
+  const back = pipe();
   const end = (from: typeof there, to: typeof there): SpdyTransport => ({
     read: async () => (await from.reader.read()).value ?? null,
     write: (bytes) => to.writer.write(bytes),
@@ -30,7 +31,9 @@ Deno.test("openSpdyLink() serves a client that asks for a terminal, but opens st
   const client = new SpdyConnection(theirs);
   void client.run();
   const open = (type: string) => client.open(new Map([["streamtype", type]]));
-  const [, stdout] = [await open("error"), await open("stdout"), await open("stderr")];
+  await open("error");
+  const stdout = await open("stdout");
+  await open("stderr");
   await (await opening)?.send(Uint8Array.of(channels.stdout, ...utf8("out")));
   assert.equal(fromUtf8(await stdout.read() ?? utf8("")), "out");
   client.close();

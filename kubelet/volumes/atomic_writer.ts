@@ -32,7 +32,8 @@ export async function writeAtomically(
   }
   const names = new Set([...files.keys()].map((path) => path.split("/")[0] ?? ""));
   for (const name of names) {
-    const [path, target] = [`${directory}/${name}`, `${dataName}/${name}`];
+    const path = `${directory}/${name}`;
+    const target = `${dataName}/${name}`;
     if (await linkAt(disk, path) === target) continue;
     await disk.remove(path, { recursive: true });
     await disk.link(target, path);

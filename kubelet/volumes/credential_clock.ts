@@ -30,7 +30,8 @@ export class CredentialClock {
     this.#checkServerClock().catch(() => {});
     const steppedMs = this.#steps.totalMs();
     const hasStepped = steppedMs !== this.#steppedMs || this.#hasServerStepped;
-    [this.#steppedMs, this.#hasServerStepped] = [steppedMs, false];
+    this.#steppedMs = steppedMs;
+    this.#hasServerStepped = false;
     return hasStepped;
   }
 

@@ -59,7 +59,8 @@ export async function createWithoutSymlinks(disk: Disk, path: string, kind: File
   const parts = pathParts(path);
   // As in Kubernetes, the parent of a file must exist.
   for (let i = kind === "directory" ? 0 : parts.length - 1; i < parts.length; i++) {
-    const [parent, current] = [`/${parts.slice(0, i).join("/")}`, `/${parts.slice(0, i + 1).join("/")}`];
+    const parent = `/${parts.slice(0, i).join("/")}`;
+    const current = `/${parts.slice(0, i + 1).join("/")}`;
     if (await disk.inspect(current) !== null) continue;
     await disk.pinned(parent, async (pin) => {
       if (kind === "directory") await disk.mkdir(`${pin}/${parts[i]}`);

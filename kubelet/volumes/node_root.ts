@@ -105,7 +105,8 @@ export interface NodeFile {
 export async function resolveNodePath(disk: Disk, root: NodeRoot, path: string): Promise<NodeFile> {
   const { inside, entersMount } = await resolveInNode(disk, root, path);
   if (inside === null) throw new Error(`${path} has too many levels of symbolic links`);
-  const [mount, submounts] = [mountAt(root.mounts, inside), mountsBelow(root.mounts, inside)];
+  const mount = mountAt(root.mounts, inside);
+  const submounts = mountsBelow(root.mounts, inside);
   const file = { mount, submounts, entersMount, withoutLinks: true };
   if (mount !== null) return { ...file, path: normalized(mount.hostPath + mount.rest) };
   // Use the host's kernel paths only if no symlink led there: a pod can plant one, and /proc exposes all host files.

@@ -31,7 +31,8 @@ Deno.test("createNodeRoot() does not write through symlinks that were planted in
 
 Deno.test("a symlink in a host directory mounted into a node resolves inside the node, and read-only mounts stay unwritten", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
-  const [disk, host] = [createDisk(), `${directory}/host`];
+  const disk = createDisk();
+  const host = `${directory}/host`;
   try {
     await Deno.mkdir(host);
     await Deno.symlink("/etc", `${host}/absolute`);
@@ -77,7 +78,9 @@ Deno.test("a symlink in a host directory mounted into a node resolves inside the
 
 Deno.test("a PersistentVolume path resolves inside the node's root even if a symlink points out of a mounted host directory", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
-  const [disk, host, nodePath] = [createDisk(), `${directory}/host`, `${directory}/also-on-the-host`];
+  const disk = createDisk();
+  const host = `${directory}/host`;
+  const nodePath = `${directory}/also-on-the-host`;
   try {
     await Deno.mkdir(host);
     const links = { absolute: "/srv", relative: "..", kernel: "/proc/self/cwd" };
@@ -105,7 +108,9 @@ Deno.test("a PersistentVolume path resolves inside the node's root even if a sym
 
 Deno.test("symlinks that a pod plants in the node's root cannot redirect hostPath, subPath or fsGroup to host files", async () => {
   const directory = await Deno.realPath(await Deno.makeTempDir());
-  const [disk, host, outside] = [createDisk(), `${directory}/host`, `${directory}/outside`];
+  const disk = createDisk();
+  const host = `${directory}/host`;
+  const outside = `${directory}/outside`;
   try {
     for (const path of [host, outside]) await Deno.mkdir(path);
     const mounts = [{ hostPath: host, nodePath: "/mnt/data", readOnly: false }];

@@ -51,10 +51,8 @@ export class PodCertificates {
    * overlap. @throws Error if no certificate has been issued yet
    */
   async get(pod: Readonly<Pod>, volume: string, source: PodCertificateProjection): Promise<KeyPair> {
-    const [uid, id] = [
-      pod.metadata?.uid ?? "",
-      JSON.stringify([volume, source.credentialBundlePath, source.keyPath, source.certificateChainPath]),
-    ];
+    const uid = pod.metadata?.uid ?? "";
+    const id = JSON.stringify([volume, source.credentialBundlePath, source.keyPath, source.certificateChainPath]);
     const podSlots = this.#slots.get(uid) ?? new Map<string, CertificateState>();
     const slot = podSlots.get(id) ?? {};
     this.#slots.set(uid, podSlots.set(id, slot));

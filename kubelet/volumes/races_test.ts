@@ -8,7 +8,9 @@ import { resolveSubPath } from "./sub_path.ts";
 /** @param inspected below the volume: once this has been inspected, `a` becomes a link to a directory outside */
 async function withSwap(inspected: string, work: (disk: Disk, volume: string) => Promise<unknown>): Promise<void> {
   const root = await Deno.realPath(await Deno.makeTempDir());
-  const [real, volume, outside] = [createDisk(), `${root}/volume`, `${root}/outside`];
+  const real = createDisk();
+  const volume = `${root}/volume`;
+  const outside = `${root}/outside`;
   try {
     for (const path of [`${volume}/a/b`, `${outside}/b`]) await real.mkdir(path);
     await real.setMode(volume, 0o777);

@@ -208,7 +208,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const readOnly = persistentVolumeClaim?.readOnly === true || csi?.readOnly === true;
     if (csi !== undefined) return await setUpCsi({ pod, name: metadata?.name ?? "", spec: { ...spec, csi }, readOnly });
     if (hostPath !== undefined) {
-      const [handle, directory] = [localVolumeHandle(volume), deps.localVolumesDirectory];
+      const handle = localVolumeHandle(volume);
+      const directory = deps.localVolumesDirectory;
       if (handle === undefined || directory === undefined) {
         const found = await inNodeMount(name, hostPath) ?? await onHost(name, hostPath);
         return { ...found, readOnly: readOnly || found.readOnly };

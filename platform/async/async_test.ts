@@ -26,7 +26,8 @@ function manualTasks() {
 }
 
 Deno.test("Mutex runs tasks in order, and a failure reaches only its caller", async () => {
-  const [mutex, tasks] = [new Mutex(), manualTasks()];
+  const mutex = new Mutex();
+  const tasks = manualTasks();
   const first = assert.rejects(mutex.run(() => tasks.start("a")), /broken/);
   const second = mutex.run(() => tasks.start("b"));
   let idle = false;
@@ -41,7 +42,8 @@ Deno.test("Mutex runs tasks in order, and a failure reaches only its caller", as
 });
 
 Deno.test("KeyedMutex serializes tasks per key, runs different keys concurrently, and frees idle keys", async () => {
-  const [mutex, tasks] = [new KeyedMutex(), manualTasks()];
+  const mutex = new KeyedMutex();
+  const tasks = manualTasks();
   const all = Promise.allSettled(["a1", "a2", "b1"].map((name) => mutex.run(name.charAt(0), () => tasks.start(name))));
   await flushMicrotasks();
   assert.deepEqual(tasks.started, ["a1", "b1"]);
@@ -54,7 +56,8 @@ Deno.test("KeyedMutex serializes tasks per key, runs different keys concurrently
 });
 
 Deno.test("Semaphore passes the permit of a failed task to the oldest waiter", async () => {
-  const [semaphore, tasks] = [new Semaphore(2), manualTasks()];
+  const semaphore = new Semaphore(2);
+  const tasks = manualTasks();
   const all = Promise.allSettled(["a", "b", "c", "d"].map((name) => semaphore.run(() => tasks.start(name))));
   assert.deepEqual(tasks.started, ["a", "b"]);
   await tasks.finish("b", new Error("broken"));

@@ -19,7 +19,8 @@ const anonymous: ClientIdentities = { peer: null, proxyPeer: null };
  * @throws NetworkError if the two CAs share a root
  */
 export function createClientIdentifier(ca: string, proxyCa: string): (socket: TLSSocket) => ClientIdentities {
-  const [roots, proxyRoots] = [parseCertificates(ca), parseCertificates(proxyCa)];
+  const roots = parseCertificates(ca);
+  const proxyRoots = parseCertificates(proxyCa);
   const rootFingerprints = new Set(roots.map(({ fingerprint256 }) => fingerprint256));
   if (proxyRoots.some(({ fingerprint256 }) => rootFingerprints.has(fingerprint256))) {
     throw new NetworkError("The front proxy CA must differ from the client CA");

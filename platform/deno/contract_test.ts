@@ -10,7 +10,8 @@ for (const { name, run } of contractCases) {
     Deno.test(`deno${isDiskDirect ? ", direct disk" : ""}: ${name}`, async () => {
       const directory = await Deno.makeTempDir({ prefix: "platform-" });
       const options = { component: "test", logLevel: "error", logSink: () => {}, isDiskDirect } as const;
-      const [a, b] = [createDenoPlatform(options), createDenoPlatform(options)];
+      const a = createDenoPlatform(options);
+      const b = createDenoPlatform(options);
       await Deno.mkdir(`${directory}/own`);
       const unixAddress = `unix:${directory}/socket`;
       try {

@@ -6,7 +6,8 @@ import { createTestAuthority } from "./test_certificates.ts";
 import { until } from "./test_wait.ts";
 
 const { network } = createDenoPlatform({ component: "test", logSink: () => {} });
-const [authority, proxyAuthority] = [await createTestAuthority("ca"), await createTestAuthority("proxy")];
+const authority = await createTestAuthority("ca");
+const proxyAuthority = await createTestAuthority("proxy");
 const serverTls = await authority.issue("server");
 const clientTls = await authority.issue("client");
 

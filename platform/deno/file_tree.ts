@@ -121,7 +121,8 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
   function list(path: string): string[] {
     const descriptor = libc.openat(root, relative(path), readOnly, 0);
     if (descriptor < 0) fail("open", path);
-    const [names, buffer] = [[] as string[], new Uint8Array(65_536)];
+    const names = [] as string[];
+    const buffer = new Uint8Array(65_536);
     const view = new DataView(buffer.buffer);
     try {
       for (;;) {

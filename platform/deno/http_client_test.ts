@@ -79,7 +79,8 @@ Deno.test("the first requests of an HTTP/2-only client share one connection, and
 });
 
 Deno.test("an HTTP/2-only client sends nothing to a server with the wrong CA or name", async () => {
-  const [ours, other] = [await createTestAuthority("ours"), await createTestAuthority("other")];
+  const ours = await createTestAuthority("ours");
+  const other = await createTestAuthority("other");
   const misnamed = await ours.issue("server");
   for (const [hostname, tls] of [["127.0.0.2", misnamed], ["127.0.0.1", await other.issue("server")]] as const) {
     await using server = Deno.serve({ ...tls, hostname, port: 0, onListen() {} }, () => new Response());

@@ -5,7 +5,8 @@ Deno.test({
   name: "openLibc() loads the library once for all concurrent users",
   ignore: Deno.build.os !== "linux",
   fn() {
-    const [first, second] = [openLibc(), openLibc()];
+    const first = openLibc();
+    const second = openLibc();
     equal(first.symbols, second.symbols);
     first.close();
     equal(second.symbols.close(-1), -1); // still loaded

@@ -4,7 +4,8 @@ import { until } from "./test_wait.ts";
 
 Deno.test("createLockTable() tracks a process's liveness by a file lock, even when stopped, and is not fooled by pid reuse", async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-locks-" });
-  const [parent, other] = [createLockTable(() => directory), createLockTable(() => directory)];
+  const parent = createLockTable(() => directory);
+  const other = createLockTable(() => directory);
   const script = `const { createLockTable } = await import(${JSON.stringify(import.meta.resolve("./lock_table.ts"))});
     globalThis.table = createLockTable(() => ${JSON.stringify(directory)});
     table.register(["SHOWN"]);

@@ -59,12 +59,14 @@ export function recordPauses(platform: Platform, onPause: (pause: Pause) => void
   }
 
   function sample(atMs: number): void {
-    const [before, collections] = [last, profiler.stop().statistics];
+    const before = last;
+    const collections = profiler.stop().statistics;
     profiler.start();
     last = { atMs, main: readMain(), engineMs: readEngine() };
     // Deno gives a collection's cost in nanoseconds, where Node gives microseconds.
     const gcMs = collections.reduce((sum, { cost }) => sum + cost / 1e6, 0);
-    const [runMs, waitMs] = [last.main[0] - before.main[0], last.main[1] - before.main[1]];
+    const runMs = last.main[0] - before.main[0];
+    const waitMs = last.main[1] - before.main[1];
     if (atMs - before.atMs - Math.max(runMs + waitMs, gcMs) > sleptMaxMs) return;
     reportPause(collections.some(({ gcType }) => gcType === "MarkSweepCompact") ? "majorGc" : "minorGc", gcMs);
     reportPause("engineThreads", Math.min(last.engineMs - before.engineMs, atMs - before.atMs));

@@ -4,7 +4,8 @@ import type { TLSSocket } from "node:tls";
 import { parseCertificates } from "./authorities.ts";
 
 /** The DER of the object identifiers extKeyUsage, serverAuth and anyExtendedKeyUsage. */
-const [extendedUsage, ...serverUsages] = ["0603551d25", "06082b06010505070301", "0604551d2500"] as const;
+const extendedUsage = "0603551d25";
+const serverUsages = ["06082b06010505070301", "0604551d2500"] as const;
 
 /**
  * Returns the certificates in a CA bundle that are currently valid for serving `hostname`. Go trusts a server that

@@ -42,7 +42,8 @@ function observeAfter(
   done: (ownShare: number, isMachineBusy: boolean) => void,
 ): void {
   timers.schedule(delayMs - windowMs, () => {
-    const [cpuBefore, idleBefore] = [cpuMs(), idleMs()];
+    const cpuBefore = cpuMs();
+    const idleBefore = idleMs();
     timers.schedule(windowMs, () => {
       done((cpuMs() - cpuBefore) / windowMs, idleMs() - idleBefore < idleCoresNeeded * windowMs);
     });

@@ -11,7 +11,8 @@ Deno.test("releaseStartupMemory() runs one GC when the process is idle, and does
     releaseStartupMemory(time);
     assert.equal(time.pending, 0);
     Reflect.set(globalThis, "gc", (options: unknown) => void calls.push(options));
-    let [cpuMs, isBusy] = [0, true];
+    let cpuMs = 0;
+    let isBusy = true;
     // A process on a saturated machine gets little CPU time, however much it has to do.
     releaseStartupMemory(time, { cpuMs: () => cpuMs += isBusy ? 40 : 10, idleMs: () => NaN });
     await time.advance(10_000);
@@ -28,7 +29,9 @@ Deno.test("releaseStartupMemory() runs one GC when the process is idle, and does
 Deno.test("startIdleGc() runs the garbage collector every two minutes, except while the process is busy", async () => {
   const time = new VirtualTime();
   const before = Reflect.get(globalThis, "gc");
-  let [collections, cpuMs, stepMs] = [0, 0, 60_000];
+  let collections = 0;
+  let cpuMs = 0;
+  let stepMs = 60_000;
   try {
     Reflect.set(globalThis, "gc", () => collections++);
     startIdleGc(time, { cpuMs: () => cpuMs += stepMs, idleMs: () => NaN, heapBytes: () => 20e6 });
@@ -49,7 +52,8 @@ Deno.test("an idle process postpones its optional collections while the machine 
     for (const start of [releaseStartupMemory, startIdleGc]) {
       for (const [idleCores, withinMs] of [[2, 125_000], [0.2, 485_000]] as const) {
         const time = new VirtualTime();
-        let [collections, idleMs] = [0, 0];
+        let collections = 0;
+        let idleMs = 0;
         Reflect.set(globalThis, "gc", () => collections++);
         start(time, { cpuMs: () => 0, idleMs: () => idleMs += 1_000 * idleCores, heapBytes: () => 20e6 });
         await time.advance(Math.min(withinMs, 295_000));

@@ -78,7 +78,8 @@ function tcpHandle(socket: TLSSocket): Handle | null {
   const parent: unknown = Reflect.get(socket, "_parent");
   const handle: unknown = typeof parent === "object" && parent !== null ? Reflect.get(parent, "_handle") : null;
   if (typeof handle !== "object" || handle === null) return null;
-  const [start, stop] = [Reflect.get(handle, "readStart"), Reflect.get(handle, "readStop")];
+  const start = Reflect.get(handle, "readStart");
+  const stop = Reflect.get(handle, "readStop");
   if (typeof start !== "function" || typeof stop !== "function") return null;
   return { readStart: () => void start.call(handle), readStop: () => void stop.call(handle) };
 }

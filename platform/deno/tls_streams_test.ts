@@ -4,7 +4,8 @@ import { selfSigned } from "./certificates.ts";
 import { tlsStreams } from "./tls_streams.ts";
 
 Deno.test("inspect() lists a certificate's hosts, and explains why a certificate and key cannot be served", async () => {
-  const [pair, other] = [await selfSigned("Shop.test", 2), await selfSigned("other.test", 2)];
+  const pair = await selfSigned("Shop.test", 2);
+  const other = await selfSigned("other.test", 2);
   const { names, notAfter } = tlsStreams.inspect(pair);
   assert.deepEqual([names, Math.round((notAfter - Date.now()) / 86_400_000)], [["shop.test"], 2]);
   const rare = generateKeyPairSync("ec", { namedCurve: "secp256k1" }).privateKey.export({

@@ -264,7 +264,8 @@ Deno.test("a connection that has carried requests is upgraded after their respon
 Deno.test("a server certificate pinned in the CA bundle is trusted only for its own names, and no other certificate is", async () => {
   const authority = await createTestAuthority("test");
   const issue = () => authority.issue("server", { names: ["hook.test"] });
-  const [own, other] = [await issue(), await issue()];
+  const own = await issue();
+  const other = await issue();
   const tls = { ...own, clientCertificates: false };
   const listener = await network.http.serve({ address: "tcp:127.0.0.1:0", tls, handler: () => new Response("ok") });
   const via = { hostname: "127.0.0.1", port: Number(new URL(listener.url).port) };

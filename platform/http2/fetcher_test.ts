@@ -54,7 +54,8 @@ Deno.test("the HTTP/2 client fails on a truncated response, with or without Cont
 
 Deno.test("aborting an HTTP/2 request ends it while dialling, waiting or reading, and the server is notified", async () => {
   const abort = new AbortController();
-  const [silent, streaming] = [served(() => {}), served(endless)];
+  const silent = served(() => {});
+  const streaming = served(endless);
   const calls = [
     new Http2Fetcher(() => new Promise(() => {})).fetch({ fields, body: null, signal: abort.signal }),
     silent.post(abort.signal),

@@ -73,7 +73,8 @@ Deno.test("HpackDecoder.decode() rejects malformed header blocks", () => {
 });
 
 Deno.test("HpackDecoder.decode() returns null for an oversized header list, and keeps its table in sync", () => {
-  const [encoder, decoder] = [new HpackEncoder(4096), new HpackDecoder(4096)];
+  const encoder = new HpackEncoder(4096);
+  const decoder = new HpackDecoder(4096);
   const long: Field[] = [["a", "x".repeat(100)], ["b", "y".repeat(100)]];
   assert.equal(decoder.decode(encoder.encode(long), 150), null);
   assert.deepEqual(decoder.decode(encoder.encode(long), 1e6), long);

@@ -37,7 +37,9 @@ class TcpFirstAgent extends Agent {
   ): undefined {
     connectTcp(options.host ?? "localhost", Number(options.port ?? 443), options.dialSignal).then((socket) => {
       try {
-        return super.createConnection({ ...options, ...{ socket } });
+        // The agent passes its options on to tls.connect, which takes a socket although their type has none.
+        const withSocket = { ...options, socket };
+        return super.createConnection(withSocket);
       } catch (error) {
         socket.destroy();
         throw error;

@@ -58,7 +58,8 @@ export function createSimDatagrams(life: ProcessLifetime, world: SimDatagramWorl
           if (sockets.bound.get(key) !== bound || datagram.length > maxDatagramBytes) return;
           const target = sockets.bound.get(keyOf(to));
           if (target === undefined) return;
-          const [mine, theirs] = [life.machine.name, target.life.machine.name];
+          const mine = life.machine.name;
+          const theirs = target.life.machine.name;
           const delayMs = links.datagramDelay(mine, theirs);
           if (delayMs === null) return;
           const copy = datagram.slice();

@@ -336,7 +336,8 @@ export class SimDisk {
   }
 
   #rename(from: string, to: string): void {
-    const [source, target] = [this.#locate(from), this.#locate(to)];
+    const source = this.#locate(from);
+    const target = this.#locate(to);
     const node = source.in.entries.get(source.name);
     if (node === undefined) throw failure("notFound", `No such file: ${from}`);
     const replaced = target.in.entries.get(target.name);

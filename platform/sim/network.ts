@@ -261,7 +261,8 @@ export class SimNetwork {
     const there = new Pipe(this.#pipes, dialler.life, target.life);
     const back = new Pipe(this.#pipes, target.life, dialler.life);
     function resetDelay(from: ProcessLifetime, to: ProcessLifetime): () => number | null {
-      const [a, b] = [from.machine.name, to.machine.name];
+      const a = from.machine.name;
+      const b = to.machine.name;
       return () => links.blocked(a, b) ? null : links.delay(a, b);
     }
     accepted.join(dialler, back, there, resetDelay(target.life, dialler.life));

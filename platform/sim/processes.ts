@@ -46,7 +46,8 @@ export function createSimProcesses(life: ProcessLifetime, programs: ReadonlyMap<
       const run = programs.get(program);
       if (run === undefined) throw new ProcessError("notFound", `Cannot start ${program}: no such simulated program`);
       const pipe = options.stdin === "piped" ? new TransformStream<Uint8Array, Uint8Array>() : null;
-      const [stdout, stderr] = [output(), output()];
+      const stdout = output();
+      const stderr = output();
       const abort = new AbortController();
       let finish: (status: ExitStatus) => void = () => {};
       const exited = new Promise<ExitStatus>((resolve) => void (finish = resolve));

@@ -352,7 +352,8 @@ Deno.test("Simulated HTTP applies backpressure to a response body when the clien
 
 Deno.test("Simulated TLS gives the client's subject, null without a certificate of the CA, and refuses an unknown server", async () => {
   const world = createWorld({ seed: 1 });
-  const [cluster, other] = [createSimAuthority("cluster"), createSimAuthority("other")];
+  const cluster = createSimAuthority("cluster");
+  const other = createSimAuthority("other");
   const { http, frames } = world.host("b").platform.network;
   await world.complete(http.serve({
     address: "tcp:b:443",

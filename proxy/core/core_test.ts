@@ -121,7 +121,7 @@ Deno.test("listenAddressesOf() lists one protocol's addresses and node ports", (
 });
 
 Deno.test("the proxy does not listen for a Service without endpoints, nor on an externalIP that belongs to something else", () => {
-  const [http] = [{ name: "http", port: 80, protocol: "TCP" }];
+  const http = { name: "http", port: 80, protocol: "TCP" };
   const greedy = service("a-greedy", {
     clusterIP: "127.9.240.7",
     externalIPs: ["127.9.240.5", "192.0.2.2", "::1"],

@@ -42,7 +42,8 @@ function admits(peer: NetworkPolicyPeer, from: string, ...others: Pod[]): boolea
 }
 
 Deno.test("compilePolicies() matches a reused pod IP to the pod that now owns it, not to a terminating or finished one", () => {
-  const [friends, ip] = [{ podSelector: { matchLabels: { app: "friend" } } }, "10.9.1.3"];
+  const friends = { podSelector: { matchLabels: { app: "friend" } } };
+  const ip = "10.9.1.3";
   const leaving = pod(ip, "friend", { metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } });
   assert.ok(admits(friends, ip, leaving));
   assert.ok(!admits(friends, ip, leaving, pod(ip, "stranger")));

@@ -28,10 +28,8 @@ export interface RouteSplit {
 export function routeSplitter(
   ranges: PodRanges,
 ): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => RouteSplit {
-  const [isInside, isBalancer] = [
-    cidrMatcher([ranges.clusterCidr, ranges.serviceCidr]),
-    cidrMatcher([ranges.balancerCidr]),
-  ];
+  const isInside = cidrMatcher([ranges.clusterCidr, ranges.serviceCidr]);
+  const isBalancer = cidrMatcher([ranges.balancerCidr]);
   const isOnLoopback = cidrMatcher(["127.0.0.0/8", ranges.controlPlaneCidr ?? ""]);
   return (routes, nodes, holdsPods) => {
     const needsProxy = (ip: string) =>

@@ -166,7 +166,8 @@ Deno.test("the UDP data plane forgets a client after the idle time, and not befo
 
 Deno.test("one proxy at a time serves a UDP Service address, and another takes over when it crashes", async () => {
   const { world, proxies, endpoints, client, ask } = await scene();
-  const [first, second] = [planeOf(proxies[0].platform), planeOf(proxies[1].platform)];
+  const first = planeOf(proxies[0].platform);
+  const second = planeOf(proxies[1].platform);
   for (const plane of [first, second]) await world.complete(plane.apply(table(endpoints)));
   assert.match(await ask(client, "before"), /before$/);
   proxies[0].crash();

@@ -101,7 +101,8 @@ Deno.test("the userspace data plane tries another endpoint when one does not ans
 
 Deno.test("a routing table update affects only new connections, and an open one keeps its endpoint", () =>
   withDataplane(async (dataplane) => {
-    const [one, two] = [await backend("127.247.1.1"), await backend("127.247.1.2")];
+    const one = await backend("127.247.1.1");
+    const two = await backend("127.247.1.2");
     await dataplane.apply(table([one.endpoint]));
     const open = await streams.dial(`tcp:${clusterIP}:8080`);
     await open.write(new TextEncoder().encode("early"));

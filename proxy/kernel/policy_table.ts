@@ -35,7 +35,8 @@ export class PolicyTable {
   }
 
   write(policies: Policies | null): void {
-    const [table, old] = [this.#name, this.#written];
+    const table = this.#name;
+    const old = this.#written;
     if (policies === null) {
       this.#written = null;
       return nft.commit(this.#session, nft.dropTable(table));

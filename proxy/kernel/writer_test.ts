@@ -34,7 +34,8 @@ function setUp() {
 
 Deno.test("a standby proxy sleeps while the writer lives, and takes over in time when it yields or stops", async () => {
   const { kernel, start, run, pass } = setUp();
-  const [first, second] = [start("first"), start("second")];
+  const first = start("first");
+  const second = start("second");
   await pass(3_000);
   kernel.claims = 0;
   await pass(60_000);

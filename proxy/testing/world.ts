@@ -35,7 +35,9 @@ export class World {
     this.plane = plane;
     this.#slice = slice;
     // The Service range is larger than a real cluster's /20, for benchmarks.
-    const [clusterCidr, serviceCidr, balancerCidr] = [this.at("0.0/16"), this.at("192.0/18"), this.at("0.0/24")];
+    const clusterCidr = this.at("0.0/16");
+    const serviceCidr = this.at("192.0/18");
+    const balancerCidr = this.at("0.0/24");
     this.ranges = { clusterCidr, serviceCidr, balancerCidr, hasRelay: false };
     this.nodes = [1, 2].map((n) => ({ name: `n${n}`, address: this.at(`${n}.1`), podCidr: this.at(`${n}.0/24`) }));
     this.#disposables.defer(() => Deno.remove(this.#directory, { recursive: true }));

@@ -72,7 +72,8 @@ export class HeadroomCache {
       memory += request.memory;
       ephemeral += request.ephemeral;
     }
-    const [values, at] = [this.#values, index * stride];
+    const values = this.#values;
+    const at = index * stride;
     values[at + headroomFields.nominated] = nominated.length;
     values[at + headroomFields.freeCpu] = allocatable.cpu - cpu;
     values[at + headroomFields.freeMemory] = allocatable.memory - memory;

@@ -53,7 +53,8 @@ export class InstantScheduler {
 
   constructor(evaluators: readonly Evaluator[], observer: InstantObserver, options: InstantOptions) {
     this.#evaluators = new Map(evaluators.map((each) => [each.profile.name, each]));
-    [this.#observer, this.#options] = [observer, options];
+    this.#observer = observer;
+    this.#options = options;
     this.#queue = new SchedulingQueue(noDelays, {
       gate: (pod) => this.#evaluatorOf(pod).profile.gate(pod, this.view.snapshot),
       rank: (info) => this.#evaluatorOf(info.pod).profile.rank(info),

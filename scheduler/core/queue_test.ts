@@ -168,7 +168,8 @@ Deno.test("SchedulingQueue loses and duplicates no pod over 20,000 random calls"
 
 Deno.test("SchedulingQueue counts incoming pods by queue and event, under upstream's names", () => {
   const queue = new SchedulingQueue(config, rules, 0);
-  const [a, gated] = [info("a"), info("gated", { spec: { schedulingGates: [{ name: "g" }] } })];
+  const a = info("a");
+  const gated = info("gated", { spec: { schedulingGates: [{ name: "g" }] } });
   queue.set(a, 0);
   queue.set(gated, 0);
   queue.pop(0);

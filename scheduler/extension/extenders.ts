@@ -65,7 +65,8 @@ export class Extenders {
       for (
         const each of items(await this.#call(extender, "prioritizeVerb", argsOf(extender, pod, remaining()), true))
       ) {
-        const [host, score] = [text(field(each, "host")), Math.trunc(Number(field(each, "score")))];
+        const host = text(field(each, "host"));
+        const score = Math.trunc(Number(field(each, "score")));
         const before = scores.get(host);
         if (before !== undefined && score > 0) {
           scores.set(host, Math.min(before + score * scoreFactor * (extender.weight ?? 1), scoreMax));

@@ -38,7 +38,8 @@ Deno.test("the WASM scorer's floating-point shortcuts give the same scores as th
     if (seed % 25 === 0) engine = createScoreEngine(70, 1, randomOptions(random));
     const twin = scalarKernel(engine);
     const upTo = (bits: number) => Math.floor(random.next() * 2 ** random.int(bits + 1));
-    const [cpu, memory] = [upTo(19), upTo(44)];
+    const cpu = upTo(19);
+    const memory = upTo(44);
     const request = { cpu, memory, ephemeral: 0, any: true, nonZeroCpu: cpu || 100, nonZeroMemory: memory || 2 ** 27 };
     const weights = { fit: random.int(101), balance: random.int(4), taints: 3, affinity: 2 };
     /** With the pod, a whole percentage is used, give or take a few units or a few errors of float32. */
@@ -93,7 +94,8 @@ Deno.test("selectNode() gives the same nodes, messages and preemption victims wi
     const random = prng(seed);
     const hot = createFastEvaluator(defaultProfile);
     const listers = { ...emptyListers, budgets: () => seed % 2 === 0 ? [budget] : [] };
-    const [snapshot, plain] = [new Snapshot(listers), new Snapshot(listers)];
+    const snapshot = new Snapshot(listers);
+    const plain = new Snapshot(listers);
     for (let i = seed % 23; i >= 0; i--) {
       const node = randomNode(random, `n${i}`);
       for (const each of [snapshot, plain]) each.setNode(node);

@@ -105,7 +105,8 @@ Deno.test("the WASM evaluator agrees with the scheduler plugins with 40 extended
       ),
     );
   const snapshot = new Snapshot();
-  const [hot, reference] = [createFastEvaluator(defaultProfile), referenceEvaluator(defaultProfile)];
+  const hot = createFastEvaluator(defaultProfile);
+  const reference = referenceEvaluator(defaultProfile);
   for (let step = 0; step < 200; step++) {
     snapshot.setNode(node(`n${random.int(100)}`, { allocatable: amounts(1, 30) }));
     const info = podInfo(pod(`p${step}`, { requests: amounts(1 + random.int(20), 4) }));
@@ -158,7 +159,8 @@ Deno.test("the scheduler's incremental rescoring of nodes for consecutive simila
     const count = 130 + random.int(70);
     for (let i = 0; i < count; i++) snapshot.setNode(randomNode(random, `n${i}`));
     const profile = seed % 3 === 1 ? defaultProfile : randomProfile(random);
-    const [hot, reference] = [createFastEvaluator(profile), referenceEvaluator(profile)];
+    const hot = createFastEvaluator(profile);
+    const reference = referenceEvaluator(profile);
     let like = podInfo(randomPod(random, "first"));
     for (let step = 0; step < 200; step++) {
       if (random.int(20) === 0) like = podInfo(randomPod(random, "next"));

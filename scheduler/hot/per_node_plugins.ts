@@ -129,7 +129,8 @@ export class PerNodePlugins {
       (scorers ??= new Map()).set(name, (node: NodeInfo) => weight * (ranks[ranked.indexOf(node)] ?? 0));
     }
     if (scorers === undefined) return noScorers;
-    let [best, ties] = [-1, 0];
+    let best = -1;
+    let ties = 0;
     for (let index = 0; index < nodes.length; index++) {
       const total = scores[index] ?? -1;
       if (total > best) [best, ties] = [total, 0];
@@ -145,7 +146,9 @@ export class PerNodePlugins {
 function sumUp(count: number, engine: ScoreEngine, slot: number): void {
   const { reasons, result } = engine;
   const { taints, affinity } = engine.slot(slot);
-  let [feasible, maxTaints, maxAffinity] = [0, 0, 0];
+  let feasible = 0;
+  let maxTaints = 0;
+  let maxAffinity = 0;
   for (let index = 0; index < count; index++) {
     if (reasons[index] !== 0) continue;
     feasible++;

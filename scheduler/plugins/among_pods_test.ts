@@ -141,7 +141,8 @@ Deno.test("PodTopologySpread and InterPodAffinity filter like a naive model whil
     const anyPod = () => withRandomTerms(random, randomPod(random, `p${random.int(30)}`));
     const candidates = Array.from({ length: 6 }, anyPod);
     for (let step = 0; step < 150; step++) {
-      const [name, what] = [`n${random.int(8)}`, step < 8 ? 0 : random.int(40)];
+      const name = `n${random.int(8)}`;
+      const what = step < 8 ? 0 : random.int(40);
       if (what < 2) snapshot.setNode(randomNode(random, name));
       else if (what < 3) snapshot.removeNode(name);
       else if (what < 15) snapshot.removePod(podInfo(anyPod()).uid);

@@ -28,7 +28,8 @@ export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] 
       return selector.length === 0 ? [] : defaultConstraints.map((each) => ({ ...each, selector }));
     };
   }
-  const [hard, soft] = [constraintsOf("DoNotSchedule"), constraintsOf("ScheduleAnyway")];
+  const hard = constraintsOf("DoNotSchedule");
+  const soft = constraintsOf("ScheduleAnyway");
   return {
     name: "PodTopologySpread",
     filter: {

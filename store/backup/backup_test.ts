@@ -184,7 +184,8 @@ Deno.test("readBackupState() streams a backup in chunks as a valid store snapsho
     for await (const part of parts()) found.push(part);
     return found;
   };
-  const [once, twice] = [await world.complete(read()), await world.complete(read())];
+  const once = await world.complete(read());
+  const twice = await world.complete(read());
   assert.ok(once.length > 2, `${once.length} parts`);
   assert.deepEqual(concatBytes(once), concatBytes(twice));
   const mvcc = new Mvcc();

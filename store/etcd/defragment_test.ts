@@ -74,7 +74,8 @@ Deno.test({
       }
       assert.match(full, /mvcc: database space exceeded/);
       assert.match((await ask(["alarm", "list"])).stdout, /alarm:NOSPACE/);
-      const [met, onDisk] = [await sizes(), await bytesUnder(directory)];
+      const met = await sizes();
+      const onDisk = await bytesUnder(directory);
       assert.ok(met.dbSizeInUse > quotaBytes && met.dbSize >= met.dbSizeInUse, JSON.stringify(met));
 
       // A reader of revision 12 must still see `last` as it was: its old value is what the file is kept for.

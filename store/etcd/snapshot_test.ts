@@ -63,7 +63,8 @@ Deno.test({
       dialHttp2: http2.dial,
     });
     const all = { key: utf8("/"), rangeEnd: utf8("0") };
-    const [ours, theirs] = [await store.range(all), await restored.range(all)];
+    const ours = await store.range(all);
+    const theirs = await restored.range(all);
     assert.deepEqual(theirs.kvs.length, 802);
     for (const [i, kv] of ours.kvs.entries()) assert.deepEqual(theirs.kvs[i], kv, fromUtf8(kv.key));
     assert.equal(theirs.revision, last.revision);

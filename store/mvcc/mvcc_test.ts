@@ -229,7 +229,9 @@ Deno.test("the MVCC store copies written keys and values, so that the caller may
 });
 
 Deno.test("an Mvcc snapshot omits compacted versions, whether or not they were freed", () => {
-  const [mvcc, small, copy] = [new Mvcc(), new Mvcc(), new Mvcc()];
+  const mvcc = new Mvcc();
+  const small = new Mvcc();
+  const copy = new Mvcc();
   run(mvcc, [put("k", "old")]);
   run(mvcc, [put("k", "new")]);
   mvcc.apply({ kind: "compact", revision: 3 });

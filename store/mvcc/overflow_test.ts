@@ -200,7 +200,8 @@ Deno.test("Mvcc defragmentation loses no data when the disk is full, or when a s
   for (let i = 0; i < 100; i++) put(mvcc, `cold-${i}`, value(i));
   mvcc.apply({ kind: "compact", revision: 90 });
   while (mvcc.compactStep(50));
-  const [gaps, before] = [mvcc.gapBytes, encodeSnapshot(mvcc)];
+  const gaps = mvcc.gapBytes;
+  const before = encodeSnapshot(mvcc);
   overflow.full = true;
   for (const _ of mvcc.closeGaps());
   assert.ok(mvcc.gapBytes >= gaps);

@@ -285,7 +285,8 @@ Deno.test("Mvcc agrees with a list of all writes over 9,000 random commands, thr
         new Mvcc(undefined, { slabs: new SlabAllocator(), overflow: files.overflow, residentBytes, valueBytesMin: 0 }),
       );
     };
-    let [first, second] = [machineOf(new Mvcc()), overflowing()];
+    let first = machineOf(new Mvcc());
+    let second = overflowing();
     for (let i = 0; i < 1_500; i++) {
       const where = `seed ${seed}, command ${i}`;
       const roll = random.int(100);
@@ -324,7 +325,8 @@ Deno.test("Mvcc agrees with a list of all writes over 9,000 random commands, thr
         const snapshot = first.snapshotBytes();
         assert.deepEqual(second.snapshotBytes(), snapshot, where);
         assert.equal(first.stateHash(), second.stateHash());
-        const [fresh, again] = [overflowing(), machineOf(new Mvcc())];
+        const fresh = overflowing();
+        const again = machineOf(new Mvcc());
         fresh.restore(snapshot);
         again.restore(second.snapshotBytes());
         [first, second] = random.int(2) === 0 ? [first, fresh] : [again, second];

@@ -223,7 +223,8 @@ Deno.test("the Raft transport closes a silent connection after the hello timeout
 
 Deno.test("the Raft transport accepts a bounded number of not yet known members, and replies to them for a limited time", async () => {
   const world = createWorld({ seed: 1 });
-  const [seen, dialled]: [string[], string[]] = [[], []];
+  const seen: string[] = [];
+  const dialled: string[] = [];
   const events: TransportEvents = {
     ...ignoredEvents,
     onMessage: ({ from }) => void seen.push(from),
@@ -289,7 +290,8 @@ Deno.test("a peer on protocol version 4 is sent only frame types that it knows, 
     peerLink.heardOtherwise();
     await world.run(world.nowMs + 100);
   }
-  const [hello, chunkAck] = [1, 3];
+  const hello = 1;
+  const chunkAck = 3;
   deepEqual(codes, [hello, chunkAck]);
 });
 

@@ -139,7 +139,8 @@ export function explore(
   const size = initial + joiners;
   const ids = Array.from({ length: size }, (_, i) => `${i + 1}`);
   const limits = { maxInflightAppends: 1 + random.int(4), maxAppendBytes: random.int(12) };
-  const [members, joining] = [ids.slice(0, initial), ids.slice(initial)];
+  const members = ids.slice(0, initial);
+  const joining = ids.slice(initial);
   const checker = new SafetyChecker();
   const matching = new LogMatching();
   const cluster: TestCluster = new TestCluster({

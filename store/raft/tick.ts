@@ -54,7 +54,8 @@ function resign(state: RaftState): void {
   let highestMatch = 0;
   for (const [peer, { match }] of state.progress) {
     if (match <= highestMatch || !isVoter(state.configuration, peer)) continue;
-    [next, highestMatch] = [peer, match];
+    next = peer;
+    highestMatch = match;
   }
   if (next !== null) sendTimeoutNow(state, next);
   becomeFollower(state, state.term, null);

@@ -53,7 +53,8 @@ export class MemberTable {
    * restart at a new address, but may be stale for remote ones. A Unix socket in the log predates TLS and is ignored.
    */
   #addressesOf(id: string): MemberAddresses | undefined {
-    const [given, logged] = [this.#configuredAddresses.get(id), this.#directory.addresses(id)];
+    const given = this.#configuredAddresses.get(id);
+    const logged = this.#directory.addresses(id);
     if (given === undefined || logged === undefined) return given ?? logged;
     const { tls, localAddresses, movedMembers } = this.#config;
     if (movedMembers?.includes(id)) return given;

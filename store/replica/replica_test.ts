@@ -204,7 +204,8 @@ Deno.test("a brief leader stall triggers no election if disks were recently slow
         const sync = file.sync.bind(file);
         return Object.assign(file, { sync: () => platform.timers.sleep(delayMs).then(sync) });
       };
-      const [machine, deps] = [new ListMachine(), { ...platform, disk: { ...platform.disk, open } }];
+      const machine = new ListMachine();
+      const deps = { ...platform, disk: { ...platform.disk, open } };
       members.set(name, { machine, replica: await world.complete(startReplica(configFor(name), machine, deps)) });
     }
     await elected(world, members);

@@ -17,7 +17,8 @@ function waiter(term: number) {
 
 Deno.test("ProposalWaiters resolves a Raft proposal by index and term, and rejects one that another term's entry replaced", () => {
   const waiters = new ProposalWaiters<number>();
-  const [mine, replaced] = [waiter(2), waiter(2)];
+  const mine = waiter(2);
+  const replaced = waiter(2);
   waiters.add(7, mine.proposal);
   waiters.add(8, replaced.proposal);
   waiters.applied(7, 2, { value: 42 });
@@ -29,7 +30,8 @@ Deno.test("ProposalWaiters resolves a Raft proposal by index and term, and rejec
 
 Deno.test("ProposalWaiters.add() reports an unknown outcome for a proposal whose entry was truncated from the local log", () => {
   const waiters = new ProposalWaiters<number>();
-  const [cut, next] = [waiter(2), waiter(4)];
+  const cut = waiter(2);
+  const next = waiter(4);
   waiters.add(7, cut.proposal);
   waiters.add(7, next.proposal);
   assert.deepEqual(cut.outcomes, ["Unavailable"], "two of five members may still commit it");

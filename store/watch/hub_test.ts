@@ -74,7 +74,8 @@ Deno.test("WatchHub serves a past start revision from history, and a future one 
   put(machine, ["a/1", "1"]);
   put(machine, ["b", "1"]);
   put(machine, ["a/1", "2"]);
-  const [past, future] = [new Recorder(), new Recorder()];
+  const past = new Recorder();
+  const future = new Recorder();
   hub.watch({ ...underA, startRevision: 2 }, past);
   const ahead = hub.watch({ ...underA, startRevision: 6 }, future);
   hub.sync();
@@ -91,7 +92,8 @@ Deno.test("WatchHub closes a watch below the compact revision with Compacted, an
   remove(machine, "a/1");
   put(machine, ["a/2", "1"]);
   machine.run({ kind: "compact", revision: 3 });
-  const [below, at] = [new Recorder(), new Recorder()];
+  const below = new Recorder();
+  const at = new Recorder();
   hub.watch({ ...underA, startRevision: 2 }, below);
   hub.watch({ ...underA, startRevision: 3 }, at);
   hub.sync();
@@ -130,7 +132,8 @@ Deno.test("WatchHub omits prevKv for an event at the compaction revision, whethe
 
 Deno.test("a watch whose client is slow is paused, delays no other watch, and resumes from history without gap or duplicate", () => {
   const { hub, machine } = start();
-  const [slow, fast] = [new Recorder(), new Recorder()];
+  const slow = new Recorder();
+  const fast = new Recorder();
   const watcher = hub.watch(underA, slow);
   hub.watch(underA, fast);
   hub.sync();

@@ -29,7 +29,8 @@ export async function unreachableRegistry(setting: Setting): Promise<Broken> {
   const platform = { ...createDenoPlatform({ component: "registry" }), archives: await loadArchives() };
   const handler = await createRegistry(platform, { directory: `${machine.home}/registry` });
   const serve = (port: number) => platform.network.http.serve({ address: `tcp:127.0.0.1:${port}`, handler });
-  const [refusing, silent] = [5001, 5002];
+  const refusing = 5001;
+  const silent = 5002;
   const first = await serve(refusing);
   setting.cleanUp.adopt(await serve(silent), (server) => server.close());
   const pushed = `localhost:${refusing}/busybox:test`;

@@ -41,7 +41,8 @@ export function slope(points: readonly (readonly [x: number, y: number])[]): num
 
 export function ratesOf(samples: readonly Sample[]): Rates[] {
   return [...Map.groupBy(samples, (each) => `${each.cluster}/${each.component}`).values()].flatMap((all) => {
-    const [first, last] = [all[0], all.at(-1)];
+    const first = all[0];
+    const last = all.at(-1);
     if (first === undefined || last === undefined) return [];
     const perHour = (value: (sample: Sample) => number) => slope(all.map((each) => [each.atMs / hourMs, value(each)]));
     const cpuMs = all.slice(1).reduce((sum, each, i) => sum + each.cpuMs[0] - (all[i] ?? each).cpuMs[1], 0);
@@ -85,7 +86,8 @@ export function failuresOf(outcomes: readonly FaultResult[]): string[] {
       check(subject, each.restarts, 0, "restarts");
     }
   }
-  const [cutOff, healthy] = [thirdMachineCpu(outcomes, "cut-off"), thirdMachineCpu(outcomes, "healthy")];
+  const cutOff = thirdMachineCpu(outcomes, "cut-off");
+  const healthy = thirdMachineCpu(outcomes, "healthy");
   if (cutOff !== undefined && healthy !== undefined) check("the cut-off machine", cutOff, healthy, "% of a core");
   return failures;
 }

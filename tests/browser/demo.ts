@@ -22,7 +22,9 @@ await using browser = await launch();
 await using admin = await Visitor.at(given("LINK"), browser);
 const { page } = admin;
 await page.setViewportSize({ width: 1280, height: 720 });
-const [pictures, tour, zones] = [Deno.env.get("PICTURES"), admin.find("region", "Tour"), admin.find("region", "Zones")];
+const pictures = Deno.env.get("PICTURES");
+const tour = admin.find("region", "Tour");
+const zones = admin.find("region", "Zones");
 const picture = (name: string) => pictures && page.screenshot({ path: `${pictures}/${name}.png` });
 
 async function matchesApi(): Promise<void> {

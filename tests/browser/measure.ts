@@ -2,7 +2,9 @@
 import type { Page } from "playwright-core";
 import { given, launch } from "./browser.ts";
 
-const [rounds, seconds, pods] = [Number(given("ROUNDS")), Number(given("SECONDS")), Number(given("PODS"))];
+const rounds = Number(given("ROUNDS"));
+const seconds = Number(given("SECONDS"));
+const pods = Number(given("PODS"));
 const options = { viewport: { width: 1440, height: 900 }, locale: "en-US" };
 
 function firstPaint(page: Page): Promise<number> {

@@ -31,7 +31,8 @@ function startLoops(): AsyncDisposable {
 
 /** Loads an image whose layers are all new, and runs a pod of it on each worker. */
 async function startPods(test: TestHome, base: Uint8Array, round: number): Promise<void> {
-  const [name, archive] = [`app-${round}`, `${test.home}/image.tar`];
+  const name = `app-${round}`;
+  const archive = `${test.home}/image.tar`;
   const layers = Array.from({ length: layersPerImage - 1 }, (_, i) => tarOf([{ path: `file-${i}`, text: name }]));
   const config = { Env: ["PATH=/bin"], Cmd: ["sleep", "86400"] };
   await Deno.writeFile(archive, dockerArchive({ name: `${name}:1`, layers: [base, ...layers], config }));

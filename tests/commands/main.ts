@@ -9,7 +9,8 @@ import { interrupt, scenarios } from "./interruptions.ts";
 
 const only = Deno.args.filter((word) => word !== "values" && word !== "kills");
 const isChosen = (title: string) => only.length === 0 || only.some((text) => title.startsWith(text));
-let [passed, failed] = [0, 0];
+let passed = 0;
+let failed = 0;
 
 if (!Deno.args.includes("kills")) {
   await using test = await TestHome.make();

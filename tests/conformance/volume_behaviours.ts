@@ -51,7 +51,9 @@ function sourceOf(kind: "configMap" | "secret" | "downwardAPI", isProjected = fa
   };
 }
 
-const [configMap, secret, downward] = [sourceOf("configMap"), sourceOf("secret"), sourceOf("downwardAPI")];
+const configMap = sourceOf("configMap");
+const secret = sourceOf("secret");
+const downward = sourceOf("downwardAPI");
 const show = (path: string) => `stat -Lc %a 0/${path}; cat 0/${path}`;
 const mapped = { key: "key", path: "path/to/it" };
 const podName = { path: "name", fieldRef: { fieldPath: "metadata.name" } };

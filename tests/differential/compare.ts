@@ -45,12 +45,14 @@ function causesOf(status: unknown): { field: string; reason: string; message: st
 
 /** The order of causes is not compared: Go's depends on the iteration of maps. */
 function compareErrors(theirs: unknown, ours: unknown): Difference[] {
-  const [their, our] = [causesOf(theirs), causesOf(ours)];
+  const their = causesOf(theirs);
+  const our = causesOf(ours);
   if (their.length === 0 && our.length === 0) {
     return compareValues(theirs, ours).map(({ detail }) => ({ category: "message", detail }));
   }
   const identity = ({ field, reason }: { field: string; reason: string }) => `${field} ${reason}`;
-  const [theirFields, ourFields] = [new Set(their.map(identity)), new Set(our.map(identity))];
+  const theirFields = new Set(their.map(identity));
+  const ourFields = new Set(our.map(identity));
   // A cause is either missing on the other side, or there in other words.
   const texts = (causes: typeof their, shared: boolean) =>
     causes.filter((cause) => shared === (theirFields.has(identity(cause)) && ourFields.has(identity(cause))))
@@ -67,8 +69,10 @@ function compareErrors(theirs: unknown, ours: unknown): Difference[] {
 }
 
 function compareSets(category: Category, theirs: readonly string[], ours: readonly string[]): Difference[] {
-  const [their, our] = [new Set(theirs.map(mask)), new Set(ours.map(mask))];
-  const [missing, extra] = [[...their.difference(our)], [...our.difference(their)]];
+  const their = new Set(theirs.map(mask));
+  const our = new Set(ours.map(mask));
+  const missing = [...their.difference(our)];
+  const extra = [...our.difference(their)];
   if (missing.length + extra.length === 0) return [];
   return [{ category, detail: both(missing.join("; ") || "nothing", extra.join("; ") || "nothing") }];
 }

@@ -23,7 +23,8 @@ let count = 0;
 /** Creates a Service, and then patches it. Explicit addresses come from the range that is not allocated automatically. */
 function serviceCase(spec: Json, patch?: Json): Case {
   const name = `s${++count}`;
-  const [ipv4, ipv6] = [`10.96.0.${count + 1}`, `fd00:96::${(count + 1).toString(16)}`];
+  const ipv4 = `10.96.0.${count + 1}`;
+  const ipv6 = `fd00:96::${(count + 1).toString(16)}`;
   const filled = (value: Json) => JSON.parse(JSON.stringify(value).replaceAll("$4", ipv4).replaceAll("$6", ipv6));
   const path = "/api/v1/namespaces/default/services";
   const create = request("POST", path, { metadata: { name }, spec: { ports: [{ port: 80 }], ...filled(spec) } });

@@ -67,7 +67,8 @@ function scalarsIn(text: string): Set<string> {
 /** Returns whether both sides show the same scalars. They do not where Go prints a pointer as its address. */
 export function haveSameValues(theirs: string, ours: string): boolean {
   const [their = "", our = ""] = [theirs, ours].map((side) => splitValues(side).values.join(" "));
-  const [expected, actual] = [scalarsIn(their), scalarsIn(our)];
+  const expected = scalarsIn(their);
+  const actual = scalarsIn(our);
   return expected.isSubsetOf(actual) && actual.isSubsetOf(expected);
 }
 

@@ -44,7 +44,8 @@ if (isCorpus && (directory === undefined || surplus.length > 0)) command.error("
 const available = isCorpus ? { corpus: async () => corpusSuite(await directoryAt(directory ?? "")) } : suites;
 const names = isCorpus || first === undefined ? Object.keys(available) : command.args;
 for (const name of names) if (!Object.hasOwn(available, name)) command.error(`There is no suite "${name}".`);
-let [cases, failed] = [0, 0];
+let cases = 0;
+let failed = 0;
 for await (const [name, results] of runSuites(names, { only: new RegExp(only), slice, cache, target }, available)) {
   if (flags.record) {
     record(results, recorded, kubernetesVersion);

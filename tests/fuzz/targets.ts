@@ -535,7 +535,8 @@ const texts: readonly Target[] = [
     "log search",
     fc.tuple(fc.constantFrom(...sampleSearches), fc.array(fc.nat(), { maxLength: 6 }), jsonValue),
     (input) => {
-      const [search, fields] = [new Search(asRecord(planted(...input)), 0), initialFields()];
+      const search = new Search(asRecord(planted(...input)), 0);
+      const fields = initialFields();
       for (const each of sampleDocuments(3)) indexDocument(JSON.stringify(each), fields, 0);
       compileQuery(search.query, fields, 0);
       search.result();

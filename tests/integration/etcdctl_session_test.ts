@@ -18,7 +18,8 @@ Deno.test({
   async fn() {
     const [theirs, ours] = await Promise.all([startEtcd(3), startOurs()]);
     try {
-      const [expected, got] = [new Session(theirs.endpoints), new Session(ours.endpoints)];
+      const expected = new Session(theirs.endpoints);
+      const got = new Session(ours.endpoints);
       await Promise.all([play(expected), play(got)]);
       const different = expected.steps.flatMap((step, i) =>
         got.steps[i] === step ? [] : [`etcd:\n${step}\n\nours:\n${got.steps[i]}\n`]

@@ -40,7 +40,9 @@ Deno.test("ServiceExports become ServiceImports in every member cluster, survive
   await using east = await start({ time, seed: 2 });
   await using west = await start({ time, seed: 3 });
   const servers: Readonly<Record<string, TestServer>> = { east, west };
-  const [hub, inEast, inWest] = [clientOf(hubServer), clientOf(east), clientOf(west)];
+  const hub = clientOf(hubServer);
+  const inEast = clientOf(east);
+  const inWest = clientOf(west);
   const silent = new Set<string>();
   let writes = 0;
 

@@ -34,7 +34,9 @@ Deno.test("ClusterTrustBundles and PodCertificateRequests are validated, publish
   const { time } = server;
   const as = (commonName: string, ...organizations: string[]) =>
     createRestClient(inProcess(server, { commonName, organizations }), { encoding: "json", userAgent: "test" });
-  const [client, node, clerk] = [as("admin", ...admin.organizations), as("system:node:n", "system:nodes"), as("clerk")];
+  const client = as("admin", ...admin.organizations);
+  const node = as("system:node:n", "system:nodes");
+  const clerk = as("clerk");
   const make = <T extends object>(info: r.ResourceInfo, name: string, fields: T, by = client) =>
     by.create(info, {
       metadata: { name, ...(info.namespaced ? { namespace } : {}), labels: { app: name } },

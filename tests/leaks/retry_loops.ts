@@ -49,7 +49,11 @@ export const retryLoops = {
       address: `tcp:${host}:${port}`,
       tickMs: 500,
       hello: { kind: "hello", version: 4, clusterId: "leaks", from: "a", to: "b", address: "" },
-      ...{ onOpened: ignore, onLost: ignore, onRefused: ignore, onUnreachable: ignore, onWelcome: ignore },
+      onOpened: ignore,
+      onLost: ignore,
+      onRefused: ignore,
+      onUnreachable: ignore,
+      onWelcome: ignore,
     });
     const tick = () => {
       for (let ticks = link.connected ? 1 : 4; ticks > 0; ticks--) link.tick();

@@ -107,7 +107,8 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.deepEqual([...outcomes].sort(), [...old, ...await test.podFields("app=hello", ".metadata.name")].sort());
     });
 
-    const [first, second] = [await selfSigned("shop.test", 1), await selfSigned("shop.test", 1)];
+    const first = await selfSigned("shop.test", 1);
+    const second = await selfSigned("shop.test", 1);
     await t.step("a certificate is replaced while the controller runs", async () => {
       const trusted = `${test.home}/trusted.crt`;
       const resolve = [80, 443].flatMap((port) => ["--resolve", `shop.test:${port}:${address}`]);

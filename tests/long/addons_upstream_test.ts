@@ -28,7 +28,8 @@ Deno.test(`metrics and logging work against kube-apiserver${missing ? ` (skipped
     (path) => Deno.remove(path, { recursive: true }),
   );
   const authority = await createAuthority("behind");
-  const [ca, caller] = [`${home}/ca.crt`, `${home}/caller`];
+  const ca = `${home}/ca.crt`;
+  const caller = `${home}/caller`;
   await Deno.writeTextFile(ca, authority.cert);
   await writeKeyPair(caller, await authority.issue({ commonName: "kube-apiserver", usage: "client" }));
   const { client, kubeconfig } = stack.use(

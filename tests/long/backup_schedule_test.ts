@@ -6,7 +6,8 @@ import { TestHome } from "../e2e/harness.ts";
 Deno.test("cluster: status and doctor name a scheduled backup that fails, until a retry succeeds", async () => {
   await using test = await TestHome.make();
   await test.clusterOk("up", "--all-in-one", "--workers", "1", "--runtime", "hollow", "--addons", "none");
-  const [backups, disk] = [`${test.home}/clusters/.backups`, `${test.home}/unplugged`];
+  const backups = `${test.home}/clusters/.backups`;
+  const disk = `${test.home}/unplugged`;
   await Deno.mkdir(backups);
   await Deno.symlink(disk, `${backups}/default`);
   await test.clusterOk("backup", "schedule", "--every", "1h");

@@ -37,7 +37,8 @@ asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("cluster backup: a running cluster is fully restored, in place and on an empty machine", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await using other = await TestHome.make();
-    const [file, root] = [`${test.home}/prepared.backup`, `${test.home}/clusters/default`];
+    const file = `${test.home}/prepared.backup`;
+    const root = `${test.home}/clusters/default`;
     await test.clusterOk("image", "load", await busyboxArchive(test.home));
     await test.clusterOk("up", "--all-in-one", "--workers", "1", "--encrypt-secrets");
     await test.apply(objects);
@@ -62,7 +63,8 @@ asRootInOwnNetwork(import.meta.url, () => {
       await test.clusterOk("backup", "save", file, "--with-images");
       assert.equal((await Deno.stat(file)).mode, 0o100600);
       const lines = async (name: string) => (await run("tar", ["-xOf", file, `${volume}/${name}`])).stdout.length / 2;
-      const [a, z] = [await lines("a"), await lines("z")];
+      const a = await lines("a");
+      const z = await lines("z");
       assert.ok(z > 0 && [0, 1].includes(a - z), `${a} and ${z} lines`);
       assert.deepEqual([...Deno.readDirSync(test.home)].filter(({ name }) => name.endsWith(".tmp")), []);
     });

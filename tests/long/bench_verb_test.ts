@@ -30,7 +30,8 @@ Deno.test("the scheduling benchmark places pods identically on live and simulate
     succeeded(await test.cluster(["bench", ...shared, ...flags], { timeoutMs: 180_000 }));
     return await podsIn(`${test.home}/${out}`);
   };
-  const [virtual, live] = [await bench("virtual", "--virtual"), await bench("live", "--all-in-one", "--warm-up=0")];
+  const virtual = await bench("virtual", "--virtual");
+  const live = await bench("live", "--all-in-one", "--warm-up=0");
   const placements = (rows: typeof live) => rows.slice(0, 10).map(({ name, node }) => `${name} ${node}`);
   assert.deepEqual(placements(live), placements(virtual));
   assert.ok(Number(live[10]?.bound_ms) > Number(live[11]?.arrived_ms), "the gang's first pod waits for the second");

@@ -122,7 +122,8 @@ asRootInOwnNetwork(import.meta.url, () => {
     });
 
     await t.step("a cluster whose spec predates those addresses advertises them after a start", async () => {
-      const [address, path] = [await endpoint(), `${test.home}/clusters/default/cluster.json`];
+      const address = await endpoint();
+      const path = `${test.home}/clusters/default/cluster.json`;
       await test.clusterOk("stop");
       const { advertisesToPods, ...former } = JSON.parse(await Deno.readTextFile(path));
       assert.equal(advertisesToPods, true);

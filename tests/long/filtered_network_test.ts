@@ -17,7 +17,8 @@ asRootInOwnNetwork(import.meta.url, () => {
   const name = "joining a machine falls back to VXLAN if pod IPs are dropped, and status reports if that fails too";
   Deno.test(skipIf(requires("nft", "iptables"), name), async () => {
     await using network = await makeNetwork();
-    const [a, b] = [await network.add("filtered-a"), await network.add("filtered-b")];
+    const a = await network.add("filtered-a");
+    const b = await network.add("filtered-b");
     // The cluster's address is the link's second one, which the kernel would not choose as a source.
     a.address = `${subnet}.100`;
     await runShell(`${a.enter} sh -ec 'ip address add ${a.address}/24 dev cable; iptables -P FORWARD DROP'`);
@@ -46,7 +47,8 @@ asRootInOwnNetwork(import.meta.url, () => {
     skipIf(requires("nft", "iptables"), "two machines that share a cgroup tree and a cluster name do not interfere"),
     async (t) => {
       await using network = await makeNetwork();
-      const [a, b] = [await network.add("twin"), (await network.add("twin-b")).withCluster("twin")];
+      const a = await network.add("twin");
+      const b = (await network.add("twin-b")).withCluster("twin");
       const on = (machine: Machine, script: string) => runShell(`${machine.enter} sh -ec '${script}'`);
       await on(a, "echo 0 >/proc/sys/net/ipv4/ip_forward");
       await a.up("--control-planes", "1", "--workers", "1", "--addons", "none", "--wait", "3m");

@@ -31,7 +31,8 @@ CMD httpd -f -p $PORT -h /app
 asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("`image build` builds a two-stage Dockerfile into an image that runs in a pod, and that skopeo and umoci read", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
-    const [root, context] = [`${test.home}/base`, `${test.home}/app`];
+    const root = `${test.home}/base`;
+    const context = `${test.home}/app`;
     await makeBusyboxRoot(`${root}/root`);
     await Deno.writeTextFile(`${root}/root/etc/passwd`, "root:x:0:0::/root:/bin/sh\nweb:x:101:102::/app:/bin/sh\n");
     await Deno.writeTextFile(`${root}/root/etc/group`, "root:x:0:\nweb:x:102:\n");

@@ -63,12 +63,11 @@ asRootInOwnNetwork(import.meta.url, () => {
     await test.ok("wait", "--for=condition=Ready", "pod/plain", "--timeout=55s");
     const field = (what: string, path: string) => test.ok("get", ...what.split(" "), "-o", `jsonpath={${path}}`);
     const addressOf = (node: string) => field(`node ${node}`, '.status.addresses[?(@.type=="InternalIP")].address');
-    const [first, second] = [await addressOf("worker-1"), await addressOf("worker-2")];
+    const first = await addressOf("worker-1");
+    const second = await addressOf("worker-2");
     const agent = await field("pods -l app=agent --field-selector spec.nodeName=worker-1", ".items[0].metadata.name");
-    const [service, plain] = [
-      await field("service agent", ".spec.clusterIP"),
-      await field("pod plain", ".status.podIP"),
-    ];
+    const service = await field("service agent", ".spec.clusterIP");
+    const plain = await field("pod plain", ".status.podIP");
 
     const wget = (url: string) => ["busybox", "timeout", "5", "busybox", "wget", "-qO-", url];
     const clients = {

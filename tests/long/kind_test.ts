@@ -112,7 +112,8 @@ spec:
     });
 
     await t.step("kind's kubeconfigs work, and --quiet prints nothing", async () => {
-      const [printed, exported] = [`${test.home}/printed`, `${test.home}/exported`];
+      const printed = `${test.home}/printed`;
+      const exported = `${test.home}/exported`;
       await Deno.writeTextFile(printed, (await kind("get", "kubeconfig")).stdout);
       assert.deepEqual(await kind("-q", "export", "kubeconfig", "--kubeconfig", exported), {
         code: 0,

@@ -95,7 +95,8 @@ Deno.test(skipIf(missing, title), async () => {
   const transport = createTransport(readKubeconfig(await Deno.readTextFile(test.kubeconfig)), cliPlatform());
   const client = createRestClient(transport, { encoding: "json", userAgent: "writer" });
   const written: string[] = [];
-  let [failures, isUpgrading] = [0, true];
+  let failures = 0;
+  let isUpgrading = true;
   const upgraded = upgrade("v1.37.3").finally(() => isUpgrading = false);
   while (isUpgrading) {
     const name = `c${written.length + failures}`;

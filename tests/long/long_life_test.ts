@@ -60,7 +60,8 @@ async function withoutFailedWrite(
   const client = createRestClient(transport, { encoding: "json", userAgent: "test" });
   const failures: string[] = [];
   const acknowledged = new Set<string>();
-  let [sent, isOver] = [0, false];
+  let sent = 0;
+  let isOver = false;
   async function write(): Promise<void> {
     while (!isOver) {
       const metadata = { name: `${label}-${sent++}`, namespace: "default", labels: { during: label } };
@@ -108,7 +109,8 @@ Deno.test("a cluster keeps its objects through an upgrade, scaling, full disks a
     `upgrade from ${hasHistory ? released : "itself"}, and again: no write is lost, no pod restarts`,
     async () => {
       const containers = () => test.podFields("app", ".status.containerStatuses[0].containerID");
-      const [running, { components }] = [await containers(), await test.status()];
+      const running = await containers();
+      const { components } = await test.status();
       if (hasHistory) assert.match((await test.cluster(["node", "add"])).stderr, /older version.*\n.*upgrade/);
       // Each of that version's three apiservers closes its connections without waiting for what is on its way.
       await withoutFailedWrite(test, "first", () => test.clusterOk("upgrade"), hasHistory ? 3 : 0);

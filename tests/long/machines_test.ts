@@ -5,7 +5,9 @@ import { makeNetwork, readySince, Writer } from "../machines/network.ts";
 asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("a cluster grows to three machines, loses no write when the first is powered off, and can then remove it", async () => {
     await using network = await makeNetwork();
-    const [a, b, c] = [await network.add("a"), await network.add("b"), await network.add("c")];
+    const a = await network.add("a");
+    const b = await network.add("b");
+    const c = await network.add("c");
     await a.up("--control-planes", "1", "--workers", "1", "--addons", "none", "--encrypt-secrets");
     const command = await a.invite("--control-plane");
     const wrongKey = await b.run([...command.slice(0, -1), "0".repeat(64), "--node-name", "b"]);

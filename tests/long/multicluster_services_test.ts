@@ -55,7 +55,8 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
   const ask = (host: string, seconds = 10) => inPod(`timeout ${seconds} wget -qO- http://${host}/cgi-bin/who`);
   const eventually = (read: () => Promise<string>, wanted: RegExp) =>
     until(async () => wanted.test(await read()), { description: `${wanted} from ${read}`, intervalMs: 100 });
-  const [web, sticky] = ["web.default.svc.clusterset.local:8080", "sticky.default.svc.clusterset.local:8080"];
+  const web = "web.default.svc.clusterset.local:8080";
+  const sticky = "sticky.default.svc.clusterset.local:8080";
 
   // The kernel carries `web`, and the client's proxy carries `sticky`.
   const services = [service("web"), service("sticky", { sessionAffinity: "ClientIP" })];

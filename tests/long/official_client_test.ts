@@ -75,7 +75,8 @@ for (const kubernetesVersion of ["1.35", "1.36", "1.37"] as const) {
     skipIf(requires(tool), `${kubernetesVersion} has the paths, kinds and fields of the official client`),
     async () => {
       const client = `${dirname(Deno.realPathSync(findTool(tool) ?? ""))}/client`;
-      const [models, theirPaths] = [readModels(client), readPaths(client)];
+      const models = readModels(client);
+      const theirPaths = readPaths(client);
       await using server = await start({ config: { features: featuresOf({ kubernetesVersion, featureGates }) } });
       const { paths, definitions } = (await server.get("/openapi/v2")).body;
 

@@ -10,7 +10,9 @@ const timeoutMs = 600_000;
 
 Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "envtest and explore run a real operator"), async (t) => {
   await using test = await TestHome.make();
-  const [operator, suite, saved] = [`${test.home}/operator`, `${test.home}/suite`, `${test.home}/failure.json`];
+  const operator = `${test.home}/operator`;
+  const suite = `${test.home}/suite`;
+  const saved = `${test.home}/failure.json`;
   succeeded(await run(go, ["build", "-o", operator, "."], { cwd, timeoutMs }));
   succeeded(await run(go, ["test", "-vet=off", "-c", "-o", suite, "."], { cwd, timeoutMs }));
   const explore = (flags: string[], ...args: string[]) =>

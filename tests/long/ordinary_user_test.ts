@@ -207,7 +207,8 @@ asRootInOwnNetwork(import.meta.url, () => {
             () => new Response("elsewhere"),
           );
           const dns = await ok("get", "service", "kube-dns", "-n", "kube-system", "-o", "jsonpath={.spec.clusterIP}");
-          const [inside, outside] = [`${dns}:9153`, `${elsewhere}:8081`];
+          const inside = `${dns}:9153`;
+          const outside = `${elsewhere}:8081`;
           const script =
             `for to in ${inside} ${outside}; do timeout 1 wget -qO/dev/null http://$to/metrics && printf $to & done; wait`;
           const cases = [[{ namespaceSelector: {} }, inside], [{ ipBlock: { cidr: `${elsewhere}/32` } }, outside]];

@@ -7,7 +7,8 @@ import { TestHome } from "../e2e/harness.ts";
 Deno.test("cluster commands preserve the files and objects that the manual promises to keep", async (t) => {
   await using test = await TestHome.make();
   await populate(test);
-  const [files, root] = [inputs(test), `${test.home}/clusters/default`];
+  const files = inputs(test);
+  const root = `${test.home}/clusters/default`;
   const refusal = async (...args: string[]) => {
     const { code, stderr } = await test.cluster(args, { timeoutMs: 180_000 });
     assert.notEqual(code, 0, args.join(" "));
@@ -87,11 +88,9 @@ Deno.test("cluster commands preserve the files and objects that the manual promi
 
 Deno.test("a restore whose pods do not become Ready exits with 3, and keeps the cluster and its logs", async () => {
   await using test = await TestHome.make();
-  const [backup, needed, log] = [
-    `${test.home}/backup`,
-    `${test.home}/needed`,
-    `${test.home}/clusters/default/logs/earlier.log`,
-  ];
+  const backup = `${test.home}/backup`;
+  const needed = `${test.home}/needed`;
+  const log = `${test.home}/clusters/default/logs/earlier.log`;
   await Deno.writeTextFile(needed, "");
   await test.clusterOk("up", "--all-in-one", "--control-planes", "1", "--workers", "1", "--runtime", "process");
   await test.apply(`

@@ -134,7 +134,8 @@ async function loseWorkers(test: TestHome, { mode, ok }: Awaited<ReturnType<type
 asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("Services, DNS and NetworkPolicies work in two clusters on one host, with the nftables and userspace proxies", async (t) => {
     await using test = await TestHome.make();
-    const [nft, userspace] = [await upCluster(test, "nft"), await upCluster(test, "userspace")];
+    const nft = await upCluster(test, "nft");
+    const userspace = await upCluster(test, "userspace");
     const inBoth = (use: (cluster: typeof nft) => Promise<unknown>) => () => Promise.all([nft, userspace].map(use));
     const balancerOf = ({ field }: typeof nft) => field("service/web", ".status.loadBalancer.ingress[0].ip");
     async function step(name: string, programs: string, fn: () => Promise<unknown>) {

@@ -106,14 +106,15 @@ spec:
 
 Deno.test("a cluster cloned from a snapshot gets its own empty volumes, and a second restore reuses no resourceVersion", async () => {
   await using test = await TestHome.make();
-  const [file, shape] = [`${test.home}/monday.snap`, [
+  const file = `${test.home}/monday.snap`;
+  const shape = [
     "--control-planes",
     "1",
     "--workers",
     "1",
     "--runtime",
     "process",
-  ]];
+  ];
   await test.clusterOk("up", "--all-in-one", ...shape);
   await test.apply(writer);
   await test.ok("wait", "--for=condition=Ready", "pod/db", "--timeout=90s");
@@ -135,7 +136,8 @@ Deno.test("a cluster cloned from a snapshot gets its own empty volumes, and a se
 Deno.test("a volume, snapshot and backup from an earlier release (ac49c45b) restore intact, also in another data directory", async () => {
   await using test = await TestHome.make();
   await using other = await TestHome.make();
-  const [snapshot, backup] = [`${test.home}/old.snap`, `${test.home}/old.backup`];
+  const snapshot = `${test.home}/old.snap`;
+  const backup = `${test.home}/old.backup`;
   const released = await releasedCli(test, "ac49c45b");
   await released("up", "--all-in-one", "--control-planes", "1", "--workers", "1", "--runtime", "process");
   await test.apply(writer);

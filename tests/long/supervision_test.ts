@@ -5,7 +5,8 @@ Deno.test("cluster: the supervisor restarts a hung component, spares a paused on
   await using test = await TestHome.make();
   await test.clusterOk("up", "--control-planes", "1", "--workers", "2", "--runtime", "hollow", "--addons", "none");
   const pidOf = async (name: string) => (await test.status()).components.find((each) => each.name === name)?.pid ?? NaN;
-  const [hung, paused] = [await pidOf("scheduler-0"), await pidOf("kubelet-worker-2")];
+  const hung = await pidOf("scheduler-0");
+  const paused = await pidOf("kubelet-worker-2");
   await test.clusterOk("chaos", "pause", "kubelet-worker-2");
   Deno.kill(hung, "SIGSTOP");
 

@@ -18,7 +18,8 @@ export class Application {
   }
 
   static async deploy(client: RestClient): Promise<Application> {
-    const [labels, metadata] = [{ app: "echo" }, { name: "echo", namespace }];
+    const labels = { app: "echo" };
+    const metadata = { name: "echo", namespace };
     const selector = { matchLabels: labels };
     const apart = [{ topologyKey: "kubernetes.io/hostname", labelSelector: selector }];
     const spec = {
@@ -56,7 +57,8 @@ export class Application {
   async untilWhole(from: Machine): Promise<void> {
     using client = from.client();
     await eventually("three replicas are ready on live nodes", async () => {
-      const [ready, { items }] = [await readySince(client), await client.list<Pod>(pods, { namespace })];
+      const ready = await readySince(client);
+      const { items } = await client.list<Pod>(pods, { namespace });
       return items.filter((it) => ready[it.spec?.nodeName ?? ""] && it.status?.containerStatuses?.[0]?.ready).length >=
         3;
     });
@@ -86,7 +88,9 @@ export class Application {
 
   /** Asks the Service again and again during `work`. @returns the longest time without an answer, in seconds */
   async longestSilence(from: Machine, work: () => Promise<void>): Promise<number> {
-    let [isDone, longestMs, lastAt] = [false, 0, performance.now()];
+    let isDone = false;
+    let longestMs = 0;
+    let lastAt = performance.now();
     const asking = (async () => {
       while (!isDone) {
         const isAnswered = await this.#ask(from).then(() => true, () => false);

@@ -67,7 +67,8 @@ export function defineChangeTests(): void {
 
   Deno.test("addresses: the cluster recovers when a worker changes its IP, and when the only control plane does", async () => {
     await using network = await makeNetwork();
-    const [a, w] = [await network.add("a"), await network.add("w")];
+    const a = await network.add("a");
+    const w = await network.add("w");
     await a.up(...small);
     await w.join(await a.invite());
     await move(w, 12);
@@ -82,7 +83,8 @@ export function defineChangeTests(): void {
 
   Deno.test(skipIf(noFaketime, "clocks: status names a machine whose clock differs, on both sides"), async () => {
     await using network = await makeNetwork();
-    const [a, w] = [await network.add("a"), await network.add("w")];
+    const a = await network.add("a");
+    const w = await network.add("w");
     await a.up(...small);
     await w.join(await a.invite());
     await w.ok("stop");
@@ -97,7 +99,9 @@ export function defineChangeTests(): void {
 
   Deno.test("keys: a rotation reaches every machine, also one that joins later with an earlier token", async () => {
     await using network = await makeNetwork();
-    const [a, b, c] = [await network.add("a"), await network.add("b"), await network.add("c")];
+    const a = await network.add("a");
+    const b = await network.add("b");
+    const c = await network.add("c");
     await a.up(...small, "--encrypt-secrets");
     const command = await a.invite("--control-plane");
     await b.join(command);

@@ -11,7 +11,9 @@ const { symbols: libc } = Deno.dlopen("libc.so.6", {
 });
 
 function openTap(name: string): number {
-  const [readWriteNonblocking, setInterface, tapWithoutHeader] = [0o4002, 0x400454can, 0x1002];
+  const readWriteNonblocking = 0o4002;
+  const setInterface = 0x400454can;
+  const tapWithoutHeader = 0x1002;
   const request = new Uint8Array(40); // struct ifreq
   request.set(new TextEncoder().encode(name));
   new DataView(request.buffer).setUint16(16, tapWithoutHeader, true);
@@ -22,7 +24,8 @@ function openTap(name: string): number {
 
 const [delayMs, ...names] = Deno.args;
 const otherEnd = new Map(names.flatMap((name) => {
-  const [near, far] = [openTap(`near-${name}`), openTap(`far-${name}`)];
+  const near = openTap(`near-${name}`);
+  const far = openTap(`far-${name}`);
   return [[near, far], [far, near]] as const;
 }));
 const readable = 1;

@@ -65,13 +65,15 @@ export function defineFigureTests(): void {
         assert.deepEqual(writer.failures, []);
       });
       await t.step("no write is lost with the leader's machine, and no other node is NotReady", async () => {
-        const [gaps, takeovers]: [number[], number[]] = [[], []];
+        const gaps: number[] = [];
+        const takeovers: number[] = [];
         for (let loss = 0; loss < setting("LOSSES", 50); loss++) {
           const leads = await Promise.all(all.map(memberOf));
           const lost = all[leads.findIndex(({ isLeader }) => isLeader)] ?? a;
           const witness = lost === b ? c : b;
           using client = witness.client();
-          const [before, holder] = [await readySince(client), await holderOf(client)];
+          const before = await readySince(client);
+          const holder = await holderOf(client);
           const lostNumbers = (await readRoster(client))?.roster.machines.find(({ address }) =>
             address === lost.address
           )?.controlPlanes;
@@ -88,7 +90,8 @@ export function defineFigureTests(): void {
           gaps.push(writer.longestGapMs / 1000);
           // Past the grace period of nodes.
           await sleep(lostAt + 14_000 - performance.now());
-          const [after, lostNode] = [await readySince(client), lost === a ? "worker-1" : lost.name];
+          const after = await readySince(client);
+          const lostNode = lost === a ? "worker-1" : lost.name;
           assert.deepEqual({ ...after, [lostNode]: null }, { ...before, [lostNode]: null });
           succeeded(await lost.powerOn());
           await witness.untilSurvivesAnyLoss();
@@ -123,7 +126,8 @@ export function defineFigureTests(): void {
     for (let i = 0; i < 9; i++) roundTrips.push(Number(await runShell(connect)));
     assert.ok(Math.min(...roundTrips) >= 0.02, `${roundTrips}`);
     using client = a.client();
-    const [before, ready] = [await Promise.all(all.map(memberOf)), await readySince(client)];
+    const before = await Promise.all(all.map(memberOf));
+    const ready = await readySince(client);
     await using writer = new Writer(client);
     await sleep(setting("DELAY_SECONDS", 600) * 1000);
     await writer.assertNoneLost(client);

@@ -157,7 +157,8 @@ asRootInOwnNetwork(import.meta.url, () => {
     assert.match((await empty.run([...restore, empty.address])).stderr, /still runs, and may have newer data/);
     for (const machine of [a, b, c]) await machine.powerOff();
     await empty.ok(...restore, empty.address);
-    const [f, g] = [await network.add("f"), await network.add("g")];
+    const f = await network.add("f");
+    const g = await network.add("g");
     const invitation = await empty.invite("--control-plane");
     for (const machine of [f, g]) await machine.join(invitation);
     await g.untilSurvivesAnyLoss();
@@ -230,7 +231,9 @@ asRootInOwnNetwork(import.meta.url, () => {
     skipIf(requires("busybox"), "images: a build tagged latest runs on every machine, and so does the next"),
     async () => {
       await using network = await makeNetwork();
-      const [a, b, w] = [await network.add("a"), await network.add("b"), await network.add("w")];
+      const a = await network.add("a");
+      const b = await network.add("b");
+      const w = await network.add("w");
       await a.up("--workers", "1", ...lean);
       await b.join(await a.invite("--control-plane"));
       await w.join(await a.invite());
@@ -268,9 +271,11 @@ asRootInOwnNetwork(import.meta.url, () => {
     skipIf(requires("nft", faketime || "libfaketime.so.1"), "refusals and killed joins change nothing"),
     async (t) => {
       await using network = await makeNetwork();
-      const [a, b] = [await network.add("a"), await network.add("b")];
+      const a = await network.add("a");
+      const b = await network.add("b");
       await a.up("--workers", "1", ...lean);
-      const [worker, command] = [await a.invite(), await a.invite("--control-plane")];
+      const worker = await a.invite();
+      const command = await a.invite("--control-plane");
       using client = a.client();
       const asBefore = () =>
         eventually(
@@ -385,12 +390,10 @@ asRootInOwnNetwork(import.meta.url, () => {
 
   Deno.test("release: a cluster of 9da5d0b with a joined worker is upgraded, and grows to three control planes", async () => {
     await using network = await makeNetwork();
-    const [a, b, c, w] = [
-      await network.add("a"),
-      await network.add("b"),
-      await network.add("c"),
-      await network.add("w"),
-    ];
+    const a = await network.add("a");
+    const b = await network.add("b");
+    const c = await network.add("c");
+    const w = await network.add("w");
     const released = await Deno.makeTempDir({ prefix: "sauropod-released-" });
     await using _files = { [Symbol.asyncDispose]: () => Deno.remove(released, { recursive: true }) };
     await runShell(`git -C ${root} archive 9da5d0b | tar -x -C ${released}`);

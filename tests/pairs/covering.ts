@@ -23,7 +23,8 @@ export async function coveringRows<Value>(
   seed: number,
 ): Promise<Row<Value>[]> {
   const random = prng(seed);
-  const [names, values] = [Object.keys(factors), Object.values(factors)];
+  const names = Object.keys(factors);
+  const values = Object.values(factors);
   const settings = values.flatMap((each, factor) => each.map((_, value) => [factor, value] as const));
   const rowOf = (choice: Choice) =>
     Object.fromEntries(names.map((name, i) => [name, values[i]?.[choice[i] ?? 0] as Value]));
@@ -53,7 +54,8 @@ export async function coveringRows<Value>(
 
   const gainOf = (choice: Choice) => pairsOf(choice).filter((pair) => uncovered.has(pair)).length;
   async function improve(start: Choice): Promise<Choice> {
-    let [best, gain] = [start, gainOf(start)];
+    let best = start;
+    let gain = gainOf(start);
     for (let before = -1; gain > before;) {
       before = gain;
       const shuffled = settings.map((each) => [random.int(1e9), each] as const).sort(([a], [b]) => a - b);

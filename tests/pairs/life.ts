@@ -9,7 +9,8 @@ import { Background } from "../long/background.ts";
 import { ordinaryUser } from "../long/ordinary_user.ts";
 import { type ClusterRow, etcdAddress, flagsOf, optionFiles } from "./rows.ts";
 
-const [secretText, plainText] = ["text-of-the-secret", "text-of-the-config-map"];
+const secretText = "text-of-the-secret";
+const plainText = "text-of-the-config-map";
 
 /** A command may also have to prepare the program, before its `--wait` begins. */
 const commandTimeoutMs = 300_000;

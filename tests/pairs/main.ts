@@ -26,7 +26,8 @@ const { values, positionals } = parseArgs({
 });
 
 async function runHere({ row, number }: { row: ClusterRow; number: number }): Promise<number> {
-  let [current, startedAt] = ["set-up", performance.now()];
+  let current = "set-up";
+  let startedAt = performance.now();
   const finished: string[] = [];
   function onStep(next: string): void {
     finished.push(`${current} ${Math.round((performance.now() - startedAt) / 1_000)} s`);

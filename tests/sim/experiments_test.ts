@@ -67,7 +67,13 @@ Deno.test("with Kubernetes's default timers, failover waits for the scheduler's 
 /** Returns the findings of a survey on a small cluster, as `object: cause`. */
 async function findingsIn(path: string): Promise<string[]> {
   const report = await survey({
-    ...{ paths: [path], controlPlanes: 1, workers: 4, zones: 2, timers: "fast", seed: 1, out: examples },
+    paths: [path],
+    controlPlanes: 1,
+    workers: 4,
+    zones: 2,
+    timers: "fast",
+    seed: 1,
+    out: examples,
     only: ["rollout", "loss of worker-1", "loss of zone-b", "drain of worker-2", "drain of worker-4"],
     signal: new AbortController().signal,
     onProgress: () => {},

@@ -62,7 +62,8 @@ async function join(cluster: SimCluster): Promise<void> {
 
 async function upgrade(cluster: SimCluster): Promise<void> {
   const uids = async () => (await podsOf(cluster)).map(({ metadata }) => metadata?.uid);
-  const [before, starts] = [await uids(), cluster.machines.map(({ starts }) => starts + 1)];
+  const before = await uids();
+  const starts = cluster.machines.map(({ starts }) => starts + 1);
   let isDone = false;
   let mostDown = 0;
   await Promise.all([

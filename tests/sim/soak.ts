@@ -17,7 +17,8 @@ interface Soak {
 function parse(args: readonly string[]): Soak {
   const named = new Map<string, number>();
   for (let i = 0; i < args.length; i += 2) {
-    const [name = "", value] = [args[i], Number(args[i + 1])];
+    const name = args[i] ?? "";
+    const value = Number(args[i + 1]);
     const known = ["--seeds", "--from", "--minutes", "--processes"].includes(name);
     if (!known || !Number.isSafeInteger(value) || value < 1) throw new RangeError(`Cannot use ${name} ${args[i + 1]}`);
     named.set(name, value);

@@ -34,8 +34,11 @@ Deno.test("the test runner assigns every test file to exactly one job, and its c
 });
 
 Deno.test("mayStart() never overlaps exclusive or address-sharing test jobs, and lets CPU-bound jobs run beside others", () => {
-  const [a, b, c] = [jobOf("tests/long/a_test.ts"), jobOf("tests/long/b_test.ts"), jobOf("tests/long/c_test.ts")];
-  const [alone, simulation] = [jobOf("tests/long/chaos_test.ts"), jobOf("tests/sim/a_test.ts")];
+  const a = jobOf("tests/long/a_test.ts");
+  const b = jobOf("tests/long/b_test.ts");
+  const c = jobOf("tests/long/c_test.ts");
+  const alone = jobOf("tests/long/chaos_test.ts");
+  const simulation = jobOf("tests/sim/a_test.ts");
   assert.deepEqual([mayStart(b, [a], 2), mayStart(c, [a, b], 2), mayStart(simulation, [a, b], 2)], [true, false, true]);
   assert.deepEqual([mayStart(alone, [], 2), mayStart(alone, [a], 2), mayStart(a, [alone], 2)], [true, false, false]);
   assert.equal(mayStart(jobOf("tests/long/a_test.ts", false), [jobOf("cluster/a_test.ts", false)], 2), false);

@@ -50,7 +50,8 @@ export class NodeUsageTracker {
     if (before !== undefined) this.#count(before, -1);
     if (isGone || isPodTerminal(pod)) return void this.#podUsage.delete(key);
     const requests = podRequests(pod);
-    const [cpu, memory] = [requests.get("cpu"), requests.get("memory")];
+    const cpu = requests.get("cpu");
+    const memory = requests.get("memory");
     const podUsage = {
       cell: this.#cell(pod.spec?.nodeName ?? ""),
       cpu: cpu === undefined ? 0 : milliValue(cpu),

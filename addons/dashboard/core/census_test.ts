@@ -11,7 +11,9 @@ Deno.test("NodeUsageTracker's per-node pod totals equal a full recount after ran
   const nodes = new Set<string>();
   const names = ["", "a", "b", "c"];
   for (let step = 0; step < 3_000; step++) {
-    const [draw, isGone, nodeName] = [random.int(50), random.int(3) === 0, names[random.int(4)] ?? ""];
+    const draw = random.int(50);
+    const isGone = random.int(3) === 0;
+    const nodeName = names[random.int(4)] ?? "";
     if (draw === 0) {
       census.forgetPods();
       pods.clear();
@@ -22,7 +24,9 @@ Deno.test("NodeUsageTracker's per-node pod totals equal a full recount after ran
       census.node({ metadata: { name: nodeName } }, isGone);
       nodes[isGone ? "delete" : "add"](nodeName);
     } else {
-      const [name, cpu, phase] = [`p${random.int(8)}`, random.int(900), draw > 45 ? "Succeeded" : "Running"];
+      const name = `p${random.int(8)}`;
+      const cpu = random.int(900);
+      const phase = draw > 45 ? "Succeeded" : "Running";
       const containers = [{ name, resources: { requests: { cpu: `${cpu}m` } } }];
       const pod: Pod = { metadata: { name }, spec: { nodeName, containers }, status: { phase } };
       census.pod(pod, isGone);

@@ -44,7 +44,11 @@ export function mapPodsOf(
     const number = revisions.get(reference?.uid);
     const turn = Number(number ?? hash.charCodeAt(hash.length - 1)) - 1 || 0;
     return {
-      ...{ name, namespace, owner, node: pod.spec?.nodeName ?? "", state: stateOf(pod) },
+      name,
+      namespace,
+      owner,
+      node: pod.spec?.nodeName ?? "",
+      state: stateOf(pod),
       revision: number === undefined ? hash.slice(-3) : `v${number}`,
       colour: (2 * colourOf(`${namespace}/${owner}`) + turn % 2) % mapColours,
     };

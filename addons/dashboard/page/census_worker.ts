@@ -26,10 +26,14 @@ onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<UsageRequest>) 
   const errors: UsageUpdate["errors"] = { nodes: null, pods: null };
   // This signal never aborts, because the page terminates the whole worker.
   const { signal } = new AbortController();
-  let [changes, changesPerSecond, countedAt, lastPosted] = [0, 0, performance.now(), ""];
+  let changes = 0;
+  let changesPerSecond = 0;
+  let countedAt = performance.now();
+  let lastPosted = "";
 
   function postChanges(): void {
-    const [cells, rest] = [tracker.takeChanged(), { errors, changesPerSecond }];
+    const cells = tracker.takeChanged();
+    const rest = { errors, changesPerSecond };
     if (cells.length > 0 || lastPosted !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies UsageUpdate);
     lastPosted = JSON.stringify(rest);
   }

@@ -17,7 +17,8 @@ Deno.test("ReplyCache returns a cached DNS reply with the new query ID, and miss
 });
 
 Deno.test("ReplyCache does not cache non-authoritative replies, or those whose record order matters", () => {
-  const [alias, pointer] = [cnameRecord(["a"], ["b"], 5), pointerRecord(["a"], ["b"], 5)];
+  const alias = cnameRecord(["a"], ["b"], 5);
+  const pointer = pointerRecord(["a"], ["b"], 5);
   for (const other of [{ isAuthoritative: false }, { answers: [alias] }, { answers: [pointer, pointer] }]) {
     const replies = new ReplyCache<null>();
     replies.put(query, 0, { ...own, ...other }, reply);

@@ -33,7 +33,9 @@ const compressible = new Set<number>([
 export function decodeMessage(bytes: Uint8Array): Message {
   const reader = new Reader(bytes);
   if (bytes.length < headerBytes) throw new MessageError(`${bytes.length} bytes are no message`);
-  const [id, flags, asked] = [reader.uint16(), reader.uint16(), reader.uint16()];
+  const id = reader.uint16();
+  const flags = reader.uint16();
+  const asked = reader.uint16();
   const counts = [reader.uint16(), reader.uint16(), reader.uint16()];
   const bit = (at: number) => (flags >> at & 1) === 1;
   const minSectionBytes = counts.reduce((sum, count) => sum + count * optBytes, asked * 5);
@@ -102,7 +104,10 @@ class Reader {
   }
 
   record(): ResourceRecord {
-    const [name, type, recordClass, ttlSeconds] = [this.#name(), this.uint16(), this.uint16(), this.#uint32()];
+    const name = this.#name();
+    const type = this.uint16();
+    const recordClass = this.uint16();
+    const ttlSeconds = this.#uint32();
     const length = this.uint16();
     const end = this.#offset + length;
     if (end > this.#bytes.length) throw new MessageError("a record is longer than the message");

@@ -10,7 +10,8 @@ export function endpointsOf(
   mayDial: (address: string) => boolean,
 ): string[] {
   for (const family of ["IPv4", "IPv6"]) {
-    const [ready, ending] = [new Set<string>(), new Set<string>()];
+    const ready = new Set<string>();
+    const ending = new Set<string>();
     for (const { addressType, ports, endpoints } of slices) {
       const port = ports?.find(({ name = "", protocol = "TCP" }) => name === portName && protocol === "TCP")?.port;
       if (addressType !== family || !port) continue;

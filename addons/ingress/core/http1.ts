@@ -73,7 +73,10 @@ export function parseHeaderFields(text: string, isOld: boolean) {
   let fields: HeaderField[] = [];
   let host: string | null = null;
   let length: number | null = null;
-  let [connection, upgrade, isChunked, expectsContinue] = ["", "", false, false];
+  let connection = "";
+  let upgrade = "";
+  let isChunked = false;
+  let expectsContinue = false;
   for (let at = 0; at < text.length - 2;) {
     const colon = text.indexOf(":", at);
     const end = text.indexOf("\r", colon);

@@ -111,7 +111,8 @@ export class BackendBalancer {
     async function dial(): Promise<BufferedConnection> {
       const dialAbort = new AbortController();
       const timer = timers.schedule(limits.connectMs, () => dialAbort.abort(new Error("no connection in time")));
-      const [address, options] = [`tcp:${place}`, { signal: dialAbort.signal, alpn: isHttp2 ? "h2" : "http/1.1" }];
+      const address = `tcp:${place}`;
+      const options = { signal: dialAbort.signal, alpn: isHttp2 ? "h2" : "http/1.1" };
       try {
         return new BufferedConnection(
           await (isTls ? tls.dialUnverified(address, options) : network.streams.dial(address, options)),

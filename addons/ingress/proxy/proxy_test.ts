@@ -180,7 +180,8 @@ Deno.test("HttpProxy refuses what is malformed or too large, and gives up on a s
 });
 
 Deno.test("HttpProxy handles Expect: 100-continue, and disconnects from the backend when the client disconnects", async () => {
-  const [arrived, left] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
+  const arrived = Promise.withResolvers<string>();
+  const left = Promise.withResolvers<string>();
   await using backend = await serveBytes((it) =>
     heard(it, "body").then(arrived.resolve).then(() => heard(it)).then(left.resolve)
   );

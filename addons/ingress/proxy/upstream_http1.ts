@@ -20,7 +20,9 @@ export class Http1Pool {
    */
   async send(request: RequestHead, body: Body, call: RequestLifetime, isRetry: boolean): Promise<ProxyResponse> {
     const wire = (isRetry ? undefined : this.#takeIdle()) ?? await this.#dial();
-    let [isSent, isReleased, hasReceivedData] = [false, false, false];
+    let isSent = false;
+    let isReleased = false;
+    let hasReceivedData = false;
     call.onEnd(() => isReleased || wire.close());
     // Ignore write errors, because the backend may have responded early and closed.
     send(wire, request, body, call).then(() => isSent = true, () => {});

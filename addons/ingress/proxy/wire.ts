@@ -74,7 +74,8 @@ export class BufferedConnection {
 
   /** Takes one line or a whole head, including the CRLFs. Returns null if it is incomplete. @throws HttpError */
   takeText(what: "line" | "head", bytesMax: number): string | null {
-    const [bytes, start] = [this.#in, this.#start];
+    const bytes = this.#in;
+    const start = this.#start;
     const end = Math.min(this.#end, start + bytesMax);
     for (let at = start + this.#searchedBytes; at < end; at++) {
       if (bytes[at] !== 10) continue;

@@ -64,7 +64,8 @@ export class ContainerLogFollower {
         if (run > this.#readPosition.run) await this.#readLog(container, "previous");
         this.#readPosition = { ...this.#readPosition, run };
         await this.#readLog(container, "follow");
-        [this.#finishedState, failures] = [now, 0];
+        this.#finishedState = now;
+        failures = 0;
       } catch (error) {
         // Warn only on repeated failures, because a container exits before its status shows it.
         if (++failures === 3) {

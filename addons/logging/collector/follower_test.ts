@@ -21,7 +21,8 @@ const entriesOf = (...texts: string[]) =>
   );
 
 function world(transport: Transport, protocol = protocols.elasticsearch) {
-  const [time, life] = [new VirtualTime(), new AbortController()];
+  const time = new VirtualTime();
+  const life = new AbortController();
   const deps = { clock: time, timers: time, log: silentLog };
   return {
     ...deps,
@@ -44,7 +45,8 @@ Deno.test("the log collector stores each line of a restarted container once and 
   };
   for (let seed = 0; seed < 15; seed++) {
     const random = prng(seed);
-    const [stored, positions] = [new Map<string, string>(), new Map<string, Position>()];
+    const stored = new Map<string, string>();
+    const positions = new Map<string, Position>();
     let isCalm = false;
     const breaks = (oneIn: number) => !isCalm && random.int(oneIn) === 0;
     const transport: Transport = async (path) => {

@@ -30,7 +30,8 @@ export function serveFluentdForward({ address, sharedKey }: ForwardOptions, deps
   const bufferedBytes = new Map<ByteConnection, number>();
 
   async function* valuesOf(connection: ByteConnection): AsyncGenerator<unknown> {
-    const [splitter, buffer] = [new ValueSplitter(), new Uint8Array(readBytes)];
+    const splitter = new ValueSplitter();
+    const buffer = new Uint8Array(readBytes);
     for (
       let count;
       (count = await connection.read(buffer)) !== null;

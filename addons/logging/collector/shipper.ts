@@ -115,7 +115,8 @@ export class Shipper {
   async #sendHalves(entries: readonly Entry[]): Promise<DeliveryResult> {
     if (entries.length === 1) return { again: [], refused: 1, reason: "the line is too large for the output" };
     const half = entries.length >> 1;
-    const [a, b] = [await this.#send(entries.slice(0, half)), await this.#send(entries.slice(half))];
+    const a = await this.#send(entries.slice(0, half));
+    const b = await this.#send(entries.slice(half));
     return { again: [...a.again, ...b.again], refused: a.refused + b.refused, reason: a.reason || b.reason };
   }
 }

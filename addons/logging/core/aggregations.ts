@@ -162,7 +162,8 @@ export function compareValues(a: Value, b: Value): number {
 
 function terms(given: Json, bucket: () => Bucket, inner: Json): AggregatorFactory {
   const column = new Column(given, "any");
-  const [size, least] = [expectCount(given.size ?? 10, "size"), expectCount(given.min_doc_count ?? 1, "min_doc_count")];
+  const size = expectCount(given.size ?? 10, "size");
+  const least = expectCount(given.min_doc_count ?? 1, "min_doc_count");
   const missing = toArray(given.missing).map((each) => typeof each === "number" ? each : expectString(each, "missing"));
   type Keyed = readonly [Value, Bucket];
   const orders = [...toArray(given.order ?? { _count: "desc" }), { _key: "asc" }].map((each) => {
@@ -262,7 +263,10 @@ function cardinality(column: Column, context: Context): AggregatorFactory {
 
 function statistics(column: Column, wanted: "count" | "min" | "max" | "sum" | "avg" | "stats"): AggregatorFactory {
   return () => {
-    let [count, sum, min, max] = [0, 0, Infinity, -Infinity];
+    let count = 0;
+    let sum = 0;
+    let min = Infinity;
+    let max = -Infinity;
     return {
       add(line) {
         for (const value of column.of(line).map(Number)) {

@@ -89,7 +89,8 @@ export class ContainerLog {
     // Skip lines without a timestamp: they are kubelet messages, such as an error about a missing file.
     if (Number.isNaN(this.#secondMs)) return null;
     const text = line.slice(this.#isContinuation ? 0 : this.#stamp.length, line.endsWith("\r") ? -1 : undefined);
-    const [timeMs, nanos] = [this.#secondMs + Math.floor(this.#nanos / 1e6), this.#nanos % 1e6];
+    const timeMs = this.#secondMs + Math.floor(this.#nanos / 1e6);
+    const nanos = this.#nanos % 1e6;
     // The time comes first, so that new IDs are adjacent in the store's index.
     const id = `${timeMs.toString(36)}${this.#idPrefix}-${nanos.toString(36)}-${checksum(text)}`;
     return { id, timeMs, nanos, text, fields: fieldsOf(text), origin: this.#origin };

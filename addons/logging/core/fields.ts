@@ -92,7 +92,8 @@ export function indexDocument(source: string, fields: Map<string, Field>, nowMs:
     throw malformed(`a document may have ${limits.documentLengthMax} characters`);
   }
   const added: Field[] = [];
-  let [timeMs, tokens] = [Math.floor(nowMs), matchAllToken];
+  let timeMs = Math.floor(nowMs);
+  let tokens = matchAllToken;
   for (const [name, values] of flatten(parseObject(source, "document"))) {
     let field = fields.get(name);
     if (field === undefined) {

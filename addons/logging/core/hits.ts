@@ -11,7 +11,8 @@ export function hitFormatter(request: Json): (line: Line, stored: ReturnType<Lin
   const { includes, excludes } = isRecord(_source)
     ? expectObject(_source, "_source", "includes excludes")
     : { includes: typeof _source === "boolean" ? [] : _source, excludes: [] };
-  const [wanted, unwanted] = [patternsOf(includes), patternsOf(excludes)];
+  const wanted = patternsOf(includes);
+  const unwanted = patternsOf(excludes);
   const requestedFields = [...toArray(request.fields), ...toArray(request.docvalue_fields)]
     .map((each) => isRecord(each) ? each : { field: each });
   const isListed = patternsOf(requestedFields.map(({ field }) => field));

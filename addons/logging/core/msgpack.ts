@@ -108,7 +108,8 @@ export class EventTime {
  */
 export function decodeValues(bytes: Uint8Array): unknown[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let [at, count] = [0, 0];
+  let at = 0;
+  let count = 0;
   function value(depth: number, isInMap: boolean): unknown {
     const head = headAt(bytes, at);
     if (head === null || head.end + head.children > bytes.length) throw new ForwardError("a value is cut off");

@@ -14,7 +14,8 @@ Deno.test("the msgpack reader decodes the reference library's output, however th
   );
   fc.assert(
     fc.property(records, fc.integer({ min: 1, max: 200 }), (values, step) => {
-      const [bytes, splitter] = [concatBytes(values.map((each) => encode(each))), new ValueSplitter()];
+      const bytes = concatBytes(values.map((each) => encode(each)));
+      const splitter = new ValueSplitter();
       const whole: Uint8Array[] = [];
       for (let at = 0; at < bytes.length; at += step) whole.push(...splitter.push(bytes.subarray(at, at + step)));
       assert.equal(JSON.stringify(whole.map(decodeValues)), JSON.stringify(values.map((each) => [each])));

@@ -130,7 +130,8 @@ export class Search {
 
   #compareRanks(a: SortValues, b: SortValues): number {
     for (const [at, { sign }] of this.#keys.entries()) {
-      const [x = null, y = null] = [a[at], b[at]];
+      const x = a[at] ?? null;
+      const y = b[at] ?? null;
       if (x !== y) return x === null ? 1 : y === null ? -1 : sign * compareValues(x, y);
     }
     return 0;

@@ -29,7 +29,10 @@ export function compileWildcard(pattern: string): (text: string) => boolean {
   if (pattern.length > patternLengthMax) throw illegalArgument(`a pattern may have ${patternLengthMax} characters`);
   const parts = pattern.match(/\\?./gs) ?? [];
   return (text) => {
-    let [part, at, star, resume] = [0, 0, -1, 0];
+    let part = 0;
+    let at = 0;
+    let star = -1;
+    let resume = 0;
     while (at < text.length) {
       if (parts[part] === "*") {
         star = part++;

@@ -33,7 +33,9 @@ Deno.test("an indexed log search agrees with a scan of every line, for seeded qu
     return { bool: { must: some(1), should: some(3), must_not: some(1), minimum_should_match: random.int(5) >> 1 } };
   }
   for (const query of [...sampleQueries, ...Array.from({ length: 80 }, () => draw(2))]) {
-    const [sign, size, counted] = [random.int(2) ? 1 : -1, random.int(30), random.int(800)];
+    const sign = random.int(2) ? 1 : -1;
+    const size = random.int(30);
+    const counted = random.int(800);
     const wanted = lines.filter(compileQuery(query, index.fields, 0).test).sort((a, b) =>
       sign * (a.timeMs - b.timeMs || a.arrival - b.arrival)
     );

@@ -196,7 +196,8 @@ export class Segment {
         to: time.to,
       });
     }
-    let [low, high] = [rowOf(time.from, 0), rowOf(time.to, segmentLinesMax - 1)];
+    let low = rowOf(time.from, 0);
+    let high = rowOf(time.to, segmentLinesMax - 1);
     // Fetch each page as JSON arrays, which is ten times cheaper than separate rows.
     const page = `SELECT json_group_array(rowid >> ${slotBits}) AS times, json_group_array(rowid & ${
       segmentLinesMax - 1

@@ -142,7 +142,8 @@ export class LogStore {
   }
 
   async #load(): Promise<void> {
-    const [{ directory }, { disk }] = [this.#options, this.#deps];
+    const { directory } = this.#options;
+    const { disk } = this.#deps;
     const names = await disk.list(directory);
     const files = names.flatMap((name) => {
       const [, index, first] = /^(\d+)-(\d+)\.db$/.exec(name) ?? [];

@@ -22,7 +22,8 @@ export function readExposition(text: string, nowMs: number): Sample[] {
     const read = readLabels(line.slice(name.length).trimStart());
     if (read === null) continue;
     const [number = "", time, more] = read.rest.trim().split(/\s+/, 3);
-    const [value, atMs] = [Number(number), time === undefined ? nowMs : Number(time)];
+    const value = Number(number);
+    const atMs = time === undefined ? nowMs : Number(time);
     if (number === "" || more !== undefined || !Number.isFinite(value) || !(Math.abs(atMs) < 1e14)) continue;
     samples.push({ name, labels: read.labels, value, atMs, isCounter: isCounter(name, types) });
   }

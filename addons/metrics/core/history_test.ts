@@ -11,7 +11,8 @@ Deno.test("UsageHistory returns the same last hour of CPU and memory samples as 
   const gap = fc.constantFrom(0, 0, 1, 100, limits.steps - 1, limits.steps, 1000);
   fc.assert(
     fc.property(fc.array(fc.tuple(gap, fc.nat(99))), gap, (readings, lastGap) => {
-      const [history, all] = [new UsageHistory(), new Map<number, number[]>()];
+      const history = new UsageHistory();
+      const all = new Map<number, number[]>();
       let step = 0;
       for (const [passed, amount] of readings) {
         all.getOrInsert(step += passed, []).push(amount);

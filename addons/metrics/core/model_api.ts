@@ -62,7 +62,8 @@ export function handleModelRequest(
   if (series === undefined || end < 0) throw pathNotFound();
   const metric = parts.slice(end + 1).join("/");
   if (metric === "") return [...metrics.keys()];
-  const [fromMs, toMs] = [timeOf(query, "start", 0), timeOf(query, "end", Infinity)];
+  const fromMs = timeOf(query, "start", 0);
+  const toMs = timeOf(query, "end", Infinity);
   const items = series().map((points) => resultOf(points.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs), metric));
   return shape.includes("pod-list") ? { items } : { ...items[0] };
 }

@@ -131,7 +131,8 @@ export const kubernetesFunctions: Functions = {
   "_.masked": (args) => clearHostBits(instanceArgument(args, 0, CidrValue)),
   "_.containsIP": (args) => containsIp(instanceArgument(args, 0, CidrValue), ip(args[1])),
   "_.containsCIDR": (args) => {
-    const [outer, inner] = [instanceArgument(args, 0, CidrValue), cidr(args[1])];
+    const outer = instanceArgument(args, 0, CidrValue);
+    const inner = cidr(args[1]);
     return inner.prefix >= outer.prefix && containsIp(outer, inner.address);
   },
 };

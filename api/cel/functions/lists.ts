@@ -76,7 +76,8 @@ export const listFunctions: Functions = {
   },
   "_.slice": (args) => {
     const list = listArgument(args, 0);
-    const [from, to] = [intArgument(args, 1), intArgument(args, 2)];
+    const from = intArgument(args, 1);
+    const to = intArgument(args, 2);
     if (from < 0 || to < from || to > list.length) {
       throw new CelError(`cannot slice(${from}, ${to}), list is length ${list.length}`);
     }

@@ -31,7 +31,9 @@ function substring(args: readonly Value[]): string {
 }
 
 function replace(args: readonly Value[]): string {
-  const [text, from, to] = [stringArgument(args, 0), stringArgument(args, 1), stringArgument(args, 2)];
+  const text = stringArgument(args, 0);
+  const from = stringArgument(args, 1);
+  const to = stringArgument(args, 2);
   let left = args.length > 3 ? intArgument(args, 3) : -1;
   if (left < 0) return text.replaceAll(from, () => to);
   let result = "";
@@ -46,7 +48,8 @@ function replace(args: readonly Value[]): string {
 }
 
 function split(args: readonly Value[]): string[] {
-  const [text, by] = [stringArgument(args, 0), stringArgument(args, 1)];
+  const text = stringArgument(args, 0);
+  const by = stringArgument(args, 1);
   const parts = by === "" ? codePoints(text) : text.split(by);
   const limit = args.length > 2 ? intArgument(args, 2) : -1;
   if (limit < 0 || parts.length <= limit) return parts;
@@ -129,7 +132,9 @@ export const stringFunctions: Functions = {
   "_.substring": substring,
   "_.replace": (args, budget) => {
     // The result may be many times as large as the input, so its cost is charged before it is built.
-    const [text, from, to] = [stringArgument(args, 0), stringArgument(args, 1), stringArgument(args, 2)];
+    const text = stringArgument(args, 0);
+    const from = stringArgument(args, 1);
+    const to = stringArgument(args, 2);
     budget.spendText((text.length / Math.max(1, from.length) + 1) * to.length);
     return replace(args);
   },

@@ -50,7 +50,8 @@ export function readFeatureGates(draft: ConfigBuilder, tree: DocumentNode): void
 /** Reads the version from a node image or a version field. The first one in the file applies to all nodes. */
 export function readKubernetesVersion(draft: ConfigBuilder, tree: DocumentNode): void {
   if (isEmptyOrFalse(tree)) return;
-  const [text, before] = [draft.text(tree), draft.get("kubernetesVersion")];
+  const text = draft.text(tree);
+  const before = draft.get("kubernetesVersion");
   const version = versionNamedBy(text);
   if (version === null) draft.noteOnce(tree, `${text} names no version of Kubernetes: --kubernetes-version does`);
   else if (before === undefined) draft.set("kubernetesVersion", version, tree);

@@ -62,7 +62,9 @@ const usualValues: Readonly<Record<string, RegExp>> = {
 
 export function readApiServerFlag(draft: ConfigBuilder, name: string, value: DocumentNode, layers: MountLayers): void {
   const of = <T>(table: Readonly<Record<string, T>>) => Object.hasOwn(table, name) ? table[name] : undefined;
-  const [flag, file, text] = [of(apiServerTexts), of(apiServerFiles), draft.text(value)];
+  const flag = of(apiServerTexts);
+  const file = of(apiServerFiles);
+  const text = draft.text(value);
   if (flag !== undefined) return draft.sayMore(flag, value);
   if (file !== undefined) return setFileFlag(draft, file, value, layers);
   if (of(usualValues)?.test(text) || readCommonFlag(draft, name, value)) return;

@@ -39,7 +39,8 @@ export function readK3dConfig(draft: ConfigBuilder, tree: DocumentNode, director
     const length = (count && draft.value(count, (text) => parseBoundedCount(max, text))) ?? otherwise;
     return Array.from({ length }, () => new NodeDraft());
   };
-  const [servers, agents] = [make("servers", 1, maxControlPlanes), make("agents", 0, maxWorkers)];
+  const servers = make("servers", 1, maxControlPlanes);
+  const agents = make("agents", 0, maxWorkers);
   const cluster: K3dCluster = { servers, agents, mounts: [], disabled: new Set(), webPorts: [] };
   // k3s servers also run pods, so they are not tainted.
   for (const { labels } of servers) labels[controlPlaneRole] = "true";
@@ -95,7 +96,8 @@ function withFilters(
 ): FieldHandler {
   return (list) => {
     for (const item of draft.items(list)) {
-      let [filters, value]: [readonly DocumentNode[], DocumentNode] = [[], scalarAt(item, "")];
+      let filters: readonly DocumentNode[] = [];
+      let value: DocumentNode = scalarAt(item, "");
       draft.fields(item, { [name]: (each) => value = each, nodeFilters: (each) => filters = draft.items(each) });
       const [, text = "", inline = ""] =
         /^(.*?)(?:@((?:server|agent|loadbalancer|all)[^@/]*))?$/s.exec(draft.text(value)) ?? [];
@@ -176,10 +178,8 @@ function readFile(draft: ConfigBuilder, tree: DocumentNode, directory: string): 
     description: ignoreField,
     nodeFilters: ignoreField,
   });
-  const [source, destination] = [
-    tree.kind === "mapping" ? tree.entries.get("source") : undefined,
-    draft.textOf(tree, "destination"),
-  ];
+  const source = tree.kind === "mapping" ? tree.entries.get("source") : undefined;
+  const destination = draft.textOf(tree, "destination");
   if (source?.kind !== "scalar") return draft.refuse(tree, "needs source");
   if (!manifestsPath.test(destination)) {
     return draft.refuse(tree, `only manifests are taken from files: for ${destination}, mount a file with volumes`);
@@ -190,7 +190,8 @@ function readFile(draft: ConfigBuilder, tree: DocumentNode, directory: string): 
 }
 
 function readManifest(draft: ConfigBuilder, tree: DocumentNode): void {
-  let [name, text] = [tree.path, ""];
+  let name = tree.path;
+  let text = "";
   draft.fields(tree, { name: (each) => name = draft.text(each), manifest: (each) => text = draft.text(each) });
   if (text !== "") addManifest(draft, tree, name, text);
 }

@@ -66,7 +66,8 @@ export function readLabelsFlag(draft: ConfigBuilder, tree: DocumentNode): Record
 /** Parses a taint written as `{ key, value, effect }` or as `key=value:effect`. */
 export function taintOf(draft: ConfigBuilder, tree: DocumentNode): Taint | null {
   if (tree.kind === "scalar") return draft.value(tree, taintOfText) ?? null;
-  const [found, texts] = [new Map<string, string>(), ["key", "value", "effect"]];
+  const found = new Map<string, string>();
+  const texts = ["key", "value", "effect"];
   const handlers = texts.map((name) => [name, (each: DocumentNode) => void found.set(name, draft.text(each))] as const);
   draft.fields(tree, Object.fromEntries(handlers));
   const { key = "", value = "", effect: wanted = "" } = Object.fromEntries(found);

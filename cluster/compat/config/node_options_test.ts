@@ -12,7 +12,8 @@ const kind = (rest: string) => read(`kind: Cluster\napiVersion: kind.x-k8s.io/v1
 const k3d = (version: number, rest: string) => read(`apiVersion: k3d.io/v1alpha${version}\nkind: Simple\n${rest}`);
 const valuesOf = ({ values }: ReturnType<typeof read>) =>
   Object.fromEntries([...values].map(([name, { value }]) => [name, value]));
-const [mebibyte, listenAddress] = [2 ** 20, "127.0.0.1"];
+const mebibyte = 2 ** 20;
+const listenAddress = "127.0.0.1";
 
 Deno.test("kind config: feature gates, subnets and SANs take effect from any place in the file, and other settings get a note", () => {
   const found = kind(`featureGates: {ClusterTrustBundle: true, GangScheduling: false, WatchList: true}

@@ -84,7 +84,8 @@ function isArchive(text: string): boolean {
 
 function readNodes(draft: ConfigBuilder, tree: DocumentNode): void {
   for (const item of draft.items(tree)) {
-    let [count, isHollow] = [1, false];
+    let count = 1;
+    let isHollow = false;
     const node = new NodeDraft();
     draft.fields(item, {
       count: (each) => count = draft.value(each, (text) => parseIntegerBetween(text, 1, maxHollowNodes)) ?? 1,

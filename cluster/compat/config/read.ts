@@ -98,7 +98,8 @@ function formatOf(draft: ConfigBuilder, documents: readonly [DocumentNode, ...Do
     )
   );
   if (found !== undefined) return found;
-  const [apiVersion, kind] = [draft.textOf(first, "apiVersion"), draft.textOf(first, "kind")];
+  const apiVersion = draft.textOf(first, "apiVersion");
+  const kind = draft.textOf(first, "kind");
   const knownFormats = formats.map((each) => `${each.apiVersion} ${each.kind}`);
   const suggestion = closestSpelling(`${apiVersion} ${kind}`, knownFormats);
   const given = apiVersion === "" && kind === ""

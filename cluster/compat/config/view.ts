@@ -29,7 +29,9 @@ export function effectiveValues(
 ): Record<string, EffectiveValue> {
   const effective: Record<string, EffectiveValue> = {};
   for (const [name, { parse, value: takes }] of Object.entries(fields)) {
-    const [asked, fact, from = defaultOrigin] = [values[name], facts[name], origins[name]];
+    const asked = values[name];
+    const fact = facts[name];
+    const from = origins[name] ?? defaultOrigin;
     const value = fact ?? asked;
     if (value === undefined || (takes === undefined && value === false && from === defaultOrigin)) continue;
     const wasLeftOpen = asked === undefined || asked === "auto";

@@ -32,7 +32,8 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
   for (const name of programs) await requireGeneratedFile(`${directory}/${name}`);
   await Deno.mkdir(directory, { recursive: true });
   const bundleLock = await lockEnvtestBundle(ownProgram);
-  let [deno, bundle] = [ownProgram.deno, bundleLock?.directory];
+  let deno = ownProgram.deno;
+  let bundle = bundleLock?.directory;
   if (options.isSelfContained && bundle !== undefined) {
     ({ deno, bundle } = await copyProgram(bundle, `${directory}/.sauropod`));
   }

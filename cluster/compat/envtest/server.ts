@@ -69,7 +69,11 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
       nextTurn,
     ),
     dialHttps: (ca) => platform.network.http.client({ ...ca === undefined ? {} : { tls: { ca } }, http2: false }),
-    ...{ postHttps, callHttps, upgradeHttps, certificates, filter: options.filter },
+    postHttps,
+    callHttps,
+    upgradeHttps,
+    certificates,
+    filter: options.filter,
   });
   // The components get no certificates, because the key of envtest's CA is unavailable for signing.
   const clientOf = (commonName: string) =>

@@ -16,7 +16,8 @@ export class EnvtestDriver implements AsyncDisposable {
 
   /** Writes the keys and certificates, and returns an administrator's client. */
   async writeKeys(): Promise<RestClient> {
-    const [serverCa, clientCa] = [await createAuthority("server"), await createAuthority("client")];
+    const serverCa = await createAuthority("server");
+    const clientCa = await createAuthority("client");
     const serving = await serverCa.issue({ commonName: "localhost", names: ["127.0.0.1"], usage: "server" });
     const signer = await serverCa.issue({ commonName: "signer", usage: "server" });
     const admin = await clientCa.issue({ commonName: "admin", organizations: ["system:masters"], usage: "client" });

@@ -144,7 +144,8 @@ function readSet(
   const set: PluginSet = { enabled: new Map(), disabled: new Map() };
   const into = (list: keyof PluginSet): FieldHandler => (items) => {
     for (const item of reading.items(items)) {
-      let [name, weight] = ["", 1];
+      let name = "";
+      let weight = 1;
       reading.fields(item, {
         name: (each) => name = reading.text(each),
         weight: (each) => weight = reading.value(each, (text) => parseIntegerBetween(text, 0, weightMax)) || 1,

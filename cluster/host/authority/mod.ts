@@ -126,7 +126,8 @@ async function signAgain(
   publicKey: CryptoKey | x509.PublicKey,
   days: number,
 ): Promise<string> {
-  const [old, signer] = [new x509.X509Certificate(cert), new x509.X509Certificate(by.cert)];
+  const old = new x509.X509Certificate(cert);
+  const signer = new x509.X509Certificate(by.cert);
   const signed = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: old.subjectName,

@@ -185,7 +185,8 @@ Deno.test("startBalancer() keeps a client waiting and redials while its only bac
   const authority = await createAuthority("test-ca");
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
   const { listener, address } = await watchedBackend(platform, { ...server, ca: authority.cert });
-  let [dials, now] = [0, 0];
+  let dials = 0;
+  let now = 0;
   const { streams } = platform.network;
   const dial: typeof streams.dial = (...call) => {
     if (++dials > 2) return streams.dial(...call);

@@ -93,7 +93,8 @@ export function networkFaultOf(
     sides.length === 1 ? [[side, null]] : sides.slice(i + 1).map((other) => [side, other])
   );
   const all = pairs.map(([side, other]) => effectsBetween(side, other, condition, oneWay, cluster));
-  const [links, packets] = [all.flatMap((each) => each.links), all.flatMap((each) => each.packets)];
+  const links = all.flatMap((each) => each.links);
+  const packets = all.flatMap((each) => each.packets);
   const outages = all.flatMap((each) => each.outages);
   const targets = sides.flat();
   const endsOf = (names: readonly string[]) =>

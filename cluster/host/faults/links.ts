@@ -36,7 +36,8 @@ export function describeCondition({ cut, delayMs, jitterMs, lossRate }: LinkCond
 export function describeLinks(links: readonly LinkRule[]): string[] {
   const remaining = new Map(links.map((link) => [`${link.from}\n${link.to}`, describeCondition(link)]));
   return links.flatMap(({ from, to }) => {
-    const [there, back] = [`${from}\n${to}`, `${to}\n${from}`];
+    const there = `${from}\n${to}`;
+    const back = `${to}\n${from}`;
     const condition = remaining.get(there);
     if (!remaining.delete(there)) return [];
     const isSymmetric = remaining.get(back) === condition && remaining.delete(back);

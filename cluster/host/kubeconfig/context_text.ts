@@ -97,7 +97,8 @@ export function removeContext(text: string, name: string, undo: ContextUndoRecor
 export function entriesNamed(text: string, name: string): { cluster?: Fields; context?: Fields; user?: Fields } {
   const { value } = parseYamlMap(text);
   return Object.fromEntries(lists.flatMap((list) => {
-    const [field, entry] = [list.slice(0, -1), entries(value, list).find((each) => each["name"] === name)];
+    const field = list.slice(0, -1);
+    const entry = entries(value, list).find((each) => each["name"] === name);
     return entry === undefined ? [] : [[field, asRecord(entry[field])]];
   }));
 }

@@ -4,7 +4,8 @@ import { withKubeconfigLock } from "./lock.ts";
 
 Deno.test("a kubeconfig lock left by a killed command is taken over, and kubectl's lock is respected", async () => {
   using home = new ScratchHome({ "foreign.lock": "" });
-  const [ours, foreign] = [`${home.path}/ours`, `${home.path}/foreign`];
+  const ours = `${home.path}/ours`;
+  const foreign = `${home.path}/foreign`;
   const killed = await new Deno.Command(Deno.execPath(), {
     args: [
       "eval",

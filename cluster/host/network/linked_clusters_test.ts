@@ -14,7 +14,9 @@ function entryOf({ name, clusterId }: ClusterSpec): LocalMember {
   return { member: name, name, clusterId };
 }
 
-const [a, b, c] = [specOf("a", 64), specOf("b", 65), specOf("c", 66)];
+const a = specOf("a", 64);
+const b = specOf("b", 65);
+const c = specOf("c", 66);
 
 Deno.test("a cluster routes to the other members of its multi-cluster federation, but not to a new cluster that reuses a name", () => {
   const federations = [[a, b].map(entryOf), [b, c].map(entryOf)];

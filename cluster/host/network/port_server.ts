@@ -38,7 +38,8 @@ export function withPortMappingServer(component: Component, nodes: MappedNodes, 
 /** Serves the host's end of a rootless cluster's mappings. */
 export function forwardMappings(deps: Deps): Promise<Closable> {
   return followMappings(controlSockets.forwarder, (mapping) => {
-    const [{ listenAddress: host, hostPort: port }, to] = [mapping, `unix:${innerSocketOf(mapping)}`];
+    const { listenAddress: host, hostPort: port } = mapping;
+    const to = `unix:${innerSocketOf(mapping)}`;
     if (mapping.protocol === "UDP") {
       return forwardDatagrams({ host, port }, unixSocketFlowOpener(to, deps.network), deps);
     }

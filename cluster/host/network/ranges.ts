@@ -23,7 +23,8 @@ const reserved: Readonly<Record<string, string>> = {
 };
 
 export function cidrsOverlap(a: string, b: string): boolean {
-  const [one, other] = [parseCidr(a), parseCidr(b)];
+  const one = parseCidr(a);
+  const other = parseCidr(b);
   if (one === undefined || other === undefined) return false;
   return containsIp(one, other.address) || containsIp(other, one.address);
 }

@@ -12,7 +12,8 @@ class Pki implements AsyncDisposable {
 
   static async make(): Promise<Pki> {
     const pki = new Pki();
-    const [ca, stranger] = [await createAuthority("ours"), await createAuthority("theirs")];
+    const ca = await createAuthority("ours");
+    const stranger = await createAuthority("theirs");
     pki.write("ca", ca);
     pki.write("server", await ca.issue({ commonName: "s", names: ["127.0.0.1", "a.test"], usage: "server" }));
     pki.write("admin", await ca.issue({ commonName: "a", organizations: ["system:masters"], usage: "client" }));

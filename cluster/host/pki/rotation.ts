@@ -134,7 +134,8 @@ export async function rollRotationForward({ root, disk, warn }: RotationSite): P
 
 async function commit(site: RotationSite, journal: Journal, present: Files, files: Files): Promise<void> {
   const replaced = ["ca.crt", "admin.crt", "admin.key"].flatMap((file) => {
-    const [before, after] = [present[file], files[file]];
+    const before = present[file];
+    const after = files[file];
     if (before === undefined || after === undefined) return [];
     // Earlier releases wrote the key into kubeconfigs as it is in the file.
     return [[before, after] as const, ...file.endsWith(".key") ? [[asSec1(before), asSec1(after)] as const] : []];

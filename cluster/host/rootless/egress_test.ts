@@ -24,7 +24,8 @@ function clientsOf(
 Deno.test("withEgress() sends a rootless cluster's requests via the host for external addresses and closed loopback ports", async () => {
   const directory = await Deno.makeTempDir();
   const address = `unix:${directory}/egress.sock`;
-  const [started, cancelled] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];
+  const started = Promise.withResolvers<void>();
+  const cancelled = Promise.withResolvers<Response>();
   const host = clientsOf(async (url, body, signal) => {
     if (url.includes("broken")) throw new Error("no such host");
     if (!url.includes("slow")) return new Response(`host ${body}`, { status: 201 });

@@ -34,7 +34,8 @@ export function wrapInNamespacesOf({ program, args }: Command, pid: number): Com
 function inNamespaces(more: readonly string[], { program, args }: Command, ids: IdMappings | null): Command {
   const unshare = unshareProgram();
   if (ids === null) return { program: unshare, args: ["--user", "--map-root-user", ...more, program, ...args] };
-  const [uids, gids] = [ids.uids.join(" "), ids.gids.join(" ")];
+  const uids = ids.uids.join(" ");
+  const gids = ids.gids.join(" ");
   return { program: "sh", args: ["-c", enterWithIds, "sh", unshare, uids, gids, more.join(" "), program, ...args] };
 }
 

@@ -30,7 +30,8 @@ export async function forwardPort(
   { from, to }: { readonly from: string; readonly to: string | (() => readonly string[]) },
   { streams }: Pick<Network, "streams">,
 ): Promise<StreamListener> {
-  let [activeConnections, turn] = [0, 0];
+  let activeConnections = 0;
+  let turn = 0;
   async function dial(): Promise<ByteConnection | null> {
     const targets = typeof to === "string" ? [to] : to();
     const first = turn++;

@@ -38,7 +38,8 @@ Deno.test("an explicit pod runtime is used as given; `auto` picks $SAUROPOD_RUNT
     const { runtime, obstacles } = await chooseRuntime("auto");
     assert.equal(runtime, obstacles.length === 0 ? "container" : "process");
     const blocked = machine({}, { tryHost: () => Promise.resolve({ obstacle: "no overlayfs", hasNftables: false }) });
-    const [fallback, requested] = [await chooseRuntime("auto", blocked), await chooseRuntime("process", blocked)];
+    const fallback = await chooseRuntime("auto", blocked);
+    const requested = await chooseRuntime("process", blocked);
     assert.deepEqual([fallback.runtime, fallback.isFallback], ["process", true]);
     assert.deepEqual([requested.runtime, requested.isFallback], ["process", false]);
   } finally {

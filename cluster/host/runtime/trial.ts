@@ -21,7 +21,8 @@ export async function probeHost(
 ): Promise<HostProbeResult> {
   const { probeContainerSupport } = await import("../../../containers/mod.ts");
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
-  const [program, args] = [unshareProgram(), ["--user", "--map-root-user"]];
+  const program = unshareProgram();
+  const args = ["--user", "--map-root-user"];
   const wrapper = isRootless ? { wrapper: { program, args, path: Deno.env.get("PATH") ?? "" } } : {};
   // Fall back to the system's temporary directory. An unwritable home is reported later.
   const directory = await Deno.makeTempDir({ dir: await nearestExistingPath(home), prefix: ".sauropod-trial-" })

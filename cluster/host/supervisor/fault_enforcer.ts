@@ -55,12 +55,10 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     config: { readonly pool: InstancePool; readonly directory: string; readonly nodes: () => Promise<NodeControl> },
     deps: Pick<Platform, "timers">,
   ) {
-    [this.#pool, this.#directory, this.#loadNodeControl, this.#deps] = [
-      config.pool,
-      config.directory,
-      config.nodes,
-      deps,
-    ];
+    this.#pool = config.pool;
+    this.#directory = config.directory;
+    this.#loadNodeControl = config.nodes;
+    this.#deps = deps;
   }
 
   async prepare(table: FaultTable): Promise<ReadonlySet<string>> {

@@ -109,7 +109,8 @@ export class InstancePool {
   /** Kills these instances and keeps them down, and starts those that were held until now. */
   async hold(names: ReadonlySet<string>, withoutPower: ReadonlySet<string> = new Set()): Promise<void> {
     const released = this.#held.difference(names);
-    [this.#held, this.#withoutPower] = [names, withoutPower];
+    this.#held = names;
+    this.#withoutPower = withoutPower;
     for (const state of this.#all()) if (released.has(state.instance.name) && needsRestart(state)) this.#launch(state);
     const running = this.#all().filter(({ instance, pid }) => names.has(instance.name) && pid !== null);
     if (running.length > 0) await this.#host.kill(running.map(({ instance }) => instance), withoutPower);

@@ -103,7 +103,8 @@ export class Watchdog {
 
   #assessHealth(spunMs: number, state: string): Health {
     const factor = this.#hasHeartbeat ? this.#factor : startFactor;
-    const [spun, blocked] = [spunMs / busyLoopLimitMs / factor, this.#blockedMs / hangLimitMs / factor];
+    const spun = spunMs / busyLoopLimitMs / factor;
+    const blocked = this.#blockedMs / hangLimitMs / factor;
     if (Math.max(spun, blocked) >= warningFraction) {
       const reason = spun > blocked
         ? `spinning: ${seconds(spunMs)} s of CPU without a heartbeat`

@@ -64,7 +64,8 @@ Deno.test("Watchdog does not flag a process adopted from an earlier supervisor a
 
 Deno.test("Watchdog does not ping a process that sleeps in its event loop, and pings a hung one once", () => {
   const watchdog = running();
-  let [pings, isIdle] = [0, true];
+  let pings = 0;
+  let isIdle = true;
   watchdog.usePings({ ping: () => pings++, isIdle: () => isIdle });
   assert.equal(stuckAfterMs(watchdog, "S", 0), null);
   assert.equal(pings, 1);

@@ -8,7 +8,8 @@ import { adaptSpecForRestore } from "./adapt.ts";
 Deno.test("restoring a backup keeps the API's virtual IP, but drops it when the restored cluster is rootless", async () => {
   using _home = new ScratchHome({});
   using stack = new DisposableStack();
-  const [listen, virtualIp] = ["192.0.2.1", "192.0.2.100"];
+  const listen = "192.0.2.1";
+  const virtualIp = "192.0.2.100";
   const link = { name: "eth0", address: listen, cidr: `${listen}/24`, mac: "02:00:00:00:00:01" };
   stack.adopt(Deno.networkInterfaces, (real) => void Object.assign(Deno, { networkInterfaces: real }));
   Object.assign(Deno, { networkInterfaces: () => [link] });

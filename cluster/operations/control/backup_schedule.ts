@@ -153,7 +153,8 @@ export async function runBackupSchedule(
     if (!isBackupDue(await scheduledBackups(spec, disk), spec.backupSchedule.everyMs, clock.now())) return;
     const command = denoRunCommand(ownProgram, [], ownProgram.file("cluster/entry/scheduled_backup.ts"), spec.name);
     const { everyMs } = spec.backupSchedule;
-    const [reportMs, killMs] = [Math.min(everyMs, hangingMs), Math.max(everyMs, abandonMs)];
+    const reportMs = Math.min(everyMs, hangingMs);
+    const killMs = Math.max(everyMs, abandonMs);
     const started = new Date(clock.now()).toISOString();
     let reported: Promise<void> | undefined;
     const timer = timers.schedule(reportMs, () => {

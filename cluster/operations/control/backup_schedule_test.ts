@@ -26,7 +26,8 @@ Deno.test("isBackupDue() waits for the interval after the newest backup, and ign
 });
 
 Deno.test("pruneBackups() removes only this cluster's oldest scheduled backups, and never the one just saved", async () => {
-  const [home, before] = [await Deno.makeTempDir(), Deno.env.get("SAUROPOD_HOME")];
+  const home = await Deno.makeTempDir();
+  const before = Deno.env.get("SAUROPOD_HOME");
   Deno.env.set("SAUROPOD_HOME", home);
   try {
     const spec = { name: "a", clusterId: "11111111-x" };

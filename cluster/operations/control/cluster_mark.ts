@@ -62,7 +62,8 @@ export function ownMarkerEnvironment(): Record<string, string> {
  * home path, so only this user's processes in this PID and network namespace count.
  */
 export function findMarkedClusters(): MarkedCluster[] {
-  const [pids, network] = [readProcLink("self/ns/pid"), readProcLink("self/ns/net")];
+  const pids = readProcLink("self/ns/pid");
+  const network = readProcLink("self/ns/net");
   const found = new Map<string, MarkedCluster>();
   for (const pid of runningPids()) {
     const entry = hostSystem.processes.variable(pid, markVariable);

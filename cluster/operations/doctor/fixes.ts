@@ -95,7 +95,8 @@ async function appArmorFixes({ read, list }: FixMachine, user: User | null): Pro
 
 async function lowPortFixes({ read }: FixMachine, atBoot: ReadonlyMap<string, string>): Promise<Fix[]> {
   const name = "net.ipv4.ip_unprivileged_port_start";
-  const [httpPort, kernelDefault] = [80, 1024];
+  const httpPort = 80;
+  const kernelDefault = 1024;
   const starts = [await read(sysctlPath({ name })), atBoot.get(name)].map((value) => Number(value ?? kernelDefault));
   if (starts.every((start) => start <= httpPort)) return [];
   // A port that is already open stays open.

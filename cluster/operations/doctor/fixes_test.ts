@@ -78,7 +78,8 @@ Deno.test("doctor --fix --system-wide persistently disables Ubuntu's user namesp
 
 Deno.test("doctor --fix lowers ip_unprivileged_port_start to 80 only on request, and never raises it", async () => {
   const name = "net.ipv4.ip_unprivileged_port_start";
-  const [path, file] = ["/proc/sys/net/ipv4/ip_unprivileged_port_start", `/etc/sysctl.d/zz-sauropod-${name}.conf`];
+  const path = "/proc/sys/net/ipv4/ip_unprivileged_port_start";
+  const file = `/etc/sysctl.d/zz-sauropod-${name}.conf`;
   const planned = (files: Record<string, string>) =>
     commandsFor(machineWith({ ...healthy, ...files }), ada, { lowPorts: true });
   const setting = (

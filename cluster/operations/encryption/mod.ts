@@ -139,7 +139,8 @@ async function forEachStale(
   const { spec, directory, platform } = reshaping;
   const codec = await loadStoredCodec(spec, directory, platform);
   await withStore(reshaping, async (store) => {
-    const [first, rangeEnd] = [utf8("/registry/"), utf8("/registry0")];
+    const first = utf8("/registry/");
+    const rangeEnd = utf8("/registry0");
     for (let from: Uint8Array = first;;) {
       const { kvs } = await store.range({ key: from, rangeEnd, limit: pageKeys });
       for (const kv of kvs) {

@@ -10,7 +10,8 @@ const inFile = (object: { apiVersion: string; kind: string; metadata: { name: st
 });
 
 Deno.test("applyObjects() waits for a newly defined kind, and names the objects that are rejected", async () => {
-  let [asked, slept] = [0, 0];
+  let asked = 0;
+  let slept = 0;
   const applied: string[] = [];
   const transport: Transport = async (path, { method }) => {
     if (method === "PATCH") {

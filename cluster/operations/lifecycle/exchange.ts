@@ -101,7 +101,8 @@ export async function finishDataSwap(name: string, platform: Platform): Promise<
   await disk.mkdir(outgoing);
   await disk.syncDirectory(work);
   for (const entry of entries) {
-    const [current, former] = [`${root}/${entry}`, `${outgoing}/${entry}`];
+    const current = `${root}/${entry}`;
+    const former = `${outgoing}/${entry}`;
     if (entry === clusterPaths.spec) {
       // Copy the spec instead of moving it, because `start` does not recognize a directory without one.
       const text = await readTextIfPresent(current, disk);

@@ -59,7 +59,9 @@ function settle(roster: MachineRoster, view: ReturnType<typeof viewOf>): { steps
   return { steps, roster };
 }
 
-const [a, b, c] = [machine("a", [0, 1, 2]), machine("b", [3]), machine("c", [4])];
+const a = machine("a", [0, 1, 2]);
+const b = machine("b", [3]);
+const c = machine("c", [4]);
 const three = rosterOf(machine("a", [0]), b, c);
 
 Deno.test("planMembership() adds a Raft learner on a second machine, and spreads the voters one each over three machines", () => {

@@ -20,7 +20,9 @@ function node(name: string, number: number, day: number, address?: string, label
 }
 
 const origin = (number: number) => `https://10.64.${number}.1:10250`;
-const [first, b, worker] = [node("worker-1", 1, 1), node("b", 237, 2, "192.0.2.2"), node("w", 236, 3, "192.0.2.9")];
+const first = node("worker-1", 1, 1);
+const b = node("b", 237, 2, "192.0.2.2");
+const worker = node("w", 236, 3, "192.0.2.9");
 const honest = [first, b, worker];
 
 Deno.test("no volume request goes to a Node that claims another machine's pod CIDR, or poses as a node of the first machine", () => {

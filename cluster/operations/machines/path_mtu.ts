@@ -36,7 +36,8 @@ async function passes({ target, ...source }: ProbePath, packetBytes: number, dep
   const connection = await deps.network.streams.dial(target, { ...source, signal: expiry.signal }).catch(() => null);
   if (connection === null) return false;
   const record = new Uint8Array(packetBytes - headerBytes);
-  const [handshake, length] = [22, record.length - 5];
+  const handshake = 22;
+  const length = record.length - 5;
   record.set([handshake, 3, 1, length >> 8, length & 0xff]);
   // An alert, the end of the stream and a reset all count as a response.
   const responded = connection.write(record).then(() => connection.read(record)).then(() => true, () => true);

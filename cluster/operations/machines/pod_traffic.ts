@@ -41,7 +41,8 @@ interface ProbeResult {
 async function probe(spec: ClusterSpec, isStarting: boolean, deps: ProbeDeps): Promise<ProbeResult> {
   const { items } = await deps.client.list<Node>(nodes);
   const namesOf = (test: (node: Node) => boolean) => new Set(items.filter(test).map(({ metadata }) => metadata?.name));
-  const [ready, reflecting] = [namesOf(isReady), namesOf(hasReflector)];
+  const ready = namesOf(isReady);
+  const reflecting = namesOf(hasReflector);
   const neighbours = planMachines(items, machineIdentity(spec)).neighbours.filter(({ node }) => ready.has(node));
   // A reflector runs on a machine's lowest worker, which this order puts last, so that it is chosen.
   neighbours.sort((a, b) => workerNumberOf(b.podCidr) - workerNumberOf(a.podCidr));

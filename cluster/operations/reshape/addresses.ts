@@ -28,7 +28,8 @@ export async function changeAddresses(
   const before = await requireSpec(name, platform.disk);
   requireMembership(before);
   const after = withAddresses(before, moves);
-  const [address, present] = [ownAddressOf(after), addressesForOthers().filter((each) => each !== before.virtualIp)];
+  const address = ownAddressOf(after);
+  const present = addressesForOthers().filter((each) => each !== before.virtualIp);
   if (address !== undefined && !present.includes(address)) {
     throw usageError(`This machine does not have the address ${address}`, {
       hint: present.length === 0 ? "connect it to a network first" : `name one of its own too: ${present.join(", ")}`,

@@ -37,7 +37,8 @@ export async function findRemovedApiUses(
 }
 
 async function readObjects(client: RestClient, info: ResourceInfo): Promise<{ objects: string[]; writers: string[] }> {
-  const [objects, writers] = [[] as string[], new Set<string>()];
+  const objects = [] as string[];
+  const writers = new Set<string>();
   let next: string | undefined;
   do {
     const page = await client.list<KubeObject>(info, { limit: pageSize, ...next && { continue: next } })

@@ -17,7 +17,8 @@ export function trimPattern(value: string, operator: string, pattern: string): s
 
 /** The parts of `value` around the first match, or around every match. */
 export function splitAtPattern(value: string, pattern: string, isEvery: boolean): string[] {
-  const [text, segments] = [[...value], segmentsOf(pattern)];
+  const text = [...value];
+  const segments = segmentsOf(pattern);
   const parts: string[] = [];
   let rest = 0;
   while (isEvery || parts.length === 0) {

@@ -12,7 +12,8 @@ const isBlank = (character: string | undefined) => character !== undefined && /\
 /** Splits text at unquoted whitespace, keeping quotes and escapes. @param limit the maximum number of words */
 export function splitWords(text: string, escape: string, limit = Infinity): string[] {
   const words: string[] = [];
-  let [start, quote] = [-1, ""];
+  let start = -1;
+  let quote = "";
   for (let at = 0; at < text.length; at++) {
     const character = text[at] ?? "";
     if (quote === "" && isBlank(character)) {
@@ -46,7 +47,8 @@ export function expandVariables(
 }
 
 export function removeQuotes(word: string, escape: string): string {
-  let [text, quote] = ["", ""];
+  let text = "";
+  let quote = "";
   for (let at = 0; at < word.length; at++) {
     const character = word[at] ?? "";
     if (character === escape && quote !== "'" && at + 1 < word.length) {

@@ -30,7 +30,8 @@ export function normalizedParts(path: string): string[] {
 export function resolveInRoot(files: SourceFiles, path: string): ResolvedPath | null {
   const remainingParts = pathParts(path).reverse();
   const found: string[] = [];
-  let [entry, links] = [files.stat(""), 0];
+  let entry = files.stat("");
+  let links = 0;
   for (let name = remainingParts.pop(); name !== undefined; name = remainingParts.pop()) {
     if (name === "..") {
       found.pop();

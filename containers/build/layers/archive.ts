@@ -73,7 +73,8 @@ export async function* extractArchive(
   { target, below, owner, latest }: ExtractOptions,
 ): AsyncGenerator<Uint8Array> {
   let pieces: Uint8Array[] = [];
-  let [written, entry]: [number, TarEntry | null] = [0, null];
+  let written: number = 0;
+  let entry: TarEntry | null = null;
   const fill = (to: number) => {
     for (; written < to; written += Math.min(chunkBytes, to - written)) {
       pieces.push(new Uint8Array(Math.min(chunkBytes, to - written)));

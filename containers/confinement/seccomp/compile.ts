@@ -109,7 +109,8 @@ function test({ index, op, value, valueTwo }: SeccompCondition): Step[] {
     });
   }
   const low = argumentsOffset + 8 * index;
-  const [upper, lower] = [Number(value >> 32n), Number(value & 0xffff_ffffn)];
+  const upper = Number(value >> 32n);
+  const lower = Number(value & 0xffff_ffffn);
   if (op === "MASKED_EQ") {
     return [
       [load, "next", "next", low + 4],

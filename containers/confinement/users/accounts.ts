@@ -18,7 +18,8 @@ export interface Group {
 export function parsePasswd(text: string): Account[] {
   return linesOf(text).flatMap((line) => {
     const [name = "", , uid, gid, , home = ""] = line.split(":");
-    const [user, group] = [parseNumericId(uid), parseNumericId(gid)];
+    const user = parseNumericId(uid);
+    const group = parseNumericId(gid);
     return name === "" || user === null || group === null ? [] : [{ name, uid: user, gid: group, home }];
   });
 }

@@ -59,7 +59,8 @@ export async function savedCredentials(
 
 /** Parses an entry of `auths`, whose `auth` field is `username:password` in base64. */
 export function parseAuthEntry(entry: Readonly<Record<string, unknown>>): RegistryCredentials | null {
-  let [username, password] = [textOf(entry.username), textOf(entry.password)];
+  let username = textOf(entry.username);
+  let password = textOf(entry.password);
   if (textOf(entry.auth) !== "") {
     try {
       const text = fromUtf8(Uint8Array.fromBase64(textOf(entry.auth)));
@@ -93,6 +94,7 @@ async function runCredentialHelper(
   });
   if (code !== 0) throw new Error(`${output} ${errors}`.trim().split("\n")[0]?.slice(0, 200) || `exit code ${code}`);
   const answer = parseJsonRecord(output, "its answer");
-  const [username, password] = [textOf(answer.Username), textOf(answer.Secret)];
+  const username = textOf(answer.Username);
+  const password = textOf(answer.Secret);
   return username === "<token>" ? { username: "", password: "", identityToken: password } : { username, password };
 }

@@ -42,7 +42,8 @@ export function parseNumericField(block: Uint8Array, at: number, length: number)
 
 /** Verifies the checksum, accepting both unsigned and signed byte sums, since tar implementations differ. */
 function hasValidChecksum(block: Uint8Array): boolean {
-  let [unsigned, signed] = [0, 0];
+  let unsigned = 0;
+  let signed = 0;
   for (let i = 0; i < blockBytes; i++) {
     const byte = i >= checksumAt && i < checksumAt + 8 ? blank : block[i] ?? 0;
     unsigned += byte;

@@ -5,7 +5,9 @@ import { TarError } from "./types.ts";
 /** A PAX record. Keys may repeat (GNU sparse 0.0), and values are bytes because xattrs may be binary. */
 export type PaxRecord = readonly [key: string, value: Uint8Array];
 
-const [space, equals, newline] = [0x20, 0x3d, 0x0a];
+const space = 0x20;
+const equals = 0x3d;
+const newline = 0x0a;
 
 /** Decodes `LENGTH key=value\n` records, where LENGTH covers the whole record. @throws {TarError} */
 export function decodePax(bytes: Uint8Array): PaxRecord[] {

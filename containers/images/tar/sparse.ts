@@ -34,7 +34,8 @@ function partsOf(numbers: readonly number[]): SparsePart[] {
 
 /** Checks that the parts are ordered, lie within the file, and add up to `storedBytes`. @throws {TarError} */
 export function checkSparseMap(map: SparseMap, storedBytes: number): SparseMap {
-  let [end, total] = [0, 0];
+  let end = 0;
+  let total = 0;
   for (const { offset, length } of map.parts) {
     if (offset < end) throw new TarError("A damaged tar archive: parts of a sparse file overlap");
     end = offset + length;

@@ -93,7 +93,8 @@ export function addToSet(key: readonly Field[], set: string): Attribute[] {
 
 /** DNATs to the address and port that `map` has for the key. Without a match, the next rule is evaluated. */
 export function dnatByMap(key: readonly Field[], map: string): Attribute[] {
-  const [toReceiver, internet] = [1, 2];
+  const toReceiver = 1;
+  const internet = 2;
   return [
     ...loadAll(key),
     expression("lookup", [[1, map], [2, firstWord], [3, firstWord]]),
@@ -103,7 +104,9 @@ export function dnatByMap(key: readonly Field[], map: string): Attribute[] {
 
 /** Matches packets that fail the reverse-path check: a reply would leave through a different interface. */
 export function matchSpoofedSource(): Attribute[] {
-  const [link, ofSender, byIncomingLink] = [1, 1, 8];
+  const link = 1;
+  const ofSender = 1;
+  const byIncomingLink = 8;
   return [
     expression("fib", [[1, valueRegister], [2, link], [3, ofSender | byIncomingLink]]),
     compareExpression(equal, u32(0)),

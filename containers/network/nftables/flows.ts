@@ -27,8 +27,10 @@ export function deleteUdpConntrackFlows(session: Session, isStale: (flow: Conntr
   ]);
   for (const answer of sendRequest(session, dumpRequest)) {
     const flow = decodeAttributes(answer);
-    const [original, id] = [flow.get(attribute.original), flow.get(attribute.id)];
-    const [dialled, answeredBy] = [endpointOf(original, "to"), endpointOf(flow.get(attribute.reply), "from")];
+    const original = flow.get(attribute.original);
+    const id = flow.get(attribute.id);
+    const dialled = endpointOf(original, "to");
+    const answeredBy = endpointOf(flow.get(attribute.reply), "from");
     if (original === undefined || id === undefined || dialled === null || answeredBy === null) continue;
     if (!isStale({ dialled, answeredBy })) continue;
     sendRequest(

@@ -20,7 +20,8 @@ export function commit(session: Session, changes: readonly NftChange[]): void {
     const encoded = encodeChange(change);
     if (bytes + encoded.length > session.maxBytes) {
       sendRequest(session, wrapInBatch(part));
-      [part, bytes] = [[], emptyBatchBytes];
+      part = [];
+      bytes = emptyBatchBytes;
     }
     part.push(encoded);
     bytes += encoded.length;

@@ -23,7 +23,8 @@ export function resolveSecretReference(
   tokens: TemplateValues,
 ): SecretReference | undefined | string {
   const key = `${reservedPrefix}${use === "" ? "" : `${use}-`}secret-name`;
-  const [name, namespace] = [parameters[key], parameters[`${key}space`]];
+  const name = parameters[key];
+  const namespace = parameters[`${key}space`];
   if (name === undefined && namespace === undefined) {
     return use === "" ? undefined : resolveSecretReference(parameters, "", tokens);
   }

@@ -24,7 +24,8 @@ export interface DriverCallFailure {
 export function nextResizeStep({ claim, volume, now }: BoundClaimView): Action[] | number {
   const { capacity, allocatedResources, allocatedResourceStatuses, conditions = [] } = claim.status ?? {};
   const state = allocatedResourceStatuses?.["storage"] ?? "";
-  const [wanted, aimed] = [requestedBytes(claim), parseInteger(allocatedResources?.["storage"] ?? "0")];
+  const wanted = requestedBytes(claim);
+  const aimed = parseInteger(allocatedResources?.["storage"] ?? "0");
   if (state === "ControllerResizeInProgress") {
     // Finish a call whose outcome is unknown before trying another size.
     if (wanted === aimed || !conditions.some(({ type }) => type === "ControllerResizeError")) return aimed;

@@ -56,8 +56,12 @@ export function finishedRun(
   return {
     result: {
       ...identity,
-      ...{ nodes: usage.nodeCount, hasGpus: usage.capacity[2] > 0 },
-      ...{ pods: rows.length, bound, unbound: unbound.length, unboundReason },
+      nodes: usage.nodeCount,
+      hasGpus: usage.capacity[2] > 0,
+      pods: rows.length,
+      bound,
+      unbound: unbound.length,
+      unboundReason,
       waited: rows.filter((row) => log.boundMs[row] !== log.arrivedMs[row]).length,
       ended: log.endedMs.reduce((count, atMs) => count + (Number.isNaN(atMs) ? 0 : 1), 0) - log.preempted.size,
       preempted: log.preempted.size,
@@ -101,8 +105,14 @@ function dataItemsOf(
     const sorted = values.filter(Number.isFinite).sort();
     const shares = [50, 90, 95, 99].map((percent) => [`Perc${percent}`, quantile(sorted, percent)]);
     const labels = {
-      ...{ Metric: metric, Name: workload, Scheduler: scheduler, Run: `${run}` },
-      ...{ event: unused, extension_point: unused, plugin: unused, result },
+      Metric: metric,
+      Name: workload,
+      Scheduler: scheduler,
+      Run: `${run}`,
+      event: unused,
+      extension_point: unused,
+      plugin: unused,
+      result,
     };
     return sorted.length === 0
       ? []

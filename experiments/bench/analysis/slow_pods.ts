@@ -6,7 +6,8 @@ import type { PodLog } from "../pod_log.ts";
 import type { SlowCause, SlowPod, SlowPodCount } from "../report/types.ts";
 
 /** Background threads mark for about this long before a full collection, and sweep for this long after it. */
-const [markingMs, sweepingMs] = [500, 100];
+const markingMs = 500;
+const sweepingMs = 100;
 
 const causeOfKind: Readonly<Record<PauseKind, SlowCause>> = {
   minorGc: "collecting",
@@ -26,7 +27,9 @@ type Span = readonly [fromMs: number, toMs: number];
 
 /** Returns a function that gives how much of an interval the spans cover, in logarithmic time. */
 function coverageOf(spans: readonly Span[]): (fromMs: number, toMs: number) => number {
-  const [starts, ends, coveredBefore]: [number[], number[], number[]] = [[], [], []];
+  const starts: number[] = [];
+  const ends: number[] = [];
+  const coveredBefore: number[] = [];
   let coveredMs = 0;
   for (const [fromMs, toMs] of spans.toSorted((a, b) => a[0] - b[0])) {
     const startMs = Math.max(fromMs, ends.at(-1) ?? -Infinity);
@@ -37,7 +40,8 @@ function coverageOf(spans: readonly Span[]): (fromMs: number, toMs: number) => n
     coveredMs += toMs - startMs;
   }
   function coveredUntil(atMs: number): number {
-    let [low, high] = [0, ends.length];
+    let low = 0;
+    let high = ends.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((ends[middle] ?? 0) <= atMs) low = middle + 1;
@@ -86,7 +90,8 @@ export function attributeSlowPods(
   pausesByProcess: ReadonlyMap<string, readonly Pause[]>,
 ): Map<number, SlowPod> {
   const pods = log.isMeasured.flatMap((isMeasured, row) => {
-    const [fromMs, toMs] = [originMs + (log.arrivedMs[row] ?? NaN), originMs + (log.boundMs[row] ?? NaN)];
+    const fromMs = originMs + (log.arrivedMs[row] ?? NaN);
+    const toMs = originMs + (log.boundMs[row] ?? NaN);
     return isMeasured && !Number.isNaN(toMs) ? [{ row, fromMs, toMs, tookMs: toMs - fromMs }] : [];
   });
   const medianMs = quantile(Float64Array.from(pods, ({ tookMs }) => tookMs).sort(), 50);

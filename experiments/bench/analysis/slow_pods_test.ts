@@ -58,7 +58,9 @@ Deno.test("a plug-in that is slow for most of the run is still the cause of its 
 Deno.test("pods in the shrinking backlog of a pause share its cause, and those in a growing one do not", () => {
   const api: Pause[] = [["majorGc", 5_225, 25]];
   assert.deepEqual(causesOf({ 10: 70, 11: 55, 12: 40, 13: 90 }, { api }), {
-    ...{ 10: "api: collecting", 11: "api: collecting", 12: "api: collecting" },
+    10: "api: collecting",
+    11: "api: collecting",
+    12: "api: collecting",
     13: "null: no pause",
   });
 });
@@ -68,6 +70,7 @@ Deno.test("unmeasured pods, unbound pods and those within three times the median
 });
 
 Deno.test("countSlowPods() adds up single pods and earlier counts, with the most frequent first", () => {
-  const [gc, jit] = [{ cause: "collecting", process: "api" }, { cause: "compiling", process: "api" }] as const;
+  const gc = { cause: "collecting", process: "api" } as const;
+  const jit = { cause: "compiling", process: "api" } as const;
   assert.deepEqual(countSlowPods([gc, jit, gc, { ...jit, pods: 4 }]), [{ ...jit, pods: 5 }, { ...gc, pods: 2 }]);
 });

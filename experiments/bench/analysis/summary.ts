@@ -20,7 +20,8 @@ interface Figure {
 /** Returns the figures that mean something for these runs, and those of them that are compared. */
 function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figure[] } {
   const isLive = runs.some(({ live }) => live !== null);
-  const [hasGpus, hasEnds] = [runs.some(({ hasGpus }) => hasGpus), runs.some(({ ended }) => ended > 0)];
+  const hasGpus = runs.some(({ hasGpus }) => hasGpus);
+  const hasEnds = runs.some(({ ended }) => ended > 0);
   const figure = (name: string, unit: Unit, of: Figure["of"]): Figure => ({ name, unit, of });
   // If no pod ends, the last state is the result. Otherwise the cluster ends empty, or in an arbitrary state.
   const gauge = (words: string, name: Gauge, unit: Unit = "share") =>
@@ -74,7 +75,8 @@ export function summarize(
   finished: readonly FinishedRun[],
   schedulers: readonly string[],
 ): { summaries: BenchSummary[]; comparisons: BenchComparison[] } {
-  const [summaries, comparisons]: [BenchSummary[], BenchComparison[]] = [[], []];
+  const summaries: BenchSummary[] = [];
+  const comparisons: BenchComparison[] = [];
   for (
     const [workload, all] of Map.groupBy(
       finished.filter(({ result }) => result.pods > 0),
@@ -90,7 +92,9 @@ export function summarize(
       )
         .filter(([, { length }]) => length > 0).map(([stage, values]) => [stage, supportedOnly(percentiles(values))]);
       summaries.push({
-        ...{ workload, scheduler, runs: runs.length },
+        workload,
+        scheduler,
+        runs: runs.length,
         waitMs: waitsOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
         stagesMs: Object.fromEntries(stages),
         slowPods: countSlowPods(runs.flatMap(({ result }) => result.slowPods)),

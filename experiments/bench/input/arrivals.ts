@@ -40,7 +40,8 @@ export function inOrderOfArrival(list: PodList): PodList {
 export function paced(list: PodList, { rate, arrivals, lifetime, speed = 1 }: Pacing, seed: number): PodList {
   const { count, arrivalAt, lifetimeAt, ...rest } = list;
   const random = prng(seed);
-  const [forArrivals, forLifetimes] = [random.fork(), random.fork()];
+  const forArrivals = random.fork();
+  const forLifetimes = random.fork();
   const column = (next: (i: number) => number) => {
     const values = Float64Array.from({ length: count }, (_, i) => next(i));
     return (i: number) => values[i] ?? 0;

@@ -35,8 +35,12 @@ export const nodeColumns = {
   zone: plain("zone"),
 };
 const dimensions: Readonly<Record<string, Dimension>> = {
-  ...{ cpu: "cpu", memory: "memory", gpu: "gpu" },
-  ...{ arrival: "time", duration: "time", end: "time" },
+  cpu: "cpu",
+  memory: "memory",
+  gpu: "gpu",
+  arrival: "time",
+  duration: "time",
+  end: "time",
 };
 
 /** Parses `cpu=plan_cpu:percent,arrival=start`. @throws ValueError */
@@ -51,7 +55,8 @@ export function parseColumnMapping(text: string): ColumnMapping {
           `Write FIELD=COLUMN or FIELD=COLUMN:UNIT, with ${guess ?? `one of ${fields.join(", ")}`}.`,
         );
       }
-      const [unit, known] = [given.trim().toLowerCase(), Object.keys(units[dimensions[field] ?? "count"])];
+      const unit = given.trim().toLowerCase();
+      const known = Object.keys(units[dimensions[field] ?? "count"]);
       if (known.includes(unit)) return [field, { column, unit }];
       throw new ValueError(
         known.length > 1 ? `The units of ${field}: ${known.slice(1).join(", ")}.` : `${field} has no unit.`,

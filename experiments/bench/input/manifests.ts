@@ -125,7 +125,8 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
   const classes = objects.filter(({ kind }) => kind === "PriorityClass") as PriorityClass[];
   const nodes = objects.filter(({ kind }) => kind === "Node").map((each) => nodeFrom(each as Node));
   const represented = representedByAncestors(objects);
-  const [templates, ignored]: [PodTemplate[], Set<string>] = [[], new Set()];
+  const templates: PodTemplate[] = [];
+  const ignored: Set<string> = new Set();
   for (const found of objects.filter((each) => !represented.has(each)).map(templateOf)) {
     if (typeof found === "string") {
       if (found !== "Node" && found !== "PriorityClass") ignored.add(found);

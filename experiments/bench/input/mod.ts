@@ -178,7 +178,8 @@ function repeating(templates: readonly PodTemplate[], count: number): PodList {
   while (gcd(stride, total) > 1) stride++;
   const templateAt = (i: number) => {
     const replica = i * stride % total;
-    let [low, high] = [0, ends.length - 1];
+    let low = 0;
+    let high = ends.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (replica < (ends[middle] ?? 0)) high = middle;
@@ -221,7 +222,9 @@ function podGroupsOf({ count, podAt }: PodList): KubeObject[] {
     if (name !== undefined) sizes.set(name, (sizes.get(name) ?? 0) + 1);
   }
   return [...sizes].map(([name, minCount]) => ({
-    ...{ apiVersion: "scheduling.k8s.io/v1alpha2", kind: "PodGroup", metadata: { name } },
+    apiVersion: "scheduling.k8s.io/v1alpha2",
+    kind: "PodGroup",
+    metadata: { name },
     spec: { schedulingPolicy: { gang: { minCount } } },
   }));
 }

@@ -35,7 +35,8 @@ function sharedReaders({ columns, others, delimiter }: Table<keyof typeof shared
     model: (cells: readonly string[]) => textOf(cells[columns.gpu_model?.index ?? -1]),
     /** Returns the names of the pods or nodes that a row stands for. */
     names(cells: readonly string[], prefix: string, before: number, limit: number): string[] {
-      const [name, copies = 1] = [cells[columns.name?.index ?? -1]?.trim(), count(cells)];
+      const name = cells[columns.name?.index ?? -1]?.trim();
+      const copies = count(cells) ?? 1;
       if (/^(grand )?totals?:?$/i.test(name ?? "")) throw new ValueError("this looks like a row of totals: remove it");
       if (copies < 0) throw new ValueError("the count is negative");
       if (before + copies > limit) throw new ValueError(`too many ${prefix}s: the limit is ${limit}`);
@@ -81,24 +82,33 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
   // A million pods are kept as columns of numbers. Their rare properties are shared, by index.
   const names: string[] = [];
   const column = (): number[] => [];
-  const [cpus, memories, gpus, kinds] = [column(), column(), column(), column()];
-  const [arrivals, lifetimes] = [column(), column()];
+  const cpus = column();
+  const memories = column();
+  const gpus = column();
+  const kinds = column();
+  const arrivals = column();
+  const lifetimes = column();
   const kindIndexes = new Map<string, number>();
   const kindList: (PodConstraints & Pick<Amounts, "others">)[] = [];
   const missing = { cpu: 0, memory: 0 };
   table.forEach((cells) => {
-    const [gpu, share] = [read.gpu(cells), read.share(cells)];
+    const gpu = read.gpu(cells);
+    const share = read.share(cells);
     const gpuMilli = share === undefined ? gpu ?? 0 : Math.round((gpu ?? 1_000) * share / 1_000);
     if (gpuMilli < 0 || gpuMilli > 1_000 && gpuMilli % 1_000 !== 0) {
       throw new ValueError(`a pod takes whole GPUs or a share of one, not ${gpuMilli / 1_000}`);
     }
-    const [arrival, end] = [read.arrival(cells), read.end(cells)];
+    const arrival = read.arrival(cells);
+    const end = read.end(cells);
     if (arrival === undefined && columns.arrival) throw new ValueError(`${columns.arrival.title} is empty`);
     const lifetime = read.duration(cells) ?? (end ?? Infinity) - (arrival ?? 0);
     if (lifetime < 0) throw new ValueError("the pod ends before it arrives");
-    const [model, priority = 0, others] = [read.model(cells), read.priority(cells), read.others(cells)];
+    const model = read.model(cells);
+    const priority = read.priority(cells) ?? 0;
+    const others = read.others(cells);
     if (priority > 1e9 || priority < -(2 ** 31)) throw new ValueError(`the priority ${priority} is out of range`);
-    const [group, node] = [textOf(cells[columns.group?.index ?? -1]), textOf(cells[columns.pinned_node?.index ?? -1])];
+    const group = textOf(cells[columns.group?.index ?? -1]);
+    const node = textOf(cells[columns.pinned_node?.index ?? -1]);
     const key = `${model}\0${priority}\0${group}\0${node}\0${others ? JSON.stringify(others) : ""}`;
     const kind = kindIndexes.getOrInsertComputed(key, () => {
       const models = model.split(/[|,;]/).map((each) => labelText(each.trim())).filter((each) => each !== "");
@@ -106,7 +116,8 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
       const groupName = objectName(group) === group ? group : `${objectName(group).slice(0, 40)}g${hashOf(group)}`;
       return kindList.push({ models, priority, group: groupName, node: objectName(node), others }) - 1;
     });
-    const [cpu, memory] = [read.cpu(cells), read.memory(cells)];
+    const cpu = read.cpu(cells);
+    const memory = read.memory(cells);
     if (cpu === undefined) missing.cpu++;
     if (memory === undefined) missing.memory++;
     for (const name of read.names(cells, "pod", names.length, limits.maxVirtualPods)) {
@@ -132,7 +143,10 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
     nameAt: (i) => names[i] ?? "",
     podAt(i) {
       if (pods.size >= limits.maxCachedShapes) pods.clear();
-      const [cpu = 0, memory = 0, gpuMilli = 0, kind = 0] = [cpus[i], memories[i], gpus[i], kinds[i]];
+      const cpu = cpus[i] ?? 0;
+      const memory = memories[i] ?? 0;
+      const gpuMilli = gpus[i] ?? 0;
+      const kind = kinds[i] ?? 0;
       return pods.getOrInsertComputed(
         `${cpu} ${memory} ${gpuMilli} ${kind}`,
         () => podWith({ cpu, memory, gpuMilli, others: kindList[kind]?.others }, kindList[kind]),
@@ -156,10 +170,13 @@ export function readNodeTable(text: string, reading: TraceReading): Node[] {
   const read = { ...sharedReaders(table, reading), pods: amountReader(table.columns.pods, "count", table.delimiter) };
   const nodes = new Map<string, Node>();
   table.forEach((cells) => {
-    const [cpu = 0, memory = 0, gpuMilli = 0] = [read.cpu(cells), read.memory(cells), read.gpu(cells)];
+    const cpu = read.cpu(cells) ?? 0;
+    const memory = read.memory(cells) ?? 0;
+    const gpuMilli = read.gpu(cells) ?? 0;
     if (gpuMilli % 1_000 !== 0) throw new ValueError(`a node has whole GPUs, not ${gpuMilli / 1_000}`);
     const others = { ...read.others(cells), pods: `${Math.max(0, read.pods(cells) ?? 110)}` };
-    const [model, zone] = [read.model(cells), textOf(cells[table.columns.zone?.index ?? -1])];
+    const model = read.model(cells);
+    const zone = textOf(cells[table.columns.zone?.index ?? -1]);
     const labels = { ...model && { [gpuModelLabel]: labelText(model) }, ...zone && { [zoneLabel]: labelText(zone) } };
     for (const given of read.names(cells, "node", nodes.size, limits.maxNodes)) {
       const name = objectName(given) || `node-${nodes.size + 1}`;

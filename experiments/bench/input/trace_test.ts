@@ -79,8 +79,12 @@ Deno.test("readNodeTable() builds Nodes with GPUs, model, zone and extended reso
   assert.deepEqual([first?.metadata?.name, second?.metadata?.name], ["big-one-1", "big-one-2"]);
   assert.deepEqual(Object.values(first?.metadata?.labels ?? {}), ["big-one-1", "T4", "a"]);
   assert.deepEqual(first?.status?.allocatable, {
-    ...{ pods: "110", cpu: "8000m", memory: "1073741824" },
-    ...{ "nvidia.com/gpu": "2", "sauropod.dev/gpu-milli": "2000", "example.com/fpga": "3" },
+    pods: "110",
+    cpu: "8000m",
+    memory: "1073741824",
+    "nvidia.com/gpu": "2",
+    "sauropod.dev/gpu-milli": "2000",
+    "example.com/fpga": "3",
   });
   assert.throws(() => nodesOf("name,cpu\na,1\na,2"), /line 3: there is already a node named a/);
 });

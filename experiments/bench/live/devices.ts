@@ -32,7 +32,9 @@ export async function allocatedClaims(
       .map(({ driver, pool, device }) => `${driver}/${pool}/${device}`),
   );
   const pools = slices.map(({ spec: { driver, pool: { name: pool }, nodeName = "", devices = [] } }) => ({
-    ...{ driver, pool, nodeName },
+    driver,
+    pool,
+    nodeName,
     free: devices.map(({ name }) => name).filter((name) => !used.has(`${driver}/${pool}/${name}`)),
   }));
   const own = await client.list<ResourceClaim>(resourceClaims, { namespace, labelSelector: selector });

@@ -90,7 +90,8 @@ export class ObjectFactory {
 
   /** Returns an object of this run by the template's name, so that no operation changes somebody else's. */
   async find(template: KubeObject, namespace: string): Promise<readonly [ResourceInfo, KubeObject]> {
-    const [info, name] = [this.#resourceOf(template), template.metadata?.name ?? ""];
+    const info = this.#resourceOf(template);
+    const name = template.metadata?.name ?? "";
     const found = await this.#client.get(info, name, info.namespaced ? namespace : undefined).catch(nullIfNotFound);
     if (found?.metadata?.labels?.[runLabel] === this.#id) return [info, found];
     throw new WorkloadError(`the workload has created no ${info.kind} ${name} that it could update`);

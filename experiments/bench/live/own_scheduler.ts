@@ -17,7 +17,8 @@ export function startOwnScheduler(command: string, kubeconfig: string, { process
   const env = { ...Object.fromEntries(inherited), KUBECONFIG: kubeconfig };
   const child = processes.spawn("/bin/sh", { args: ["-c", command], env, cwd: process.cwd(), stdin: "null" });
   const janitor = runIfKilled({ program: "/bin/sh", args: ["-c", `kill -KILL -${child.pid}`] });
-  const [ended, disposed] = [new AbortController(), new AbortController()];
+  const ended = new AbortController();
+  const disposed = new AbortController();
   let tail = "";
   const drained = Promise.allSettled([child.stdout, child.stderr].map((stream) => {
     const decoder = new TextDecoder();

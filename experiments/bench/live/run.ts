@@ -56,8 +56,14 @@ export async function runLive(
   const { spec } = stack.use(
     await temporaryCluster(
       {
-        ...{ name: `bench-${platform.random.uuid().slice(0, 8)}`, controlPlanes, kubernetesVersion },
-        ...{ workers: 0, hollowNodes: 0, runtime: "hollow", bareNodes: true, port: undefined } as const,
+        name: `bench-${platform.random.uuid().slice(0, 8)}`,
+        controlPlanes,
+        kubernetesVersion,
+        workers: 0,
+        hollowNodes: 0,
+        runtime: "hollow",
+        bareNodes: true,
+        port: undefined,
         // With the default timers, a scheduler that is merely busy could lose its Lease.
         timers: "network",
         ...allInOne && { allInOne },
@@ -142,7 +148,9 @@ async function warmUpCluster(
   const nodes = new ObjectFactory(client);
   const createNodes = { opcode: "createNodes", count: batchPods / 20, template: () => defaultNode } as const;
   await new WorkloadRun({ ...target, factory: nodes }, { name: "", operations: [createNodes] }).perform();
-  let [pods, cheapest, levelBatches] = [0, Infinity, 0];
+  let pods = 0;
+  let cheapest = Infinity;
+  let levelBatches = 0;
   const isOver = () =>
     wanted === undefined
       ? levelBatches >= 2 || pods >= maxPods || clock.monotonic() - startedAtMs > maxMs
@@ -150,7 +158,8 @@ async function warmUpCluster(
   // A first pod shows that the scheduler has started, also where no warm-up is wanted.
   for (let count = 1; !signal?.aborted && (count === 1 || !isOver()); count = batchPods) {
     onStatus(`warming up: ${pods} pods`);
-    const [factory, before] = [new ObjectFactory(client), cost()];
+    const factory = new ObjectFactory(client);
+    const before = cost();
     const batch = copiesOf(benchmarkPod(), count === 1 ? 1 : Math.min(count, (wanted ?? Infinity) - pods));
     const operations = [{ opcode: "createPods", namespace: "default", pods: batch }] as const;
     const { log } = await new WorkloadRun({ ...target, factory }, { name: "", operations }).perform();

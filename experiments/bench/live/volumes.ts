@@ -17,8 +17,10 @@ export async function createVolume(
   factory: ObjectFactory,
 ): Promise<void> {
   const { namespace, isBound } = step;
-  const [name, volumeName] = [`pvc-${index}`, `${namespace}-vol-${index}`];
-  const [{ spec = {}, ...volume }, claim] = [step.volume(index), step.claim(index)];
+  const name = `pvc-${index}`;
+  const volumeName = `${namespace}-vol-${index}`;
+  const { spec = {}, ...volume } = step.volume(index);
+  const claim = step.claim(index);
   const { [boundAnnotation]: _mark, ...annotations } = claim.metadata?.annotations ?? {};
   const ownVolume: PersistentVolume = {
     ...volume,

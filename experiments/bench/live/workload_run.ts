@@ -233,7 +233,8 @@ export class WorkloadRun {
     }
     const originMs = this.#originMs ??= platform.clock.monotonic();
     const isThisStep: PodTest = (pod) => pod.step === step;
-    const [steadyUntilMs, measuredBefore] = [this.#nowMs + (steadyMs ?? 0), this.#isMeasured];
+    const steadyUntilMs = this.#nowMs + (steadyMs ?? 0);
+    const measuredBefore = this.#isMeasured;
     if (collectMetrics) this.#measure(isThisStep);
     const inFlight = new Semaphore(limits.maxInFlight);
     const create = async (i: number, dueAtMs: number, isReplacement = false): Promise<void> => {
@@ -337,7 +338,8 @@ export class WorkloadRun {
   async #awaitAttempted(counts: PodTest): Promise<void> {
     const untried = () =>
       this.#waiting.values().filter((pod) => counts(pod) && this.#log.reasonOf(pod.row) === undefined).toArray();
-    let [fewest, progressAtMs] = [Infinity, 0];
+    let fewest = Infinity;
+    let progressAtMs = 0;
     while (true) {
       const sinceMs = this.#nowMs;
       await this.#explainWaiting();
@@ -383,7 +385,8 @@ export class WorkloadRun {
       fieldSelector: "spec.nodeName=",
     });
     for (const pod of items) {
-      const [waiting, condition] = [this.#waiting.get(keyOf(pod)), podCondition(pod, "PodScheduled")];
+      const waiting = this.#waiting.get(keyOf(pod));
+      const condition = podCondition(pod, "PodScheduled");
       if (waiting && condition?.status === "False") this.#log.explain(waiting.row, condition.message ?? "");
     }
   }

@@ -22,7 +22,10 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
     "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
     "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
-    ...{ "report.json": "", "report.html": "", "junit.xml": "", "data-items.json": "" },
+    "report.json": "",
+    "report.html": "",
+    "junit.xml": "",
+    "data-items.json": "",
   });
 }
 

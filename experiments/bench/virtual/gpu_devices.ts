@@ -32,7 +32,8 @@ export class GpuDevices {
     const known = this.#states.get(node);
     if (known?.version === node.podsVersion) return known;
     let whole = gpuMilliIn(node.allocatable.extended) / 1_000;
-    const [shares, devices]: [number[], object[]] = [[], []];
+    const shares: number[] = [];
+    const devices: object[] = [];
     const take = (index: number, device: object, gpuMilli: number) => {
       if (index >= 0) return void (shares[index] = (shares[index] ?? 0) - gpuMilli);
       whole--;

@@ -51,7 +51,8 @@ function highest(
       seen[index] = versions[index] ?? 0;
     }
     return (nodes) => {
-      let [best, bestScore] = [0, -Infinity];
+      let best = 0;
+      let bestScore = -Infinity;
       for (let i = 0; i < nodes.length; i++) {
         const node = nodes[i];
         if (node === undefined) continue;
@@ -76,7 +77,8 @@ export function bestFit(devices: GpuDevices): GpuPolicy {
     if (largest.nodes !== all.length) {
       const most = (of: (node: NodeInfo["allocatable"]) => number) =>
         all.reduce((max, { allocatable }) => Math.max(max, of(allocatable)), 0);
-      const [cpu, memory] = [most(({ cpu }) => cpu || 1), most(({ memory }) => memory || 1)];
+      const cpu = most(({ cpu }) => cpu || 1);
+      const memory = most(({ memory }) => memory || 1);
       largest = { nodes: all.length, cpu, memory, gpuMilli: most(({ extended }) => gpuMilliIn(extended)) };
     }
     const { allocatable, used } = node;
@@ -128,11 +130,9 @@ export function fragmentationAware(devices: GpuDevices, demands: Iterable<Demand
       model,
       () => kinds.filter(({ demand: { models } }) => models?.includes(model) ?? true),
     );
-    const [gpuMilli, free, freeCpu] = [
-      gpuMilliIn(request.extended),
-      devices.of(node),
-      node.allocatable.cpu - node.used.cpu,
-    ];
+    const gpuMilli = gpuMilliIn(request.extended);
+    const free = devices.of(node);
+    const freeCpu = node.allocatable.cpu - node.used.cpu;
     const { whole, shares } = free;
     const before = fragmentation(accepting, freeCpu, free);
     let best = { growth: Infinity, device: -1 };

@@ -153,7 +153,9 @@ class VirtualRun {
   #nodeCount = 0;
 
   constructor(workload: Workload, setup: RunSetup, deps: VirtualDeps) {
-    [this.#workload, this.#setup, this.#deps] = [workload, setup, deps];
+    this.#workload = workload;
+    this.#setup = setup;
+    this.#deps = deps;
     this.#podCount = podListsOf(workload).reduce((sum, { count }) => sum + count, 0);
     const listers = {
       ...emptyListers,
@@ -246,7 +248,8 @@ class VirtualRun {
   #startArrivals(step: OperationOf<"createPods">): void {
     const { namespace, pods: { count, podAt, nameAt, arrivalAt, lifetimeAt }, collectMetrics } = step;
     const { seed, schedulerName } = this.#setup;
-    const [startMs, isMeasured] = [this.#nowMs, collectMetrics || this.#isMeasured(step)];
+    const startMs = this.#nowMs;
+    const isMeasured = collectMetrics || this.#isMeasured(step);
     const shapes = new WeakMap<Pod, PodInfo>();
     const shapeOf = (pod: Pod) =>
       podInfo({

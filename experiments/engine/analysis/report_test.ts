@@ -10,16 +10,17 @@ import { type ExperimentReport, reportOf } from "./report.ts";
 import { resultOf } from "./run_result.ts";
 
 const setup: Setup = {
-  ...{
-    system: "live",
-    isShared: false,
-    controlPlanes: 3,
-    workers: 3,
-    hollowNodes: 0,
-    zones: 0,
-    runtime: "container",
-  } as const,
-  ...{ kubernetesVersion: "1.36", timerProfile: "fast", hasSchedulerConfig: false, standingFaults: [] } as const,
+  system: "live",
+  isShared: false,
+  controlPlanes: 3,
+  workers: 3,
+  hollowNodes: 0,
+  zones: 0,
+  runtime: "container",
+  kubernetesVersion: "1.36",
+  timerProfile: "fast",
+  hasSchedulerConfig: false,
+  standingFaults: [],
   timersMs: Object.fromEntries(
     timerNames.map((name): string[] | [string, number] => [name, readTimer(timersOf("fast"), name)]),
   ),

@@ -77,7 +77,8 @@ function compared(feed: (a: WatchChecker, b: WatchChecker) => void, acknowledged
   const violations: string[] = [];
   const note = ({ check, watch }: WatchViolation) => void violations.push(`${watch} ${check}`);
   const make = (name: string) => new WatchChecker({ name, matches: () => true, fromStart: true }, note);
-  const [a, b] = [make("a"), make("b")];
+  const a = make("a");
+  const b = make("b");
   for (const each of [a, b]) each.opened(1);
   feed(a, b);
   const result = compareHistories([a, b], acknowledged, 0, { contiguous: true }, note);

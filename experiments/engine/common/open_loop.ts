@@ -47,7 +47,9 @@ export async function runOpenLoop(
   call: (index: number, dueAtMs: number) => Promise<unknown>,
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
 ): Promise<void> {
-  const [startedAtMs, inFlight, failure] = [clock.monotonic(), new Set<Promise<unknown>>(), new AbortController()];
+  const startedAtMs = clock.monotonic();
+  const inFlight = new Set<Promise<unknown>>();
+  const failure = new AbortController();
   const stop = AbortSignal.any([failure.signal, ...signal ? [signal] : []]);
   for (let i = 0; i < count; i++) {
     const dueAtMs = startedAtMs + dueAt(i);

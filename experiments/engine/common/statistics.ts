@@ -62,7 +62,8 @@ export interface Difference {
 function tCoverage(t: number, freedom: number): number {
   const angle = Math.atan(t / Math.sqrt(freedom));
   const isOdd = freedom % 2 === 1;
-  let [term, sum] = [isOdd ? Math.cos(angle) : 1, 0];
+  let term = isOdd ? Math.cos(angle) : 1;
+  let sum = 0;
   for (let power = isOdd ? 1 : 0; power <= freedom - 2; power += 2) {
     sum += term;
     term *= Math.cos(angle) ** 2 * (power + 1) / (power + 2);
@@ -71,7 +72,8 @@ function tCoverage(t: number, freedom: number): number {
 }
 
 function tQuantile(coverage: number, freedom: number): number {
-  let [low, high] = [0, 10_000];
+  let low = 0;
+  let high = 10_000;
   while (high - low > 1e-6) {
     if (tCoverage((low + high) / 2, freedom) < coverage) low = (low + high) / 2;
     else high = (low + high) / 2;
@@ -86,7 +88,8 @@ function tQuantile(coverage: number, freedom: number): number {
 export function pairedDifference(pairs: readonly (readonly [number, number])[], family = 1): Difference | null {
   if (pairs.length === 0) return null;
   const differences = pairs.map(([first, second]) => second - first);
-  const [center, freedom] = [mean(differences), pairs.length - 1];
+  const center = mean(differences);
+  const freedom = pairs.length - 1;
   if (freedom === 0) return { pairs: 1, mean: center, interval: null, isShown: false };
   const variance = differences.reduce((sum, each) => sum + (each - center) ** 2, 0) / freedom;
   const margin = tQuantile(1 - 0.05 / family, freedom) * Math.sqrt(variance / pairs.length);

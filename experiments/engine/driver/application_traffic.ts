@@ -33,7 +33,9 @@ export function startApplicationTraffic(
   const { platform, dial } = subject;
   const { timeoutMs } = traffic;
   const client = dial && new HttpClient(traffic, dial, platform.timers);
-  const [log, random, inFlight] = [new RequestLog(), prng(seed), new Set<Promise<void>>()];
+  const log = new RequestLog();
+  const random = prng(seed);
+  const inFlight = new Set<Promise<void>>();
   const failure = (error: string): Outcome => ({ latencyMs: 0, pod: "", error });
   /** The backend of each open connection. */
   const kept = new Map<number, Backend | undefined>();

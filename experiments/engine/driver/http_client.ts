@@ -25,7 +25,9 @@ export class HttpClient {
   readonly #agents = new Map<number, Agent>();
 
   constructor(traffic: ApplicationTraffic, dial: Dial, timers: Timers) {
-    [this.#traffic, this.#dial, this.#timers] = [traffic, dial, timers];
+    this.#traffic = traffic;
+    this.#dial = dial;
+    this.#timers = timers;
   }
 
   #newAgent(): Agent {

@@ -72,7 +72,10 @@ class Run {
   #podsBefore: PodRow[] | undefined;
 
   constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions) {
-    [this.#subject, this.#view, this.#variant, this.#options] = [subject, view, variant, options];
+    this.#subject = subject;
+    this.#view = view;
+    this.#variant = variant;
+    this.#options = options;
     const { spec } = subject.cluster;
     this.#timers = timersOf(spec.timers, spec.timerOverrides);
     this.#signal = AbortSignal.any([options.signal, this.#tooLong.signal]);
@@ -207,7 +210,9 @@ class Run {
   }
 
   #startTraffic(traffic: Traffic, model: ServiceModel, index: number): TrafficSource | Promise<TrafficSource> {
-    const [subject, view, seed] = [this.#subject, this.#view, this.#options.seed * limits.maxTraffic + index];
+    const subject = this.#subject;
+    const view = this.#view;
+    const seed = this.#options.seed * limits.maxTraffic + index;
     switch (traffic.kind) {
       case "service":
       case "ingress":

@@ -76,7 +76,8 @@ export class ServiceModel {
   }
 
   #read(key: string): Frontend[] {
-    const [service, slices] = [this.#view.services.get(key), this.#view.slices.byIndex("service", key)];
+    const service = this.#view.services.get(key);
+    const slices = this.#view.slices.byIndex("service", key);
     if (service === undefined) return [];
     const { namespace = "default" } = service.metadata ?? {};
     const isHeadless = service.spec?.clusterIP === "None";

@@ -195,7 +195,8 @@ export class Timeline {
   }
 
   #leaseChanged(old: Readonly<LeaseObject>, { metadata = {}, spec = {} }: Readonly<LeaseObject>): void {
-    const [key, holder] = [`${metadata.namespace}/${metadata.name}`, spec.holderIdentity ?? ""];
+    const key = `${metadata.namespace}/${metadata.name}`;
+    const holder = spec.holderIdentity ?? "";
     if (holder === "" || spec.renewTime === old.spec?.renewTime) return;
     // A node's Lease from the first list was renewed at some earlier time.
     if (metadata.namespace === nodeLeases && old.spec === undefined) return;

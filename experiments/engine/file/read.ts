@@ -107,8 +107,11 @@ class FileReader {
   async variant({ name, tree }: VariedDocument): Promise<Variant> {
     const { builder } = this;
     const empty: DocumentNode = { kind: "scalar", text: "", line: tree.line, path: "" };
-    let [clusterTree, containersTree, expectTree]: (DocumentNode | undefined)[] = [];
-    let [traffic, steps]: [Traffic[], Step[]] = [[], []];
+    let clusterTree: DocumentNode | undefined;
+    let containersTree: DocumentNode | undefined;
+    let expectTree: DocumentNode | undefined;
+    let traffic: Traffic[] = [];
+    let steps: Step[] = [];
     let subjectTree: DocumentNode | undefined;
     let rounds = 1;
     builder.fields(tree, {

@@ -17,7 +17,8 @@ export function expandVary(reader: ConfigReader, tree: DocumentNode): VariedDocu
     return documents;
   }
   for (const [path, list] of vary.entries) {
-    const [keys, values] = [path.split(/[.[\]]+/).filter((key) => key !== ""), reader.items(list)];
+    const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
+    const values = reader.items(list);
     if (!["cluster", "traffic", "steps", "containers", "expect"].includes(keys[0] ?? "")) {
       reader.refuse(list, "must begin with cluster, traffic, steps, containers or expect");
     } else if (values.length === 0) reader.refuse(list, "needs a list of values");

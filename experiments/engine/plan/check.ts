@@ -23,8 +23,16 @@ export function expectedCluster(request: UpRequest, system: System): Pick<Faulta
   const { controlPlanes, workers, hollowNodes, timers, allInOne, runtime } = request;
   const spec: ClusterSpec = {
     ...storedOptions(request),
-    ...{ version: 1, name: "experiment", clusterId: "experiment", slice: 64, port: apiServerPort } as const,
-    ...{ controlPlanes, workers, hollowNodes, timers, proxyMode: "nft" } as const,
+    version: 1,
+    name: "experiment",
+    clusterId: "experiment",
+    slice: 64,
+    port: apiServerPort,
+    controlPlanes,
+    workers,
+    hollowNodes,
+    timers,
+    proxyMode: "nft",
     ...allInOne && { allInOne },
     ...request.storeOnly && { storeOnly: true },
     runtime: system !== "live" || runtime === "auto" ? "container" : runtime,

@@ -118,7 +118,11 @@ export async function kubernetesSubject(
   const feed = new FaultFeed();
   const read = (file: string) => Deno.readTextFileSync(`${directory}/${file}`);
   const nodes = startHollowNodes({
-    ...{ count: spec.workers, prefix: "worker", address: "127.0.0.1", port: 0, timers: timers.node },
+    count: spec.workers,
+    prefix: "worker",
+    address: "127.0.0.1",
+    port: 0,
+    timers: timers.node,
     tls: { ca: read("ca.crt"), cert: read("server.crt"), key: read("server.key") },
     capacity: simulatedCapacity(request),
     labelsOf: (index) => spec.zones === undefined ? {} : { [zoneLabel]: zoneAt(spec, index) ?? "" },
@@ -145,7 +149,12 @@ export async function kubernetesSubject(
   const { major, minor } = await (await transport("/version", { method: "GET", headers: {} })).json();
   const cleanUp = stack.move();
   return {
-    ...{ system: "kubernetes", isShared: false, platform, client, transport, dial: null } as const,
+    system: "kubernetes",
+    isShared: false,
+    platform,
+    client,
+    transport,
+    dial: null,
     cluster: {
       spec: Object.assign({}, spec, { name: "kubernetes", kubernetesVersion: `${major}.${minor}` }),
       instances,
@@ -189,7 +198,10 @@ class ControlPlane implements AsyncDisposable {
   #isClosed = false;
 
   constructor(instances: readonly Instance[], directory: string, timers: ClusterTimers, platform: Platform) {
-    [this.#instances, this.#directory, this.#timers, this.#platform] = [instances, directory, timers, platform];
+    this.#instances = instances;
+    this.#directory = directory;
+    this.#timers = timers;
+    this.#platform = platform;
     const count = instances.filter(({ kind }) => kind === "store").length;
     const { tickMs, electionTicks } = timers.store;
     this.#etcd = etcdMembers(count, directory, [
@@ -265,12 +277,11 @@ class ControlPlane implements AsyncDisposable {
   }
 
   async enforce(table: FaultTable): Promise<void> {
-    const [down, off] = [namesIn(table, "component", "down"), namesIn(table, "component", "off")];
+    const down = namesIn(table, "component", "down");
+    const off = namesIn(table, "component", "off");
     // A stopped process closes no connection, as a machine without power does not. It is killed when the power returns.
-    const [stopped, killed] = [
-      namesIn(table, "component", "paused", "off"),
-      namesIn(table, "component", "killed", "down"),
-    ];
+    const stopped = namesIn(table, "component", "paused", "off");
+    const killed = namesIn(table, "component", "killed", "down");
     const rebooted = this.#held.off.difference(off);
     this.#held = { down, stopped, off };
     await Promise.all(this.#instances.map(async (instance) => {
@@ -284,7 +295,8 @@ class ControlPlane implements AsyncDisposable {
   states(): ReturnType<FaultableCluster["states"]> {
     return Promise.all(this.#instances.map(async ({ name, kind, number }) => {
       const program = this.#running.get(name);
-      const [pid, isStopped] = [program?.hasEnded === false ? program.pid : null, this.#held.stopped.has(name)];
+      const pid = program?.hasEnded === false ? program.pid : null;
+      const isStopped = this.#held.stopped.has(name);
       const leads = pid !== null && !isStopped &&
         (kind === "store" ? await this.#isEtcdLeader(number) : program?.hasAcquiredLease);
       return { name, pid, role: leads ? "leader" : "", state: isStopped ? "paused" : "ready" };

@@ -229,7 +229,9 @@ export class Network {
 
   /** Like `addCluster`, but prefixes the machine names, which must differ between concurrently running networks. */
   async addPrefixedCluster(prefix: string, flags: readonly string[]): Promise<[Machine, Machine, Machine]> {
-    const [a, b, c] = [await this.add(`${prefix}a`), await this.add(`${prefix}b`), await this.add(`${prefix}c`)];
+    const a = await this.add(`${prefix}a`);
+    const b = await this.add(`${prefix}b`);
+    const c = await this.add(`${prefix}c`);
     await a.up("--workers", "1", ...flags);
     const command = await a.invite("--control-plane");
     await b.join(command);

@@ -87,7 +87,8 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
   await stack.use(new Simulation(world, driver, fleet)).start();
   const { first: supervisor, admin: { platform } } = fleet;
   const { spec } = supervisor;
-  const [client, tls] = [supervisor.client("admin"), supervisor.identity("admin")];
+  const client = supervisor.client("admin");
+  const tls = supervisor.identity("admin");
   const drive = <T>(work: () => Promise<T>) => driver.drive(work, Number.MAX_SAFE_INTEGER / 2, "the experiment");
   await drive(async () => {
     await client.create(storageClasses, defaultStorageClass);

@@ -73,7 +73,9 @@ function backends(slices: readonly Readonly<EndpointSlice>[]): string[] {
     ).sort();
 }
 
-const [a, b, c] = [source("a", "10.1.0.2"), source("b", "10.2.0.2"), source("c", "10.3.0.2")];
+const a = source("a", "10.1.0.2");
+const b = source("b", "10.2.0.2");
+const c = source("c", "10.3.0.2");
 
 Deno.test("mergeExports() merges the ports of ServiceExports, and the oldest export wins each conflict", () => {
   const ports = [{ ...http, port: 81 }, dns, { ...http, name: "web" }];

@@ -94,7 +94,8 @@ Deno.test("evictionMessage() names the threshold and the containers that exceede
 });
 
 Deno.test("pressureRejection() rejects BestEffort pods under MemoryPressure, all under DiskPressure, but never critical pods", () => {
-  const [plain, asks] = [podOf("p"), podOf("p", asking("1Mi"))];
+  const plain = podOf("p");
+  const asks = podOf("p", asking("1Mi"));
   const critical = podOf("p", {}, { priority: 2_000_000_000 });
   const refused = { reason: "Evicted", message: "The node had condition: [MemoryPressure]. " };
   assert.deepEqual(pressureRejection(plain, ["MemoryPressure"]), refused);

@@ -113,7 +113,8 @@ export class CriRuntime implements ContainerRuntime {
         `No container runtime answers at ${address}: ${reason}. Start containerd or CRI-O, or name its socket`;
       throw new RuntimeError("failed", message, { cause: error });
     });
-    [this.name, this.version] = [name, version];
+    this.name = name;
+    this.version = version;
     await this.#client.call("UpdateRuntimeConfig", { runtime_config: { network_config: { pod_cidr: podCidr } } });
     this.#sandboxes = this.#sandboxesIn(await openPodCgroups({ cluster, node }, this.#client, this.#deps));
     await this.#watch.start((podUid) => this.onChange(podUid));
@@ -304,7 +305,8 @@ export class CriRuntime implements ContainerRuntime {
   async #openPodLogs(): Promise<void> {
     const { disk } = this.#deps;
     const { dataDirectory } = this.#config;
-    const [earlier, root] = [`${dataDirectory}/pod-logs`, varLogOf(dataDirectory)];
+    const earlier = `${dataDirectory}/pod-logs`;
+    const root = varLogOf(dataDirectory);
     if ((await disk.inspect(earlier))?.kind === "directory" && await disk.inspect(`${root}/pods`) === null) {
       await disk.mkdir(root);
       await disk.rename(earlier, `${root}/pods`);

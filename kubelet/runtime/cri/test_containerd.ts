@@ -145,7 +145,8 @@ Deno.test("isolation holds: user, capabilities, a root that cannot be written to
 
 Deno.test("a new kubelet finds the pods of the one before, and none of another node's", async () => {
   await withContainer(async ({ id, sandboxId }) => {
-    const [next, other] = [runtimeUnderTest(), runtimeUnderTest("w2")];
+    const next = runtimeUnderTest();
+    const other = runtimeUnderTest("w2");
     for (const { runtime } of [next, other]) await runtime.start();
     assert.deepEqual((await next.runtime.listContainers()).map((each) => each.id), [id]);
     assert.deepEqual(await other.runtime.listContainers(), []);

@@ -16,7 +16,9 @@ Deno.test("CSI plugin registration reports why a driver is rejected, and tracks 
     supported_versions: ["1.0.0"],
   };
   const seen = { status: "", warnings: [] as string[], announced: [] as string[], dialled: new Set<string>() };
-  let [info, nodeId, lose] = [good, "first", () => {}];
+  let info = good;
+  let nodeId = "first";
+  let lose = () => {};
   let changed = () => {};
   const plugins = new PluginRegistry("/k", {
     ...platform,

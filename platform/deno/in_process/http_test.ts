@@ -9,7 +9,8 @@ const nextTurn = createNextTurn();
 const peer = { commonName: "a", organizations: [] };
 
 Deno.test("in-process HTTP bypasses the network only for a client with a valid certificate, and only while the server listens", async () => {
-  const [own, other] = [await createTestAuthority("ca"), await createTestAuthority("ca")];
+  const own = await createTestAuthority("ca");
+  const other = await createTestAuthority("ca");
   const http = withInProcessHttp({
     serve: async ({ address }) => ({ address, url, close: async () => {} }),
     client: () => inProcessClient(() => new Response("network"), peer, nextTurn),
@@ -21,7 +22,8 @@ Deno.test("in-process HTTP bypasses the network only for a client with a valid c
   });
   const get = async (options: HttpClientOptions, origin = url) =>
     await (await http.client({ http2: "only", ...options }).fetch(`${origin}/`)).text();
-  const [tls, foreign] = [await own.issue("client"), await other.issue("client")];
+  const tls = await own.issue("client");
+  const foreign = await other.issue("client");
   equal(await get({ tls }), "client");
   for (
     const wrong of [{ cert: foreign.cert, key: foreign.key }, { key: foreign.key }, { key: "" }, { ca: other.ca }]
@@ -36,7 +38,8 @@ Deno.test("in-process HTTP bypasses the network only for a client with a valid c
 Deno.test("one client's backlog of in-process requests does not block another client", async () => {
   const order: string[] = [];
   const clientNamed = (name: string) => inProcessClient(() => (order.push(name), new Response()), peer, nextTurn);
-  const [busy, quiet] = [clientNamed("busy"), clientNamed("quiet")];
+  const busy = clientNamed("busy");
+  const quiet = clientNamed("quiet");
   const backlog = Array.from({ length: 10 * inProcessRequestsPerTurn }, () => busy.fetch(url));
   await Promise.all([...backlog, quiet.fetch(url)]);
   equal(order.indexOf("quiet"), inProcessRequestsPerTurn);

@@ -6,7 +6,8 @@ import { assertNoAsyncLeaks, createWorld } from "../mod.ts";
 async function hold(attempt: (timers: Timers, signal: AbortSignal, never: Promise<void>) => unknown): Promise<void> {
   const world = createWorld({ seed: 1 });
   const { timers } = world.host("a").platform;
-  const [{ signal }, never] = [new AbortController(), new Promise<void>(() => {})];
+  const { signal } = new AbortController();
+  const never = new Promise<void>(() => {});
   const retry = () => void (attempt(timers, signal, never), timers.schedule(100, retry));
   retry();
   await assertNoAsyncLeaks(world, () => world.run(world.nowMs + 10_000));

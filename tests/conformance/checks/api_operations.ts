@@ -271,7 +271,9 @@ export const apiChecks: Readonly<Record<string, Check>> = {
     const { metadata } = good(await api.call("GET", collection), 200, "list");
     const watch = (label: string) =>
       api.watch(`${collection}?watch=true&labelSelector=${label}&resourceVersion=${metadata.resourceVersion}`);
-    const [a, b, both] = [await watch("l=a"), await watch("l=b"), await watch("l%20in%20(a,b)")];
+    const a = await watch("l=a");
+    const b = await watch("l=b");
+    const both = await watch("l%20in%20(a,b)");
     for (const label of ["a", "b"]) {
       const path = pathIn(configMaps, namespace, label);
       await create(api, namespace, configMaps, { metadata: { name: label, labels: { l: label } } });

@@ -7,7 +7,8 @@ const templates = infoOf("podtemplates");
 
 export const chunkChecks: Readonly<Record<string, Check>> = {
   async "chunks after compaction"(api, namespace, { compact }) {
-    const [total, limit] = [40, 4];
+    const total = 40;
+    const limit = 4;
     const name = (at: number) => `template-${String(at).padStart(4, "0")}`;
     for (let at = 0; at < total; at++) await create(api, namespace, templates, sample(templates, name(at), namespace));
     const collection = pathIn(templates, namespace);

@@ -111,7 +111,8 @@ export const customResourceChecks: Readonly<Record<string, Check>> = {
     const from = good(await api.call("GET", collection), 200, "list").metadata.resourceVersion;
     const watch = (name: string) =>
       api.watch(`${collection}?watch=true&fieldSelector=metadata.name=${name}&resourceVersion=${from}`);
-    const [a, b] = [await watch("name1"), await watch("name2")];
+    const a = await watch("name1");
+    const b = await watch("name2");
     const object = (name: string) => ({
       apiVersion: `${noxu.group}/v1`,
       kind: noxu.kind,

@@ -98,7 +98,8 @@ export const garbageChecks: Readonly<Record<string, Check>> = {
     assert.deepEqual(await items(api, namespace, "pods"), []);
   },
   async "dependents with a second owner"(api, namespace) {
-    const [goes, stays] = ["simpletest-rc-to-be-deleted", "simpletest-rc-to-stay"];
+    const goes = "simpletest-rc-to-be-deleted";
+    const stays = "simpletest-rc-to-stay";
     const going = await makeController(api, namespace, goes, 10);
     const staying = await makeController(api, namespace, stays, 0);
     await full(api, namespace, goes, 10);

@@ -173,7 +173,8 @@ export const quotaChecks: Readonly<Record<string, Check>> = {
     await used(api, namespace, "test-quota", none);
   },
   async "quota of best effort"(api, namespace) {
-    const [besteffort, other] = [pod("besteffort-pod"), sized("not-besteffort-pod", "500m", "200Mi")];
+    const besteffort = pod("besteffort-pod");
+    const other = sized("not-besteffort-pod", "500m", "200Mi");
     await scoped(api, namespace, ["BestEffort", "NotBestEffort"], [besteffort, other]);
   },
   async "quota of terminating"(api, namespace) {

@@ -105,9 +105,11 @@ function isExplained(run: Play, differences: readonly Difference[]): boolean {
 }
 
 async function converge(run: Play, { verb, expectations }: Wait, forMs: number): Promise<Difference[]> {
-  const [theirs, ours] = [run.clusters[0].observer.scope(run.namespace), run.clusters[1].observer.scope(run.namespace)];
+  const theirs = run.clusters[0].observer.scope(run.namespace);
+  const ours = run.clusters[1].observer.scope(run.namespace);
   function compare(): Difference[] {
-    const [their, our] = [snapshotOf(theirs, "kubernetes"), snapshotOf(ours, "sauropod")];
+    const their = snapshotOf(theirs, "kubernetes");
+    const our = snapshotOf(ours, "sauropod");
     const unmet = expectations.filter(({ holds }) => !holds(their) || !holds(our)).map((each): Difference => (
       { category: "object", detail: `expected ${each.text}: ${each.holds(their)} <there | here> ${each.holds(our)}` }
     ));

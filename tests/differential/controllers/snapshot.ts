@@ -122,7 +122,8 @@ export function compareSnapshots(theirs: Snapshot, ours: Snapshot): Difference[]
   return [
     ...[...theirs.reworded].map((name) => both("wording", name, "none")),
     ...[...new Set([...theirs.objects.keys(), ...ours.objects.keys()])].flatMap((key) => {
-      const [their = [], our = []] = [theirs.objects.get(key), ours.objects.get(key)];
+      const their = theirs.objects.get(key) ?? [];
+      const our = ours.objects.get(key) ?? [];
       if (their.length !== our.length) return [both(`${key} count`, their.length, our.length)];
       return their.flatMap((object, i) => compareValues(object, our[i], key));
     }),

@@ -4,7 +4,8 @@ import { listOf, objectOf } from "../definitions/case.ts";
 
 export const group = "conversions.example.com";
 
-const [string, integer] = [{ type: "string" }, { type: "integer" }];
+const string = { type: "string" };
+const integer = { type: "integer" };
 
 /** @param count the name of the replica count in this version */
 function versionOf(name: string, count: string, own: Json, more: Json = {}): Json {

@@ -30,8 +30,10 @@ function objectOf(kind: string, version: string, name: string, spec: Json = {}, 
 
 /** Returns the requests in `version` that follow the creation of the object `name`, by the name of the case. */
 function followUps(kind: string, version: string, name: string): Record<string, readonly ApiRequest[]> {
-  const [list, count] = [pathOf(kind, version), countOf(kind, version)];
-  const [path, selected] = [`${list}/${name}`, `labelSelector=case%3D${name}`];
+  const list = pathOf(kind, version);
+  const count = countOf(kind, version);
+  const path = `${list}/${name}`;
+  const selected = `labelSelector=case%3D${name}`;
   const current = (spec: Json) => objectOf(kind, version, name, spec, { resourceVersion: "$VERSION" });
   const apply = (query: string, spec: Json) =>
     request("PATCH", `${path}?fieldManager=second${query}`, objectOf(kind, version, name, spec), patchTypes.apply);

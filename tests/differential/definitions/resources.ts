@@ -58,7 +58,8 @@ function* mutationsBelow(value: unknown, path: Mutation["path"]): Generator<Muta
 }
 
 function widgetCases(): Case[] {
-  const [sample, path] = [sampleOf("Widget"), pathOf("Widget")];
+  const sample = sampleOf("Widget");
+  const path = pathOf("Widget");
   const prepare = (server: Server) => store(server, definitionOf("Widget", schema, version), sample);
   const cases = (
     name: string,
@@ -133,7 +134,8 @@ function ratchetCases(): Case[] {
     labels: { "a.b": "", "c": "d", "e": "f" },
     parts: [{ name: "a", kind: "a", weight: 60 }, { name: "b", kind: "b", weight: 1 }],
   };
-  const [sample, path] = [sampleOf("Relic"), `${pathOf("Relic")}/sample`];
+  const sample = sampleOf("Relic");
+  const path = `${pathOf("Relic")}/sample`;
   const spec = { ...asRecord(sample.spec), ...faults };
   async function prepare(server: Server): Promise<Json> {
     const lax = definitionOf("Relic", { type: "object", "x-kubernetes-preserve-unknown-fields": true });

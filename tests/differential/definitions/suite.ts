@@ -21,7 +21,8 @@ export async function definitionsSuite(options: SuiteOptions): Promise<Result[]>
     options.sauropod().then((server) => run(server, cases)),
   ]);
   return cases.flatMap(({ group, name }, i) => {
-    const [their, our] = [theirs[i], ours[i]];
+    const their = theirs[i];
+    const our = ours[i];
     if (their === undefined || our === undefined) return [];
     return [{ group, name, refused: their.code >= 400, differences: compareResponses(their, our) }];
   });

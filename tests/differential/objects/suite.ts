@@ -19,7 +19,8 @@ const cacheDirectory = new URL("../../../.cache/differential/", import.meta.url)
 export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
   const samples = loadSamples();
   const mutator = new Mutator(samples);
-  const [kubernetes, sauropod] = [withFixtures(options.kubernetes), withFixtures(options.sauropod)];
+  const kubernetes = withFixtures(options.kubernetes);
+  const sauropod = withFixtures(options.sauropod);
   const features = featuresOf(options.target);
   const results: Result[] = [];
   for (const sample of samples) {
@@ -38,7 +39,8 @@ export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
       ask(sauropod)(cases),
     ]);
     for (const [i, each] of cases.entries()) {
-      const [their, our] = [theirs[i], ours[i]];
+      const their = theirs[i];
+      const our = ours[i];
       // There is nothing to be alike with where kube-apiserver panics, or where a server refuses the sample to update.
       if (their === undefined || our === undefined || their.code === 0) continue;
       // Two kinds have no Table of their /status there; that says nothing about the object.

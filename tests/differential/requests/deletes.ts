@@ -71,7 +71,8 @@ export const deletes: readonly Case[] = [
   ].map((each) => only(marks, each)),
   ...[{}, { preconditions: { uid: "$UID", resourceVersion: "$VERSION" } }].flatMap((body) =>
     ["", "?dryRun=All"].map((query) => {
-      const [name, path] = [uniqueName(), `${scratch}/configmaps`];
+      const name = uniqueName();
+      const path = `${scratch}/configmaps`;
       const remove = request("DELETE", `${path}/${name}${query}`, body);
       return sequence(request("POST", path, { metadata: { name } }), remove, request("GET", `${path}/${name}`));
     })

@@ -1,7 +1,9 @@
 import { type Case, single } from "./case.ts";
 import { apps, core } from "./fixtures.ts";
 
-const [json, yaml, protobuf] = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
+const json = "application/json";
+const yaml = "application/yaml";
+const protobuf = "application/vnd.kubernetes.protobuf";
 const as = (kind: string, type = json, version = "v1") => `${type};as=${kind};g=meta.k8s.io;v=${version}`;
 
 const accepts = [

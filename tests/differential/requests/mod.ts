@@ -96,7 +96,8 @@ function decoded(response: ApiResponse): ApiResponse {
   // The envelope begins with the apiVersion and the kind, each behind a tag and a length.
   const text = toLatin1(body);
   const kindAt = 10 + text.charCodeAt(7);
-  const [apiVersion, kind] = [text.slice(8, kindAt - 2), text.slice(kindAt, kindAt + text.charCodeAt(kindAt - 1))];
+  const apiVersion = text.slice(8, kindAt - 2);
+  const kind = text.slice(kindAt, kindAt + text.charCodeAt(kindAt - 1));
   const type = typeOfKind(apiVersion, kind);
   return { ...response, body: type === undefined ? { apiVersion, kind } : decodeProtobuf(body, type) };
 }

@@ -32,7 +32,9 @@ const merges = [
     .flatMap((key) => [["example.com/b"], [], "x", null].map((value) => ({ metadata: { [key]: value } }))),
 ];
 
-const [c, d, e] = [{ name: "c" }, { name: "d" }, { name: "e", image: "image:3" }];
+const c = { name: "c" };
+const d = { name: "d" };
+const e = { name: "e", image: "image:3" };
 const podSpecs = [
   ...[
     ...[[], [e], [d, c], [e, c], [e, e], [{ image: "x" }], [{ name: 1 }], ["x"], [c, "x"], [[]], [null], {}],

@@ -58,10 +58,11 @@ export async function loggingSteps(t: Deno.TestContext, test: TestHome): Promise
       `--node none --data-dir ${test.home}/guarded --forward-port ${guarded.port} --elasticsearch ${proxied}`;
     await using collector = new Background(beside("collector", flags), { env: { LOG_SHARED_KEY: "secret" } });
     await collector.until(() => Deno.connect(guarded).then((connection) => (connection.close(), true)));
-    const [node, forward] = [`https://${await addressOf("log-store")}:9200`, {
+    const node = `https://${await addressOf("log-store")}:9200`;
+    const forward = {
       host: await addressOf("log-collector"),
       port: 24224,
-    }];
+    };
     succeeded(
       await runLogClients(
         JSON.stringify({ node, tls: { ca, servername: logStore.host }, tokens, proxied, forward, guarded }),

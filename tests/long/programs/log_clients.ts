@@ -11,7 +11,8 @@ if (Deno.args[0] === undefined) Deno.exit(0);
 const { node, tls, tokens, proxied, forward, guarded } = JSON.parse(Deno.args[0]);
 const connect = (auth?: object) =>
   new elastic.Client({ node, tls, auth, compression: true, maxRetries: 0, requestTimeout: 60_000 });
-const [admin, viewer] = [connect({ bearer: tokens.admin }), connect({ username: "any", password: tokens.viewer })];
+const admin = connect({ bearer: tokens.admin });
+const viewer = connect({ username: "any", password: tokens.viewer });
 
 assert.equal(await admin.ping(), true);
 await admin.ilm.putLifecycle({

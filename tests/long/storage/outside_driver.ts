@@ -89,7 +89,8 @@ export async function useOutsideDriver(user: User, programs: ReadonlyMap<string,
 /** A driver that names no socket: our snapshot controller and definitions, and upstream's sidecar. */
 export async function useSnapshotSidecar(user: User): Promise<void> {
   const { test } = user;
-  const [driver, socket] = ["sidecar.example.com", `${test.home}/sidecar.sock`];
+  const driver = "sidecar.example.com";
+  const socket = `${test.home}/sidecar.sock`;
   const start = (program: string, ...args: string[]) =>
     new Deno.Command(program, { args, env: { CSI_ENDPOINT: socket }, stdout: "null", stderr: "null" }).spawn();
   await using _driver = start("mock-driver", `-name=${driver}`);

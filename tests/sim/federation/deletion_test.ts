@@ -97,7 +97,8 @@ Deno.test("a multi-cluster federation deletes an object from a member cluster on
   await t.step(
     "a deletion is carried out although the hub's controllers were down, and an orphaning is too",
     async () => {
-      const [, kept] = [await deploy("deleted"), await deploy("orphaned")];
+      await deploy("deleted");
+      const kept = await deploy("orphaned");
       await unseen(async () => {
         await hub.client.delete(namespaces, "deleted");
         await hub.client.delete(namespaces, "orphaned", undefined, { propagationPolicy: "Orphan" });

@@ -77,7 +77,8 @@ export class Ledger {
         for (const { type, kv } of batch) {
           const key = fromUtf8(kv.key);
           if (!/namespaces|definitions|deployments|configmaps|claims|widgets/.test(key)) continue;
-          const [old, atMs] = [store.get(key), cluster.clock.nowMs];
+          const old = store.get(key);
+          const atMs = cluster.clock.nowMs;
           const object: Template | undefined = type === "delete" ? undefined : JSON.parse(fromUtf8(kv.value));
           if (object !== undefined && !watchedKinds.includes(object.kind ?? "")) continue;
           if (old !== undefined && kv.modRevision > revision) this.#judge(name, old, object, atMs);

@@ -215,7 +215,8 @@ export class Users {
   }
 
   async #writePolicy(slot: Slot, clusterNames: readonly string[]): Promise<string> {
-    const [info, title] = [policyKindOf(slot), titleOfSlot(slot)];
+    const info = policyKindOf(slot);
+    const title = titleOfSlot(slot);
     const overwrites = slot.name === "notes" && this.#random.int(2) === 0;
     const spec = {
       resourceSelectors: [selecting(slot.info, slot.name)],

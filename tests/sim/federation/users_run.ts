@@ -86,7 +86,8 @@ class Run {
     const [name, restore] = [...this.#backups][0] ?? [this.#users.pick(["hub", ...world.names])];
     if (restore === undefined) {
       const putBack = world.federation.backUp(name);
-      const [placements, moved] = [new Map(this.ledger.placements), [...this.ledger.moved]];
+      const placements = new Map(this.ledger.placements);
+      const moved = [...this.ledger.moved];
       this.#backups.set(name, () => {
         putBack();
         if (name !== "hub") return;

@@ -20,7 +20,8 @@ export async function synchronousSigningKeys(): Promise<SigningKeys> {
   const { privateKey: privateKeyPem, publicKey: publicKeyPem } = await createSigningKey();
   const cached = ["importKey", "exportKey", "digest"] as const;
   for (const name of cached) {
-    const [original, results] = [crypto.subtle[name], new Map<string, unknown>()];
+    const original = crypto.subtle[name];
+    const results = new Map<string, unknown>();
     const call = (args: unknown[]): unknown => Reflect.apply(original, crypto.subtle, args);
     Reflect.set(crypto.subtle, name, (...args: unknown[]) => {
       return results.get(JSON.stringify(args)) ??
@@ -28,7 +29,8 @@ export async function synchronousSigningKeys(): Promise<SigningKeys> {
     });
   }
   const dsaEncoding = "ieee-p1363";
-  const [privateKey, publicKey] = [createPrivateKey(privateKeyPem), createPublicKey(publicKeyPem)];
+  const privateKey = createPrivateKey(privateKeyPem);
+  const publicKey = createPublicKey(publicKeyPem);
   Reflect.set(crypto.subtle, "sign", async (_algorithm: unknown, _key: unknown, data: Uint8Array) => {
     return Uint8Array.from(sign("sha256", data, { key: privateKey, dsaEncoding })).buffer;
   });
@@ -47,7 +49,8 @@ export async function synchronousSigningKeys(): Promise<SigningKeys> {
 /** Keeps a pod's token current with the kubelet's code, as a hollow kubelet mounts none. It runs until its host ends. */
 export function holdToken(pod: Pod, client: RestClient, { clock, timers }: Platform): { current: string } {
   const held = { current: "" };
-  const [tokens, credentialClock] = [createTokens(client, clock), new CredentialClock(clock, client)];
+  const tokens = createTokens(client, clock);
+  const credentialClock = new CredentialClock(clock, client);
   function refresh(): void {
     if (credentialClock.hasStepped()) tokens.clear();
     tokens.get(pod, "", 3_600).then(({ token }) => held.current = token, () => {})
@@ -74,7 +77,8 @@ export class DatedCertificates implements AsyncDisposable {
   /** Asserts that both are valid before a renewal too, since other machines and kubeconfigs hold copies. */
   async check(nowMs: number): Promise<void> {
     const read = (name: string) => new X509Certificate(Deno.readTextFileSync(`${this.#directory}/${name}.crt`));
-    const [ca, admin] = [read("ca"), read("admin")];
+    const ca = read("ca");
+    const admin = read("admin");
     for (const { validFromDate, validToDate, subject } of [ca, admin]) {
       const isValid = validFromDate.getTime() <= nowMs && nowMs <= validToDate.getTime();
       ok(isValid, `${subject} is not valid at ${new Date(nowMs).toISOString()}`);

@@ -179,7 +179,8 @@ export async function runMonth(
 /** Asserts that the last third of a run holds no more than the middle third, give or take what faults cause. */
 export function checkNoGrowth(samples: readonly Sample[]): void {
   const third = Math.floor(samples.length / 3);
-  const [middle, last] = [samples.slice(third, 2 * third), samples.slice(2 * third)];
+  const middle = samples.slice(third, 2 * third);
+  const last = samples.slice(2 * third);
   function compare(what: string, read: (sample: Sample) => number, slack: number): void {
     const mean = (some: readonly Sample[]) => some.reduce((sum, each) => sum + read(each), 0) / some.length;
     ok(mean(last) <= mean(middle) * slack + 1, `${what} grew from ${mean(middle)} to ${mean(last)}`);

@@ -25,7 +25,10 @@ export class Faults {
 
   /** @param minAvailable that of the pods' disruption budget, or null if they have none */
   constructor(world: PodWorld, invariants: Invariants, pick: Choose, minAvailable: number | null) {
-    [this.#world, this.#invariants, this.#pick, this.#minAvailable] = [world, invariants, pick, minAvailable];
+    this.#world = world;
+    this.#invariants = invariants;
+    this.#pick = pick;
+    this.#minAvailable = minAvailable;
     world.truth.on(pods, (_, pod) => {
       if (pod?.metadata?.labels !== undefined || pod === undefined) this.#podsChangedAtMs = this.#now();
     });
@@ -126,7 +129,8 @@ export class Faults {
   /** Posts an Eviction. Its outcome is checked unless the budget's controller may still be behind. */
   async #evict(pod: PodObject, name: string): Promise<string> {
     const invariants = this.#invariants;
-    const [expected, isKnown] = [this.#mayEvict(pod), this.#now() - this.#podsChangedAtMs >= reactionMs];
+    const expected = this.#mayEvict(pod);
+    const isKnown = this.#now() - this.#podsChangedAtMs >= reactionMs;
     const wasRemoved = invariants.removed.has(name);
     invariants.removed.add(name);
     const code = await this.#world.evict(name, this.#grace());

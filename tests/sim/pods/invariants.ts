@@ -105,7 +105,8 @@ export class Invariants {
 
   #checkStatus(before: PodObject, pod: PodObject): void {
     const name = pod.metadata?.name ?? "";
-    const [from = "Pending", to = ""] = [before.status?.phase, pod.status?.phase];
+    const from = before.status?.phase ?? "Pending";
+    const to = pod.status?.phase ?? "";
     const wentBack = isPodTerminal(before)
       ? to !== from
       : !isPodTerminal(pod) && phaseOrder.indexOf(to) < phaseOrder.indexOf(from);

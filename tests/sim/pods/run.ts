@@ -12,7 +12,8 @@ import { PodWorld } from "./world.ts";
 const turns = 14;
 const stepMs = 1_000;
 /** The pods are left alone for at least the first time, and must settle within the second, which covers a back-off. */
-const [restMs, settleMs] = [40_000, 900_000];
+const restMs = 40_000;
+const settleMs = 900_000;
 
 export class PodsFailure extends Error {
   override readonly name = "PodsFailure";

@@ -56,8 +56,12 @@ export class PodWorld implements AsyncDisposable {
       controllers: ["disruption-controller", "node-lifecycle-controller"],
       clusterCaPem: "CA",
       timers: {
-        ...{ leaseDurationMs: hourMs, renewDeadlineMs: hourMs / 2, retryPeriodMs: hourMs / 10 },
-        ...{ nodeMonitorPeriodMs: 1_000, nodeMonitorGraceMs: 50_000, podEvictionMs: 300_000 },
+        leaseDurationMs: hourMs,
+        renewDeadlineMs: hourMs / 2,
+        retryPeriodMs: hourMs / 10,
+        nodeMonitorPeriodMs: 1_000,
+        nodeMonitorGraceMs: 50_000,
+        podEvictionMs: 300_000,
       },
     }, { client: this.client, platform: this.platform });
   }

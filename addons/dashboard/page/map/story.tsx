@@ -68,11 +68,9 @@ export function TourBar({ tour: { index, state, command, steps }, plane }: { tou
       event.preventDefault();
       go(by);
     }, { signal }), [index, plane.mayInject]);
-  const [step, tongue, [tone, words]] = [
-    steps[index],
-    language === "en" ? "en" as const : "zh" as const,
-    states[state],
-  ];
+  const step = steps[index];
+  const tongue = language === "en" ? "en" as const : "zh" as const;
+  const [tone, words] = states[state];
   return (
     <section class="card tour" aria-label={t("Tour")}>
       <header>

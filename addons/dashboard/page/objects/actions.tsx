@@ -17,7 +17,8 @@ export interface ObjectViewProps {
 export const rolloutKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
 
 export function useMayDo({ kind, object }: ObjectViewProps, verb: string, subresource?: string): boolean {
-  const [{ group, resource, verbs }, { name, namespace }] = [kind, object.metadata ?? {}];
+  const { group, resource, verbs } = kind;
+  const { name, namespace } = object.metadata ?? {};
   return useIsAllowed({ verb, group, resource, subresource, name, namespace }) && verbs.includes(verb);
 }
 
@@ -34,11 +35,9 @@ export function Actions(shown: ObjectViewProps) {
   const { say } = useScope();
   const { name = "", uid } = object.metadata ?? {};
   const path = pathOf(kind, object.metadata);
-  const [mayPatch, mayScale, mayDelete] = [
-    useMayDo(shown, "patch"),
-    useMayDo(shown, "patch", "scale"),
-    useMayDo(shown, "delete"),
-  ];
+  const mayPatch = useMayDo(shown, "patch");
+  const mayScale = useMayDo(shown, "patch", "scale");
+  const mayDelete = useMayDo(shown, "delete");
   const isCordoned = getPath(object, "spec", "unschedulable") === true;
 
   async function patch(spec: object, subresource = ""): Promise<void> {

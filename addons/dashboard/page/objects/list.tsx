@@ -55,7 +55,8 @@ export function List({ kind, namespace, isTitled, ...selectors }: ListProps) {
     return matching(items, filter, textOf).sort((a, b) => sign * compareNatural(read(a), read(b)));
   }, [items, filter, order]);
   const page = Math.max(0, Math.min(wantedPage, Math.ceil(rows.length / pageRows) - 1));
-  const [from, to] = [page * pageRows, Math.min(rows.length, (page + 1) * pageRows)];
+  const from = page * pageRows;
+  const to = Math.min(rows.length, (page + 1) * pageRows);
 
   function head({ name }: Field) {
     const phrase = translated.find((each) => each === name);

@@ -27,7 +27,8 @@ export function Logs({ object: pod }: ObjectViewProps) {
 
   useTask(async (signal) => {
     const decoder = new TextDecoder();
-    let [kept, fresh] = ["", ""];
+    let kept = "";
+    let fresh = "";
     function draw(): void {
       [kept, fresh] = [appendToLogTail(kept, fresh), ""];
       if (!signal.aborted) setLog(kept);

@@ -150,7 +150,8 @@ function useKinds() {
 function NamespacePicker({ onChange }: { onChange(namespace: string): void }) {
   const { namespace } = useScope();
   const { items, error } = useLiveList({ path: "/api/v1/namespaces", at: null });
-  const [label, all] = [t("Namespace"), t("All namespaces")];
+  const label = t("Namespace");
+  const all = t("All namespaces");
   if (error && items.length === 0) {
     return (
       <input

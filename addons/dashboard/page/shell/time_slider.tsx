@@ -52,7 +52,8 @@ async function revisionOf(path: string, at: number | null, signal: AbortSignal):
 
 /** Finds the oldest uncompacted revision by binary search: the API responds 410 to older ones. */
 async function oldestRevision(path: string, signal: AbortSignal): Promise<number> {
-  let [gone, kept] = [0, await revisionOf(path, null, signal)];
+  let gone = 0;
+  let kept = await revisionOf(path, null, signal);
   for (let probedRevision = 1; probedRevision > gone; probedRevision = Math.floor((gone + kept) / 2)) {
     try {
       await revisionOf(path, probedRevision, signal);

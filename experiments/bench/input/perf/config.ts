@@ -45,12 +45,16 @@ const subtree: Reader<DocumentNode> = (tree) => tree;
 const sharedFields = { labels: list(text), featureGates: mapOf(flag) };
 const workloadFields = objectReader({ name: text }, {
   ...sharedFields,
-  ...{ params: mapOf(subtree), threshold: subtree, thresholdMetricSelector: subtree },
+  params: mapOf(subtree),
+  threshold: subtree,
+  thresholdMetricSelector: subtree,
 });
 const caseFields = objectReader({ name: text, workloadTemplate: list(subtree), workloads: list(workloadFields) }, {
   ...sharedFields,
-  ...{ defaultPodTemplatePath: text, schedulerConfigPath: text },
-  ...{ metricsCollectorConfig: ignoredField, defaultThresholdMetricSelector: subtree },
+  defaultPodTemplatePath: text,
+  schedulerConfigPath: text,
+  metricsCollectorConfig: ignoredField,
+  defaultThresholdMetricSelector: subtree,
 });
 
 /** One workload of a test case, before its operations are read. */
@@ -131,7 +135,9 @@ async function readEntries(file: string, version: KubernetesVersion, reading: Co
   }
   const entries = documents.flatMap((each) => list(caseFields)(each, reading) ?? []).flatMap((testCase) =>
     testCase.workloads.map((own) => ({
-      ...{ name: `${testCase.name}/${own.name}`, testCase, own },
+      name: `${testCase.name}/${own.name}`,
+      testCase,
+      own,
       labels: [...testCase.labels ?? [], ...own.labels ?? []],
       gates: gatesOf(new Map([...testCase.featureGates ?? [], ...own.featureGates ?? []]), version),
     }))
@@ -144,7 +150,8 @@ async function readEntries(file: string, version: KubernetesVersion, reading: Co
 
 /** Sorts the gates that differ from a version's defaults into those that take effect and those that cannot. */
 function gatesOf(values: ReadonlyMap<string, boolean>, version: KubernetesVersion): Entry["gates"] {
-  const [settings, ignored]: [string[], string[]] = [[], []];
+  const settings: string[] = [];
+  const ignored: string[] = [];
   for (const [name, isOn] of values) {
     const checked = checkGates(version, [isOn ? name : `${name}=false`]);
     // The cast is safe, because `checkGates` returns only known gates.
@@ -221,7 +228,10 @@ async function workloadOf(
     : own.threshold;
   const isOfThroughput = (own.thresholdMetricSelector ?? testCase.defaultThresholdMetricSelector) === undefined;
   return {
-    ...{ name, operations, profiles, featureGates: gates.settings },
+    name,
+    operations,
+    profiles,
+    featureGates: gates.settings,
     resultName: ["BenchmarkPerfScheduling", name, measurement].filter(Boolean).join("/"),
     threshold: isOfThroughput && floor?.kind === "scalar" && Number(floor.text) || undefined,
     hasGangs: operations.some((each) => each.opcode === "createAny" && each.template(0).kind === "PodGroup"),

@@ -45,12 +45,21 @@ const divide = binary((a, b) => a / divisor(b));
 const remainder = binary((a, b) => Math.trunc(a) % divisor(Math.trunc(b)));
 
 const functions = new Map(Object.entries<TemplateFunction>({
-  ...{ AddFloat: add, SubtractFloat: subtract, MultiplyFloat: multiply, DivideFloat: divide, Mod: remainder },
-  ...{ AddInt: truncated(add), SubtractInt: truncated(subtract) },
-  ...{ MultiplyInt: truncated(multiply), DivideInt: truncated(divide) },
+  AddFloat: add,
+  SubtractFloat: subtract,
+  MultiplyFloat: multiply,
+  DivideFloat: divide,
+  Mod: remainder,
+  AddInt: truncated(add),
+  SubtractInt: truncated(subtract),
+  MultiplyInt: truncated(multiply),
+  DivideInt: truncated(divide),
   // Earlier releases of Kubernetes have only these two.
-  ...{ div: truncated(divide), mod: remainder },
-  ...{ lt: binary((a, b) => a < b), le: binary((a, b) => a <= b), gt: binary((a, b) => a > b) },
+  div: truncated(divide),
+  mod: remainder,
+  lt: binary((a, b) => a < b),
+  le: binary((a, b) => a <= b),
+  gt: binary((a, b) => a > b),
   ge: binary((a, b) => a >= b),
   eq: (first = "", ...others) => others.includes(first),
   ne: (a, b) => a !== b,
@@ -77,7 +86,9 @@ interface Action {
 function piecesOf(source: string): (string | Action)[] {
   const pieces: (string | Action)[] = [];
   const token = /\s*(?:((?<=\s)-)?(\}\})|\/\*[^]*?\*\/|("(?:[^"\\\n]|\\["\\nt])*"|`[^`]*`|:=|[()|]|[.$\w+-]+))/y;
-  let [at, line, trimsStart] = [0, 1, false];
+  let at = 0;
+  let line = 1;
+  let trimsStart = false;
   const moveTo = (end: number) => {
     for (; at < end; at++) if (source[at] === "\n") line++;
   };
@@ -133,7 +144,8 @@ function parseBlock(pieces: (string | Action)[], depth: number): Expression {
 
 function parseIf(action: Action, pieces: (string | Action)[], depth: number): Expression {
   if (depth > maxDepth) throw new ValueError(`line ${action.line}: the actions are nested too deeply`);
-  const [condition, then] = [expressionOf(action, 1), parseBlock(pieces, depth)];
+  const condition = expressionOf(action, 1);
+  const then = parseBlock(pieces, depth);
   const closing = (...allowed: string[]) => {
     const next = pieces.pop();
     if (typeof next === "object" && allowed.includes(next.tokens.slice(0, 2).join(" "))) return next;

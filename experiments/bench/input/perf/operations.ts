@@ -59,7 +59,9 @@ const templateParams: Reader<TemplateData> = mapOf((tree, reading) =>
 const opcode = ignoredField;
 
 const nodeFields = objectReader({ count: fewer }, {
-  ...{ opcode, nodeTemplatePath: text, templateParams },
+  opcode,
+  nodeTemplatePath: text,
+  templateParams,
   labelNodePrepareStrategy: objectReader({ labelKey: text, labelValues: list(text) }, {}),
   uniqueNodeLabelStrategy: objectReader({ labelKey: text }, {}),
   nodeAllocatableStrategy: objectReader({}, {
@@ -96,10 +98,20 @@ const createNodes = mapReader(nodeFields, (fields): Step => async ({ templates, 
 });
 
 const podFields = objectReader({ count }, {
-  ...{ opcode, countMultiplier: count, namespace: text, podTemplatePath: text, templateParams },
-  ...{ collectMetrics: flag, skipWaitToCompletion: flag, steadyState: flag, duration },
-  ...{ persistentVolumeTemplatePath: text, persistentVolumeClaimTemplatePath: text, persistentVolumeBound: flag },
-  ...{ deletePodsPerSecond: count, signatureBatchSize: count },
+  opcode,
+  countMultiplier: count,
+  namespace: text,
+  podTemplatePath: text,
+  templateParams,
+  collectMetrics: flag,
+  skipWaitToCompletion: flag,
+  steadyState: flag,
+  duration,
+  persistentVolumeTemplatePath: text,
+  persistentVolumeClaimTemplatePath: text,
+  persistentVolumeBound: flag,
+  deletePodsPerSecond: count,
+  signatureBatchSize: count,
 });
 
 const createPods = mapReader(podFields, (fields): Step => {
@@ -117,7 +129,8 @@ const createPods = mapReader(podFields, (fields): Step => {
   return async ({ templates, defaultPod, index }) => {
     const other = (["deletePodsPerSecond", "signatureBatchSize"] as const).find((name) => fields[name]);
     if (other !== undefined) throw new UnsupportedError(`${other} of createPods is not supported`);
-    const [namespace, path] = [fields.namespace ?? `namespace-${index}`, fields.podTemplatePath ?? defaultPod];
+    const namespace = fields.namespace ?? `namespace-${index}`;
+    const path = fields.podTemplatePath ?? defaultPod;
     const pods: PodList = path === undefined
       ? copiesOf(benchmarkPod(), count)
       : { count, podAt: await templates.load<Pod>(path, { count, params, kind: "Pod", finish: withRequests }) };
@@ -209,18 +222,27 @@ const stepReaders = new Map(Object.entries<Reader<Step>>({
   ),
   churn: mapReader(
     objectReader({ templatePaths: list(text) }, {
-      ...{ opcode, mode: oneOf("create", "recreate"), number: count, namespace: text },
+      opcode,
+      mode: oneOf("create", "recreate"),
+      number: count,
+      namespace: text,
       intervalMilliseconds: rangeReader(0, limits.maxLiveMs),
     }),
     ({ templatePaths, mode = "create", number = 0, ...fields }): Step => async ({ templates, index }) => [{
-      ...{ opcode: "churn", mode, number, namespace: fields.namespace ?? `namespace-${index}` } as const,
+      opcode: "churn",
+      mode,
+      number,
+      namespace: fields.namespace ?? `namespace-${index}`,
       intervalMs: fields.intervalMilliseconds || 500,
       templates: await Promise.all(templatePaths.map(async (path) => (await templates.load(path, { count: 1 }))(0))),
     }],
   ),
   deletePods: mapReader(
     objectReader({ namespace: text }, {
-      ...{ opcode, labelSelector: labels, deletePodsPerSecond: count, skipWaitToCompletion: flag },
+      opcode,
+      labelSelector: labels,
+      deletePodsPerSecond: count,
+      skipWaitToCompletion: flag,
     }),
     ({ namespace, labelSelector: labels = {}, deletePodsPerSecond = 0, skipWaitToCompletion = false }): Step => () => [
       { opcode: "deletePods", namespace, labels, perSecond: deletePodsPerSecond, skipWaitToCompletion },
