@@ -23,9 +23,10 @@ interface Served {
   readonly listener: HttpListener;
 }
 
-function detailsOf(pem: string): { fingerprint: string; expiresAtMs: number } {
-  const { raw, validToDate } = new X509Certificate(pem);
-  return { fingerprint: createHash("sha256").update(raw).digest("hex"), expiresAtMs: validToDate.getTime() };
+/** A peer expires with the first certificate of its chain. The CA's was issued earlier, perhaps in another second. */
+function detailsOf({ cert, ca }: { cert: string; ca: string }): { fingerprint: string; expiresAtMs: number } {
+  const expiresAtMs = Math.min(...[cert, ca].map((pem) => new X509Certificate(pem).validToDate.getTime()));
+  return { fingerprint: createHash("sha256").update(new X509Certificate(cert).raw).digest("hex"), expiresAtMs };
 }
 
 /** A TLS server that asks for client certificates and answers with `handler`; closed afterwards. */
@@ -58,7 +59,7 @@ for (const http2 of [true, false]) {
       const peer = {
         commonName: "alice",
         organizations: ["system:masters", "devs"],
-        ...detailsOf(tls.cert),
+        ...detailsOf(tls),
       };
       deepEqual(answer, { peer, remoteAddress: "127.0.0.1", path: "/who" });
       client.close();
@@ -283,7 +284,7 @@ Deno.test("TLS connections for length-prefixed messages expose the client certif
   }
   deepEqual(
     peers,
-    Array(2).fill({ commonName: "store-1", organizations: ["peers"], ...detailsOf(client.cert) }),
+    Array(2).fill({ commonName: "store-1", organizations: ["peers"], ...detailsOf(client) }),
   );
   await rejects(frames.dial(listener.address, { tls: client, serverName: "elsewhere.test" }), NetworkError);
   await listener.close();
