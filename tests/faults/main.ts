@@ -27,6 +27,8 @@ if (mode === undefined || seeds.length === 0 || values.plant !== undefined && pl
   Deno.exit(2);
 }
 
+// The second planted fault also keeps its first addresses, so only a probe of an apiserver shows that it was noticed.
+const evidence = plant?.includes("apiservers") ? /crossed a fault: .* to apiserver-/ : /crossed a fault/;
 let passed = 0;
 function onSeed(seed: number, steps: readonly string[]): void {
   passed++;
@@ -35,10 +37,11 @@ function onSeed(seed: number, steps: readonly string[]): void {
 try {
   const { faults, changes, open, cut } = await runProbes({ mode, seeds, plant, onSeed });
   console.log(`${faults} faults, ${changes} changes, ${open} probes that connected, ${cut} that were cut`);
+  if (faults === 0 || cut === 0) throw new Error("These seeds cut no connection, so they show nothing");
   console.log(plant === undefined ? `${passed} passed, 0 failed` : `not caught: ${plant}`);
   Deno.exit(plant === undefined ? 0 : 1);
 } catch (error) {
-  const isCaught = plant !== undefined && errorMessage(error).includes("crossed a fault");
+  const isCaught = plant !== undefined && evidence.test(errorMessage(error));
   console.log(errorMessage(error instanceof SuppressedError ? error.suppressed : error));
   console.log(isCaught ? `caught: ${plant}` : `${passed} passed, 1 failed`);
   Deno.exit(isCaught ? 0 : 1);

@@ -18,6 +18,7 @@ import {
 import type { Fault, FaultIntent } from "./table.ts";
 import {
   type FaultableCluster,
+  isPodSelector,
   placeholderOf,
   resolveSides,
   resolveTargets,
@@ -123,7 +124,9 @@ function onTargets<const F extends Flags>(
       const values = given as Values<F & typeof commonOptions>;
       return remaining.map((target) => ({
         // The words of a selector do not name their namespace.
-        targets: [target.kind === "absent" && namespace !== "default" ? `${target.name} in ${namespace}` : target.name],
+        targets: [
+          isPodSelector(target.name) && namespace !== "default" ? `${target.name} in ${namespace}` : target.name,
+        ],
         podUids: target.pods.map(({ uid }) => uid),
         ...target.kind === "absent"
           ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }

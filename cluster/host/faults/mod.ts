@@ -35,6 +35,7 @@ export {
   type ComponentState,
   dependsOnObjects,
   type FaultableCluster,
+  isPodSelector,
   resolveTargets,
   selectableFieldsOf,
 } from "./targets.ts";

@@ -171,3 +171,23 @@ Deno.test("when the store loses its majority, a proxy that was cut off earlier d
   await inject("kill zone=zone-b");
   assert.deepEqual(servingProxies(publisher.table, cluster().instances), ["proxy-worker-3"]);
 });
+
+Deno.test("a one-way partition does not replace the two-way partition of the same sides", async () => {
+  const { publisher, inject } = setUp([]);
+  await inject("partition worker-1 worker-2");
+  await inject("partition worker-1 worker-2", { oneWay: true });
+  assert.deepEqual(describeFaults(publisher.table), ["worker-1 <-> worker-2 cut", "worker-1 -> worker-2 cut"]);
+});
+
+Deno.test("the fault of a pod in another namespace can be healed by the pod's name after the pod is gone", async () => {
+  const pod = webPod("b", 3);
+  const { state, publisher, inject, reconcile, heal } = setUp([{
+    ...pod,
+    metadata: { ...pod.metadata, namespace: "other" },
+  }]);
+  await inject("pause pod/b", { namespace: "other" });
+  state.pods = [];
+  await reconcile();
+  await heal("pod/other/b");
+  assert.deepEqual(publisher.table.faults, []);
+});

@@ -114,7 +114,8 @@ function targetKeyOf({ owner, verb, targets, intent }: Fault): string {
 
 /** Returns a key that a fault shares with a repetition of its command, and with those for the other targets of its words. */
 export function wordsKeyOf({ owner, verb, targets, intent }: Fault): string {
-  return JSON.stringify([owner, verb, intent?.targets ?? targets, intent?.options.namespace ?? "default"]);
+  const { namespace = "default", oneWay = false } = intent?.options ?? {};
+  return JSON.stringify([owner, verb, intent?.targets ?? targets, namespace, oneWay]);
 }
 
 /** Returns a fault's identity in the table. Two selectors that come to select the same target each have a fault of it. */

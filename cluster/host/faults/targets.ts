@@ -115,6 +115,11 @@ function isSelector(item: string): boolean {
   return /[=(]/.test(item);
 }
 
+/** Whether these words, such as `pod/app=web`, select pods by their labels, and so mean other pods in each namespace. */
+export function isPodSelector(words: string): boolean {
+  return words.startsWith("pod/") && isSelector(words);
+}
+
 function zoneOf(item: string): string | undefined {
   return /^(?:topology\.kubernetes\.io\/)?zone\s*==?\s*([\w.-]+)$/.exec(item)?.[1];
 }

@@ -13,6 +13,7 @@ import {
   type FaultRequest,
   hasSelector,
   isHealedBy,
+  isPodSelector,
   planFaults,
   resolveTargets,
 } from "../../host/faults/mod.ts";
@@ -137,7 +138,7 @@ async function namesToHeal(
     .filter((fault) => [target, `pod/${target}`, `node/${target}`].some((each) => hasSelector(fault, each, namespace)))
     .flatMap(({ targets }) => targets.slice(-1));
   const known = [target, target.replace(/^pod\//, `pod/${namespace}/`)]
-    .filter((name) => faults.some(({ targets }) => targets.includes(name)));
+    .filter((name) => !isPodSelector(name) && faults.some(({ targets }) => targets.includes(name)));
   const found = known.length > 0 ? [] : await resolveTargets(target, cluster, { namespace, kindMeans: "all" })
     .catch((error) => ofSelector.length > 0 ? [] : Promise.reject(error));
   return [...new Set([...known, ...ofSelector, ...found.map(({ name }) => name)])];
