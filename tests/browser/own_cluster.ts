@@ -89,8 +89,9 @@ export const ownCluster: Stories = {
     const badge = await admin.find("region", "Failover").locator(".badge").innerText();
     await admin.click("Report");
     const report = await admin.page.getByRole("dialog").innerText();
-    assert.match(report, /VERDICT/);
-    assert.deepEqual([badge === "Linearizable", badge === "Failed"], [/ GREEN /.test(report), / RED /.test(report)]);
+    const verdict = /^Verdict: (green|red|inconclusive)\./m.exec(report)?.[1];
+    assert.ok(verdict, report);
+    assert.deepEqual([badge === "Linearizable", badge === "Failed"], [verdict === "green", verdict === "red"]);
     await admin.page.keyboard.press("Escape");
   },
 
