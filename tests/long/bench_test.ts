@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { FailoverResult } from "../../bench/failover.ts";
 import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import { escapeHtml } from "../../experiments/engine/common/page.ts";
 import type { SchedulingResult } from "../../bench/scheduling.ts";
 import type { CostBreakdownResult } from "../../bench/steady/account.ts";
 import type { SweepResult } from "../../bench/steady/sweep.ts";
@@ -84,8 +85,9 @@ Deno.test({
       assert.ok(cpuMsPerPod > 0);
     }
     const page = await Deno.readTextFile(`${out}/scheduling.html`);
-    for (const label of ["Kubernetes p99", "Sauropod p50", "bind", "40/s"]) {
-      assert.ok(page.includes(`>${label}<`), label);
+    const plots = [...page.matchAll(/data-plot="([^"]*)"/g)].map(([, data]) => data).join("\n");
+    for (const part of ['"Kubernetes p99"', '"Sauropod p50"', '"bind"', '"xValues":[20,40]']) {
+      assert.ok(plots.includes(escapeHtml(part)), part);
     }
   },
 });
