@@ -73,7 +73,8 @@ function startFigures({ startMs, runMs, runcRunMs, execMs, shimBytes, sandboxByt
 }
 
 function unpackFigures({ ours, tar }: UnpackCosts): Figure[] {
-  const [own, others] = [ours, tar].map((seconds) => percentile(seconds, 50) ?? 0) as [number, number];
+  const own = percentile(ours, 50) ?? 0;
+  const others = percentile(tar, 50) ?? 0;
   return [
     { what: "unpacking 90 MB, CPU", value: own, unit: "s", goal: "" },
     { what: "the same by tar, CPU", value: others, unit: "s", goal: "" },
