@@ -18,6 +18,9 @@ export const bindingAnnotations = {
 /** The provisioner of the volumes that are directories on one of the cluster's machines. */
 export const localProvisioner = "sauropod.dev/local";
 
+/** A class of local volumes with this parameter set to "true" keeps each volume in the zone of its first pod. */
+export const zonalParameter = "sauropod.dev/zonal";
+
 /**
  * Returns a local volume's directory name under the cluster's `volumes/`, or undefined for other PersistentVolumes. The
  * rest of `hostPath` is ignored, so that a copied or moved cluster finds the volume in its own directory.

@@ -7,6 +7,7 @@ import {
   localProvisioner,
   storageClassNameOf,
   waitsForConsumer,
+  zonalParameter,
 } from "../../api/volume_binding.ts";
 import { isNotFound, keyOf, type RestClient } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
@@ -30,6 +31,8 @@ import { createChangeEnqueuer, runDriverOperation, type StorageContext } from ".
 import type { Driver } from "./drivers.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
+
+const zoneLabel = "topology.kubernetes.io/zone";
 
 /**
  * Provisions volumes for claims that the binder could not match. A finalizer holds the claim during the driver call,
@@ -140,7 +143,9 @@ function placed({ informers, runsOnFirst }: StorageContext, { metadata }: Claim,
   if (order.driver !== localProvisioner) return order;
   const selectedNode = metadata?.annotations?.[bindingAnnotations.selectedNode];
   const machine = chooseMachine(metadata?.uid ?? "", selectedNode, { nodes: informers.nodes.list(), runsOnFirst });
-  return { ...order, parameters: { ...order.parameters, [machineParameter]: machine } };
+  const zone = informers.nodes.get(selectedNode ?? "")?.metadata?.labels?.[zoneLabel];
+  const places = order.parameters[zonalParameter] === "true" && zone !== undefined ? [{ [zoneLabel]: zone }] : [];
+  return { ...order, places, parameters: { ...order.parameters, [machineParameter]: machine } };
 }
 
 function originOf(

@@ -24,11 +24,13 @@ export function parseHandle(handle: string): LocalVolumeHandle {
   return at < 0 ? { name: handle, machine: "" } : { name: handle.slice(0, at), machine: handle.slice(at + 1) };
 }
 
-export function affinityToMachine(machine: string): VolumeNodeAffinity {
+/** @param labels further labels that a node must have to use the volume */
+export function affinityToMachine(machine: string, labels: Readonly<Record<string, string>> = {}): VolumeNodeAffinity {
   const requirement = machine === ""
     ? { key: otherMachineLabel, operator: "DoesNotExist" }
     : { key: diskLabel, operator: "In", values: [machine] };
-  return { required: { nodeSelectorTerms: [{ matchExpressions: [requirement] }] } };
+  const others = Object.entries(labels).map(([key, value]) => ({ key, operator: "In", values: [value] }));
+  return { required: { nodeSelectorTerms: [{ matchExpressions: [requirement, ...others] }] } };
 }
 
 function machineOf({ metadata }: Readonly<Node>): string {

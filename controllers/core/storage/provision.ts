@@ -155,7 +155,7 @@ export function buildPersistentVolume(order: VolumeRequest, made: CreatedVolume)
     ? {
       // Only kubelets of earlier releases obey the type. On a replaced machine they must not serve an empty volume.
       hostPath: { path: made.attributes["path"] ?? "", type: machine === "" ? "DirectoryOrCreate" : "Directory" },
-      nodeAffinity: affinityToMachine(machine),
+      nodeAffinity: affinityToMachine(machine, order.places[0]),
     }
     : {
       csi: { ...csi, ...references, driver, volumeHandle: made.handle, volumeAttributes: made.attributes },
