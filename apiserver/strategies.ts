@@ -59,7 +59,7 @@ export function strategiesOf(
     const fields = kind.fieldsOf?.(features) ?? kind.fields;
     const cache = new ResourceCache({ ...storedResource(info, prefix, fields, storageMappingOf(kind)), features });
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
-    const strategy = kindStrategy(kind, { cache, versions, context, features });
+    const strategy = { ...kindStrategy(kind, { versions, context, features }), cache };
     return withValidationRatcheting(withServerRules.get(info)?.(strategy, features, clock) ?? strategy);
   });
 }

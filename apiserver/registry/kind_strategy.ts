@@ -11,7 +11,6 @@ import { schemaOf, typeAt } from "../../api/schema.ts";
 import { deprecationOf } from "../../api/versions/apis.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { normalizeZeros } from "../../api/zero_values.ts";
-import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ObjectCodec, Strategy } from "./strategy.ts";
 
@@ -24,16 +23,18 @@ function typedCodec({ group, version, kind, type }: ResourceInfo, at: Features):
   };
 }
 
-/** Builds a built-in kind's strategy. @param versions all versions of the resource, including this one */
+/**
+ * Builds a built-in kind's strategy, but for its cache, so that it can also check objects that are not stored.
+ * @param versions all versions of the resource, including this one
+ */
 export function kindStrategy(
   { info, rules, ...kind }: Kind,
-  { cache, versions, context, features }: {
-    readonly cache: ResourceCache;
+  { versions, context, features }: {
     readonly versions: readonly Kind[];
     readonly context: () => RuleContext;
     readonly features: Features;
   },
-): Strategy {
+): Omit<Strategy, "cache"> {
   const { prepareForApproval, validateApproval } = rules;
   const statusType = schemaOf(info.type, features).fields.has("status") ? typeAt(info.type, "status")?.name : undefined;
   const writesStatus = kind.statusProtectedBy !== undefined && !features.has(kind.statusProtectedBy);
@@ -60,7 +61,6 @@ export function kindStrategy(
   }
   return {
     info,
-    cache,
     codec: typedCodec(info, features),
     schemaVersion: features,
     writesStatus,

@@ -54,4 +54,6 @@ export interface Configuration extends ClusterExtras {
 export interface ManifestObject {
   readonly object: KubeObject;
   readonly file: string;
+  /** The line on which the object begins. It is absent if a program rendered the object, or an API listed it. */
+  readonly line?: number;
 }

@@ -26,6 +26,7 @@ export { type Account, accountOf, chownToSudoCaller, makeCallersDirectory, sudoC
 export {
   decodeUserText,
   readBounded,
+  readStandardInput,
   readUserBytes,
   readUserFile,
   readUserFileIfPresent,

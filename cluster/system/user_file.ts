@@ -27,6 +27,13 @@ export async function readBounded(
   throw usageError(`Cannot read ${name}: it is larger than ${maxBytes / 2 ** 20} MiB`);
 }
 
+/** Reads standard input as a user's text file. @throws CliError if it is a terminal */
+export async function readStandardInput(maxBytes = maxUserFileBytes): Promise<string> {
+  const name = "standard input";
+  if (Deno.stdin.isTerminal()) throw usageError(`Cannot read ${name}: nothing is piped in`);
+  return decodeUserText(await readBounded(Deno.stdin.readable, name, maxBytes), name);
+}
+
 /** Reads a user-specified text file. @throws CliError with the path, the line and the reason */
 export async function readUserFile(path: string): Promise<string> {
   return decodeUserText(await readUserBytes(path), path);

@@ -26,3 +26,8 @@ export const endpointLagMs = 200;
 export const keptConnections = 16;
 /** The modelled clients of a Service with `sessionAffinity`, which take turns. */
 export const affinityClients = 256;
+
+/** The largest file of manifests, or dump of a cluster. V8 holds no longer string. */
+export const maxInputBytes = 500 * 2 ** 20;
+/** The size of a simulated node whose file gives it none. */
+export const simulatedNodeSize = { cpuMillis: 16_000, memoryBytes: 2 ** 36 };

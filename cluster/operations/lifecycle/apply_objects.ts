@@ -17,7 +17,7 @@ export async function applyObjects(
   transport: Transport,
   { timers }: { readonly timers: Timers },
 ): Promise<void> {
-  for (const { object, file } of objects) {
+  for (const { object, file, line } of objects) {
     let failure = await applyObject(object, transport);
     for (let waitedMs = 0; failure !== null && failure.isEarly && waitedMs < retryTimeoutMs; waitedMs += pauseMs) {
       await timers.sleep(pauseMs);
@@ -25,9 +25,12 @@ export async function applyObjects(
     }
     if (failure === null) continue;
     const name = `${object.kind} ${object.metadata?.name ?? ""}`.trim();
-    throw failedError(`Cannot apply ${name} of ${file}: ${failure.message}`, {
-      hint: `the cluster is running; fix the file, then run: kubectl apply -f ${file}`,
-    });
+    throw failedError(
+      `Cannot apply ${name} of ${file}${line === undefined ? "" : `, line ${line}`}: ${failure.message}`,
+      {
+        hint: `the cluster is running; fix the file, then run: kubectl apply -f ${file}`,
+      },
+    );
   }
 }
 

@@ -6,7 +6,7 @@ import { decodeTextFile, TextFileError } from "../../../base/text_file.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { adminTransport } from "../../host/access/mod.ts";
 import { listDirectory, mayExist, readUserBytes, usageError } from "../../system/mod.ts";
-import { parseManifestText } from "./manifest_text.ts";
+import { parseManifests } from "./manifest_text.ts";
 import {
   type ClusterSpec,
   type ManifestObject,
@@ -19,22 +19,23 @@ import type { PlatformWithClient } from "./wait_ready.ts";
 
 /** Reads and parses all manifests up front, so that errors are reported before anything is created. @throws CliError */
 export async function readManifests(sources: readonly ManifestSource[]): Promise<ManifestObject[]> {
-  const objects: ManifestObject[] = [];
+  const byFile: ManifestObject[][] = [];
   for (const source of sources) {
-    if ("text" in source) objects.push(...objectsIn(source.name, () => source.text));
+    if ("text" in source) byFile.push([...objectsIn(source.name, () => source.text)]);
     else {
       for (const file of await filesAt(source.path)) {
         const bytes = await readUserBytes(file);
-        objects.push(...objectsIn(file, () => decodeTextFile(bytes)));
+        byFile.push([...objectsIn(file, () => decodeTextFile(bytes))]);
       }
     }
   }
-  return objects;
+  return byFile.flat();
 }
 
-function objectsIn(file: string, read: () => string): ManifestObject[] {
+/** Yields each object as soon as it is parsed, so that a large file's objects need not all be kept. @throws CliError */
+export function* objectsIn(file: string, read: () => string): Generator<ManifestObject> {
   try {
-    return parseManifestText(read()).map((object) => ({ object, file }));
+    for (const { object, line } of parseManifests(read())) yield { object, file, line };
   } catch (cause) {
     const isInputError = cause instanceof TextFileError || cause instanceof YamlSyntaxError ||
       cause instanceof TypeError;
@@ -44,7 +45,7 @@ function objectsIn(file: string, read: () => string): ManifestObject[] {
 }
 
 /** Returns the file itself, or the manifest files in a directory, selected as kubectl does. */
-async function filesAt(path: string): Promise<string[]> {
+export async function filesAt(path: string): Promise<string[]> {
   if (!await mayExist(path)) throw usageError(`There is no file ${path}`);
   const names = await listDirectory(path);
   return names?.filter((name) => /\.(ya?ml|json)$/.test(name)).sort().map((name) => `${path}/${name}`) ?? [path];

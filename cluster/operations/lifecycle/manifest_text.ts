@@ -1,28 +1,70 @@
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { stringifyWithBigints } from "../../../api/go_text.ts";
+import { isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
+import { splitList } from "./list_text.ts";
+
+export interface ParsedManifest {
+  readonly object: KubeObject;
+  /** The object's first line, counted from 1. An item of a list that kubectl did not print has the list's line. */
+  readonly line: number;
+}
 
 /** Parses YAML or JSON documents, flattening lists. @throws TypeError or YamlSyntaxError, with the line number */
 export function parseManifestText(text: string): KubeObject[] {
+  return [...parseManifests(text)].map(({ object }) => object);
+}
+
+/** Like {@linkcode parseManifestText}, but yields each object with its line as soon as it is parsed. */
+export function* parseManifests(text: string): Generator<ParsedManifest> {
+  let yielded = 0;
   try {
-    return objectsAsWritten(text);
+    for (const each of objectsAsWritten(text)) {
+      yield each;
+      yielded++;
+    }
   } catch (error) {
+    if (!(error instanceof YamlSyntaxError)) throw error;
     const cleaned = cleanPastedYaml(text);
-    if (!(error instanceof YamlSyntaxError) || cleaned === text) throw error;
-    return objectsAsWritten(cleaned);
+    if (cleaned === text) throw error;
+    yield* objectsAsWritten(cleaned).drop(yielded);
   }
 }
 
-function objectsAsWritten(text: string): KubeObject[] {
-  const objects: KubeObject[] = [];
+function* objectsAsWritten(text: string): Generator<ParsedManifest> {
   let lineBefore = 0;
   for (const part of text.split(/^---(?=\s|$).*$/m)) {
-    const value = parseAt(part, lineBefore);
-    if (value !== undefined && value !== null) objects.push(...flattenLists(value, lineBefore + firstLine(part)));
-    lineBefore += part.split("\n").length - 1;
+    yield* objectsOfDocument(part, lineBefore);
+    lineBefore += lineBreaksIn(part);
   }
-  return objects;
+}
+
+/** The parser's events take twenty times the memory of their text, so a cluster's dump is parsed item by item. */
+function* objectsOfDocument(document: string, lineBefore: number): Generator<ParsedManifest> {
+  const list = splitList(document);
+  let yielded = 0;
+  if (list !== null) {
+    let line = lineBefore + lineBreaksIn(list.before) + 1;
+    try {
+      const header = parseYaml(list.withoutItems).value;
+      if (isList(header)) {
+        for (const item of list.items) {
+          for (const each of flattenLists(withKindOfList(item.parse(), header), line)) {
+            yield each;
+            yielded++;
+          }
+          line += lineBreaksIn(item.text);
+        }
+        return;
+      }
+    } catch (error) {
+      // An item may use an anchor of another, and only the whole document has the right line for a real error.
+      if (!(error instanceof YamlSyntaxError)) throw error;
+    }
+  }
+  const value = parseAt(document, lineBefore);
+  if (value !== undefined && value !== null) yield* flattenLists(value, lineBefore + firstLine(document)).drop(yielded);
 }
 
 function parseAt(part: string, lineBefore: number): unknown {
@@ -35,18 +77,33 @@ function parseAt(part: string, lineBefore: number): unknown {
   }
 }
 
-/** Returns the number, from 1, of the first line that is neither blank nor a comment. */
-function firstLine(part: string): number {
-  return part.split("\n").findIndex((line) => /^\s*[^\s#]/.test(line)) + 1;
+function lineBreaksIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count++;
+  return count;
 }
 
-function flattenLists(value: unknown, line: number): readonly KubeObject[] {
+/** Returns the number, from 1, of the first line that is neither blank nor a comment. */
+function firstLine(part: string): number {
+  return lineBreaksIn(part.slice(0, Math.max(0, part.search(/^[^\S\n]*[^\s#]/m)))) + 1;
+}
+
+function* flattenLists(value: unknown, line: number): Generator<ParsedManifest> {
   if (!isObject(value)) {
     throw new TypeError(`line ${line}: not a Kubernetes object: ${stringifyWithBigints(value)?.slice(0, 100)}`);
   }
-  const { items } = value as { items?: unknown };
-  if (value.kind?.endsWith("List") !== true || !Array.isArray(items)) return [value];
-  return items.flatMap((item) => flattenLists(item, line));
+  if (!isList(value)) yield { object: value, line };
+  else for (const item of value.items ?? []) yield* flattenLists(withKindOfList(item, value), line);
+}
+
+/** The items of a list that the API returns, such as a PodList, do not repeat their kind. */
+function withKindOfList(item: unknown, { apiVersion, kind = "" }: KubeObject): unknown {
+  return kind === "List" || !isRecord(item) ? item : { apiVersion, kind: kind.slice(0, -"List".length), ...item };
+}
+
+function isList(value: unknown): value is KubeObject & { items: unknown[] | null } {
+  return isObject(value) && value.kind?.endsWith("List") === true && "items" in value &&
+    (Array.isArray(value.items) || value.items === null);
 }
 
 function isObject(value: unknown): value is KubeObject {

@@ -1,6 +1,6 @@
 /** Creating, resuming and removing clusters. */
 export { applyObjects, deleteObject, isAbsent } from "./apply_objects.ts";
-export { applyNodeSettings, readManifests } from "./bootstrap.ts";
+export { applyNodeSettings, filesAt, objectsIn, readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";
 export { parseManifestText } from "./manifest_text.ts";

@@ -1,0 +1,77 @@
+/** Decodes, defaults and validates objects with the apiserver's own code, without a cluster. */
+import { kindsOf } from "../../../api/kinds/gated.ts";
+import { joinFieldErrors } from "../../../api/field_errors.ts";
+import { clone } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { apiVersionOf } from "../../../api/resources.ts";
+import { ApiError } from "../../../api/status.ts";
+import { isServed } from "../../../api/versions/apis.ts";
+import type { Features } from "../../../api/versions/mod.ts";
+import { kindStrategy } from "../../../apiserver/registry/kind_strategy.ts";
+import { closestSpelling, ValueError } from "../../../base/values/mod.ts";
+
+export interface DecodedObject {
+  readonly object: KubeObject;
+  /** The paths of the fields that this version of Kubernetes does not know. They are not in `object`. */
+  readonly unknownFields: readonly string[];
+}
+
+type KindRules = ReturnType<typeof kindStrategy>;
+
+export class ApiRules {
+  readonly features: Features;
+  readonly #byKind: ReadonlyMap<string, KindRules>;
+
+  constructor(features: Features) {
+    this.features = features;
+    const context = () => ({ features, now: 0, allowLoopbackEndpoints: true, ipFamilies: ["IPv4", "IPv6"] });
+    this.#byKind = new Map(
+      kindsOf(features).filter(({ info }) => isServed(features, info)).map((kind) => [
+        `${apiVersionOf(kind.info)} ${kind.info.kind}`,
+        kindStrategy(kind, { versions: [kind], context, features }),
+      ]),
+    );
+  }
+
+  serves(object: KubeObject): boolean {
+    return this.#rulesOf(object) !== undefined;
+  }
+
+  /** Returns the served kind that was probably meant, such as `apps/v1 Deployment`. */
+  closestKind({ apiVersion, kind }: KubeObject): string | null {
+    const names = [...this.#byKind.keys()];
+    return names.find((each) => each.endsWith(` ${kind}`)) ?? closestSpelling(`${apiVersion} ${kind}`, names);
+  }
+
+  /** Returns a typed copy with its defaults and namespace, or a custom resource as it is. @throws ValueError */
+  decode(given: KubeObject): DecodedObject {
+    const rules = this.#rulesOf(given);
+    if (rules === undefined) return { object: given, unknownFields: [] };
+    try {
+      const { object, warnings } = rules.codec.decodeValue(given, "Warn");
+      const metadata = object.metadata ??= {};
+      if (rules.info.namespaced) metadata.namespace ||= "default";
+      else delete metadata.namespace;
+      rules.setDefaults(object);
+      return { object, unknownFields: warnings.map((each) => /^unknown field "(.*)"$/s.exec(each)?.[1] ?? each) };
+    } catch (cause) {
+      if (!(cause instanceof ApiError)) throw cause;
+      throw new ValueError(cause.message.replace(/^.*? cannot be handled as a \w+: /, ""));
+    }
+  }
+
+  /** Checks a decoded object as a request to create it is checked, but for admission. @throws ValueError */
+  validate(decoded: KubeObject): void {
+    const rules = this.#rulesOf(decoded);
+    if (rules === undefined) return;
+    const object = clone(decoded);
+    object.metadata = { ...object.metadata, uid: "00000000-0000-4000-8000-000000000000" };
+    rules.prepareForCreate(object);
+    const errors = rules.validateCreate(object);
+    if (errors.length > 0) throw new ValueError(joinFieldErrors(errors));
+  }
+
+  #rulesOf({ apiVersion, kind }: KubeObject): KindRules | undefined {
+    return this.#byKind.get(`${apiVersion} ${kind}`);
+  }
+}

@@ -1,0 +1,67 @@
+/** Reads a whole cluster: a dump, a configuration file of `up`, or a running one. */
+import { defaultFeatures } from "../../../api/versions/mod.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { ManifestObject } from "../../../cluster/model/mod.ts";
+import { ApiRules } from "./api_rules.ts";
+import { configuredCluster, isConfiguration } from "./configured_cluster.ts";
+import { listKubeconfig } from "./live_cluster.ts";
+import { problemText, refuseProblems } from "./manifests.ts";
+import { assumption, groupOf, nameOf } from "./objects.ts";
+import { Redactor } from "./redact.ts";
+import { readSource, type SourceObjects } from "./sources.ts";
+import type { Assumption, Input } from "./types.ts";
+
+export type ClusterSource =
+  /** A file or a directory, or `-` for standard input. */
+  | { readonly file: string }
+  /** The text of a file that was already read. */
+  | { readonly file: string; readonly text: string }
+  | { readonly kubeconfig: string; readonly context?: string | undefined };
+
+/**
+ * Returns the objects with their status, owners and UIDs, and without the values that may be passwords. They are not
+ * validated, because a cluster holds objects that today's rules would refuse.
+ * @throws CliError
+ */
+export async function readCluster(source: ClusterSource): Promise<Input> {
+  const read = await sourceObjectsOf(source);
+  const rules = new ApiRules(defaultFeatures);
+  const redactor = new Redactor();
+  const byName = new Map<string, ManifestObject>();
+  const unknownFields = new Map<string, { readonly first: Assumption; others: number }>();
+  const problems: string[] = [];
+  for (const given of read.objects) {
+    if ("file" in source && isConfiguration(given.object)) return await configuredCluster(source);
+    try {
+      const decoded = rules.decode(given.object);
+      const { object } = decoded;
+      if (typeof object.metadata?.name !== "string") throw new ValueError("metadata.name: Required value");
+      redactor.redact(object);
+      // `kubectl get all,pods` prints each pod twice.
+      byName.set(`${groupOf(object)} ${nameOf(object)}`, { ...given, object });
+      for (const path of decoded.unknownFields) {
+        const field = path.replaceAll(/\[\d+\]/g, "[]");
+        const assumed = `Kubernetes ${rules.features.version} has no such field, so it is ignored`;
+        const first = assumption(object, field, assumed);
+        unknownFields.getOrInsert(`${object.kind} ${field}`, { first, others: -1 }).others++;
+      }
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      problems.push(problemText(given, error));
+    }
+  }
+  refuseProblems(problems);
+  // A newer cluster has such a field in every object of a kind, which is one assumption.
+  const unknown = [...unknownFields.values()].map(({ first, others }) => ({
+    ...first,
+    assumed: `${first.assumed}${others === 0 ? "" : `, here and in ${others} more`}.`,
+  }));
+  return { objects: [...byName.values()], assumptions: [...read.assumptions, ...unknown] };
+}
+
+async function sourceObjectsOf(source: ClusterSource): Promise<SourceObjects> {
+  if ("text" in source) return await readSource({ name: source.file, text: source.text });
+  if ("file" in source) return await readSource({ path: source.file });
+  const { objects, assumptions } = await listKubeconfig(source.kubeconfig, source.context);
+  return { objects: objects.map((object) => ({ object, file: source.kubeconfig })), assumptions };
+}

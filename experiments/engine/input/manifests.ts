@@ -1,0 +1,111 @@
+/** Reads an application's manifests as `kubectl apply` or `helm install` would send them to a cluster. */
+import { asRecord, getPath, text } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { ManifestObject, ManifestSource } from "../../../cluster/model/mod.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import { ApiRules } from "./api_rules.ts";
+import { assumption, groupOf, isBuiltIn, nameOf, placeOf } from "./objects.ts";
+import { readSource } from "./sources.ts";
+import type { Assumption, Input } from "./types.ts";
+
+const maxReportedProblems = 20;
+
+/** Old charts still have these kinds, and no result depends on them. */
+const removedKinds = /^(policy\/v1beta1 PodSecurityPolicy|extensions\/v1beta1 (PodSecurityPolicy|Ingress))$/;
+
+/**
+ * Returns the objects with the API's defaults. A workload without `replicas` keeps none, so that applying it again
+ * does not undo a scaling.
+ * @throws CliError that lists each invalid object with its file, line and cause
+ */
+export async function readObjects(sources: readonly ManifestSource[], version: VersionSettings = {}): Promise<Input> {
+  if (sources.length === 0) return { objects: [], assumptions: [] };
+  const rules = new ApiRules(featuresOf(version));
+  const byName = new Map<string, ManifestObject>();
+  const assumptions: Assumption[] = [];
+  const problems: string[] = [];
+  for (const source of sources) {
+    const read = await readSource(source);
+    assumptions.push(...read.assumptions);
+    for (const given of read.objects) {
+      try {
+        const object = accept(given.object, rules, assumptions);
+        if (object === null) continue;
+        const key = `${groupOf(object)} ${nameOf(object)}`;
+        const earlier = byName.get(key);
+        if (earlier !== undefined) {
+          const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
+          assumptions.push(assumption(object, "", assumed));
+        }
+        byName.set(key, { ...given, object });
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+        problems.push(problemText(given, error));
+      }
+    }
+  }
+  refuseProblems(problems);
+  return { objects: [...byName.values()], assumptions };
+}
+
+export function problemText(given: ManifestObject, { message }: ValueError): string {
+  const name = text(getPath(given.object, "metadata", "name"));
+  return `${placeOf(given)}: ${`${given.object.kind} ${name}`.trim()}: ${message}`;
+}
+
+/** @throws CliError if there are any */
+export function refuseProblems(problems: readonly string[]): void {
+  if (problems.length === 0) return;
+  if (problems.length === 1) throw usageError(`Cannot use ${problems[0]}`);
+  const more = problems.length > maxReportedProblems ? [`and ${problems.length - maxReportedProblems} more`] : [];
+  const lines = [...problems.slice(0, maxReportedProblems), ...more];
+  throw usageError([`Cannot use ${problems.length} objects:`, ...lines].join("\n   "));
+}
+
+/** Returns the object to apply, or null if it is left out. @throws ValueError */
+function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[]): KubeObject | null {
+  const omission = omissionOf(given, rules);
+  if (omission !== null) {
+    assumptions.push(assumption({ ...given, metadata: asRecord(given.metadata) }, "", omission));
+    return null;
+  }
+  requireKnownKind(given, rules);
+  if (!rules.serves(given)) {
+    if (text(getPath(given, "metadata", "name")) === "") throw new ValueError("metadata.name: Required value");
+    return given;
+  }
+  const { object, unknownFields } = rules.decode(given);
+  const metadata = object.metadata ??= {};
+  // An object that was copied from a cluster has these, and another cluster would refuse them.
+  delete metadata.uid;
+  delete metadata.resourceVersion;
+  delete metadata.managedFields;
+  if (!metadata.name && metadata.generateName) metadata.name = `${metadata.generateName}1`;
+  rules.validate(object);
+  if (getPath(given, "spec", "replicas") === undefined) delete asRecord(getPath(object, "spec"))["replicas"];
+  const unknown = `Kubernetes ${rules.features.version} has no such field, so it is ignored.`;
+  assumptions.push(...unknownFields.map((field) => assumption(object, field, unknown)));
+  return object;
+}
+
+function omissionOf(object: KubeObject, rules: ApiRules): string | null {
+  if (removedKinds.test(`${object.apiVersion} ${object.kind}`)) {
+    return `It is left out, because Kubernetes ${rules.features.version} does not serve ${object.apiVersion}.`;
+  }
+  const hooks = text(getPath(object, "metadata", "annotations", "helm.sh/hook")).split(",").map((each) => each.trim());
+  if (hooks.join("") === "" || hooks.some((each) => each.endsWith("-install"))) return null;
+  return `It is left out, because helm install does not create a hook for ${hooks.join(", ")}.`;
+}
+
+/** A custom resource's group has a dot, so any other unknown kind is a mistake. @throws ValueError */
+function requireKnownKind(object: KubeObject, rules: ApiRules): void {
+  if (groupOf(object) === "kustomize.config.k8s.io") {
+    throw new ValueError("a kustomization must be rendered: give its directory, or pipe in kubectl kustomize");
+  }
+  if (rules.serves(object) || !isBuiltIn(object) && groupOf(object).includes(".")) return;
+  const closest = rules.closestKind(object);
+  const advice = closest === null ? "" : `; it has ${closest}`;
+  throw new ValueError(`Kubernetes ${rules.features.version} has no ${object.apiVersion} ${object.kind}${advice}`);
+}

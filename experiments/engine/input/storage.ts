@@ -1,0 +1,111 @@
+/** Gives every claim a volume, although the real cluster's storage drivers do not run. */
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import {
+  defaultStorageClass,
+  localProvisioner,
+  storageClassNameOf,
+  zonalParameter,
+} from "../../../api/volume_binding.ts";
+import type { Draft } from "./draft.ts";
+import { claimsOf, nameOf, namespaceOf, ofKind } from "./objects.ts";
+
+type Claim = ReturnType<typeof claimsOf>[number];
+
+/** A class with this provisioner only binds claims to volumes that exist. */
+const noProvisioner = "kubernetes.io/no-provisioner";
+
+/** The file systems that clouds and clusters mount on many nodes, in any zone. */
+const sharedProvisioners = /efs|nfs|file|cephfs|smb|gluster|lustre/i;
+
+export function completeStorage(draft: Draft): void {
+  addClaims(draft);
+  const volumes = ofKind<PersistentVolume>([...draft.objects, ...draft.cluster], "PersistentVolume");
+  const classesWithVolumes = new Set(volumes.map((each) => storageClassNameOf(each) ?? ""));
+  const claims = draft.objects.flatMap((object) => claimsOf(object).map((claim) => ({ object, claim })));
+  const isShared = ({ spec }: Claim) => spec?.accessModes?.some((mode) => mode.endsWith("Many")) ?? false;
+  const sharedClasses = new Set(
+    claims.filter(({ claim }) => isShared(claim)).map(({ claim }) => storageClassNameOf(claim)),
+  );
+  for (const { object, claim } of claims) {
+    const { volumeName } = claim.spec ?? {};
+    if (volumeName && draft.has("PersistentVolume", volumeName)) continue;
+    if (!draft.target.runsContainers) omitClaimFields(draft, object, claim);
+    const name = storageClassNameOf(claim);
+    if (classesWithVolumes.has(name ?? "") && !volumeName && !hasDrivers(volumes, name)) continue;
+    provisionInstead(draft, object, claim);
+    if (!name || name === defaultStorageClass.metadata?.name || draft.has("StorageClass", name)) continue;
+    const disks = disksOf({ isShared: sharedClasses.has(name) });
+    const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...disks.fields };
+    draft.addStandIn(storageClass, object, `A stand-in is created. ${disks.text}`);
+  }
+  if (draft.target.runsContainers) return;
+  for (const each of draft.ownOfKind<StorageClass>("StorageClass")) {
+    const { provisioner, metadata: { name = "" } = {} } = each;
+    if (provisioner === localProvisioner || provisioner === noProvisioner && classesWithVolumes.has(name)) continue;
+    const disks = disksOf({ isShared: sharedClasses.has(name) || sharedProvisioners.test(provisioner) });
+    Object.assign(each, disks.fields);
+    draft.assume(each, "provisioner", `A stand-in provisions for ${provisioner}. ${disks.text}`);
+  }
+}
+
+/** Whether a class's volumes were provisioned, so that further claims get new ones. */
+function hasDrivers(volumes: readonly PersistentVolume[], name: string | undefined): boolean {
+  return volumes.some((each) => storageClassNameOf(each) === name && each.spec?.claimRef?.uid !== undefined);
+}
+
+function disksOf({ isShared }: { readonly isShared: boolean }): { fields: StorageClass; text: string } {
+  return {
+    fields: {
+      provisioner: localProvisioner,
+      volumeBindingMode: "WaitForFirstConsumer",
+      parameters: isShared ? {} : { [zonalParameter]: "true" },
+    },
+    text: isShared ? "Every node can use its volumes." : "Each volume stays in the zone of its first pod.",
+  };
+}
+
+/** A chart's `existingClaim` names a claim that was made by hand. */
+function addClaims(draft: Draft): void {
+  for (const { object, pod } of draft.pods) {
+    const namespace = namespaceOf(object);
+    // A StatefulSet's template wins over a volume of the same name.
+    const templates = new Set(claimsOf(object).map(({ metadata }) => metadata?.name));
+    for (const { name: volume, persistentVolumeClaim } of pod.spec.volumes ?? []) {
+      const name = persistentVolumeClaim?.claimName;
+      if (!name || templates.has(volume) || draft.has("PersistentVolumeClaim", name, namespace)) continue;
+      draft.addStandIn<PersistentVolumeClaim>(
+        {
+          apiVersion: "v1",
+          kind: "PersistentVolumeClaim",
+          metadata: { name, namespace },
+          spec: {
+            storageClassName: defaultStorageClass.metadata?.name ?? "",
+            accessModes: ["ReadWriteMany"],
+            resources: { requests: { storage: "1Gi" } },
+          },
+        },
+        object,
+        `A stand-in that every node can use is created, because ${nameOf(object)} needs it and the input lacks it.`,
+      );
+    }
+  }
+}
+
+/** Removes what would bind the claim only to a volume that the input lacks. */
+function provisionInstead(draft: Draft, object: KubeObject, { spec = {} }: Claim): void {
+  if (!spec.volumeName && spec.selector === undefined && spec.storageClassName !== "") return;
+  delete spec.volumeName;
+  delete spec.selector;
+  if (spec.storageClassName === "") delete spec.storageClassName;
+  draft.assume(object, "volumeName", "The claim gets a new volume, because the input lacks the one that it asks for.");
+}
+
+function omitClaimFields(draft: Draft, object: KubeObject, { spec = {} }: Claim): void {
+  const isBlock = spec.volumeMode === "Block";
+  const fields = (["dataSource", "dataSourceRef", "volumeAttributesClassName"] as const).filter((name) => spec[name]);
+  for (const field of [...fields, ...isBlock ? ["volumeMode"] as const : []]) {
+    delete spec[field];
+    draft.assume(object, field, "The claim gets an ordinary empty volume, because simulated pods read nothing.");
+  }
+}
