@@ -141,7 +141,7 @@ export class AttemptRunner {
       return this.#bind(queued, placement, decision.node, turn);
     }
     const { remedy, plugins, message } = decision;
-    if (remedy?.kind === "again") return queue.putBack(pod.uid);
+    if (remedy?.kind === "again") return void queue.putBack(pod.uid);
     if (remedy !== undefined && remedy.kind !== "deallocate") {
       metrics.preemption(remedy.kind === "preempt" ? remedy.victims.length : 0);
     }

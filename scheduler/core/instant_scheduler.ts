@@ -2,11 +2,12 @@ import { must } from "../../base/assert.ts";
 import { Deque } from "../../base/deque.ts";
 import { missingGangPodCount, placeGang } from "./gang.ts";
 import type { Listers } from "./listers.ts";
-import type { NodeInfo, PodInfo } from "./node_info.ts";
+import type { PodInfo } from "./node_info.ts";
 import { type Placement, placePod } from "./placement.ts";
 import type { Evaluator } from "./profile.ts";
 import { type QueuedPod, SchedulingQueue } from "./queue.ts";
 import { ClusterView } from "./view.ts";
+import { type LargestGrant, preemptsBelow, WaitingForRoom } from "./waiting_for_room.ts";
 
 export interface InstantObserver {
   /** @param failure why the pod got no node, or null if `bound` follows */
@@ -22,6 +23,7 @@ export interface InstantOptions {
   readonly trustsShapes: boolean;
   /** The plug-ins whose verdict on a node depends only on that node, so that room elsewhere cannot change it. */
   readonly localPlugins: ReadonlySet<string>;
+  readonly largestGrant?: LargestGrant;
 }
 
 /** An attempt takes no time, so a back-off would never delay a pod, and a periodic retry would find nothing new. */
@@ -36,7 +38,9 @@ interface Line {
 /**
  * The scheduler's queue, plug-ins, preemption and gangs without an API: a decision is a binding, and a victim ends at
  * once. The queue's clock counts arrivals, so waiting pods are retried by priority and then in the order of arrival.
- * Of the equal pods that wait, only the first is in the queue, which keeps a long queue from costing its square.
+ *
+ * Two things keep a long queue from costing its square. Only the first of the equal pods that wait is in the queue.
+ * A pod that only lacks room stays in flight, and is put back when it is the first that fits on a node that gained room.
  */
 export class InstantScheduler {
   readonly view: ClusterView;
@@ -47,8 +51,9 @@ export class InstantScheduler {
   readonly #lines = new Map<object | undefined, Line>();
   /** The pods behind the head of a line that have not been removed. */
   readonly #parked = new Set<string>();
-  /** The node that a pod is leaving, while the queue asks whom that helps. */
-  #freed: NodeInfo | undefined;
+  readonly #waitingForRoom: WaitingForRoom;
+  /** Whether a plug-in has ranked a pod by something other than its priority. */
+  #hasCustomOrder = false;
   #turn = 0;
 
   constructor(evaluators: readonly Evaluator[], observer: InstantObserver, options: InstantOptions) {
@@ -57,14 +62,23 @@ export class InstantScheduler {
     this.#options = options;
     this.#queue = new SchedulingQueue(noDelays, {
       gate: (pod) => this.#evaluatorOf(pod).profile.gate(pod, this.view.snapshot),
-      rank: (info) => this.#evaluatorOf(info.pod).profile.rank(info),
-      helps: (plugins, info, event) =>
-        this.#mayUseFreedNode(plugins, info) && this.#evaluatorOf(info.pod).profile.helps(plugins, info, event),
+      rank: (info) => {
+        const rank = this.#evaluatorOf(info.pod).profile.rank(info);
+        if (rank !== info.priority) this.#hasCustomOrder = true;
+        return rank;
+      },
+      helps: (plugins, info, event) => this.#evaluatorOf(info.pod).profile.helps(plugins, info, event),
     }, 0);
     const unreadable = (_kind: string, name: string, message: string) => {
       throw new RangeError(`${name}: ${message}`);
     };
-    this.view = new ClusterView(this.#queue, (name) => this.#evaluators.has(name), { unreadable }, options.listers);
+    const nodeFreed = (name: string) => {
+      const node = this.view.snapshot.node(name);
+      if (node !== undefined) this.#waitingForRoom.nodeFreed(node);
+    };
+    const hasProfile = (name: string) => this.#evaluators.has(name);
+    this.view = new ClusterView(this.#queue, hasProfile, { unreadable, nodeFreed }, options.listers);
+    this.#waitingForRoom = new WaitingForRoom(this.view.snapshot, options.largestGrant);
   }
 
   /** The time to pass to the methods of `view`. */
@@ -88,13 +102,8 @@ export class InstantScheduler {
 
   /** Removes a pod that runs or waits. */
   remove(info: PodInfo): void {
-    const { snapshot } = this.view;
-    // A pod with a nomination also frees room on that node.
-    this.#freed = snapshot.nominations.size > 0
-      ? undefined
-      : snapshot.node(snapshot.placement(info.uid)?.nodeName ?? "");
+    this.#waitingForRoom.delete(info.uid);
     this.view.removePod(info.pod, this.#turn);
-    this.#freed = undefined;
     this.#parked.delete(info.uid);
     this.#advanceLine(info);
   }
@@ -103,6 +112,7 @@ export class InstantScheduler {
   run(nowMs: number, maxCycles: number): boolean {
     const { snapshot } = this.view;
     for (let cycle = 0; cycle < maxCycles; cycle++) {
+      this.#wakeFitting();
       const queued = this.#queue.pop(this.#turn);
       if (queued === undefined) return true;
       const { info } = queued;
@@ -117,10 +127,36 @@ export class InstantScheduler {
     return false;
   }
 
+  /**
+   * Queues the pods that were passed over although some node has their CPU and memory, since their last attempt may
+   * have failed for a reason that no longer holds. Call it when nothing else will happen. @returns whether there are any
+   */
+  retryPassedOver(): boolean {
+    const { snapshot } = this.view;
+    const outdated = this.#waitingForRoom.passedOver().filter(({ info: { request, priority } }) =>
+      snapshot.hasBelow(priority) ||
+      snapshot.nodes.some(({ allocatable, used }) =>
+        request.cpu <= allocatable.cpu - used.cpu && request.memory <= allocatable.memory - used.memory
+      )
+    );
+    for (const { info } of outdated) {
+      this.#waitingForRoom.delete(info.uid);
+      this.#queue.putBack(info.uid);
+    }
+    return outdated.length > 0;
+  }
+
+  /** Queues the first pod that now fits. If a plug-in orders the queue, any may be first, so it queues them all. */
+  #wakeFitting(): void {
+    for (let pod; (pod = this.#waitingForRoom.takeFirstFitting()) !== undefined;) {
+      if (this.#queue.putBack(pod.info.uid) && !this.#hasCustomOrder) return;
+    }
+  }
+
   #apply({ pod, decision, release }: Placement, nowMs: number): void {
     const { view } = this;
     const queued = must(this.#queue.get(pod.uid), "a pod that is tried is in the queue");
-    if (!decision.ok && decision.remedy?.kind === "again") return this.#queue.putBack(pod.uid);
+    if (!decision.ok && decision.remedy?.kind === "again") return void this.#queue.putBack(pod.uid);
     this.#observer.attempted(pod, decision.ok ? null : decision.message);
     if (decision.ok) {
       const started = { ...queued.info, startedAt: nowMs };
@@ -135,6 +171,10 @@ export class InstantScheduler {
     const { remedy, plugins } = decision;
     if (remedy?.kind === "none") view.release(pod.uid, this.#turn);
     if (remedy?.kind !== "preempt" && this.#park(queued)) return;
+    if (remedy?.kind !== "preempt" && this.#lacksOnlyRoom(pod, plugins)) {
+      const { profile } = this.#evaluatorOf(pod.pod);
+      return this.#waitingForRoom.add({ info: pod, profile, order: queued.timestamp });
+    }
     this.#queue.unschedulable(pod.uid, plugins, queued.timestamp);
     if (remedy?.kind !== "preempt") return;
     view.nominate({ pod, node: remedy.node, victims: remedy.victims.map(({ uid }) => uid) }, this.#turn);
@@ -168,14 +208,17 @@ export class InstantScheduler {
     this.#lines.delete(spec);
   }
 
-  /** A pod that only lacks room, and can preempt nobody, is helped by an end only if it then fits on that node. */
-  #mayUseFreedNode(plugins: readonly string[], { request, priority, group }: PodInfo): boolean {
-    const node = this.#freed;
-    if (node === undefined || group !== null) return true;
-    const { allocatable, used } = node;
-    return request.cpu <= Math.max(0, allocatable.cpu - used.cpu) &&
-        request.memory <= Math.max(0, allocatable.memory - used.memory) ||
-      this.view.snapshot.hasBelow(priority) || plugins.some((name) => !this.#options.localPlugins.has(name));
+  /** Returns whether a pod that `plugins` have rejected can only ever run on a node that gains room. */
+  #lacksOnlyRoom(pod: PodInfo, plugins: readonly string[]): boolean {
+    const { snapshot } = this.view;
+    const { localPlugins } = this.#options;
+    // A gang is tried as a whole, and the end of a nomination frees room that no node's totals show.
+    if (pod.group !== null || snapshot.nominations.size > 0) return false;
+    if (!plugins.every((name) => localPlugins.has(name))) return false;
+    // A filter that has rejected no node may still have prevented a preemption.
+    return !snapshot.hasBelow(preemptsBelow(pod)) ||
+      this.#evaluatorOf(pod.pod).profile.filters
+        .every(({ name, prepare }) => localPlugins.has(name) || prepare(pod, snapshot) === null);
   }
 
   #evaluatorOf({ spec }: PodInfo["pod"]): Evaluator {

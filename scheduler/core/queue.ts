@@ -242,12 +242,13 @@ export class SchedulingQueue {
     this.#move(entry, "backoff", "ScheduleAttemptFailure");
   }
 
-  /** Returns a popped pod to the active queue without counting the attempt. */
-  putBack(uid: string): void {
+  /** Returns a popped pod to the active queue without counting the attempt. Returns false if it is not in flight. */
+  putBack(uid: string): boolean {
     const entry = this.#entries.get(uid);
-    if (entry?.place !== "inFlight") return;
+    if (entry?.place !== "inFlight") return false;
     entry.attempts--;
     this.#move(entry, "active", null);
+    return true;
   }
 
   /** Wakes the pods that `event` may help. @returns how many */

@@ -11,6 +11,8 @@ import type { Listers } from "./listers.ts";
 export interface ViewCallbacks {
   /** Called when an object is skipped for an invalid quantity or selector, which API validation should prevent. */
   unreadable(kind: "Node" | "Pod", name: string, message: string): void;
+  /** Called when a node may have gained room, because it was added or changed, or a pod was removed from it. */
+  nodeFreed?(name: string): void;
 }
 
 /** Applies node and pod events to the snapshot and the queue. It is level-triggered, and `now` is monotonic. */
@@ -42,6 +44,7 @@ export class ClusterView {
       this.snapshot.removeNode(name);
       return;
     }
+    this.#callbacks.nodeFreed?.(name);
     if (old === undefined) this.#queue.wakeFor({ kind: "NodeAdd", node }, now);
     else if (nodeChanged(old, node)) this.#queue.wakeFor({ kind: "NodeUpdate", old, node }, now);
   }
@@ -108,8 +111,11 @@ export class ClusterView {
     this.snapshot.groups.leave(podGroupOf(pod) ?? "", uid);
     this.#queue.delete(uid);
     this.release(uid, now);
+    const placed = this.snapshot.placement(uid);
     const removed = this.snapshot.removePod(uid);
-    if (removed !== undefined) this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: removed }, now);
+    if (placed === undefined || removed === undefined) return;
+    this.#callbacks.nodeFreed?.(placed.nodeName);
+    this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: removed }, now);
   }
 
   /** Undoes an assumption after a failed bind, and wakes the pods that could use its resources. */

@@ -3,7 +3,7 @@ import { must } from "../../../base/assert.ts";
 import type { NodeInfo, PodInfo } from "../../../scheduler/core/node_info.ts";
 import { noReasons, type Plugin } from "../../../scheduler/core/plugin.ts";
 import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
-import { type FreeGpus, gpuMilliIn, totalOf, usableGpuMilli } from "../input/shapes.ts";
+import { type FreeGpus, gpuMilliIn, gpuMilliResource, totalOf, usableGpuMilli } from "../input/shapes.ts";
 
 export const gpuDevicesName = "GpuDevices";
 const noDevice = ["node(s) had no GPU with enough room"];
@@ -19,6 +19,10 @@ export type ChooseDevice = (gpuMilli: number, free: FreeGpus, pod: PodInfo, node
 
 export function fullestWithRoom(gpuMilli: number, { shares }: FreeGpus): number {
   return shares.reduce((best, share, i) => share >= gpuMilli && share < (shares[best] ?? Infinity) ? i : best, -1);
+}
+
+function largestOf({ whole, shares }: FreeGpus): number {
+  return Math.max(1_000 * whole, ...shares);
 }
 
 export class GpuDevices {
@@ -55,6 +59,11 @@ export class GpuDevices {
     return state;
   }
 
+  /** Returns the largest request in thousandths that a node's devices can serve, if `resource` counts those. */
+  largestGrant(node: NodeInfo, resource: string): number | undefined {
+    return resource === gpuMilliResource ? largestOf(this.of(node)) : undefined;
+  }
+
   forget(uid: string): void {
     this.#deviceOfPod.delete(uid);
   }
@@ -70,7 +79,7 @@ export class GpuDevices {
     const { largest, total } = this.#columns;
     for (const index of changed) {
       const free = this.of(must(nodes[index], "no node is removed"));
-      largest[index] = Math.max(1_000 * free.whole, ...free.shares);
+      largest[index] = largestOf(free);
       total[index] = totalOf(free);
     }
     const found: NodeInfo[] = [];

@@ -9,6 +9,7 @@ import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
 import { emptyListers } from "../../../scheduler/core/listers.ts";
 import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
+import type { LargestGrant } from "../../../scheduler/core/waiting_for_room.ts";
 import type { LoadedPluginDeps } from "../../../scheduler/extension/loaded_plugin.ts";
 import { plugins } from "../../../scheduler/plugins/mod.ts";
 import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
@@ -103,6 +104,7 @@ export async function runVirtually(
     evaluators,
     devices,
     trustsShapes,
+    largestGrant: (node, resource) => hasShares ? devices.largestGrant(node, resource) : undefined,
     seed,
     schedulerName: schedulerNameOf(contender),
   }, deps);
@@ -114,6 +116,7 @@ interface RunSetup {
   readonly evaluators: readonly Evaluator[];
   readonly devices: GpuDevices;
   readonly trustsShapes: boolean;
+  readonly largestGrant: LargestGrant;
   readonly seed: number;
   readonly schedulerName: string;
 }
@@ -167,7 +170,7 @@ class VirtualRun {
       attempted: (pod, failure) => this.#log.attempted(activeOf(pod).row, failure),
       bound: (pod, node) => this.#onBound(activeOf(pod), node),
       preempted: (pod) => this.#onEnded(activeOf(pod), true),
-    }, { listers, localPlugins, trustsShapes: setup.trustsShapes });
+    }, { listers, localPlugins, trustsShapes: setup.trustsShapes, largestGrant: setup.largestGrant });
     this.#log = new PodLog(workload, (name) => {
       const node = this.#scheduler.view.snapshot.node(name);
       return node && setup.devices.of(node);
@@ -330,6 +333,7 @@ class VirtualRun {
       if (!isQuiet || count % eventsPerPause === 0) await pause(this.#log.count / this.#podCount);
       const atMs = this.#events.peek()?.atMs;
       if (!isQuiet || atMs === this.#nowMs) continue;
+      if (atMs === undefined && this.#scheduler.retryPassedOver()) continue;
       this.#log.usage.settle();
       if (atMs === undefined || isDone()) return;
       this.#nowMs = atMs;
