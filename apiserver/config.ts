@@ -70,6 +70,8 @@ export interface ServerConfig {
   };
   /** `--authorization-mode=AlwaysAllow`. Default: the Node authorizer and RBAC decide. */
   readonly allowsEverything?: boolean;
+  /** Leaves out the default roles and flow schemas, for a server that allows everything and must start quickly. */
+  readonly hasNoDefaultRoles?: boolean;
   /** Whether the cluster is a federation hub, which restricts access to member credentials and policies. */
   readonly isHub?: boolean;
   /** Admission plug-ins to enable or disable relative to the defaults, by their upstream names. */
@@ -110,6 +112,8 @@ export interface ApiServerConfig extends ServerConfig {
 
 export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly store: Store;
+  /** Returns the source of a new object's UID and generated name, by its resource and name. The default is `random`. */
+  readonly objectRandom?: ((key: string) => Platform["random"]) | undefined;
   /** The client for kubelets. If omitted, log, exec and attach return 503. */
   readonly kubelets?: HttpClient;
   /** The client for the `/proxy` subresource, without credentials. If omitted, proxying returns 503. */

@@ -72,6 +72,7 @@ export function createComponents(
     clock: deps.clock,
     timers: deps.timers,
     random: deps.random,
+    objectRandom: deps.objectRandom,
     log: deps.log,
     cidrs: parseServiceRanges(config.serviceCidr),
     eventLeases: new EventLeases(store, deps.clock, config.timers.eventTtlMs),

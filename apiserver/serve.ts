@@ -8,7 +8,10 @@ export async function startApiServer(
   config: ApiServerConfig,
   platform: Platform,
   store: Store,
-  more: Pick<ServerDeps, "callHttps" | "certificates" | "ciphers" | "postHttps" | "tracer" | "upgradeHttps"> = {},
+  more: Pick<
+    ServerDeps,
+    "callHttps" | "certificates" | "ciphers" | "objectRandom" | "postHttps" | "tracer" | "upgradeHttps"
+  > = {},
 ): Promise<Component & { url: string }> {
   const kubeletClient = platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true });
   const backendClient = platform.network.http.client({ http2: false, direct: true });

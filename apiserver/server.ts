@@ -46,6 +46,7 @@ import { flowControlFilter } from "./flowcontrol/filter.ts";
 import { registerGauges } from "./gauges.ts";
 import { IdleEvictingCache } from "./idle_cache.ts";
 import { limits } from "./limits.ts";
+import { ObjectAccess } from "./object_access.ts";
 import { handleNonResource, type NonResourceDeps, respondToUnknownPath } from "./plain_handler.ts";
 import { createComponents, type ServerComponents, withEncryption } from "./parts.ts";
 import { checkTimeout } from "./query.ts";
@@ -64,6 +65,7 @@ import { WriteStreams } from "./write_streams.ts";
 /** The apiserver's request handler and lifecycle, without a network listener. */
 export interface ApiServer {
   handle(request: Request, context: RequestContext): Promise<Response>;
+  readonly objects: ObjectAccess;
   /** Resolves when the watch cache is loaded and the bootstrap objects exist. */
   readonly ready: Promise<void>;
   stop(): Promise<void>;
@@ -128,6 +130,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
         );
       });
     },
+    objects: new ObjectAccess(parts),
     ready,
     stop: async () => {
       if (state.stopping) return;
@@ -216,7 +219,7 @@ async function start(
 }
 
 async function startRoles(parts: ServerComponents, state: State): Promise<void> {
-  await retryStep(parts, state, () => reconcileRoles(parts));
+  if (!parts.config.hasNoDefaultRoles) await retryStep(parts, state, () => reconcileRoles(parts));
   parts.authorizer.setLoaded();
   state.roles = true;
 }

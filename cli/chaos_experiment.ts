@@ -30,7 +30,8 @@ export interface OutputOptions {
   readonly report: string | undefined;
 }
 
-export interface ChaosExperimentOptions extends Pick<PipelineOptions, "virtual" | "against" | "name">, OutputOptions {
+export interface ChaosExperimentOptions
+  extends Pick<PipelineOptions, "virtual" | "fullSimulation" | "against" | "name">, OutputOptions {
   /** They replace the file's. */
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -49,20 +50,25 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
     ? decodeUserText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFile(path);
   const read = await readExperiment(source, file);
-  const { seed = read.seed, repeat = read.repeat, virtual, against, name, out } = options;
+  const { seed = read.seed, repeat = read.repeat, virtual, fullSimulation, against, name, out } = options;
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
   // The process that runs on machines takes the end of its input for the end of its parent.
   if (path === "-" && needsMachines(read)) throw usageError("An experiment on machines must be in a file");
-  return await runAndReport({ ...read, seed, repeat }, { virtual, against, name, out }, options, (report) => ({
-    json: report,
-    code: report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated,
-  }));
+  return await runAndReport(
+    { ...read, seed, repeat },
+    { virtual, fullSimulation, against, name, out },
+    options,
+    (report) => ({
+      json: report,
+      code: report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated,
+    }),
+  );
 }
 
 /** Runs an experiment, and prints and writes its report. @return the exit code */
 export async function runAndReport(
   experiment: Experiment,
-  pipeline: Pick<PipelineOptions, "virtual" | "against" | "name" | "out">,
+  pipeline: Pick<PipelineOptions, "virtual" | "fullSimulation" | "against" | "name" | "out">,
   options: OutputOptions,
   outcomeOf: (report: ExperimentReport) => Outcome,
 ): Promise<number> {

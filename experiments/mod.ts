@@ -10,6 +10,8 @@ export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/m
 export interface ExperimentOptions {
   /** Runs in virtual time, on a simulated cluster. By default the run is live. */
   readonly virtual?: boolean;
+  /** With `virtual`, runs the full simulation. By default the abridged one runs where it can. */
+  readonly fullSimulation?: boolean;
   /** Also runs the experiment on Kubernetes, for comparison. By default only Sauropod runs. */
   readonly against?: "kubernetes";
   /** The cluster to use if the experiment has no `cluster` of its own. */
@@ -26,6 +28,7 @@ export interface ExperimentOptions {
 
 const optionsShape = shape.object<ExperimentOptions>({}, {
   virtual: shape.boolean,
+  fullSimulation: shape.boolean,
   against: shape.oneOf(["kubernetes"]),
   name: shape.text,
   out: shape.text,
@@ -52,8 +55,9 @@ export async function runExperiment(
 ): Promise<ExperimentReport> {
   const problem = optionsShape(options, "", "strict");
   if (problem !== null) throw new TypeError(`Invalid options of runExperiment: ${problem}`);
-  const { signal, virtual, ...values } = options;
+  const { signal, virtual, fullSimulation, ...values } = options;
   const flags = Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`]);
+  if (fullSimulation) flags.push("--full-simulation");
   const isFile = typeof experiment === "string";
   // A bare word could be the name of a built-in scenario.
   const file = isFile ? experiment.replace(/^(?!\/)(?=-|[^./]*$)/, "./") : "-";

@@ -55,10 +55,11 @@ export async function create(
   await registry.admission.admit(admissionOf(strategy, namespace, object), context);
   const { name: givenName = "", generateName = "" } = object.metadata ?? {};
   const generate = givenName === "" && generateName !== "";
-  const serverFields = { uid: registry.random.uuid(), creationTimestamp: formatTime(registry.clock.now()) };
+  const random = registry.objectRandom?.(strategy.cache.keyOf(namespace, givenName || generateName)) ?? registry.random;
+  const serverFields = { uid: random.uuid(), creationTimestamp: formatTime(registry.clock.now()) };
   let reviewed = false;
   for (let attempt = 1;; attempt++) {
-    const name = generate ? generatedName(generateName, (bound) => registry.random.int(bound)) : givenName;
+    const name = generate ? generatedName(generateName, (bound) => random.int(bound)) : givenName;
     // Skip a taken name before `prepareForCreate`, which may copy it into the object (e.g. a Job's labels).
     if (!generate || strategy.cache.get(namespace, name) === undefined) {
       object.metadata = { ...object.metadata, name, ...serverFields };

@@ -165,7 +165,7 @@ function makeWatcher(
 }
 
 /** Returns the most selective key under which the cache can index this watcher. */
-function triggerOf(namespace: string, selection: Selection): string | null {
+export function triggerOf(namespace: string, selection: Selection): string | null {
   const node = selection.requires("spec.nodeName");
   if (node !== undefined && node !== "") return `spec.nodeName=${node}`;
   if (selection.name !== undefined && namespace !== "") return `name=${namespace}/${selection.name}`;

@@ -10,6 +10,7 @@ export interface WriteDeps extends ModifyDeps {
   readonly cidrs: readonly [Cidr, ...Cidr[]];
   readonly clock: Clock;
   readonly random: Random;
+  readonly objectRandom?: ((key: string) => Random) | undefined;
 }
 
 /** The dependencies of server-side apply, which creates a missing object if the client is authorized to. */

@@ -24,6 +24,7 @@ export const chaosRun = defineVerb({
   takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path, suggests: builtIn } },
   flags: {
     virtual: { help: "run in the simulator, on virtual time" },
+    fullSimulation: { help: "with --virtual: simulate every apiserver, message and disk, which is slower" },
     out: { value: "<directory>", help: "write the report as HTML, JSON, JUnit and CSV", parse: path },
     name: {
       value: "<name>",
@@ -78,7 +79,7 @@ export const chaosRun = defineVerb({
     output: outputFlag,
   },
   flagGroups: {
-    "Common": ["virtual", "out", "repeat", "seed", "name", "against", "output", "json", "report"],
+    "Common": ["virtual", "fullSimulation", "out", "repeat", "seed", "name", "against", "output", "json", "report"],
     "The built-in scenarios only": ["load", "for", "timers", "on", "bug"],
   },
   examples: [
@@ -89,6 +90,7 @@ export const chaosRun = defineVerb({
     "Exit code 4: an expectation or a step failed, an acknowledged write was lost, a watch skipped, repeated or reordered an event, or the history is not linearizable.",
   async run({ scenario: word, load, for: forMs, virtual, out, against, ...given }, sources) {
     for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
+    if (given.fullSimulation && !virtual) throw usageError("--full-simulation needs --virtual");
     const scenario = await scenarioOf(word);
     if (scenario === null) {
       for (const [flag, field] of Object.entries(fileFields)) {

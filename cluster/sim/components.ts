@@ -1,4 +1,4 @@
-import { startApiServer } from "../../apiserver/mod.ts";
+import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { simulatedVolumes } from "../../controllers/mod.ts";
 import { startKubelet } from "../../kubelet/mod.ts";
@@ -9,8 +9,8 @@ import type { ComponentKind } from "../model/mod.ts";
 import {
   apiServerConfig,
   apiTransport,
-  componentClient,
   connectToStore,
+  instanceClient,
   type InstanceContext,
   kubeletConfig,
   simulatedFaultsOf,
@@ -32,6 +32,7 @@ export interface SimSettings {
   readonly capacity: Readonly<Record<string, string>>;
   /** Unset by default, so token requests fail, because asynchronous signing would break determinism. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
+  readonly objectRandom?: ServerDeps["objectRandom"];
   /** Applied entries between two snapshots of a store member. */
   readonly snapshotEntries?: number | undefined;
 }
@@ -56,9 +57,9 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     );
     return { component: member, member, leads: () => member.status().leaderId === context.instance.name };
   },
-  async apiserver(context, { tokenKeys = { privateKeyPem: "", publicKeyPem: "" } }) {
+  async apiserver(context, { objectRandom, tokenKeys = { privateKeyPem: "", publicKeyPem: "" } }) {
     const config = apiServerConfig(context, tokenKeys);
-    return { component: await startApiServer(config, context.platform, connectToStore(context)) };
+    return { component: await startApiServer(config, context.platform, connectToStore(context), { objectRandom }) };
   },
   "controller-manager": (context) => ({
     component: startControllerManagerInstance(context, { localVolumes: simulatedVolumes }),
@@ -71,7 +72,11 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
   kubelet(context, { capacity }) {
     const config = kubeletConfig(context);
     // Use JSON, because the msgpack codec loads asynchronously, which would break determinism.
-    const client = componentClient("kubelet", apiTransport(context, { tls: config.tls }), "json");
+    const client = instanceClient(
+      context,
+      { name: "kubelet", tls: config.tls },
+      apiTransport(context, { tls: config.tls }),
+    );
     const deps = { client, ...context.platform, simulatedFaults: simulatedFaultsOf(context.faults) };
     return { component: startKubelet({ ...config, runtime: "hollow", capacity }, deps) };
   },

@@ -35,6 +35,7 @@ export class SimFaultEnforcer implements FaultEnforcer {
     const processes = this.#supervisor.processesByInstance;
     const hostOf = (name: string) => name === "balancer" ? this.#admin : processes.get(name)?.host;
     const { network } = this.#world;
+    const { abridged } = this.#supervisor;
     network.heal();
     network.resetLinks();
     for (const { cut, delayMs, jitterMs, lossRate, ...ends } of table.links) {
@@ -42,7 +43,10 @@ export class SimFaultEnforcer implements FaultEnforcer {
       const to = hostOf(ends.to)?.name;
       if (from === undefined || to === undefined) continue;
       if (cut) network.partitionOneWay([from], [to]);
-      else network.setLink(from, to, { lossRate, ...delayMs + jitterMs > 0 && { delayMs, jitterMs } });
+      // The shared apiserver of an abridged simulation calls the kubelets from a host of its own.
+      if (cut && abridged && ends.from === "apiserver-0") network.partitionOneWay([abridged.host.name], [to]);
+      if (cut) continue;
+      network.setLink(from, to, { lossRate, ...delayMs + jitterMs > 0 && { delayMs, jitterMs } });
     }
     for (const [name, { host }] of processes) {
       const { offsetMs = 0, drift = 0 } = clockConditionOf(table, name) ?? {};
@@ -53,6 +57,7 @@ export class SimFaultEnforcer implements FaultEnforcer {
     await this.#supervisor.publishFaults(table);
     for (const name of namesIn(table, "component", "killed")) processes.get(name)?.exit(137);
     await this.#supervisor.pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
+    abridged?.follow(table, [...processes].filter(([, { running }]) => !running).map(([name]) => name));
     this.#stallTimer?.cancel();
     for (const process of processes.values()) process.stall(0);
     this.#keepStalling(table);

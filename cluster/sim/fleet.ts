@@ -13,6 +13,7 @@ import {
 } from "../operations/machines/mod.ts";
 import { apiServerPort, type ClusterSpec, type StoredOptions } from "../model/mod.ts";
 import { applySpecChange, type ReconfigureContext, replaceComponents } from "../operations/reshape/mod.ts";
+import { AbridgedControlPlane } from "./abridged/control_plane.ts";
 import { callTimeoutMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
 import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
@@ -26,6 +27,9 @@ export interface SimMachineSetOptions
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;
   readonly hasFaultyDisks?: boolean;
+  readonly objectRandom?: SimEnvironment["objectRandom"];
+  /** Runs one apiserver without Raft for all control planes. The cluster's machines then cannot be changed. */
+  readonly isAbridged?: boolean;
   /** Set if several clusters share a world: this one's name, and the second octet of its addresses. */
   readonly among?: { readonly name: string; readonly slice: number };
 }
@@ -45,7 +49,8 @@ export class SimMachineSet {
 
   constructor(
     world: World,
-    { capacity, tokenKeys, snapshotEntries, hasFaultyDisks, among, ...shape }: SimMachineSetOptions,
+    { capacity, tokenKeys, snapshotEntries, hasFaultyDisks, objectRandom, isAbridged, among, ...shape }:
+      SimMachineSetOptions,
   ) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
     const prefix = among === undefined ? "" : `${name}/`;
@@ -59,7 +64,13 @@ export class SimMachineSet {
       tokenKeys,
       snapshotEntries,
       hasFaultyDisks,
+      objectRandom,
+      abridged: isAbridged
+        ? new AbridgedControlPlane(world.host(`${prefix}api`), () => this.first.members())
+        : undefined,
     };
+    // Hosts get their seeds in order, and those of the components must be the same in both kinds of simulation.
+    if (objectRandom !== undefined) world.host(`${prefix}api`);
     this.first = new SimSupervisor(this.#site, {
       version: 1,
       name,
@@ -84,7 +95,7 @@ export class SimMachineSet {
   }
 
   members(): Member[] {
-    return this.machines.flatMap(({ current }) => current?.member ?? []);
+    return [this.first, ...this.#joined].flatMap((machine) => machine.members());
   }
 
   /** Returns the name of the leading machine. If two claim leadership, the one with the higher term wins. */

@@ -7,4 +7,7 @@ export const pollIntervalMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const reconfigureTimeoutMs = 600_000;
 export const maxSimWorkers = 200;
+/** How often an abridged simulation looks at an election of the store, and how long it runs on after one. */
+export const electionPollMs = 20;
+export const storeCalmMs = 300;
 export const defaultCapacity: Readonly<Record<string, string>> = { cpu: "4", memory: "8Gi", pods: "110" };

@@ -217,7 +217,7 @@ export class Simulation implements SimCluster {
     this.#driver = driver;
     this.#fleet = fleet;
     this.#admin = fleet.admin;
-    this.#client = this.#fleet.first.client("admin");
+    this.#client = this.#fleet.first.adminAccess().client;
     this.client = autoAdvancingClient(this.#client, this.#driver, callTimeoutMs);
     this.clock = {
       get nowMs() {

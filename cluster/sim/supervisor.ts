@@ -1,16 +1,20 @@
+import type { Member } from "../../store/mod.ts";
 import { must } from "../../base/assert.ts";
-import { createRestClient, createTransport } from "../../client/mod.ts";
+import { createRestClient, createTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { DiskFaults, faultyDisk } from "../../platform/faults/mod.ts";
-import type { Platform, TlsIdentity } from "../../platform/mod.ts";
-import type { SimAuthority, World } from "../../platform/sim/mod.ts";
+import type { PeerIdentity, Platform, TlsIdentity } from "../../platform/mod.ts";
+import { readSimCertificate, type SimAuthority, type World } from "../../platform/sim/mod.ts";
 import type { ClusterControl } from "../operations/control/mod.ts";
 import { certificatesOf, type ClusterSpec, type Instance, instancesOf, timersOf, topologyOf } from "../model/mod.ts";
 import { FaultFeed, type FaultTable, noFaults } from "../host/faults/mod.ts";
 import { withoutMember } from "../operations/reshape/mod.ts";
 import { type ComponentStatus, InstancePool, ownVersions, releaseLeaseOf } from "../host/supervisor/mod.ts";
 import { apiTransport, type InstanceContext } from "../wiring/mod.ts";
+import type { ApiLink } from "./abridged/api_link.ts";
+import type { AbridgedControlPlane } from "./abridged/control_plane.ts";
+import { createDirectClient } from "./abridged/direct_client.ts";
 import { type RunningComponent, simComponentStarters, type SimSettings } from "./components.ts";
 import { SimProcess } from "./process.ts";
 
@@ -22,7 +26,10 @@ export interface SimEnvironment extends SimSettings {
   readonly prefix: string;
   /** Lets the table of faults reach the disks. It costs every write a few promises, so it is off by default. */
   readonly hasFaultyDisks?: boolean | undefined;
+  readonly abridged?: AbridgedControlPlane | undefined;
 }
+
+const adminAgent = "sauropod-sim";
 
 /** One machine's supervisor, which runs the real instance pool on simulated processes. */
 export class SimSupervisor {
@@ -34,6 +41,8 @@ export class SimSupervisor {
   /** The feed of each instance's present process. */
   readonly #feeds = new Map<string, FaultFeed>();
   #faults = noFaults;
+  #adminLink: ApiLink | undefined;
+  #wanted: { readonly spec: ClusterSpec; readonly processes: readonly SimProcess[] } | undefined;
 
   constructor(site: SimEnvironment, spec: ClusterSpec) {
     this.#site = site;
@@ -55,8 +64,21 @@ export class SimSupervisor {
     };
   }
 
-  get processes(): SimProcess[] {
-    return simulatedInstances(this.spec).map((instance) => this.#processOf(instance));
+  get processes(): readonly SimProcess[] {
+    const { spec } = this;
+    if (this.#wanted?.spec !== spec) {
+      this.#wanted = { spec, processes: simulatedInstances(spec).map((instance) => this.#processOf(instance)) };
+    }
+    return this.#wanted.processes;
+  }
+
+  get abridged(): AbridgedControlPlane | undefined {
+    return this.#site.abridged;
+  }
+
+  /** Returns the running members of the store. */
+  members(): Member[] {
+    return this.processes.filter(({ kind }) => kind === "store").flatMap(({ current }) => current?.member ?? []);
   }
 
   /** The processes by the names of their instances, which for a worker differ from those of its host. */
@@ -96,7 +118,23 @@ export class SimSupervisor {
     const transport = endpoints === undefined
       ? apiTransport({ currentSpec: () => this.spec, platform }, { tls, streamsWrites: false })
       : createTransport({ endpoints, tls }, platform);
-    return createRestClient(transport, { encoding: "json", userAgent: "sauropod-sim" });
+    return createRestClient(transport, { encoding: "json", userAgent: adminAgent });
+  }
+
+  /** Returns the administrator's client and its transport, which make direct calls if the simulation is abridged. */
+  adminAccess(): { readonly client: RestClient; readonly transport: Transport } {
+    const { abridged, platform } = this.#site;
+    const tls = this.identity("admin");
+    const transport = apiTransport({ currentSpec: () => this.spec, platform }, { tls, streamsWrites: false });
+    const clientOver = (each: Transport) => createRestClient(each, { encoding: "json", userAgent: adminAgent });
+    if (abridged === undefined) return { client: clientOver(transport), transport };
+    // The faults of the balancer's links are those of the administrator's.
+    const client = createDirectClient(this.#adminLink ??= abridged.link("balancer", platform), {
+      caller: { peer: peerOf(tls), manager: adminAgent },
+      overNetwork: transport,
+      clientOver,
+    });
+    return { client, transport: client.transport };
   }
 
   async start(
@@ -111,7 +149,7 @@ export class SimSupervisor {
       void (diskFaults.condition = disks.find((each) => each.component === instance.name) ?? null)
     );
     const disk = this.#site.hasFaultyDisks ? faultyDisk(platform.disk, diskFaults) : platform.disk;
-    return await must(simComponentStarters[instance.kind], "only those are wanted")({
+    const context: InstanceContext = {
       spec: this.spec,
       currentSpec: () => this.spec,
       instance,
@@ -121,6 +159,20 @@ export class SimSupervisor {
       dataDirectory: "",
       identity: (name) => this.identity(name),
       reportRole,
+    };
+    const { abridged } = this.#site;
+    const start = must(simComponentStarters[instance.kind], "only those are wanted");
+    if (abridged === undefined) return await start(context, this.#site);
+    if (instance.kind === "apiserver") return await abridged.startApiServer(context, this.#site);
+    if (instance.kind === "store") {
+      const suspendable = abridged.election.platformOf(instance.name, context.platform);
+      return await start({ ...context, platform: suspendable }, this.#site);
+    }
+    const link = abridged.link(instance.name, platform);
+    return await start({
+      ...context,
+      directClient: (tls, overNetwork, clientOver) =>
+        createDirectClient(link, { caller: { peer: peerOf(tls) }, overNetwork, clientOver }),
     }, this.#site);
   }
 
@@ -148,6 +200,10 @@ export class SimSupervisor {
       return new SimProcess(instance, world.host(prefix + (instance.worker?.node ?? instance.name + machine)), this);
     });
   }
+}
+
+function peerOf({ cert }: TlsIdentity): PeerIdentity {
+  return must(readSimCertificate(cert), "the simulator has issued it").peer;
 }
 
 function simulatedInstances(spec: ClusterSpec): Instance[] {

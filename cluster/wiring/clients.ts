@@ -41,6 +41,16 @@ export function electionTransport(context: InstanceContext, tls: TlsIdentity): T
   return apiTransport(context, { tls, requestTimeoutMs: context.timers.leaderElection.renewDeadlineMs / 3 });
 }
 
+/** Returns an instance's JSON client, which its host may replace with one that calls the apiserver directly. */
+export function instanceClient(
+  { directClient }: Pick<InstanceContext, "directClient">,
+  { name, tls }: { readonly name: string; readonly tls: TlsIdentity },
+  transport: Transport,
+): RestClient {
+  const clientOver = (each: Transport) => componentClient(name, each);
+  return directClient?.(tls, transport, clientOver) ?? clientOver(transport);
+}
+
 /** Returns a component's client, whose writes do not record managed fields. */
 export function componentClient(name: string, transport: Transport, encoding: "json" | "msgpack" = "json"): RestClient {
   return createRestClient(transport, { encoding, unmanaged: true, userAgent: `sauropod-${name}` });

@@ -1,3 +1,4 @@
+import type { RestClient, Transport } from "../../client/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import type { DirectAccess } from "../../store/mod.ts";
 import type { FaultFeed } from "../host/faults/mod.ts";
@@ -22,6 +23,12 @@ export interface InstanceContext {
   readonly identity: (name: string, authority?: string) => TlsIdentity;
   /** The state that the components of an all-in-one process share. Each store member adds itself when it starts. */
   readonly inProcess?: { readonly members: DirectAccess[]; readonly nextTurn: () => Promise<void> };
+  /** Replaces the clients of a simulated component. The arguments are those with which it would have made one. */
+  readonly directClient?: (
+    tls: TlsIdentity,
+    transport: Transport,
+    clientOver: (transport: Transport) => RestClient,
+  ) => RestClient;
   /** Reports a new role to the supervisor. It is a no-op without one. */
   readonly reportRole: (role: string, detail?: string) => void;
 }

@@ -6,7 +6,7 @@ import { type ControllerManagerConfig, startControllerManager } from "../../cont
 import type { Component } from "../../platform/mod.ts";
 import { machineAddressAnnotation } from "../../api/volume_binding.ts";
 import { featuresOf } from "../../api/versions/mod.ts";
-import { apiTransport, componentClient, electionTransport } from "./clients.ts";
+import { apiTransport, electionTransport, instanceClient } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
 type HostConfig =
@@ -19,7 +19,7 @@ export function startControllerManagerInstance(
 ): Component & { readonly client: RestClient } {
   const { spec, currentSpec, instance, timers, platform, reportRole } = context;
   const tls = context.identity("controller-manager");
-  const clientOver = (transport: Transport) => componentClient("controller-manager", transport);
+  const clientOver = (transport: Transport) => instanceClient(context, { name: "controller-manager", tls }, transport);
   const electionClient = clientOver(electionTransport(context, tls));
   const transport = apiTransport(context, { tls });
   // Concurrent writes are sent as one batch. Batches do not wait for each other, or a slow webhook would block them

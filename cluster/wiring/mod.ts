@@ -1,6 +1,6 @@
 /** The functions that start each component from the spec, in a process or in the simulator. */
 export { apiServerConfig } from "./apiserver.ts";
-export { apiTransport, componentClient } from "./clients.ts";
+export { apiTransport, componentClient, instanceClient } from "./clients.ts";
 export type { InstanceContext } from "./context.ts";
 export { startControllerManagerInstance } from "./controller_manager.ts";
 export { startFederationInstance } from "./federation.ts";

@@ -2,7 +2,7 @@ import { alignsPeriodicRequests, isInstanceName, ownSchedulerLease } from "../mo
 import type { RestClient } from "../../client/types.ts";
 import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
 import { schedulerSettingsOf } from "./scheduling.ts";
-import { apiTransport, componentClient, electionTransport } from "./clients.ts";
+import { apiTransport, electionTransport, instanceClient } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** @returns the scheduler, and a client with its identity */
@@ -13,7 +13,7 @@ export function startSchedulerInstance(
 ): { readonly scheduler: Scheduler; readonly client: RestClient } {
   const { spec, instance, timers, platform } = context;
   const tls = context.identity("scheduler");
-  const client = componentClient("scheduler", apiTransport(context, { tls }));
+  const client = instanceClient(context, { name: "scheduler", tls }, apiTransport(context, { tls }));
   const settings = schedulerSettingsOf(spec);
   const isDefault = settings.profiles.some(({ schedulerName }) => schedulerName === "default-scheduler");
   const scheduler = startScheduler({
@@ -25,7 +25,7 @@ export function startSchedulerInstance(
     ...hostConfig,
   }, {
     client,
-    electionClient: componentClient("scheduler", electionTransport(context, tls)),
+    electionClient: instanceClient(context, { name: "scheduler", tls }, electionTransport(context, tls)),
     ...hostDeps,
     ...platform,
   });

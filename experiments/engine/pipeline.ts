@@ -29,6 +29,8 @@ import { runAllVirtually } from "./driver/virtual_runs.ts";
 export interface PipelineOptions {
   /** Runs in the simulator. */
   readonly virtual?: boolean | undefined;
+  /** Runs the full simulation even where the abridged one would do. */
+  readonly fullSimulation?: boolean | undefined;
   /** Also runs each variant on the control plane of Kubernetes. */
   readonly against?: "kubernetes" | undefined;
   /** The cluster to use if the file describes none, or else the name of the one that is created. */
@@ -91,7 +93,8 @@ export async function runPipeline(
   }
 
   const virtual = planned.filter(({ group }) => group.system === "virtual");
-  await runAllVirtually(virtual.map((each) => ({ ...each, variant: each.group.variant })), signal, finish);
+  const jobs = virtual.map((each) => ({ ...each, variant: each.group.variant, isFull: options.fullSimulation }));
+  await runAllVirtually(jobs, signal, finish);
   for (const each of planned.filter(({ group }) => group.system !== "virtual")) {
     if (signal.aborted) break;
     const { run, seed, group: { name: variant, variant: description, system } } = each;

@@ -93,7 +93,7 @@ export interface World {
 
 const defaultEpochMs = 1_767_225_600_000;
 
-function createSimRandom(random: Prng): Random {
+export function createSimRandom(random: Prng): Random {
   function bytes(length: number): Uint8Array<ArrayBuffer> {
     const all = new Uint8Array(length);
     for (let i = 0; i < length; i++) all[i] = random.int(256);

@@ -17,6 +17,7 @@ export * from "./reachability.ts";
 export type { TargetObjects, TargetSource } from "./reconciler.ts";
 export {
   addition,
+  applyFaultChange,
   asFaultChange,
   asFaultTable,
   describeFaults,

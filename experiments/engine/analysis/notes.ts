@@ -6,6 +6,16 @@ import type { RunResult } from "./run_result.ts";
 
 export const virtualNote = "Virtual time: the control plane and the kubelets are real code, but no container runs.";
 
+/** Returns a line for each kind of simulation that the runs used, with the reason for a full one. */
+export function simulationNotes(setups: readonly Pick<Setup, "simulation" | "fullReason">[]): string[] {
+  const lines = setups.filter(({ simulation }) => simulation !== undefined).map(({ simulation, fullReason }) =>
+    simulation === "full"
+      ? `Full simulation, because ${fullReason}.`
+      : "Abridged simulation: one apiserver without replication stands for all. --full-simulation runs everything."
+  );
+  return [...new Set(lines)].sort();
+}
+
 export const modelNote =
   "Requests to simulated pods are modelled. The model knows Kubernetes's reactions, and not the " +
   "application's code, its dependencies, image pulls, volume attachment, NetworkPolicies, load balancers or the " +

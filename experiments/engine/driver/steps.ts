@@ -148,7 +148,9 @@ export class StepRunner {
         return await this.#rollBack(step.object);
       case "restart": {
         announce();
-        const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
+        // The time becomes part of the pods' names, which in a simulation must depend only on the file and the seed.
+        const atMs = this.#context.subject.system === "virtual" ? this.rows.length * 1_000 : platform.clock.now();
+        const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(atMs).toISOString() };
         return await this.#patch(step.object, { spec: { template: { metadata: { annotations } } } });
       }
     }

@@ -6,15 +6,36 @@ import { must } from "../../../base/assert.ts";
 import { driveRun, type RunOptions } from "./run.ts";
 import type { Variant } from "../file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
-import { virtualSubject } from "../subjects/virtual.ts";
+import { NeedsFullSimulation, virtualSubject, whyFileNeedsFull } from "../subjects/virtual.ts";
 
 export type VirtualResponse =
   | { readonly recording: RunRecording }
   | { readonly error: string; readonly code: ExitCode | null };
 
-export async function runVirtually(variant: Variant, options: RunOptions): Promise<RunRecording> {
-  await using subject = await virtualSubject(must(variant.cluster, "a cluster").request, variant.steps, options.seed);
-  return await driveRun(subject, variant, options);
+export interface VirtualRunOptions extends Pick<RunOptions, "seed" | "signal"> {
+  /** Runs the full simulation even where the abridged one would do. */
+  readonly isFull?: boolean | undefined;
+}
+
+/** Runs the abridged simulation, and starts again with the full one if the run turns out to need it. */
+export async function runVirtually(variant: Variant, options: VirtualRunOptions): Promise<RunRecording> {
+  async function run(fullReason: string | null): Promise<RunRecording> {
+    const { request } = must(variant.cluster, "a cluster");
+    await using subject = await virtualSubject(request, variant.steps, options.seed, {
+      isAbridged: fullReason === null,
+    });
+    const recording = await driveRun(subject, variant, options);
+    const simulation = fullReason === null
+      ? { simulation: "abridged" as const }
+      : { simulation: "full" as const, fullReason };
+    return { ...recording, setup: { ...recording.setup, ...simulation } };
+  }
+  try {
+    return await run(options.isFull ? "it was asked for" : whyFileNeedsFull(variant));
+  } catch (error) {
+    if (!(error instanceof NeedsFullSimulation)) throw error;
+    return await run(error.message);
+  }
 }
 
 /** A thread costs about as much as two short runs, and a few hundred megabytes. */
@@ -32,7 +53,7 @@ export class VirtualThread implements Disposable {
   });
 
   /** An abort ends the thread, and rejects. */
-  async run(variant: Variant, { seed, signal }: RunOptions): Promise<RunRecording> {
+  async run(variant: Variant, { seed, signal, isFull }: VirtualRunOptions): Promise<RunRecording> {
     const { promise, resolve, reject } = Promise.withResolvers<VirtualResponse>();
     this.#worker.onmessage = ({ data }) => resolve(data);
     this.#worker.onerror = (event) => {
@@ -41,7 +62,7 @@ export class VirtualThread implements Disposable {
     };
     const onAbort = () => reject(signal.reason);
     signal.addEventListener("abort", onAbort);
-    this.#worker.postMessage({ variant, seed });
+    this.#worker.postMessage({ variant, seed, isFull });
     const response = await promise.finally(() => signal.removeEventListener("abort", onAbort));
     if ("recording" in response) return response.recording;
     throw response.code === null ? new Error(response.error) : new CliError(response.code, response.error);
@@ -53,7 +74,7 @@ export class VirtualThread implements Disposable {
 }
 
 /** Runs the simulations in any order, and passes on each recording. Those that an abort interrupts may be missing. */
-export async function runAllVirtually<T extends { readonly variant: Variant; readonly seed: number }>(
+export async function runAllVirtually<T extends { readonly variant: Variant } & Omit<VirtualRunOptions, "signal">>(
   jobs: readonly T[],
   signal: AbortSignal,
   onRecording: (job: T, recording: RunRecording) => void | Promise<void>,
@@ -64,7 +85,7 @@ export async function runAllVirtually<T extends { readonly variant: Variant; rea
   await Promise.all(Array.from({ length: threads }, async () => {
     const thread = threads === 1 ? null : stack.use(new VirtualThread());
     for (let job = queue.shift(); job !== undefined && !signal.aborted; job = queue.shift()) {
-      const options = { seed: job.seed, signal };
+      const options = { seed: job.seed, signal, isFull: job.isFull };
       const recording = await (thread?.run(job.variant, options) ?? runVirtually(job.variant, options))
         .catch((error) => signal.aborted ? null : Promise.reject(error));
       if (recording !== null) await onRecording(job, recording);

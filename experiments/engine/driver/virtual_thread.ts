@@ -5,13 +5,13 @@ import { runVirtually, type VirtualResponse } from "./virtual_runs.ts";
 
 /** The types of the main thread lack those of a worker's global scope. */
 declare const self: {
-  onmessage: (event: MessageEvent<{ variant: Variant; seed: number }>) => void;
+  onmessage: (event: MessageEvent<{ variant: Variant; seed: number; isFull?: boolean }>) => void;
   postMessage(response: VirtualResponse): void;
 };
 
-self.onmessage = async ({ data: { variant, seed } }) => {
+self.onmessage = async ({ data: { variant, ...options } }) => {
   try {
-    self.postMessage({ recording: await runVirtually(variant, { seed, signal: new AbortController().signal }) });
+    self.postMessage({ recording: await runVirtually(variant, { ...options, signal: new AbortController().signal }) });
   } catch (error) {
     self.postMessage(
       error instanceof CliError

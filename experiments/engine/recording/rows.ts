@@ -69,6 +69,10 @@ export interface Setup {
   readonly system: System;
   /** The name of the subject in reports, unless it is a whole cluster on one machine. */
   readonly subject?: string;
+  /** The kind of simulation, for a run in virtual time. */
+  readonly simulation?: "abridged" | "full";
+  /** Why the simulation was the full one. */
+  readonly fullReason?: string;
   /** Whether the cluster existed before the run. */
   readonly isShared: boolean;
   readonly controlPlanes: number;

@@ -1,4 +1,4 @@
-import { virtualNote } from "../analysis/notes.ts";
+import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import { actingSteps } from "../analysis/outages.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult, TrafficResult } from "../analysis/run_result.ts";
@@ -18,7 +18,9 @@ export function experimentHtml(report: ExperimentReport): string {
   const paragraph = (words: string, kind = "") => `<p class="${kind}">${escapeHtml(words)}</p>`;
   const traffic = tables.trafficTable(report.variants);
   const parts = [
-    ...report.clock === "virtual" ? [paragraph(virtualNote)] : [],
+    ...report.clock === "virtual"
+      ? [paragraph([virtualNote, ...simulationNotes(report.runs.map(({ setup }) => setup))].join(" "))]
+      : [],
     `<h1>${escapeHtml(report.file)}: <span class="${verdictClasses[report.verdict]}">${report.verdict}</span></h1>`,
     paragraph(tables.verdictReason(report)),
     ...tables.findingsOf(report).map(([label, words]) => paragraph(`${label}: ${words}`, findingClasses[label])),

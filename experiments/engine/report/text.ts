@@ -1,5 +1,5 @@
 import { alignColumns } from "../../../base/text_table.ts";
-import { virtualNote } from "../analysis/notes.ts";
+import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
@@ -51,7 +51,11 @@ export function experimentText(report: ExperimentReport): string {
   });
   const traffic = tables.trafficTable(report.variants);
   return [
-    [...report.clock === "virtual" ? [virtualNote] : [], tables.provenanceText(report), ...setups].map(oneLine).join(
+    [
+      ...report.clock === "virtual" ? [virtualNote, ...simulationNotes(report.runs.map(({ setup }) => setup))] : [],
+      tables.provenanceText(report),
+      ...setups,
+    ].map(oneLine).join(
       "\n",
     ),
     ...timelines,

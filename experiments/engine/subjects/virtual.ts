@@ -2,23 +2,24 @@
 import { storageClasses } from "../../../api/resources.ts";
 import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { type FaultableCluster, faultKinds } from "../../../cluster/host/faults/mod.ts";
+import { applyFaultChange, type FaultableCluster, faultKinds } from "../../../cluster/host/faults/mod.ts";
 import { parseStoreFlags } from "../../../cluster/host/store/mod.ts";
 import { apiServerUrls, type ClusterSpec, instancesOf, storeClientAddresses } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/mod.ts";
 import { applyNodeSettings, type UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { formatCpus, formatMemory, resolveVersionSettings, storedOptions } from "../../../cluster/options/mod.ts";
+import { whyFaultsNeedFull } from "../../../cluster/sim/abridged/coverage.ts";
 import { simComponentStarters } from "../../../cluster/sim/components.ts";
 import { SimulationDriver } from "../../../cluster/sim/driver.ts";
 import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
+import { createObjectRandom } from "../../../cluster/sim/object_random.ts";
 import { simulatedOptions, Simulation } from "../../../cluster/sim/sim_cluster.ts";
-import { apiTransport } from "../../../cluster/wiring/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
-import type { ClusterDescription, Step } from "../file/types.ts";
+import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
@@ -66,7 +67,32 @@ export function simulatedCapacity({ nodeCpus = 16_000, nodeMemory = 2 ** 36 }: U
   return { cpu: `${formatCpus(nodeCpus)}`, memory: formatMemory(nodeMemory), pods: "110" };
 }
 
-export async function virtualSubject(request: UpRequest, steps: readonly Step[], seed: number): Promise<Subject> {
+/** An abridged simulation has met a fault that only the full one can stand for. The message says which. */
+export class NeedsFullSimulation extends Error {
+  override readonly name = "NeedsFullSimulation";
+}
+
+/** Returns why a file needs the full simulation, as far as that shows before it runs, or null. */
+export function whyFileNeedsFull({ traffic, steps }: Pick<Variant, "traffic" | "steps">): string | null {
+  const measured = traffic.find(({ kind }) => kind !== "service" && kind !== "ingress");
+  if (measured !== undefined) return `the file has ${measured.kind} traffic`;
+  if (needsFaultyDisks(steps)) return "a fault may reach a disk";
+  return null;
+}
+
+function needsFaultyDisks(steps: readonly Step[]): boolean {
+  return steps.some((step) =>
+    step.kind === "nemesis" || step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks
+  );
+}
+
+/** The faults of an abridged subject may throw {@linkcode NeedsFullSimulation}. */
+export async function virtualSubject(
+  request: UpRequest,
+  steps: readonly Step[],
+  seed: number,
+  { isAbridged = false } = {},
+): Promise<Subject> {
   const world = createWorld({ seed });
   const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
   const fleet = new SimMachineSet(world, {
@@ -78,16 +104,16 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
     timers,
     storeOptions: parseStoreFlags(request),
     capacity: simulatedCapacity(request),
-    hasFaultyDisks: steps.some((step) =>
-      step.kind === "nemesis" || step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks
-    ),
+    hasFaultyDisks: needsFaultyDisks(steps),
+    objectRandom: createObjectRandom(seed),
+    isAbridged,
   });
   const driver = new SimulationDriver(world);
   await using stack = new AsyncDisposableStack();
   await stack.use(new Simulation(world, driver, fleet)).start();
   const { first: supervisor, admin: { platform } } = fleet;
   const { spec } = supervisor;
-  const client = supervisor.client("admin");
+  const { client, transport } = supervisor.adminAccess();
   const tls = supervisor.identity("admin");
   const drive = <T>(work: () => Promise<T>) => driver.drive(work, Number.MAX_SAFE_INTEGER / 2, "the experiment");
   await drive(async () => {
@@ -103,21 +129,26 @@ export async function virtualSubject(request: UpRequest, steps: readonly Step[],
       })),
     ...objectListers(client),
   };
+  const enforcer = new SimFaultEnforcer(world, supervisor, fleet.admin);
+  const changeFaults = inProcessFaults(enforcer, { ...cluster, client }, platform);
   const cleanUp = stack.move();
   return {
     system: "virtual",
     isShared: false,
     platform,
     client,
-    transport: apiTransport({ currentSpec: () => spec, platform }, { tls, streamsWrites: false }),
+    transport,
     cluster,
     dial: null,
     isSimulated: () => true,
-    changeFaults: inProcessFaults(
-      new SimFaultEnforcer(world, supervisor, fleet.admin),
-      { ...cluster, client },
-      platform,
-    ),
+    async changeFaults(change) {
+      if (isAbridged && change?.kind === "add") {
+        const { table } = await changeFaults(null);
+        const reason = whyFaultsNeedFull(applyFaultChange(table, change, platform.clock.now()), spec);
+        if (reason !== null) throw new NeedsFullSimulation(reason);
+      }
+      return await changeFaults(change);
+    },
     registers: (kind) =>
       kind === "api"
         ? apiUsers(apiServerUrls(spec), tls, platform)

@@ -1,0 +1,78 @@
+/**
+ * The API of an abridged simulation. One apiserver with a store in memory stands for all control
+ * planes, and the other components call it directly for as long as their links have no fault.
+ */
+import { type ApiServer, createApiServer } from "../../../apiserver/mod.ts";
+import { must } from "../../../base/assert.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import type { SimHost } from "../../../platform/sim/mod.ts";
+import { createLocalStore, type Member } from "../../../store/mod.ts";
+import type { FaultTable } from "../../host/faults/mod.ts";
+import { isInstanceName } from "../../model/mod.ts";
+import { apiServerConfig, type InstanceContext } from "../../wiring/mod.ts";
+import type { RunningComponent, SimSettings } from "../components.ts";
+import { ApiLink } from "./api_link.ts";
+import { StoreElection } from "./store_election.ts";
+
+export class AbridgedControlPlane {
+  /** The host of the shared apiserver, which never fails. */
+  readonly host: SimHost;
+  readonly election: StoreElection;
+  #server: ApiServer | undefined;
+  /** The link of each component's present process, by the component's name in a table of faults. */
+  readonly #links = new Map<string, ApiLink>();
+  #faultyLinks: ReadonlySet<string> = new Set();
+  #lostServers: ReadonlySet<string> = new Set();
+
+  constructor(host: SimHost, members: () => readonly Member[]) {
+    this.host = host;
+    this.election = new StoreElection(host.platform, members);
+  }
+
+  get server(): ApiServer {
+    return must(this.#server, "an apiserver starts before its clients");
+  }
+
+  /** Starts an apiserver's process, which only passes the requests that reach its address on to the shared server. */
+  async startApiServer(context: InstanceContext, { objectRandom }: SimSettings): Promise<RunningComponent> {
+    const config = apiServerConfig(context, { privateKeyPem: "", publicKeyPem: "" });
+    const { platform } = this.host;
+    const server = this.#server ??= createApiServer({ ...config, allowsEverything: true, hasNoDefaultRoles: true }, {
+      ...platform,
+      store: createLocalStore(platform),
+      kubelets: platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true }),
+      backends: platform.network.http.client({ http2: false, direct: true }),
+      objectRandom,
+    });
+    const listener = await context.platform.network.http.serve({
+      address: config.address,
+      tls: { ...config.tls, clientCertificates: true },
+      handler: async (request, requestContext) => {
+        await this.election.vacancy;
+        return await server.handle(request, requestContext);
+      },
+    });
+    return { component: { ready: server.ready, stop: () => listener.close() } };
+  }
+
+  /** Returns the link of a component's new process, and closes that of its last one. */
+  link(name: string, platform: Pick<Platform, "timers">): ApiLink {
+    this.#links.get(name)?.useNetwork();
+    const link = new ApiLink(this, platform.timers);
+    this.#links.set(name, link);
+    if (this.#faultyLinks.has(name)) link.useNetwork();
+    else if (this.#lostServers.size > 0) link.doubtServer();
+    return link;
+  }
+
+  /** Is called when the faults have taken effect. @param stopped the components that are not running */
+  follow({ links }: FaultTable, stopped: readonly string[]): void {
+    this.#faultyLinks = new Set(links.flatMap(({ from, to }) => [from, to]));
+    for (const name of this.#faultyLinks) this.#links.get(name)?.useNetwork();
+    if (stopped.some((name) => isInstanceName("store", name))) this.election.wake();
+    const lostServers = new Set(stopped.filter((name) => isInstanceName("apiserver", name)));
+    const hasLostServer = !lostServers.isSubsetOf(this.#lostServers);
+    this.#lostServers = lostServers;
+    if (hasLostServer) { for (const link of this.#links.values()) link.doubtServer(); }
+  }
+}

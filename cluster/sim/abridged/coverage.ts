@@ -1,0 +1,28 @@
+/** The faults that an abridged simulation can stand for. */
+import { silentApiServerMs } from "../../../client/mod.ts";
+import type { FaultTable } from "../../host/faults/mod.ts";
+import { type ClusterSpec, instancesOf, timersOf } from "../../model/mod.ts";
+
+/** Returns why these faults need the full simulation, or null if they do not. */
+export function whyFaultsNeedFull({ faults, links }: FaultTable, spec: ClusterSpec): string | null {
+  const instances = instancesOf(spec);
+  const namesOf = (kind: string) => new Set(instances.filter((each) => each.kind === kind).map(({ name }) => name));
+  const members = namesOf("store");
+  const servers = namesOf("apiserver");
+  const shared = members.union(servers);
+  const clocks = faults.flatMap(({ clocks = [] }) => clocks);
+  const outages = faults.flatMap(({ outages = [] }) => outages)
+    .filter(({ scope, name }) => scope === "component" && shared.has(name));
+  if (
+    links.some(({ from, to }) => shared.has(from) && shared.has(to)) ||
+    clocks.some(({ component }) => shared.has(component)) || outages.some(({ state }) => state !== "off")
+  ) return "a fault reaches the store or an apiserver";
+  if (outages.length === 0) return null;
+  const lost = new Set(outages.map(({ name }) => name));
+  if (2 * lost.intersection(members).size >= members.size) return "the store loses its quorum";
+  // The apiserver that each client happens to use would decide whether its node stays Ready.
+  if (timersOf(spec.timers, spec.timerOverrides).node.heartbeatMs < silentApiServerMs) {
+    return "a control plane is lost, and a change of apiserver takes longer than a heartbeat";
+  }
+  return null;
+}

@@ -1,0 +1,73 @@
+import type { KubeObject } from "../../../api/meta.ts";
+import type { ResourceInfo } from "../../../api/resources.ts";
+import type { Caller } from "../../../apiserver/mod.ts";
+import {
+  type ListOptions,
+  type ObjectList,
+  type PatchType,
+  type RestClient,
+  type Transport,
+  type WatchChange,
+  type WatchOptions,
+} from "../../../client/mod.ts";
+import type { ApiLink } from "./api_link.ts";
+
+export interface DirectClientOptions {
+  readonly caller: Caller;
+  /** The transport that the process uses in a full simulation. */
+  readonly overNetwork: Transport;
+  /** Returns the process's ordinary client on a transport. */
+  readonly clientOver: (transport: Transport) => RestClient;
+}
+
+/** Returns a client that passes objects to the registry and back. Rarer calls become requests to the server's handler. */
+export function createDirectClient(
+  link: ApiLink,
+  { caller, overNetwork, clientOver }: DirectClientOptions,
+): RestClient & { readonly transport: Transport } {
+  const connection = link.connect(() => overNetwork("/livez?exclude=etcd", { method: "GET", headers: {} }));
+  const transport = connection.transport(caller.peer, overNetwork);
+  const requests = clientOver(transport);
+  const objects = () => connection.server.objects;
+  const isDirect = (info: ResourceInfo, subresource?: string) =>
+    connection.isOpen && objects().serves(info, subresource);
+
+  // The casts to T trust the caller's type, as those of the ordinary client do.
+  return {
+    ...requests,
+    transport,
+    get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
+      if (!isDirect(info)) return requests.get(info, name, namespace);
+      return connection.call(false, () => objects().get(info, namespace ?? "", name) as T);
+    },
+    list<T extends KubeObject>(info: ResourceInfo, options: ListOptions = {}): Promise<ObjectList<T>> {
+      const isWholeAndCurrent = (options.limit ?? options.continue ?? options.resourceVersion) === undefined;
+      if (!isDirect(info) || !isWholeAndCurrent) return requests.list(info, options);
+      return connection.call(false, () => objects().list(info, options) as ObjectList<T>);
+    },
+    async create<T extends KubeObject>(info: ResourceInfo, object: T, { ignoresResult = false } = {}): Promise<T> {
+      if (!isDirect(info)) return await requests.create(info, object, { ignoresResult });
+      const read = await connection.call(true, () => objects().create(caller, info, object));
+      return ignoresResult ? object : read() as T;
+    },
+    async update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {
+      if (!isDirect(info, subresource)) return await requests.update(info, object, subresource);
+      return (await connection.call(true, () => objects().update(caller, info, object, subresource)))() as T;
+    },
+    async patch<T extends KubeObject>(
+      info: ResourceInfo,
+      target: { name: string; namespace?: string; subresource?: string },
+      type: PatchType,
+      body: unknown,
+    ): Promise<T> {
+      if (!isDirect(info, target.subresource)) return await requests.patch(info, target, type, body);
+      return (await connection.call(true, () => objects().patch(caller, info, target, { type, body })))() as T;
+    },
+    watch<T extends KubeObject>(info: ResourceInfo, options: WatchOptions): AsyncIterable<WatchChange<T>> {
+      const { resourceVersion = "", sendInitialEvents, signal } = options;
+      if (!isDirect(info) || sendInitialEvents || Number(resourceVersion) === 0) return requests.watch(info, options);
+      const changes = connection.watch((sink) => objects().watch(info, { ...options, resourceVersion }, sink), signal);
+      return changes as AsyncIterable<WatchChange<T>>;
+    },
+  };
+}
