@@ -17,6 +17,11 @@ export const maxDecisionNodes = 5;
 export const maxCachedPodSignatures = 32;
 /** The number of extended resources whose amounts the kernel keeps in columns. Any other replaces the least recently used. */
 export const maxExtendedColumns = 16;
+/** The pod counts by topology domain are cached for this many selectors, with this many domains in all (8 MB). */
+export const maxCachedCounts = 4_096;
+export const maxCachedDomainCounts = 2_000_000;
+/** The number of topology keys, each with a selection of nodes, whose domains are cached. */
+export const maxCachedTopologies = 256;
 /** The maximum length of an Event's message, in bytes. The API rejects longer ones. */
 export const maxEventMessageLength = 1024;
 

@@ -54,7 +54,7 @@ export interface Filter {
 /** Why a pod cannot run on the node; empty when it can. */
 export interface NodeCheck {
   (node: NodeInfo): readonly string[];
-  /** If set, the check need not run on other nodes, because it would reject none that the other filters accept. */
+  /** If set, the check need not run on other nodes, because it would reject none that the other filters accept. It is iterated once. */
   readonly onlyOn?: Iterable<NodeInfo>;
 }
 export const noReasons: readonly string[] = [];
@@ -139,8 +139,8 @@ export interface CompiledStrategy {
   readonly isRounded: boolean;
 }
 
-/** Scores each of the feasible nodes from 0 to 100. */
-export type ScoreNodes = (nodes: readonly NodeInfo[]) => readonly number[];
+/** Scores each of the feasible nodes from 0 to 100. @param indexes those of `nodes`, which are faster to read */
+export type ScoreNodes = (nodes: readonly NodeInfo[], indexes: Int32Array) => ArrayLike<number>;
 
 /** A score that needs cluster-wide state. It combines PreScore, Score and NormalizeScore. */
 export interface ClusterScore {
@@ -158,7 +158,7 @@ export function normalizeScore(raw: number, most: number, mode: Score["normalize
   return mode === "most" ? share : maxNodeScore - share;
 }
 
-export function minMax(values: readonly number[]): { least: number; most: number } {
+export function minMax(values: ArrayLike<number>): { least: number; most: number } {
   let minValue = values[0] ?? 0;
   let maxValue = minValue;
   for (let i = 1; i < values.length; i++) {

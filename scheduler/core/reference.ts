@@ -18,7 +18,7 @@ function evaluate(profile: Profile, snapshot: Snapshot, pod: PodInfo): Evaluatio
   const feasibleNodes = snapshot.nodes.filter((_, index) => reasons[index] === 0);
   const byPlugin = new Map<NodeInfo, Record<string, number>>(feasibleNodes.map((node) => [node, {}]));
   for (const { name, weight, prepare } of profile.scores) {
-    const ranks = prepare(pod, snapshot)?.(feasibleNodes);
+    const ranks = prepare(pod, snapshot)?.(feasibleNodes, Int32Array.from(feasibleNodes, ({ index }) => index));
     if (ranks !== undefined) byPlugin.values().forEach((scores, i) => scores[name] = weight * (ranks[i] ?? 0));
   }
   const scores = snapshot.nodes.map((node) =>

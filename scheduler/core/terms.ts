@@ -7,6 +7,7 @@ import {
   type Selector,
   selectorFromObject,
 } from "../../api/labels.ts";
+import { conditionOf, matchesNoPod, type TagCondition } from "./pod_tags.ts";
 
 export interface AffinityTerm {
   /** A key that is equal for equivalent terms. */
@@ -19,6 +20,8 @@ export interface AffinityTerm {
   readonly pods: Selector | undefined;
   readonly namespaces: readonly string[];
   readonly namespaceSelector: Selector | undefined;
+  /** Every pod that the term selects meets this condition. */
+  readonly condition: TagCondition;
 }
 
 const none: readonly AffinityTerm[] = [];
@@ -46,7 +49,8 @@ function compile(
   const namespaces = named.length === 0 && namespaceSelector === undefined ? [metadata?.namespace ?? ""] : named;
   const selectors = [pods, namespaceSelector].map((each) => each && formatSelector(each));
   const id = JSON.stringify([kind, weight, topologyKey, namespaces, selectors]);
-  return { id, kind, weight, topologyKey, pods, namespaces, namespaceSelector };
+  const condition = pods === undefined ? matchesNoPod : conditionOf(pods, namespaceSelector ? null : namespaces);
+  return { id, kind, weight, topologyKey, pods, namespaces, namespaceSelector, condition };
 }
 
 interface ByLabelKeys {

@@ -1,76 +1,78 @@
-import { labelOf, type NodeInfo, type PodInfo } from "./node_info.ts";
+import { must } from "../../base/assert.ts";
+import * as limits from "../limits.ts";
+import type { NodeInfo, PodInfo } from "./node_info.ts";
+import { type TagCondition, TagIndex, tagsOf } from "./pod_tags.ts";
 import type { AffinityTerm } from "./terms.ts";
+import { restrictTopology, type Topology, topologyOf } from "./topology.ts";
 
 export interface CountQuery {
-  readonly id: string;
   /** The node label whose values define the topology domains. */
   readonly topologyKey: string;
+  /** Every pod that counts must meet this condition. */
+  readonly condition: TagCondition;
   /** Returns how much a pod adds to the count. It may depend only on {@linkcode PodInfo.likeness}. */
   counts(pod: PodInfo): number;
-  /** Selects the nodes whose pods are counted, by labels and taints only. Defaults to all nodes. */
-  includes?(node: NodeInfo): boolean;
-}
-
-/** Maps each node index to a domain number below `size`, or to -1 if the node lacks the label. */
-export interface Topology {
-  readonly domains: Int32Array;
-  readonly size: number;
+  /** Selects the nodes whose pods are counted, by labels and taints only. Equal IDs select the same nodes. */
+  readonly nodes?: { readonly id: string; includes(node: NodeInfo): boolean } | undefined;
 }
 
 /** The pod counts per domain for a {@linkcode CountQuery}. They are kept up to date until the next cycle begins. */
 export class DomainCounts {
+  readonly query: CountQuery;
   readonly topology: Topology;
-  readonly domainCount: number;
+  /** The count of each domain. Only `add` changes it. */
+  readonly counts: Int32Array;
   total = 0;
-  readonly #query: CountQuery;
-  readonly #counts: Int32Array;
+  readonly #occupied = new Set<number>();
   /** A histogram of the domains' counts, so that finding the minimum needs no scan of all domains. */
   readonly #histogram = new Map<number, number>();
   #min: number | null = null;
 
-  constructor(query: CountQuery, topology: Topology, nodes: readonly NodeInfo[]) {
-    this.#query = query;
+  constructor(query: CountQuery, topology: Topology) {
+    this.query = query;
     this.topology = topology;
-    this.#counts = new Int32Array(topology.size);
-    const { includes } = query;
-    this.domainCount = includes === undefined ? topology.size : countDistinctDomains(topology, nodes.filter(includes));
-    this.#histogram.set(0, this.domainCount);
+    this.counts = new Int32Array(topology.members.length);
+    this.#histogram.set(0, topology.countedDomains);
   }
 
   /** Returns the count of the node's domain, or -1 if the node is in none. */
   at({ index }: NodeInfo): number {
     const domain = this.topology.domains[index] ?? -1;
-    return domain < 0 ? -1 : this.#counts[domain] ?? 0;
+    return domain < 0 ? -1 : this.counts[domain] ?? 0;
   }
 
   get least(): number {
     return this.#min ??= Math.min(...this.#histogram.keys());
   }
 
-  /** Called only by `TopologyCounts`. @param times the number of such pods added to the node; negative if removed */
-  add(pod: PodInfo, node: NodeInfo, times: number): void {
-    const domain = this.topology.domains[node.index] ?? -1;
-    const change = domain < 0 ? 0 : times * this.#query.counts(pod);
-    if (change === 0 || this.#query.includes?.(node) === false) return;
-    const before = this.#counts[domain] ?? 0;
-    this.#counts[domain] = before + change;
+  /** The domains whose count is not 0. */
+  get occupied(): ReadonlySet<number> {
+    return this.#occupied;
+  }
+
+  /** Adds `count * weight + offset` to `sums[i]` if the node with `indexes[i]` is in a domain. */
+  addWeighted(sums: Float64Array, indexes: Int32Array, weight: number, offset: number): void {
+    const { counts, topology: { domains } } = this;
+    for (let i = 0; i < indexes.length; i++) {
+      const domain = domains[indexes[i] ?? 0] ?? -1;
+      if (domain >= 0) sums[i] = (sums[i] ?? 0) + ((counts[domain] ?? 0) * weight + offset);
+    }
+  }
+
+  /** Called only by `TopologyCounts`, when the count of a node's pods changes. */
+  add({ index }: NodeInfo, change: number): void {
+    const { domains, counted } = this.topology;
+    const domain = domains[index] ?? -1;
+    if (change === 0 || domain < 0 || counted?.[index] === 0) return;
+    const before = this.counts[domain] ?? 0;
+    const after = this.counts[domain] = before + change;
     this.total += change;
+    if (before === 0) this.#occupied.add(domain);
+    else if (after === 0) this.#occupied.delete(domain);
     adjustCount(this.#histogram, before, -1);
-    adjustCount(this.#histogram, before + change, 1);
+    adjustCount(this.#histogram, after, 1);
     this.#min = null;
   }
-}
-
-export function countDistinctDomains({ domains, size }: Topology, nodes: readonly NodeInfo[]): number {
-  const seen = new Uint8Array(size);
-  let count = 0;
-  for (const { index } of nodes) {
-    const domain = domains[index] ?? -1;
-    if (domain < 0 || seen[domain] === 1) continue;
-    seen[domain] = 1;
-    count++;
-  }
-  return count;
 }
 
 /** Adds `change` to a count, deleting the entry at zero. @returns the new count */
@@ -81,20 +83,31 @@ export function adjustCount<K>(counts: Map<K, number>, key: K, change: number): 
   return count;
 }
 
-/** Limits the cached counts, since each pod change updates all of them. Evicted ones are recomputed on demand. */
-const cachedCountsMax = 64;
+/** The pods that have one `likeness`. */
+interface PodClass {
+  readonly sample: PodInfo;
+  readonly tags: readonly string[];
+  /** The number of such pods on each node that has any. */
+  readonly nodes: Map<NodeInfo, number>;
+}
 
-/** Counts matching pods per topology domain. Unlike kube-scheduler, it counts once and then updates incrementally. */
+/**
+ * Counts matching pods per topology domain. Unlike kube-scheduler, it counts once and then updates incrementally. Pods,
+ * terms and counts are indexed by tags, so the cost of a pod does not grow with the number of unrelated workloads.
+ */
 export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
-  /** Groups of equivalent pods, each with a sample pod and its count per node. */
-  readonly #podClasses = new Map<string, { readonly sample: PodInfo; readonly nodes: Map<NodeInfo, number> }>();
-  readonly #terms = new Map<string, AffinityTerm>();
-  readonly #sortsWithTerm = new Map<string, number>();
+  readonly #podClasses = new Map<string, PodClass>();
+  readonly #podClassIndex = new TagIndex<PodClass>();
+  /** The affinity terms of the pods on nodes, each with the tags that it is indexed by and the number of its uses. */
+  readonly #terms = new Map<string, { readonly term: AffinityTerm; readonly tags: readonly string[]; uses: number }>();
+  readonly #termIndex = new TagIndex<AffinityTerm>();
   readonly #claims = new Map<string, number>();
   readonly #topologies = new Map<string, Topology>();
-  /** The cached counts, least recently used first. */
-  readonly #countsCache = new Map<string, DomainCounts>();
+  /** The cached counts with the tags that they are indexed by, oldest first. */
+  readonly #tallies = new Map<string, { readonly tally: DomainCounts; readonly tags: readonly string[] }>();
+  readonly #tallyIndex = new TagIndex<DomainCounts>();
+  #cachedDomains = 0;
   #termsVersion = 0;
 
   /** @param nodes the snapshot's own list */
@@ -102,14 +115,21 @@ export class TopologyCounts {
     this.#nodes = nodes;
   }
 
-  /** The affinity terms of the pods on nodes, each term once. */
-  get terms(): ReadonlyMap<string, AffinityTerm> {
-    return this.#terms;
+  /** Whether any pod on a node has an affinity term. */
+  get hasTerms(): boolean {
+    return this.#terms.size > 0;
   }
 
-  /** Incremented when a new term is added to `terms`. */
+  /** Incremented when a pod brings a term that no other pod on a node has. */
   get termsVersion(): number {
     return this.#termsVersion;
+  }
+
+  /** Returns the affinity terms of the pods on nodes that may select `pod`, each term once. */
+  candidateTerms(pod: PodInfo): AffinityTerm[] {
+    const terms: AffinityTerm[] = [];
+    this.#termIndex.forEach(this.#podClasses.get(pod.likeness)?.tags ?? tagsOf(pod), (term) => terms.push(term));
+    return terms;
   }
 
   /** Returns whether a pod on any node uses the claim. @param claim `namespace/name` */
@@ -117,10 +137,20 @@ export class TopologyCounts {
     return this.#claims.has(claim);
   }
 
-  tally(query: CountQuery): DomainCounts {
-    const tally = this.#countsCache.get(query.id) ?? this.#count(query);
-    this.#countsCache.delete(query.id);
-    this.#countsCache.set(query.id, tally);
+  /** @param id is equal for equivalent queries @param queryOf is called only if the counts are not cached */
+  tally(id: string, queryOf: () => CountQuery): DomainCounts {
+    const cached = this.#tallies.get(id);
+    if (cached !== undefined) return cached.tally;
+    const query = queryOf();
+    const tally = new DomainCounts(query, this.#topologyFor(query));
+    this.#podClassIndex.forEach(this.#podClassIndex.rarest(query.condition), ({ sample, nodes }) => {
+      const each = query.counts(sample);
+      if (each !== 0) nodes.forEach((times, node) => tally.add(node, times * each));
+    });
+    const tags = this.#tallyIndex.rarest(query.condition);
+    this.#tallyIndex.add(tally, tags);
+    this.#tallies.set(id, { tally, tags });
+    this.#cachedDomains += tally.counts.length;
     return tally;
   }
 
@@ -128,63 +158,60 @@ export class TopologyCounts {
   record(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
     let podClass = this.#podClasses.get(pod.likeness);
     if (podClass === undefined) {
-      podClass = { sample: pod, nodes: new Map() };
+      podClass = { sample: pod, tags: tagsOf(pod), nodes: new Map() };
       this.#podClasses.set(pod.likeness, podClass);
-      this.#recordTerms(pod, 1);
+      this.#podClassIndex.add(podClass, podClass.tags);
+      for (const term of pod.terms) this.#addTerm(term);
     }
     adjustCount(podClass.nodes, node, sign);
     if (podClass.nodes.size === 0) {
       this.#podClasses.delete(pod.likeness);
-      this.#recordTerms(pod, -1);
+      this.#podClassIndex.delete(podClass, podClass.tags);
+      for (const term of pod.terms) this.#removeTerm(term);
     }
     for (const claim of pod.claims) adjustCount(this.#claims, claim, sign);
-    for (const tally of this.#countsCache.values()) tally.add(pod, node, sign);
+    this.#tallyIndex.forEach(podClass.tags, (tally) => tally.add(node, sign * tally.query.counts(pod)));
   }
 
   /** Clears the cached counts. Call it when nodes or namespaces change. */
   forget(): void {
-    this.#countsCache.clear();
+    this.#tallies.clear();
+    this.#tallyIndex.clear();
+    this.#cachedDomains = 0;
     this.#topologies.clear();
   }
 
   /** Evicts excess cache entries. Call it only between cycles, since a cycle holds references to its counts. */
   trim(): void {
-    if (this.#topologies.size > cachedCountsMax) this.#topologies.clear();
-    for (const id of this.#countsCache.keys()) {
-      if (this.#countsCache.size <= cachedCountsMax) return;
-      this.#countsCache.delete(id);
+    if (this.#topologies.size > limits.maxCachedTopologies) return this.forget();
+    while (this.#tallies.size > limits.maxCachedCounts || this.#cachedDomains > limits.maxCachedDomainCounts) {
+      const [id, { tally, tags }] = must(this.#tallies.entries().next().value, "the cache is not empty");
+      this.#tallies.delete(id);
+      this.#tallyIndex.delete(tally, tags);
+      this.#cachedDomains -= tally.counts.length;
     }
   }
 
-  #recordTerms({ terms }: PodInfo, sign: 1 | -1): void {
-    for (const term of terms) {
-      if (adjustCount(this.#sortsWithTerm, term.id, sign) === 0) this.#terms.delete(term.id);
-      else if (!this.#terms.has(term.id)) {
-        this.#terms.set(term.id, term);
-        this.#termsVersion++;
-      }
-    }
+  #addTerm(term: AffinityTerm): void {
+    const known = this.#terms.get(term.id);
+    if (known !== undefined) return void known.uses++;
+    const tags = this.#termIndex.rarest(term.condition);
+    this.#terms.set(term.id, { term, tags, uses: 1 });
+    this.#termIndex.add(term, tags);
+    this.#termsVersion++;
   }
 
-  #count(query: CountQuery): DomainCounts {
-    const { topologyKey } = query;
-    const topology = this.#topologies.get(topologyKey) ?? topologyOf(this.#nodes, topologyKey);
-    this.#topologies.set(topologyKey, topology);
-    const tally = new DomainCounts(query, topology, this.#nodes);
-    for (const { sample, nodes } of this.#podClasses.values()) {
-      if (query.counts(sample) !== 0) { for (const [node, times] of nodes) tally.add(sample, node, times); }
-    }
-    return tally;
+  #removeTerm({ id }: AffinityTerm): void {
+    const known = must(this.#terms.get(id), "the term was added with its pod");
+    if (--known.uses > 0) return;
+    this.#terms.delete(id);
+    this.#termIndex.delete(known.term, known.tags);
   }
-}
 
-function topologyOf(nodes: readonly NodeInfo[], key: string): Topology {
-  const numbers = new Map<string, number>();
-  const domains = Int32Array.from(nodes, ({ node }) => {
-    const value = labelOf(node, key);
-    if (value === undefined) return -1;
-    if (!numbers.has(value)) numbers.set(value, numbers.size);
-    return numbers.get(value) ?? -1;
-  });
-  return { domains, size: numbers.size };
+  #topologyFor({ topologyKey, nodes }: CountQuery): Topology {
+    const whole = this.#topologies.getOrInsertComputed(topologyKey, () => topologyOf(this.#nodes, topologyKey));
+    if (nodes === undefined) return whole;
+    const id = `${topologyKey} ${nodes.id}`;
+    return this.#topologies.getOrInsertComputed(id, () => restrictTopology(whole, nodes.includes));
+  }
 }

@@ -1,4 +1,5 @@
 import { resultWordIndexes, type ScoreEngine } from "../../asm/mod.ts";
+import { must } from "../../base/assert.ts";
 import { FilterRunner } from "../core/filter_runner.ts";
 import { headroomFields } from "../core/headroom.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
@@ -31,6 +32,7 @@ export class PerNodePlugins {
   readonly #filters: readonly ProfileFilter[];
   readonly #fitCode: number;
   readonly #scores: readonly ProfileScore[];
+  #indexes = new Int32Array();
 
   constructor(profile: Profile) {
     this.#profile = profile;
@@ -117,29 +119,48 @@ export class PerNodePlugins {
     prepared: PreparedScores,
     { reasons, scores, result }: ScoreEngine,
   ): ReadonlyMap<string, NodeScorer> {
-    let scorers: Map<string, NodeScorer> | undefined;
-    let feasibleNodes: readonly NodeInfo[] | undefined;
+    if (prepared.length === 0) return noScorers;
     const { nodes } = snapshot;
+    const indexes = this.#feasibleIndexes(reasons, nodes.length);
+    const ranked = indexes.length === nodes.length ? nodes : nodesAt(nodes, indexes);
+    const scorers = new Map<string, NodeScorer>();
     for (const { name, rank, weight } of prepared) {
-      const ranked = feasibleNodes ??= result[resultWordIndexes.feasible] === nodes.length
-        ? nodes
-        : nodes.filter(({ index }) => reasons[index] === 0);
-      const ranks = rank(ranked);
-      ranked.forEach(({ index }, i) => scores[index] = (scores[index] ?? 0) + weight * (ranks[i] ?? 0));
-      (scorers ??= new Map()).set(name, (node: NodeInfo) => weight * (ranks[ranked.indexOf(node)] ?? 0));
+      const ranks = rank(ranked, indexes);
+      for (let i = 0; i < indexes.length; i++) {
+        const index = indexes[i] ?? 0;
+        scores[index] = (scores[index] ?? 0) + weight * (ranks[i] ?? 0);
+      }
+      scorers.set(name, ({ index }) => weight * (ranks[indexes.indexOf(index)] ?? 0));
     }
-    if (scorers === undefined) return noScorers;
     let best = -1;
     let ties = 0;
     for (let index = 0; index < nodes.length; index++) {
       const total = scores[index] ?? -1;
-      if (total > best) [best, ties] = [total, 0];
+      if (total > best) {
+        best = total;
+        ties = 0;
+      }
       if (total === best) ties++;
     }
     result[resultWordIndexes.best] = best;
     result[resultWordIndexes.ties] = ties;
     return scorers;
   }
+
+  /** The result is valid until the next call. */
+  #feasibleIndexes(reasons: Int32Array, count: number): Int32Array {
+    if (this.#indexes.length < count) this.#indexes = new Int32Array(2 * count);
+    const indexes = this.#indexes;
+    let feasible = 0;
+    for (let index = 0; index < count; index++) if (reasons[index] === 0) indexes[feasible++] = index;
+    return indexes.subarray(0, feasible);
+  }
+}
+
+function nodesAt(nodes: readonly NodeInfo[], indexes: Int32Array): NodeInfo[] {
+  const found = new Array<NodeInfo>(indexes.length);
+  for (let i = 0; i < indexes.length; i++) found[i] = must(nodes[indexes[i] ?? 0], "the nodes are dense");
+  return found;
 }
 
 /** Recomputes the kernel's totals over the feasible nodes. */

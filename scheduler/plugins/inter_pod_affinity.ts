@@ -1,8 +1,9 @@
 import { matchesSelector } from "../../api/labels.ts";
 import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
-import type { PodInfo } from "../core/node_info.ts";
+import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { maxNodeScore, minMax, type NodeCheck, noReasons, type Plugin, type ScoreNodes } from "../core/plugin.ts";
+import { termTag } from "../core/pod_tags.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { type AffinityTerm, termMatchesPod } from "../core/terms.ts";
 
@@ -27,7 +28,7 @@ export function interPodAffinity(args: InterPodAffinityArgs = {}): Plugin {
 }
 
 function prepareCheck(pod: PodInfo, cluster: Snapshot): NodeCheck | null {
-  if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
+  if (pod.terms.length === 0 && !cluster.topologyCounts.hasTerms) return null;
   const required = pod.terms.filter(({ kind }) => kind === "together");
   // As upstream, a single existing pod must match all required affinity terms.
   const affinityCounts = required.map((term) => countMatching(required, term.topologyKey, cluster));
@@ -39,7 +40,7 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): NodeCheck | null {
   );
   if (affinityCounts.length + antiAffinityCounts.length + existingAntiAffinityCounts.length === 0) return null;
   const matchesOwnTerms = required.every((term) => termMatchesPod(term, pod.pod, cluster.listers.namespaceLabels));
-  return (node) => {
+  const check = (node: NodeInfo) => {
     for (const tally of affinityCounts) {
       const count = tally.at(node);
       if (count > 0) continue;
@@ -50,10 +51,17 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): NodeCheck | null {
     for (const tally of existingAntiAffinityCounts) if (tally.at(node) > 0) return existingAntiAffinityConflict;
     return noReasons;
   };
+  if (required.length > 0) return check;
+  return Object.assign(check, { onlyOn: occupiedNodes([...antiAffinityCounts, ...existingAntiAffinityCounts]) });
+}
+
+/** Lists the nodes of the domains that have a counted pod, when it is iterated. */
+function* occupiedNodes(tallies: readonly DomainCounts[]): Iterable<NodeInfo> {
+  for (const { occupied, topology } of tallies) for (const domain of occupied) yield* topology.members[domain] ?? [];
 }
 
 function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs): ScoreNodes | null {
-  if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
+  if (pod.terms.length === 0 && !cluster.topologyCounts.hasTerms) return null;
   const { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false } = args;
   const own = pod.terms.filter(({ kind }) => kind === "preferred");
   if (own.length === 0 && ignorePreferredTermsOfExistingPods) return null;
@@ -65,14 +73,15 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
     })),
   ].filter(({ weight, tally }) => weight !== 0 && tally.total > 0);
   if (weightedCounts.length === 0) return null;
-  return (nodes) => {
-    const sums = nodes.map((node) => {
-      let sum = 0;
-      for (const { weight, tally } of weightedCounts) if (tally.at(node) > 0) sum += weight * tally.at(node);
-      return sum;
-    });
+  return (_nodes, indexes) => {
+    const sums = new Float64Array(indexes.length);
+    for (const { weight, tally } of weightedCounts) tally.addWeighted(sums, indexes, weight, 0);
     const { least, most } = minMax(sums);
-    return sums.map((sum) => most === least ? 0 : Math.trunc(maxNodeScore * ((sum - least) / (most - least))));
+    if (most === least) return sums.fill(0);
+    for (let i = 0; i < sums.length; i++) {
+      sums[i] = Math.trunc(maxNodeScore * (((sums[i] ?? 0) - least) / (most - least)));
+    }
+    return sums;
   };
 }
 
@@ -81,23 +90,23 @@ function countMatching(
   topologyKey: string,
   { topologyCounts, listers }: Snapshot,
 ): DomainCounts {
-  return topologyCounts.tally({
-    id: `spoken of ${topologyKey} ${terms.map(({ id }) => id)}`,
+  return topologyCounts.tally(`selected by ${topologyKey} ${terms.map(({ id }) => id)}`, () => ({
     topologyKey,
+    condition: terms.flatMap(({ condition }) => condition),
     counts: ({ pod }) => Number(terms.every((term) => termMatchesPod(term, pod, listers.namespaceLabels))),
-  });
+  }));
 }
 
 function countPodsWithTerm({ id, topologyKey }: AffinityTerm, { topologyCounts }: Snapshot): DomainCounts {
-  return topologyCounts.tally({
-    id,
+  return topologyCounts.tally(id, () => ({
     topologyKey,
+    condition: [[termTag(id)]],
     counts: ({ terms }) => terms.filter((term) => term.id === id).length,
-  });
+  }));
 }
 
-function termsMatching({ pod }: PodInfo, { topologyCounts, listers }: Snapshot): AffinityTerm[] {
-  return [...topologyCounts.terms.values()].filter((term) => termMatchesPod(term, pod, listers.namespaceLabels));
+function termsMatching(info: PodInfo, { topologyCounts, listers }: Snapshot): AffinityTerm[] {
+  return topologyCounts.candidateTerms(info).filter((term) => termMatchesPod(term, info.pod, listers.namespaceLabels));
 }
 
 function hint(pod: PodInfo, event: ClusterEvent): boolean {

@@ -1,10 +1,12 @@
 import type { TopologySpreadConstraint } from "../../api/gen/types.ts";
 import { formatSelector, matchesSelector, type Selector } from "../../api/labels.ts";
 import { matchesRequiredAffinity } from "../../api/node_selector.ts";
-import { countDistinctDomains, type DomainCounts } from "../core/topology_counts.ts";
+import { countDomainsOf } from "../core/topology.ts";
+import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import { labelOf, type NodeInfo, type PodInfo, type Spread } from "../core/node_info.ts";
 import { maxNodeScore, minMax, type NodeCheck, noReasons, type Plugin, type ScoreNodes } from "../core/plugin.ts";
+import { conditionOf, matchesNoPod } from "../core/pod_tags.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { hasUntoleratedTaint } from "./taint_toleration.ts";
 
@@ -46,15 +48,28 @@ export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] 
   };
 }
 
+/** One hard constraint for one pod. */
+interface Bound {
+  readonly tally: DomainCounts;
+  /** The number of pods by which a domain may exceed the emptiest one before this pod is added. */
+  readonly skewLeft: number;
+  /** Whether there are fewer than `minDomains`, in which case the emptiest domain counts as empty. */
+  readonly lacksDomains: boolean;
+}
+
 function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Snapshot): NodeCheck | null {
   if (constraints.length === 0) return null;
   const keys = constraints.map(({ topologyKey }) => topologyKey);
-  const bounds = constraints.map((constraint) => {
+  const bounds = constraints.map((constraint): Bound => {
     const { maxSkew, minDomains = 1, selector } = constraint;
     const tally = domainCountsOf(pod, constraint, keys, cluster);
-    return { tally, skewLeft: maxSkew - Number(selects(selector, pod)), lacksDomains: tally.domainCount < minDomains };
+    return {
+      tally,
+      skewLeft: maxSkew - Number(selects(selector, pod)),
+      lacksDomains: tally.topology.countedDomains < minDomains,
+    };
   });
-  return (node) => {
+  const check = (node: NodeInfo) => {
     for (const { tally, skewLeft, lacksDomains } of bounds) {
       const count = tally.at(node);
       if (count < 0) return missingLabelReason;
@@ -62,6 +77,18 @@ function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Sna
     }
     return noReasons;
   };
+  return Object.assign(check, { onlyOn: nodesBeyondBounds(bounds) });
+}
+
+/** Lists the nodes that lack a label or whose domain has too many pods, when it is iterated. */
+function* nodesBeyondBounds(bounds: readonly Bound[]): Iterable<NodeInfo> {
+  for (const { tally, skewLeft, lacksDomains } of bounds) {
+    const { members, unlabeled } = tally.topology;
+    yield* unlabeled;
+    // `maxSkew` is at least 1, so an empty domain is never beyond the bound.
+    const most = (lacksDomains ? 0 : tally.least) + skewLeft;
+    for (const domain of tally.occupied) if ((tally.counts[domain] ?? 0) > most) yield* members[domain] ?? [];
+  }
 }
 
 /** @param needsAllKeys if true, a node that lacks any of the topology labels scores 0 */
@@ -73,32 +100,34 @@ function prepareRank(
 ): ScoreNodes | null {
   if (constraints.length === 0) return null;
   const keys = needsAllKeys ? constraints.map(({ topologyKey }) => topologyKey) : [];
-  const parts = constraints.map((each) => ({ ...each, tally: domainCountsOf(pod, each, keys, cluster) }));
-  const isEligible = (node: NodeInfo) => !needsAllKeys || parts.every(({ tally }) => tally.at(node) >= 0);
-  return (feasible) => {
-    const nodes = feasible.every(isEligible) ? feasible : feasible.filter(isEligible);
-    const weighed = parts.map(({ tally, maxSkew, topologyKey }) => {
-      // Nodes without the label form one extra domain. Each pod weighs more when there are more domains.
-      const domains = topologyKey === hostname
-        ? nodes.length
-        : countDistinctDomains(tally.topology, nodes) + Number(nodes.some((node) => tally.at(node) < 0));
-      return { tally, maxSkew, weight: Math.log(domains + 2) };
-    });
-    const rawScores = nodes.map((node) => {
-      let rawScore = 0;
-      for (const { tally, maxSkew, weight } of weighed) {
-        const count = tally.at(node);
-        if (count >= 0) rawScore += count * weight + (maxSkew - 1);
-      }
-      return Math.round(rawScore);
-    });
-    const { least, most } = minMax(rawScores);
+  const parts = constraints.map((constraint) => ({
+    constraint,
+    tally: domainCountsOf(pod, constraint, keys, cluster),
+  }));
+  function rank(indexes: Int32Array): Float64Array {
+    const scores = new Float64Array(indexes.length);
+    for (const { constraint: { maxSkew, topologyKey }, tally } of parts) {
+      // Each pod weighs more when there are more domains.
+      const domains = topologyKey === hostname ? indexes.length : countDomainsOf(tally.topology, indexes);
+      tally.addWeighted(scores, indexes, Math.log(domains + 2), maxSkew - 1);
+    }
+    for (let i = 0; i < scores.length; i++) scores[i] = Math.round(scores[i] ?? 0);
+    const { least, most } = minMax(scores);
+    if (most === 0) return scores.fill(maxNodeScore);
+    for (let i = 0; i < scores.length; i++) {
+      scores[i] = Math.floor(maxNodeScore * (most + least - (scores[i] ?? 0)) / most);
+    }
+    return scores;
+  }
+  const topologies = parts.map(({ tally }) => tally.topology);
+  if (!needsAllKeys || topologies.every(({ unlabeled }) => unlabeled.length === 0)) {
+    return (_nodes, indexes) => rank(indexes);
+  }
+  return (_nodes, indexes) => {
+    const eligible = indexes.filter((index) => topologies.every(({ domains }) => domains[index] !== -1));
+    const scores = rank(eligible);
     let next = 0;
-    return feasible.map((node) => {
-      if (node !== nodes[next]) return 0;
-      const crowd = rawScores[next++] ?? 0;
-      return most === 0 ? maxNodeScore : Math.floor(maxNodeScore * (most + least - crowd) / most);
-    });
+    return Float64Array.from(indexes, (index) => index === eligible[next] ? scores[next++] ?? 0 : 0);
   };
 }
 
@@ -117,25 +146,17 @@ function domainCountsOf(
     keys.every((key) => labelOf(node, key) !== undefined) &&
     (!byAffinity || matchesRequiredAffinity(pod.affinity, node)) &&
     (!byTaints || !hasUntoleratedTaint(pod, node));
-  return topologyCounts.tally({
-    id: JSON.stringify([
-      "spread",
-      topologyKey,
-      pod.namespace,
-      formatSelector(selector),
-      keys,
-      byAffinity,
-      byTaints,
-      pod.signature,
-    ]),
+  const nodesId = `${keys} ${byAffinity} ${byTaints} ${byAffinity || byTaints ? pod.signature : ""}`;
+  return topologyCounts.tally(`spread ${topologyKey} ${pod.namespace} ${formatSelector(selector)} ${nodesId}`, () => ({
     topologyKey,
     // As upstream, an empty selector counts no pods.
+    condition: selector.length === 0 ? matchesNoPod : conditionOf(selector, [pod.namespace]),
     counts: (other) =>
       Number(
         selector.length > 0 && other.namespace === pod.namespace && !other.isTerminating && selects(selector, other),
       ),
-    ...(keys.length > 1 || byAffinity || byTaints ? { includes } : {}),
-  });
+    nodes: keys.length > 1 || byAffinity || byTaints ? { id: nodesId, includes } : undefined,
+  }));
 }
 
 function selects(selector: Selector | undefined, { pod }: PodInfo): boolean {
