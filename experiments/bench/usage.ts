@@ -16,6 +16,8 @@ interface NodeState {
   readonly free: Triple;
   stranded: Triple;
   pods: number;
+  /** The pods that put the node in use, which those of DaemonSets do not. */
+  users: number;
 }
 
 const resourceIndexes = [0, 1, 2] as const;
@@ -57,7 +59,7 @@ export class ClusterUsage {
     const { cpu, memory, pods, extended } = allocatableOf(node);
     const free: Triple = [cpu, memory, gpuMilliIn(extended)];
     const model = labelOf(node, gpuModelLabel) ?? "";
-    this.#nodes.set(node.metadata?.name ?? "", { model, maxPods: pods, free, stranded: [0, 0, 0], pods: 0 });
+    this.#nodes.set(node.metadata?.name ?? "", { model, maxPods: pods, free, stranded: [0, 0, 0], pods: 0, users: 0 });
     for (const i of resourceIndexes) this.capacity[i] += free[i];
   }
 
@@ -67,7 +69,7 @@ export class ClusterUsage {
   }
 
   /** Starts (1) or ends (-1) a pod on a node. A node that the run did not create is not counted. */
-  change(atMs: number, name: string, { cpu, memory, gpuMilli }: Demand, sign: 1 | -1): void {
+  change(atMs: number, name: string, { cpu, memory, gpuMilli, isOverhead }: Demand, sign: 1 | -1): void {
     this.#moveTo(atMs);
     this.#counts.running += sign;
     const node = this.#nodes.get(name);
@@ -78,7 +80,10 @@ export class ClusterUsage {
       this.#allocated[i] += sign * amounts[i];
     }
     node.pods += sign;
-    if (node.pods === (sign === 1 ? 1 : 0)) this.#counts.nodesInUse += sign;
+    if (!isOverhead) {
+      node.users += sign;
+      if (node.users === (sign === 1 ? 1 : 0)) this.#counts.nodesInUse += sign;
+    }
     this.#changed.add(name);
   }
 
@@ -140,9 +145,9 @@ export class ClusterUsage {
    * Returns the free resources of a node in use that a pod of the workload could not use, on average over the pods that
    * ask for each: all of them if the pod does not fit, and otherwise the GPUs with too little room.
    */
-  #strandedOn({ model, maxPods, free, pods }: NodeState, name: string): Triple {
+  #strandedOn({ model, maxPods, free, pods, users }: NodeState, name: string): Triple {
     const stranded: Triple = [0, 0, 0];
-    if (pods === 0) return stranded;
+    if (users === 0) return stranded;
     const [freeCpu, freeMemory, freeGpu] = free;
     const gpus = freeGpu > 0 && this.#gpusOf?.(name) ||
       { whole: Math.floor(freeGpu / 1_000), shares: [freeGpu % 1_000] };

@@ -1,4 +1,5 @@
 /** Decides which pods of a list arrive, when, and for how long. The same seed always gives the same plan. */
+import type { Pod } from "../../../api/gen/types.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
@@ -26,6 +27,12 @@ function select(list: PodList, indexes: ArrayLike<number>): PodList {
     ...arrivalAt && { arrivalAt: through(arrivalAt) },
     ...lifetimeAt && { lifetimeAt: through(lifetimeAt) },
   };
+}
+
+/** Returns the pods for which `keeps` is true. */
+export function filtered(list: PodList, keeps: (pod: Pod) => boolean): PodList {
+  const indexes = Uint32Array.from({ length: list.count }, (_, i) => i).filter((i) => keeps(list.podAt(i)));
+  return indexes.length === list.count ? list : select(list, indexes);
 }
 
 /** Sorts by arrival, and keeps the order of pods that arrive together. */

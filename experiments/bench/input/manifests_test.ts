@@ -52,13 +52,23 @@ Deno.test("a Pod in the benchmark's manifests is skipped only if one of its owne
   assert.deepEqual(counts, { web: 1, master: 1, worker: 1, driver: 1, executor: 1 });
 });
 
-Deno.test("a DaemonSet in the benchmark's manifests is weighted by desiredNumberScheduled, and skipped without a status", async () => {
-  const { counts, notes } = await draw(51, [
+Deno.test("a DaemonSet in the benchmark's manifests has one pod on each node, beside the drawn ones", async () => {
+  const { counts, notes } = await draw(5, [
     object("DaemonSet", "agent", { status: { desiredNumberScheduled: 50 } }),
     object("Pod", "agent-1", { owner: "agent" }),
     object("DaemonSet", "new"),
     object("Pod", "plain"),
   ]);
-  assert.deepEqual(counts, { agent: 50, plain: 1 });
-  assert.match(notes, /Left out of .*: DaemonSet without a status/);
+  assert.deepEqual(counts, { agent: 100, new: 100, plain: 5 });
+  assert.match(notes, /The 5 pods are drawn from .*placed first and not measured: 200/);
+});
+
+Deno.test("finished Pods and Jobs of a dump are not drawn", async () => {
+  const { counts } = await draw(6, [
+    object("Pod", "done", { status: { phase: "Succeeded" } }),
+    object("Pod", "evicted", { status: { phase: "Failed" } }),
+    object("Job", "complete", { status: { conditions: [{ type: "Complete", status: "True" }] } }),
+    object("Pod", "live", { status: { phase: "Running" } }),
+  ]);
+  assert.deepEqual(counts, { live: 6 });
 });

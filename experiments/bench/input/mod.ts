@@ -2,12 +2,15 @@
 import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
+import { splitKey } from "../../../client/cache.ts";
 import { decodeUserText, readUserBytes, usageError } from "../../../cluster/system/mod.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
 import * as limits from "../limits.ts";
-import { inflated, inOrderOfArrival, paced, type Pacing } from "./arrivals.ts";
+import { filtered, inflated, inOrderOfArrival, paced, type Pacing } from "./arrivals.ts";
 import { type ManifestParts, partsOf, type PodTemplate } from "./manifests.ts";
-import { type Amounts, gpuMilliIn, nodeWith, podWith, zoneLabel } from "./shapes.ts";
+import { nodePodList } from "./node_pods.ts";
+import { generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
+import { type Amounts, gpuMilliIn, hostLabel, podWith } from "./shapes.ts";
 import type { ColumnMapping } from "./table.ts";
 import { readNodeTable, readPodTrace, type TraceReading } from "./trace.ts";
 import type { Operation, PodList, Workload } from "./workload.ts";
@@ -38,12 +41,11 @@ export interface BenchInput {
   readonly notes: readonly string[];
 }
 
-/** The node and the pod are scheduler_perf's defaults. */
+/** The pod is scheduler_perf's default. */
 const defaults = {
   nodes: 100,
   pods: 1_500,
   rate: 100,
-  node: { cpu: 4_000, memory: 32 * 2 ** 30, gpuMilli: 0 },
   pod: { cpu: 100, memory: 500 * 2 ** 20, gpuMilli: 0 },
 };
 const namespace = "bench";
@@ -106,7 +108,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   });
   const isTrace = input?.format === "table";
   const parts = input?.format === "manifests" ? await readParts(input, notes) : null;
-  if (parts?.templates.length === 0) {
+  if (parts?.templates.length === 0 && parts.daemons.length === 0) {
     throw usageError(
       [`Cannot use ${input?.file}: it has no pod and no pod template with replicas`, ...notes].join("\n   "),
     );
@@ -115,8 +117,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
     [{ name: "pod", pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
   const whole = input !== null && isTrace
     ? inOrderOfArrival(readPodTrace(input.text, readingOf(input.file)))
-    : repeating(templates, options.pods ?? defaults.pods);
-  const list = { ...whole, count: Math.min(whole.count, options.pods ?? Infinity) };
+    : repeating(templates, templates.length === 0 ? 0 : options.pods ?? defaults.pods);
 
   const nodesFile = options.nodesFile === undefined ? null : await readInputFile(options.nodesFile);
   const listed = nodesFile === null
@@ -133,21 +134,34 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
       hint: "give --nodes-file FILE, or --nodes N --node-shape cpu=32,memory=128Gi",
     });
   }
-  const nodes = nodesOf(listed, options);
+  const taken = nodesOf(listed, options);
+  const nodes = taken.map(({ node }) => node);
+  const kept = isTrace && nodes.length < listed.length ? withoutPodsOfLeftNodes(whole, listed, nodes, notes) : whole;
+  const drawn = { ...kept, count: Math.min(kept.count, options.pods ?? Infinity) };
+  const nodePods = nodePodList(parts?.daemons ?? [], parts?.podsByNode ?? new Map(), taken);
+  // A file with nothing but DaemonSets is a benchmark of their pods.
+  const list = templates.length === 0 ? nodePods : drawn;
+  const overhead = list === nodePods || nodePods.count === 0 ? [] : [nodePods];
+  if (parts !== null && input !== null) notes.push(...drawingNotes(input.file, parts, drawn.count, nodePods.count));
 
   const rate = options.rate ?? (isTrace || options.inflate !== undefined ? undefined : defaults.rate);
   if (rate === undefined || rate === Infinity) refuse(options, ["arrivals"], "needs a --rate");
   if (!isTrace) refuse(options, ["speed"], "is for a trace");
   const groups = podGroupsOf(list);
   if (groups.length > 0) refuse(options, ["inflate"], "cannot copy the pods of gangs");
+  const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
   const workloadFor = (seed: number): Workload => {
     const chosen = options.inflate === undefined ? list : inflated(list, options.inflate, capacityOf(nodes), seed);
     const operations: Operation[] = [
       { opcode: "createNodes", count: nodes.length, template: (i) => nodes[i] ?? {} },
-      { opcode: "createAny", count: groups.length, namespace, template: (i) => groups[i] ?? {} },
-      { opcode: "createPods", namespace, pods: paced(chosen, { ...options, rate }, seed), collectMetrics: true },
+      ...[...Map.groupBy(groups, ({ metadata }) => metadata?.namespace ?? namespace)].map(([namespace, own]) => (
+        { opcode: "createAny", count: own.length, namespace, template: (i: number) => own[i] ?? {} } as const
+      )),
+      ...overhead.map((pods) => ({ ...creation, pods })),
+      { ...creation, pods: paced(chosen, { ...options, rate }, seed), collectMetrics: true },
     ];
-    return { name, operations, mayLeavePods: isTrace || options.inflate !== undefined, hasGangs: groups.length > 0 };
+    const mayLeavePods = isTrace || options.inflate !== undefined;
+    return { name, operations, mayLeavePods, hasGangs: groups.length > 0, ...parts && { context: parts.context } };
   };
   const name = input?.file ?? "plain pods";
   return { cases: [{ name, workloadFor }], skipped: [], notes };
@@ -190,21 +204,38 @@ function repeating(templates: readonly PodTemplate[], count: number): PodList {
   return { count, podAt: (i) => templateAt(i)?.pod ?? {}, nameAt: (i) => `${templateAt(i)?.name}-${i + 1}` };
 }
 
-/** Returns the generated nodes, or `--nodes` of the listed ones at even distances, which keeps their mix. */
-function nodesOf(listed: readonly Node[], options: InputOptions): Node[] {
+/** Returns the generated nodes, or `--nodes` of the listed ones. */
+function nodesOf(listed: readonly Node[], options: InputOptions): TakenNode[] {
   const { nodes: count = listed.length || defaults.nodes, nodeShape, zones } = options;
   if (listed.length > 0) refuse(options, ["nodeShape", "zones"], "goes without a file's nodes");
-  return Array.from({ length: count }, (_, i): Node => {
-    const node = listed[count <= listed.length ? Math.floor(i * listed.length / count) : i % listed.length];
-    if (node !== undefined && i < listed.length) return node;
-    const name = `${node?.metadata?.name?.slice(0, 57).replace(/[.-]+$/, "") ?? "node"}-${
-      String(i + 1).padStart(5, "0")
-    }`;
-    const zone = zones === undefined ? {} : { [zoneLabel]: `zone-${String.fromCharCode(97 + i % zones)}` };
-    const made = nodeWith(name, { ...defaults.node, ...nodeShape }, zone);
-    if (node === undefined) return made;
-    return { ...node, metadata: { name, labels: { ...node.metadata?.labels, ...made.metadata?.labels } } };
-  });
+  return takeNodes(listed.length > 0 ? listed : generatedNodes(count, nodeShape, zones), count);
+}
+
+/** A recording pins the pods of DaemonSets to their nodes, and such a pod goes when `--nodes` leaves its node out. */
+function withoutPodsOfLeftNodes(
+  list: PodList,
+  listed: readonly Node[],
+  taken: readonly Node[],
+  notes: string[],
+): PodList {
+  const left = new Set([...new Set(listed).difference(new Set(taken))].map(({ metadata }) => metadata?.name));
+  const kept = filtered(list, ({ spec }) => !left.has(spec?.nodeSelector?.[hostLabel]));
+  if (kept.count < list.count) {
+    notes.push(`Pods that are left out with the node that they are pinned to: ${list.count - kept.count}.`);
+  }
+  return kept;
+}
+
+function drawingNotes(file: string, { withoutClaims }: ManifestParts, drawn: number, nodePods: number): string[] {
+  const names = `${withoutClaims.slice(0, 5).join(", ")}${withoutClaims.length > 5 ? " and others" : ""}`;
+  const notes = [
+    drawn > 0 &&
+    `The ${drawn} pods are drawn from the workloads of ${file}, in proportion to their replicas, and placed anew.`,
+    drawn > 0 && nodePods > 0 &&
+    `Pods of DaemonSets and static pods, which are placed first and not measured: ${nodePods}.`,
+    withoutClaims.length > 0 && `The pods of ${names} are drawn without their claims of volumes and devices.`,
+  ];
+  return notes.filter((note) => typeof note === "string");
 }
 
 function capacityOf(nodes: readonly Node[]): { cpu: number; gpuMilli: number } {
@@ -218,13 +249,16 @@ function capacityOf(nodes: readonly Node[]): { cpu: number; gpuMilli: number } {
 function podGroupsOf({ count, podAt }: PodList): KubeObject[] {
   const sizes = new Map<string, number>();
   for (let i = 0; i < count; i++) {
-    const name = podAt(i).spec?.schedulingGroup?.podGroupName;
-    if (name !== undefined) sizes.set(name, (sizes.get(name) ?? 0) + 1);
+    const { metadata, spec } = podAt(i);
+    const name = spec?.schedulingGroup?.podGroupName;
+    if (name === undefined) continue;
+    const key = `${metadata?.namespace ?? namespace}/${name}`;
+    sizes.set(key, (sizes.get(key) ?? 0) + 1);
   }
-  return [...sizes].map(([name, minCount]) => ({
+  return [...sizes].map(([key, minCount]) => ({
     apiVersion: "scheduling.k8s.io/v1alpha2",
     kind: "PodGroup",
-    metadata: { name },
+    metadata: splitKey(key),
     spec: { schedulingPolicy: { gang: { minCount } } },
   }));
 }

@@ -1,6 +1,7 @@
 /** Builds the Pods and Nodes of generated workloads and traces from their resources. */
 import type { Node, Pod, PodSpec } from "../../../api/gen/types.ts";
 import type { Labels } from "../../../api/labels.ts";
+import { controllerOf, staysWithNode } from "../../../api/pods.ts";
 import { type PodRequest, requestOf } from "../../../scheduler/core/requests.ts";
 import { defaultNode } from "./workload.ts";
 
@@ -72,6 +73,8 @@ export function nodeWith(name: string, amounts: Amounts, labels: Labels = {}): N
 /** The resources that reports and GPU policies count. */
 export interface Demand extends Amounts {
   readonly models: readonly string[] | null;
+  /** Whether the pod comes with its node, as a DaemonSet's does. */
+  readonly isOverhead?: boolean;
 }
 
 /** Returns the thousandths of a GPU among extended resources, which may name only whole GPUs. */
@@ -84,6 +87,10 @@ export function gpuMilliIn(extended: PodRequest["extended"] | ReadonlyMap<string
   return most;
 }
 
+function isOverhead(pod: Readonly<Pod>): boolean {
+  return staysWithNode(pod) || controllerOf(pod.metadata)?.kind === "Node";
+}
+
 const demands = new WeakMap<object, Demand>();
 
 export function demandOf(pod: Readonly<Pod>): Demand {
@@ -92,7 +99,7 @@ export function demandOf(pod: Readonly<Pod>): Demand {
     const required = pod.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
     const models = required?.nodeSelectorTerms[0]?.matchExpressions
       ?.find(({ key, operator }) => key === gpuModelLabel && operator === "In")?.values;
-    return { cpu, memory, gpuMilli: gpuMilliIn(extended), models: models ?? null };
+    return { cpu, memory, gpuMilli: gpuMilliIn(extended), models: models ?? null, isOverhead: isOverhead(pod) };
   });
 }
 

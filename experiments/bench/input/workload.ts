@@ -14,6 +14,8 @@ export interface Workload {
   /** Whether measured pods that never get a node are a result, as in a trace, and not a failure. */
   readonly mayLeavePods?: boolean;
   readonly hasGangs?: boolean;
+  /** The namespaces, owners and Services that exist from the start. No controller acts on them. */
+  readonly context?: readonly KubeObject[];
   /** The `Name` of its data items, if that is not `name`. */
   readonly resultName?: string;
   /** The gates that differ from the defaults, as `Name` or `Name=false`. */
@@ -38,6 +40,10 @@ export function copiesOf(pod: Pod, count: number): PodList {
 }
 
 export type OperationOf<Code> = Operation & { readonly opcode: Code };
+
+export function namespaceFor(step: OperationOf<"createPods">, pod: Readonly<Pod>): string {
+  return step.keepsNamespaces && pod.metadata?.namespace || step.namespace;
+}
 
 /** Returns the pods of all operations that create some. */
 export function podListsOf({ operations }: Workload): PodList[] {
@@ -135,6 +141,8 @@ export type Operation =
     readonly opcode: "createPods";
     readonly namespace: string;
     readonly pods: PodList;
+    /** Whether a pod that has a namespace stays in it. */
+    readonly keepsNamespaces?: boolean;
     readonly collectMetrics?: boolean;
     readonly skipWaitToCompletion?: boolean;
     /** For this long, each pod is deleted when it is bound, and another takes its place. */

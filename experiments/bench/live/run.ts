@@ -36,6 +36,15 @@ export interface LiveOptions {
   readonly onStatus: (text: string) => void;
 }
 
+/** These would act on pods whose owners and Services exist only for the scheduler. */
+const podControllers = [
+  "garbagecollector",
+  "replicaset",
+  "replicationcontroller",
+  "statefulset",
+  "endpoints",
+  "endpointslice",
+];
 const upWaitMs = 120_000;
 /** The schedulers keep their last 16,384 timings, so they are fetched this often. */
 const timingsMs = 2_000;
@@ -67,6 +76,7 @@ export async function runLive(
         // With the default timers, a scheduler that is merely busy could lose its Lease.
         timers: "network",
         ...allInOne && { allInOne },
+        ...workload.context !== undefined && { controllers: ["*", ...podControllers.map((name) => `-${name}`)] },
         ...featureGates.length > 0 && { featureGates },
         ...contender.command === undefined
           ? { schedulerProfiles: profilesFor(contender, workload) }

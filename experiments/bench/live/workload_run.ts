@@ -10,7 +10,14 @@ import type { Platform, Timer } from "../../../platform/mod.ts";
 import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
 import { untilQuiet } from "../../engine/common/cpu_time.ts";
 import { runOpenLoop } from "../../engine/common/open_loop.ts";
-import { nodeLabelsAt, type Operation, type OperationOf, selects, type Workload } from "../input/workload.ts";
+import {
+  namespaceFor,
+  nodeLabelsAt,
+  type Operation,
+  type OperationOf,
+  selects,
+  type Workload,
+} from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import { PodLog, tieBreakKey } from "../pod_log.ts";
 import { CapacityTracker } from "./capacity_tracker.ts";
@@ -115,6 +122,7 @@ export class WorkloadRun {
     informer.start();
     try {
       await informer.synced;
+      await this.#createContext();
       for (const operation of this.#workload.operations) await this.#execute(operation);
       this.#signal.throwIfAborted();
     } catch (error) {
@@ -135,6 +143,16 @@ export class WorkloadRun {
   get #nowMs(): number {
     const nowMs = this.#target.platform.clock.monotonic();
     return nowMs - (this.#originMs ?? nowMs);
+  }
+
+  async #createContext(): Promise<void> {
+    const { factory } = this.#target;
+    const { context = [] } = this.#workload;
+    for (const { kind, metadata } of context) {
+      if (kind === "Namespace") await factory.namespace(metadata?.name ?? "", metadata?.labels);
+    }
+    const others = context.filter(({ kind }) => kind !== "Namespace");
+    await this.#inParallel(others.length, (i) => factory.create(others[i] ?? {}, others[i]?.metadata?.namespace ?? ""));
   }
 
   async #execute(step: Operation): Promise<void> {
@@ -220,9 +238,13 @@ export class WorkloadRun {
 
   async #createPods(step: PodStep): Promise<void> {
     const { client, factory, platform, halfway, seed, schedulerName, cpuSeconds } = this.#target;
-    const { namespace, collectMetrics, steadyMs, pods: { count, podAt, nameAt, arrivalAt, lifetimeAt } } = step;
-    await factory.namespace(namespace);
-    for (let i = 0; i < count; i++) if (podAt(i).spec?.priority) await factory.priorityClassOf(podAt(i));
+    const { collectMetrics, steadyMs, pods: { count, podAt, nameAt, arrivalAt, lifetimeAt } } = step;
+    const namespaces = new Set([step.namespace]);
+    for (let i = 0; i < count; i++) {
+      namespaces.add(namespaceFor(step, podAt(i)));
+      if (podAt(i).spec?.priority) await factory.priorityClassOf(podAt(i));
+    }
+    for (const namespace of namespaces) await factory.namespace(namespace);
     // Once pods are being measured, a pause would count against the scheduler.
     if (this.#isMeasured === null || this.#log.measuredSinceMs === Infinity) {
       if (cpuSeconds !== undefined && this.#lastSetUpAtMs > -Infinity) {
@@ -239,6 +261,7 @@ export class WorkloadRun {
     const inFlight = new Semaphore(limits.maxInFlight);
     const create = async (i: number, dueAtMs: number, isReplacement = false): Promise<void> => {
       const template = podAt(i);
+      const namespace = namespaceFor(step, template);
       const isMeasured = this.#isMeasured?.({ step, template }) ?? false;
       // A replacement needs a new name, since the watch may yet show the deletion of the pod before it.
       const { name: _name, ...unnamed } = template.metadata ?? {};

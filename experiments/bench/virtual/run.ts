@@ -6,7 +6,6 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { Heap } from "../../../base/heap.ts";
 import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
-import { emptyListers } from "../../../scheduler/core/listers.ts";
 import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import type { LargestGrant } from "../../../scheduler/core/waiting_for_room.ts";
@@ -15,6 +14,7 @@ import { plugins } from "../../../scheduler/plugins/mod.ts";
 import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
 import { demandOf, hostLabel } from "../input/shapes.ts";
 import {
+  namespaceFor,
   nodeLabelsAt,
   type Operation,
   type OperationOf,
@@ -24,6 +24,7 @@ import {
 } from "../input/workload.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
 import { PodLog, type RunRecording, tieBreakKey } from "../pod_log.ts";
+import { staticListers } from "../static_listers.ts";
 import { fullestWithRoom, GpuDevices, gpuDevicesName } from "./gpu_devices.ts";
 import { bestFit, fragmentationAware } from "./gpu_policies.ts";
 
@@ -160,9 +161,10 @@ class VirtualRun {
     this.#setup = setup;
     this.#deps = deps;
     this.#podCount = podListsOf(workload).reduce((sum, { count }) => sum + count, 0);
+    const context = staticListers(workload.context ?? [], deps.features).listers;
     const listers = {
-      ...emptyListers,
-      namespaceLabels: (name: string) => ({ "kubernetes.io/metadata.name": name, ...this.#namespaces.get(name) }),
+      ...context,
+      namespaceLabels: (name: string) => ({ ...context.namespaceLabels(name), ...this.#namespaces.get(name) }),
       quorumOf: (group: string) => this.#quorums.get(group),
     };
     const activeOf = ({ uid }: PodInfo) => must(this.#pods.get(uid), "the scheduler knows only active pods");
@@ -241,7 +243,7 @@ class VirtualRun {
     const { name = `node-${String(++this.#nodeCount).padStart(5, "0")}`, labels } = template.metadata ?? {};
     const { capacity = {}, allocatable = capacity } = template.status ?? {};
     const quantities = Object.fromEntries(Object.entries(allocatable).map(([key, amount]) => [key, String(amount)]));
-    const metadata = { name, labels: { [hostLabel]: name, ...labels, ...more } };
+    const metadata = { ...template.metadata, name, labels: { [hostLabel]: name, ...labels, ...more } };
     const node = { ...template, metadata, status: { ...template.status, allocatable: quantities } };
     this.#scheduler.view.setNode(undefined, node, this.#scheduler.now);
     this.#log.addNode(node);
@@ -249,7 +251,7 @@ class VirtualRun {
 
   /** Keeps only an operation's next arrival in the heap. */
   #startArrivals(step: OperationOf<"createPods">): void {
-    const { namespace, pods: { count, podAt, nameAt, arrivalAt, lifetimeAt }, collectMetrics } = step;
+    const { pods: { count, podAt, nameAt, arrivalAt, lifetimeAt }, collectMetrics } = step;
     const { seed, schedulerName } = this.#setup;
     const startMs = this.#nowMs;
     const isMeasured = collectMetrics || this.#isMeasured(step);
@@ -257,7 +259,7 @@ class VirtualRun {
     const shapeOf = (pod: Pod) =>
       podInfo({
         ...pod,
-        metadata: { ...pod.metadata, namespace },
+        metadata: { ...pod.metadata, namespace: namespaceFor(step, pod) },
         spec: { containers: [], schedulerName, ...pod.spec },
       });
     const arrive = (i: number) => {
@@ -267,7 +269,7 @@ class VirtualRun {
       const row = this.#log.arrive(name, template, this.#nowMs, isMeasured);
       const uid = tieBreakKey(seed, row);
       const pod = { ...shape.pod, metadata: { ...shape.pod.metadata, name, uid } };
-      const info = { ...shape, uid, name, key: `${namespace}/${name}`, pod };
+      const info = { ...shape, uid, name, key: `${shape.namespace}/${name}`, pod };
       this.#pods.set(uid, { row, info, lifetimeMs: lifetimeAt?.(i) ?? Infinity, step });
       const gate = this.#scheduler.add(info);
       if (gate !== null) this.#log.explain(row, gate);

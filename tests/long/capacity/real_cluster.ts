@@ -45,7 +45,10 @@ export class RealCluster implements AsyncDisposable {
       stdout: "piped",
       stderr: "piped",
     }).spawn();
-    const [{ success, stdout, stderr }] = await Promise.all([child.output(), new Blob([input]).stream().pipeTo(child.stdin)]);
+    const [{ success, stdout, stderr }] = await Promise.all([
+      child.output(),
+      new Blob([input]).stream().pipeTo(child.stdin),
+    ]);
     if (!success) throw new Error(`kubectl ${args.join(" ")}: ${new TextDecoder().decode(stderr)}`);
     return new TextDecoder().decode(stdout);
   }

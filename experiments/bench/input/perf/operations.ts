@@ -17,7 +17,7 @@ import {
   text,
 } from "../../../../cluster/compat/config/mod.ts";
 import * as limits from "../../limits.ts";
-import { withRequests } from "../manifests.ts";
+import { withDefaults } from "../manifests.ts";
 import { benchmarkPod, copiesOf, defaultNode, type Operation, type PodList } from "../workload.ts";
 import type { TemplateData, TemplateValue } from "./go_template.ts";
 import { type Templates, UnsupportedError } from "./templates.ts";
@@ -133,7 +133,7 @@ const createPods = mapReader(podFields, (fields): Step => {
     const path = fields.podTemplatePath ?? defaultPod;
     const pods: PodList = path === undefined
       ? copiesOf(benchmarkPod(), count)
-      : { count, podAt: await templates.load<Pod>(path, { count, params, kind: "Pod", finish: withRequests }) };
+      : { count, podAt: await templates.load<Pod>(path, { count, params, kind: "Pod", finish: withDefaults }) };
     const steadyMs = steadyState ? fields.duration : undefined;
     const step = { opcode: "createPods", namespace, pods, collectMetrics, skipWaitToCompletion, steadyMs } as const;
     if (volumePath === undefined || claimPath === undefined) return [step];
