@@ -54,10 +54,10 @@ export class SimFaultEnforcer implements FaultEnforcer {
       host.setClockRate(1 + drift);
       this.#offsets.set(host, offsetMs);
     }
+    abridged?.follow(table);
     await this.#supervisor.publishFaults(table);
     for (const name of namesIn(table, "component", "killed")) processes.get(name)?.exit(137);
     await this.#supervisor.pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
-    abridged?.follow(table, [...processes].filter(([, { running }]) => !running).map(([name]) => name));
     this.#stallTimer?.cancel();
     for (const process of processes.values()) process.stall(0);
     this.#keepStalling(table);

@@ -7,11 +7,12 @@ import { must } from "../../../base/assert.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { SimHost } from "../../../platform/sim/mod.ts";
 import { createLocalStore, type Member } from "../../../store/mod.ts";
-import type { FaultTable } from "../../host/faults/mod.ts";
+import { type FaultTable, namesIn } from "../../host/faults/mod.ts";
 import { isInstanceName } from "../../model/mod.ts";
 import { apiServerConfig, type InstanceContext } from "../../wiring/mod.ts";
 import type { RunningComponent, SimSettings } from "../components.ts";
 import { ApiLink } from "./api_link.ts";
+import { linkFaultsOf } from "./coverage.ts";
 import { StoreElection } from "./store_election.ts";
 
 export class AbridgedControlPlane {
@@ -65,9 +66,10 @@ export class AbridgedControlPlane {
     return link;
   }
 
-  /** Is called when the faults have taken effect. @param stopped the components that are not running */
-  follow({ links }: FaultTable, stopped: readonly string[]): void {
-    this.#faultyLinks = new Set(links.flatMap(({ from, to }) => [from, to]));
+  /** Is called when the links have their faults, and the processes are about to get theirs. */
+  follow(table: FaultTable): void {
+    const stopped = [...namesIn(table, "component", "off")];
+    this.#faultyLinks = new Set(linkFaultsOf(table).flatMap(({ from, to }) => [from, to]));
     for (const name of this.#faultyLinks) this.#links.get(name)?.useNetwork();
     if (stopped.some((name) => isInstanceName("store", name))) this.election.wake();
     const lostServers = new Set(stopped.filter((name) => isInstanceName("apiserver", name)));

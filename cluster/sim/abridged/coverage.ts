@@ -1,10 +1,17 @@
 /** The faults that an abridged simulation can stand for. */
 import { silentApiServerMs } from "../../../client/mod.ts";
-import type { FaultTable } from "../../host/faults/mod.ts";
+import { type FaultTable, namesIn } from "../../host/faults/mod.ts";
 import { type ClusterSpec, instancesOf, timersOf } from "../../model/mod.ts";
 
+/** Returns the faults of links between processes that have power. A loss of power cuts a machine's links too. */
+export function linkFaultsOf(table: FaultTable): FaultTable["links"] {
+  const off = namesIn(table, "component", "off");
+  return table.links.filter(({ from, to }) => !off.has(from) && !off.has(to));
+}
+
 /** Returns why these faults need the full simulation, or null if they do not. */
-export function whyFaultsNeedFull({ faults, links }: FaultTable, spec: ClusterSpec): string | null {
+export function whyFaultsNeedFull(table: FaultTable, spec: ClusterSpec): string | null {
+  const { faults } = table;
   const instances = instancesOf(spec);
   const namesOf = (kind: string) => new Set(instances.filter((each) => each.kind === kind).map(({ name }) => name));
   const members = namesOf("store");
@@ -14,7 +21,7 @@ export function whyFaultsNeedFull({ faults, links }: FaultTable, spec: ClusterSp
   const outages = faults.flatMap(({ outages = [] }) => outages)
     .filter(({ scope, name }) => scope === "component" && shared.has(name));
   if (
-    links.some(({ from, to }) => shared.has(from) && shared.has(to)) ||
+    linkFaultsOf(table).some(({ from, to }) => shared.has(from) && shared.has(to)) ||
     clocks.some(({ component }) => shared.has(component)) || outages.some(({ state }) => state !== "off")
   ) return "a fault reaches the store or an apiserver";
   if (outages.length === 0) return null;
