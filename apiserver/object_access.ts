@@ -1,12 +1,13 @@
 /**
  * Calls to the registry with objects in place of HTTP messages, for the abridged simulation. Defaults, validation and
- * admission apply as to any request. Authentication, authorization, flow control and the encodings are left out.
+ * admission apply, except to `routine_writes.ts`. Authentication, authorization, flow control and the encodings are left out.
  */
 import { stringifyWithBigints } from "../api/codec/json.ts";
 import type { KubeObject } from "../api/meta.ts";
-import type { ResourceInfo } from "../api/resources.ts";
+import { leases, pods, type ResourceInfo } from "../api/resources.ts";
 import { notFound } from "../api/status.ts";
 import { utf8 } from "../base/bytes.ts";
+import { peekText } from "../base/json_peek.ts";
 import type { PeerIdentity } from "../platform/mod.ts";
 import { anonymous, userOfCertificate } from "./authn/user.ts";
 import type { ServerComponents } from "./parts.ts";
@@ -18,13 +19,20 @@ import type { Strategy } from "./registry/strategy.ts";
 import { update } from "./registry/update.ts";
 import { triggerOf } from "./registry/watch.ts";
 import { isSameKindSubresource } from "./subresources/handle.ts";
-import { type CachedObject, parseCached } from "./watchcache/cached.ts";
+import { type ObjectPatch, RoutineWrites, type WriteTarget } from "./routine_writes.ts";
+import { ParsedObjects, parseWithoutManagedFields } from "./watchcache/parsed_objects.ts";
 import { type ObjectSink, ObjectWatcher } from "./watchcache/object_watcher.ts";
 
 export interface Caller {
   readonly peer: PeerIdentity;
   /** The field manager. Without one, a write leaves managedFields as they are. */
   readonly manager?: string | undefined;
+}
+
+export interface ObjectTarget {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly subresource?: string;
 }
 
 export interface ObjectQuery {
@@ -34,16 +42,18 @@ export interface ObjectQuery {
 }
 
 /**
- * Objects are returned without managedFields. The server's store must apply a write before it answers, as a local store
+ * Objects are returned without managedFields, and are shared, so that no caller may modify them.
+ * The server's store must apply a write before it answers, as a local store
  * does, because reads are served from the watch cache. Every method throws ApiError as its request would fail.
  */
 export class ObjectAccess {
   readonly #parts: ServerComponents;
-  /** The object that was last parsed for a watch. A change is offered to all its watchers in a row. */
-  #latest: { readonly source: CachedObject; readonly object: KubeObject } | undefined;
+  readonly #parsed = new ParsedObjects();
+  readonly #routine: RoutineWrites;
 
   constructor(parts: ServerComponents) {
     this.#parts = parts;
+    this.#routine = new RoutineWrites(parts, this.#parsed);
   }
 
   /** Whether these calls can serve a resource. Custom resources and subresources of another kind need a request. */
@@ -53,50 +63,49 @@ export class ObjectAccess {
       (subresource === "" || info.subresources.includes(subresource) && isSameKindSubresource(subresource));
   }
 
+  /** Returns a copy, unless the object is a Lease, which candidates read every few seconds and never modify. */
   get(info: ResourceInfo, namespace: string, name: string): KubeObject {
     const cached = this.#parts.strategy(info).cache.get(namespace, name);
     if (cached === undefined) throw notFound(info, name);
-    return copyOf(cached);
+    return (info === leases ? this.#parsed.of(cached) : parseWithoutManagedFields(cached)).object;
   }
 
   list(info: ResourceInfo, query: ObjectQuery): { items: KubeObject[]; metadata: { resourceVersion: string } } {
     const strategy = this.#parts.strategy(info);
     const { matches } = this.#selection(strategy, query);
-    const items = strategy.cache.list(namespaceOf(info, query)).filter(matches).map(copyOf);
+    const found = strategy.cache.list(namespaceOf(info, query)).filter(matches);
+    const items = found.map((cached) => this.#parsed.of(cached).object);
     return { items, metadata: { resourceVersion: String(this.#parts.feed.revision) } };
   }
 
-  async create(caller: Caller, info: ResourceInfo, object: KubeObject): Promise<() => KubeObject> {
+  async create(caller: Caller, info: ResourceInfo, object: KubeObject): Promise<KubeObject> {
     const strategy = this.#parts.strategy(info);
     const namespace = namespaceOf(info, object.metadata);
-    return resultOf(await create(this.#parts, contextOf(caller), strategy, namespace, decoded(strategy, object)));
+    const written = await create(this.#parts, contextOf(caller), strategy, namespace, decoded(strategy, object));
+    return this.#resultOf(strategy, namespace, written);
   }
 
-  async update(caller: Caller, info: ResourceInfo, object: KubeObject, subresource = ""): Promise<() => KubeObject> {
-    const strategy = this.#parts.strategy(info);
-    const target = { strategy, namespace: namespaceOf(info, object.metadata), name: object.metadata?.name ?? "" };
-    return resultOf(
-      await update(this.#parts, contextOf(caller), { ...target, subresource }, decoded(strategy, object)),
-    );
+  update(caller: Caller, info: ResourceInfo, object: KubeObject, subresource = ""): KubeObject | Promise<KubeObject> {
+    const { name = "", namespace = "" } = object.metadata ?? {};
+    const target = this.#targetOf(info, { name, namespace, subresource });
+    const routine = caller.manager === undefined ? this.#routine.update(target, object) : null;
+    return routine ?? update(this.#parts, contextOf(caller), target, decoded(target.strategy, object))
+      .then((written) => this.#resultOf(target.strategy, target.namespace, written));
   }
 
-  async patch(
-    caller: Caller,
-    info: ResourceInfo,
-    target: { readonly name: string; readonly namespace?: string; readonly subresource?: string },
-    { type, body }: { readonly type: "json" | "merge" | "strategic"; readonly body: unknown },
-  ): Promise<() => KubeObject> {
-    const { name, subresource = "" } = target;
-    const contentType = `application/${type === "strategic" ? "strategic-merge" : type}-patch+json`;
-    const strategy = this.#parts.strategy(info);
-    return resultOf(
-      await patch(
-        this.#parts,
-        contextOf(caller),
-        { strategy, namespace: namespaceOf(info, target), name, subresource },
-        { body: utf8(stringifyWithBigints(body)), contentType, fieldValidation: "Ignore", warnings: [] },
-      ),
-    );
+  patch(caller: Caller, info: ResourceInfo, named: ObjectTarget, given: ObjectPatch): KubeObject | Promise<KubeObject> {
+    const target = this.#targetOf(info, named);
+    const routine = caller.manager === undefined ? this.#routine.patch(target, given) : null;
+    if (routine !== null) return routine;
+    const contentType = `application/${given.type === "strategic" ? "strategic-merge" : given.type}-patch+json`;
+    const body = utf8(stringifyWithBigints(given.body));
+    return patch(this.#parts, contextOf(caller), target, { body, contentType, fieldValidation: "Ignore", warnings: [] })
+      .then((written) => this.#resultOf(target.strategy, target.namespace, written));
+  }
+
+  /** Binds a pod. @returns false if that needs a request */
+  bind(pod: ObjectTarget, uid: string, node: string): boolean {
+    return this.#routine.bind(this.#targetOf(pods, pod), uid, node) !== null;
   }
 
   /**
@@ -118,7 +127,7 @@ export class ObjectAccess {
       trigger: triggerOf(namespace, selection),
       matches: (object) => (namespace === "" || object.namespace === namespace) && selection.matches(object),
       pacer: this.#parts.pacers.of(query.gatherMs ?? null),
-      sharedObjectOf: (source) => this.#sharedObjectOf(source),
+      sharedObjectOf: (source) => this.#parsed.of(source).object,
     });
     for (const change of missed) watcher.offer(change);
     const { revision } = this.#parts.feed;
@@ -127,9 +136,16 @@ export class ObjectAccess {
     return watcher;
   }
 
-  #sharedObjectOf(source: CachedObject): KubeObject {
-    if (this.#latest?.source !== source) this.#latest = { source, object: copyOf(source) };
-    return this.#latest.object;
+  #targetOf(info: ResourceInfo, target: ObjectTarget): WriteTarget {
+    const { name, subresource = "" } = target;
+    return { strategy: this.#parts.strategy(info), namespace: namespaceOf(info, target), name, subresource };
+  }
+
+  /** Returns the object that the watchers have got, if it is still the latest. */
+  #resultOf({ cache }: Strategy, namespace: string, written: WriteResult): KubeObject {
+    const cached = cache.get(namespace, peekText(written.bytes, ["metadata", "name"]));
+    const isLatest = String(cached?.revision) === peekText(written.bytes, ["metadata", "resourceVersion"]);
+    return (cached !== undefined && isLatest ? this.#parsed.of(cached) : parseWithoutManagedFields(written)).object;
   }
 
   #selection({ cache }: Strategy, { labelSelector = "", fieldSelector = "" }: ObjectQuery): Selection {
@@ -149,16 +165,4 @@ function namespaceOf({ namespaced }: ResourceInfo, { namespace = "" }: ObjectQue
 
 function decoded({ codec }: Strategy, object: KubeObject): KubeObject {
   return codec.decodeValue(object, "Ignore").object;
-}
-
-function copyOf(object: Pick<CachedObject, "bytes">): KubeObject {
-  const copy = parseCached(object);
-  if (copy.metadata?.managedFields === undefined) return copy;
-  const { managedFields: _, ...metadata } = copy.metadata;
-  return { ...copy, metadata };
-}
-
-/** Many callers ignore the result, so it is parsed on demand. */
-function resultOf(written: WriteResult): () => KubeObject {
-  return () => copyOf(written);
 }

@@ -86,7 +86,13 @@ function targetOf(binding: KubeObject): string {
   return name;
 }
 
-function bindPod(pod: KubeObject, binding: KubeObject, node: string, now: string, features: Features): KubeObject {
+export function bindPod(
+  pod: KubeObject,
+  binding: KubeObject,
+  node: string,
+  now: string,
+  features: Features,
+): KubeObject {
   const meta = pod.metadata ?? {};
   const name = meta.name ?? "";
   const spec = asRecord(getPath(pod, "spec"));

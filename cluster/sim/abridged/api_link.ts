@@ -94,10 +94,15 @@ export class DirectConnection {
     if (obstacle !== null) return obstacle.then(() => this.call(isWrite, work));
     return new Promise((resolve, reject) => {
       const respond = (settle: () => void) => void this.#timers.schedule(isWrite ? writeMs : readMs, settle);
-      new Promise<T>((settle) => settle(work())).then(
-        (result) => respond(() => resolve(result)),
-        (error) => respond(() => reject(error)),
-      );
+      const succeed = (result: T) => respond(() => resolve(result));
+      const fail = (error: unknown) => respond(() => reject(error));
+      try {
+        const result = work();
+        if (result instanceof Promise) result.then(succeed, fail);
+        else succeed(result);
+      } catch (error) {
+        fail(error);
+      }
     });
   }
 

@@ -15,6 +15,9 @@ import { ApiLink } from "./api_link.ts";
 import { linkFaultsOf } from "./coverage.ts";
 import { StoreElection } from "./store_election.ts";
 
+/** The watch cache has all the history that is read. */
+const compaction = { mode: "revision", keepRevisions: 1_000 } as const;
+
 export class AbridgedControlPlane {
   /** The host of the shared apiserver, which never fails. */
   readonly host: SimHost;
@@ -40,7 +43,7 @@ export class AbridgedControlPlane {
     const { platform } = this.host;
     const server = this.#server ??= createApiServer({ ...config, allowsEverything: true, hasNoDefaultRoles: true }, {
       ...platform,
-      store: createLocalStore(platform),
+      store: createLocalStore(platform, { quotaBytes: Number.MAX_SAFE_INTEGER, compaction }),
       kubelets: platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true }),
       backends: platform.network.http.client({ http2: false, direct: true }),
       objectRandom,

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../api/meta.ts";
-import type { ResourceInfo } from "../../../api/resources.ts";
+import { events, pods, type ResourceInfo } from "../../../api/resources.ts";
 import type { Caller } from "../../../apiserver/mod.ts";
 import {
   type ListOptions,
@@ -45,23 +45,30 @@ export function createDirectClient(
       if (!isDirect(info) || !isWholeAndCurrent) return requests.list(info, options);
       return connection.call(false, () => objects().list(info, options) as ObjectList<T>);
     },
-    async create<T extends KubeObject>(info: ResourceInfo, object: T, { ignoresResult = false } = {}): Promise<T> {
-      if (!isDirect(info)) return await requests.create(info, object, { ignoresResult });
-      const read = await connection.call(true, () => objects().create(caller, info, object));
-      return ignoresResult ? object : read() as T;
+    create<T extends KubeObject>(info: ResourceInfo, object: T, options = {}): Promise<T> {
+      if (!isDirect(info)) return requests.create(info, object, options);
+      // Nothing in a simulation reads Events, which are a quarter of all writes.
+      if (info === events) return Promise.resolve(object);
+      return connection.call(true, () => objects().create(caller, info, object)) as Promise<T>;
     },
-    async update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {
-      if (!isDirect(info, subresource)) return await requests.update(info, object, subresource);
-      return (await connection.call(true, () => objects().update(caller, info, object, subresource)))() as T;
+    update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {
+      if (!isDirect(info, subresource)) return requests.update(info, object, subresource);
+      return connection.call(true, () => objects().update(caller, info, object, subresource)) as Promise<T>;
     },
-    async patch<T extends KubeObject>(
+    patch<T extends KubeObject>(
       info: ResourceInfo,
       target: { name: string; namespace?: string; subresource?: string },
       type: PatchType,
       body: unknown,
     ): Promise<T> {
-      if (!isDirect(info, target.subresource)) return await requests.patch(info, target, type, body);
-      return (await connection.call(true, () => objects().patch(caller, info, target, { type, body })))() as T;
+      if (!isDirect(info, target.subresource)) return requests.patch(info, target, type, body);
+      if (info === events) return Promise.resolve(body as T);
+      return connection.call(true, () => objects().patch(caller, info, target, { type, body })) as Promise<T>;
+    },
+    async bind(namespace, name, uid, node) {
+      const isBound = isDirect(pods) &&
+        await connection.call(true, () => objects().bind({ namespace, name }, uid, node));
+      if (!isBound) await requests.bind(namespace, name, uid, node);
     },
     watch<T extends KubeObject>(info: ResourceInfo, options: WatchOptions): AsyncIterable<WatchChange<T>> {
       const { resourceVersion = "", sendInitialEvents, signal } = options;

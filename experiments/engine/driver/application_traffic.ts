@@ -17,8 +17,11 @@ import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.t
 import { ignoredSettingsOf } from "./service_notes.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
-/** Modelled requests are decided in batches, because each timer costs the simulator as much as a message. */
-const modelTickMs = 50;
+/**
+ * If all pods are simulated, a request needs no event of its own. Those that have become due are decided together, just
+ * before the cluster changes or their results are read, and otherwise after this time.
+ */
+const modelTickMs = 10_000;
 
 interface RequestRoute {
   readonly frontend: Frontend;
@@ -44,6 +47,8 @@ export function startApplicationTraffic(
   const cutOffClients = new CutOffClients(view, subject.cluster.instances);
   let connection = 0;
   let turn = 0;
+  /** The time of the request that is being decided. */
+  let atMs = 0;
   let isModelled = false;
 
   /** A pod with hostNetwork has the address of its node, which is outside the range of simulated pods. */
@@ -56,11 +61,10 @@ export function startApplicationTraffic(
     const open = traffic.keepAlive ? kept.get(connection) : undefined;
     if (open !== undefined) return open;
     const sender = traffic.keepAlive ? connection : turn++ % limits.affinityClients;
-    const atMs = platform.clock.monotonic();
     const last = affinities.get(sender);
     const same = last && atMs - last.atMs < affinityMs ? backends.find(({ ip }) => ip === last.ip) : undefined;
     const backend = same ?? backends[random.int(Math.max(1, backends.length))];
-    affinities.set(sender, { ip: backend?.ip, atMs });
+    if (affinityMs > 0) affinities.set(sender, { ip: backend?.ip, atMs });
     kept.set(connection, backend);
     return backend;
   }
@@ -68,7 +72,8 @@ export function startApplicationTraffic(
   /** The clients of a headless Service are many, and their cached DNS answers are of every age up to the TTL. */
   function asClientsSee(frontend: Frontend): Frontend {
     if (traffic.kind === "ingress" || frontend.clusterIP !== null) return frontend;
-    return model.frontend(traffic.namespace, traffic.target, traffic.port, random.next() * model.dnsTtlMs) ?? frontend;
+    const lookedUpAtMs = atMs - random.next() * model.dnsTtlMs;
+    return model.frontend(traffic.namespace, traffic.target, traffic.port, lookedUpAtMs) ?? frontend;
   }
 
   function destinationOf({ frontend, host, path }: RequestRoute, backend: Backend | undefined): Destination | string {
@@ -84,7 +89,7 @@ export function startApplicationTraffic(
 
   function modelled(backend: Backend | undefined): Outcome {
     isModelled = true;
-    return backend ? model.outcome(backend, timeoutMs, random) : failure(requestErrors.noEndpoints);
+    return backend ? model.outcome(backend, { atMs, timeoutMs }, random) : failure(requestErrors.noEndpoints);
   }
 
   /** A modelled request to an Ingress must pass its controller's pod, if the cluster has one. */
@@ -116,8 +121,11 @@ export function startApplicationTraffic(
   }
 
   function send(dueMs: number): void {
+    atMs = client === null ? dueMs : platform.clock.monotonic();
     const outcome = request();
-    if (!(outcome instanceof Promise)) return log.add({ dueMs, ...outcome });
+    if (!(outcome instanceof Promise)) {
+      return log.add({ dueMs, latencyMs: outcome.latencyMs, pod: outcome.pod, error: outcome.error });
+    }
     const done = outcome.then((result) => {
       inFlight.delete(done);
       log.add({ dueMs, latencyMs: platform.clock.monotonic() - dueMs, ...result });
@@ -161,9 +169,17 @@ export function startApplicationTraffic(
     { send },
     platform,
   );
+  let isStopped = false;
+  function flush(): void {
+    if (!isStopped) loop.flush();
+  }
+  const stopFollowing = client === null ? view.beforeChange(flush) : () => {};
   return log.asSource(traffic.name, {
-    flush: loop.flush,
+    flush,
     async stop() {
+      if (client === null) flush();
+      isStopped = true;
+      stopFollowing();
       loop.cancel();
       await Promise.all(inFlight);
       client?.close();

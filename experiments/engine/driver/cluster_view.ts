@@ -53,6 +53,7 @@ export class ClusterView implements Disposable {
   onFaultsRead: (before: FaultTable, after: FaultTable) => void = () => {};
   /** A sentence for each fault that at some time could not follow its targets. */
   readonly faultProblems = new Set<string>();
+  readonly #changeListeners = new Set<() => void>();
   #faults = noFaults;
   #faultPoll: Timer | null = null;
   #isDisposed = false;
@@ -81,13 +82,27 @@ export class ClusterView implements Disposable {
     });
   }
 
+  /** Calls `listener` before anything but a Lease changes, until the returned function is called. */
+  beforeChange(listener: () => void): () => void {
+    this.#changeListeners.add(listener);
+    return () => void this.#changeListeners.delete(listener);
+  }
+
+  /** Announces a change of the view, or of something that is derived from it. */
+  willChange(): void {
+    for (const listener of this.#changeListeners) listener();
+  }
+
   get faults(): FaultTable {
     return this.#faults;
   }
 
   /** A fault that selects pods changes with them, so the table is read again for as long as it has one. */
   set faults(table: FaultTable) {
-    if (table.version !== this.#faults.version) this.#faults = table;
+    if (table.version !== this.#faults.version) {
+      this.willChange();
+      this.#faults = table;
+    }
     for (const { verb, targets, intent, problem } of table.faults) {
       if (problem === undefined) continue;
       const words = (intent?.targets ?? targets).join(" ");
@@ -107,7 +122,12 @@ export class ClusterView implements Disposable {
     info: resources.ResourceInfo,
     indexers: Record<string, (object: Readonly<T>) => string[]> = {},
   ): Informer<T> {
-    const informer = createInformer<T>(this.#subject.client, info, { indexers }, this.#subject.platform);
+    // A transform is the only hook that runs before the cache changes.
+    const transform = (object: T) => {
+      if (info !== resources.leases) this.willChange();
+      return object;
+    };
+    const informer = createInformer<T>(this.#subject.client, info, { indexers, transform }, this.#subject.platform);
     this.#informers.set(info.resource, informer);
     return informer;
   }

@@ -14,6 +14,7 @@ import type { Timeline } from "./timeline.ts";
 
 /** Polling costs the simulator more than it would gain in resolution. */
 const virtualPollMs = 25;
+const abridgedElectionTimeouts = 6;
 
 type OpenRecord = { -readonly [Field in keyof FaultRecord]: FaultRecord[Field] };
 
@@ -136,6 +137,9 @@ export class FaultLog {
     this.#storeWatch.abort();
     this.#storeWatch = new AbortController();
     const polling = this.#polling(this.#storeWatch.signal);
+    // An abridged store keeps its quorum, so it elects a leader soon or not at all.
+    const { tickMs, electionTicks } = timersOf(cluster.spec.timers, cluster.spec.timerOverrides).store;
+    if (this.#subject.isAbridged) polling.timeoutMs = abridgedElectionTimeouts * tickMs * electionTicks;
     let wasVacant = false;
     const leader = await poll(platform, polling, async () => {
       const leaders = (await storeStates(cluster)).filter(({ role }) => role === "leader");

@@ -13,7 +13,8 @@ export async function storeStates(cluster: FaultableCluster): Promise<ComponentS
 }
 
 function ofStore({ instances }: FaultableCluster, states: readonly ComponentState[]): ComponentState[] {
-  return states.filter(({ name }) => instances.some((each) => each.name === name && each.kind === "store"));
+  const members = new Set(instances.filter(({ kind }) => kind === "store").map(({ name }) => name));
+  return states.filter(({ name }) => members.has(name));
 }
 
 /**

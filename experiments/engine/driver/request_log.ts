@@ -32,11 +32,17 @@ export class RequestLog {
     const { rows } = this;
     return {
       name,
-      takeRows: () => rows.splice(0),
+      takeRows() {
+        ending.flush?.();
+        return rows.splice(0);
+      },
       get count() {
         return rows.length;
       },
-      troubleSince: (atMs) => this.#troubleSince(atMs),
+      troubleSince: (atMs) => {
+        ending.flush?.();
+        return this.#troubleSince(atMs);
+      },
       ...ending,
     };
   }

@@ -39,6 +39,16 @@ interface Version {
   readonly frontends: readonly Frontend[];
 }
 
+/** The facts that decide a request to a backend. They hold for as long as its pod and the faults stay the same. */
+interface BackendState {
+  readonly table: FaultTable;
+  readonly pod: Readonly<Pod> | undefined;
+  readonly condition: ReturnType<ConnectionCondition>;
+  readonly isStopped: boolean;
+  /** The monotonic time from which its container answers, or null if that does not run. */
+  readonly servesFromMs: number | null;
+}
+
 /** The latency of a modelled request without faults, and Linux's first timeouts for a lost SYN and lost data. */
 const baseLatencyMs = 1;
 const retransmitsMs = [1_000, 200];
@@ -50,6 +60,7 @@ export class ServiceModel {
   readonly dnsTtlMs: number;
   /** The versions of each Service that has been asked for, as far back as a client's DNS cache may reach. */
   readonly #versions = new Map<string, readonly Version[]>();
+  readonly #states = new WeakMap<Backend, BackendState>();
   #conditions: { readonly table: FaultTable; readonly of: ConnectionCondition } | undefined;
 
   constructor(view: ClusterView, platform: Platform, dnsTtlMs = defaultDnsTtlMs) {
@@ -68,6 +79,7 @@ export class ServiceModel {
     if (!this.#versions.has(key)) return;
     const frontends = this.#read(key);
     this.#platform.timers.schedule(limits.endpointLagMs, () => {
+      this.#view.willChange();
       const sinceMs = this.#platform.clock.monotonic();
       const versions = [...this.#versions.get(key) ?? [], { sinceMs, frontends }];
       const oldest = versions.findLastIndex((each) => each.sinceMs <= sinceMs - this.dnsTtlMs);
@@ -113,24 +125,24 @@ export class ServiceModel {
 
   /**
    * @param port a number or a name; by default the first TCP port
-   * @param ageMs how long ago the client looked the Service up, at most the TTL
+   * @param atMs when the client looked the Service up, at most the TTL before the last change. The default is now.
    */
-  frontend(namespace: string, service: string, port: string | undefined, ageMs = 0): Frontend | undefined {
+  frontend(namespace: string, service: string, port: string | undefined, atMs = Infinity): Frontend | undefined {
     const versions = this.#versions.getOrInsertComputed(
       `${namespace}/${service}`,
       (key) => [{ sinceMs: -Infinity, frontends: this.#read(key) }],
     );
-    const atMs = this.#platform.clock.monotonic() - ageMs;
     const { frontends = [] } = versions.findLast(({ sinceMs }) => sinceMs <= atMs) ?? {};
     return frontends.find((each) => port === undefined || port === each.name || port === `${each.port}`);
   }
 
-  /** Returns what becomes of a request that is sent to a simulated pod now. */
-  outcome(backend: Backend, timeoutMs: number, random: Prng): Outcome {
-    const { namespace, pod: name } = backend;
+  /** Returns what becomes of a request to a simulated pod. @param atMs when it is sent, since the view's last change */
+  outcome(backend: Backend, { atMs, timeoutMs }: { atMs: number; timeoutMs: number }, random: Prng): Outcome {
+    const { pod: name } = backend;
+    const { condition, isStopped, servesFromMs } = this.#stateOf(backend);
     const timedOut = { latencyMs: timeoutMs, pod: name, error: requestErrors.timeout };
-    const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = this.#condition(backend.ip) ?? {};
-    if (cut || this.#view.isStopped(backend.node)) return timedOut;
+    const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = condition ?? {};
+    if (cut || isStopped) return timedOut;
     let latencyMs = baseLatencyMs;
     // The handshake and the request take a round trip each.
     for (let waitMs of retransmitsMs) {
@@ -138,22 +150,35 @@ export class ServiceModel {
       for (; lossRate > 0 && latencyMs <= timeoutMs && random.next() < lossRate; waitMs *= 2) latencyMs += waitMs;
     }
     if (latencyMs > timeoutMs) return timedOut;
-    const pod = this.#view.pods.get(`${namespace}/${name}`);
-    return {
-      latencyMs,
-      pod: name,
-      error: pod?.metadata?.uid === backend.uid ? this.#refusal(pod, backend) : requestErrors.stopped,
-    };
+    const error = servesFromMs === null ? requestErrors.stopped : atMs < servesFromMs ? requestErrors.starting : "";
+    return { latencyMs, pod: name, error };
   }
 
-  #refusal(pod: Readonly<Pod>, { port }: Backend): string {
+  #stateOf(backend: Backend): BackendState {
+    const pod = this.#view.pods.get(`${backend.namespace}/${backend.pod}`);
+    const table = this.#view.faults;
+    const known = this.#states.get(backend);
+    if (known?.table === table && known.pod === pod) return known;
+    const state = {
+      table,
+      pod,
+      condition: this.#condition(backend.ip),
+      isStopped: this.#view.isStopped(backend.node),
+      servesFromMs: pod?.metadata?.uid === backend.uid ? this.#servesFromMs(pod, backend) : null,
+    };
+    this.#states.set(backend, state);
+    return state;
+  }
+
+  #servesFromMs(pod: Readonly<Pod>, { port }: Backend): number | null {
     const declaring = allContainers(pod.spec).filter(({ ports }) => ports?.some((each) => each.containerPort === port));
     // If no container declares the port, any of them may serve it.
     const [since] = (declaring.length > 0 ? declaring : pod.spec?.containers ?? [])
       .flatMap(({ name }) => this.#view.runningSince(pod, name) ?? []);
-    if (since === undefined) return requestErrors.stopped;
+    if (since === undefined) return null;
     const startMs = unlessInvalid(() => simulatedStartMs(pod), 0) ?? 0;
-    return this.#platform.clock.now() < since + startMs ? requestErrors.starting : "";
+    const { clock } = this.#platform;
+    return since + startMs - clock.now() + clock.monotonic();
   }
 
   #condition(address: string): ReturnType<ConnectionCondition> {

@@ -23,6 +23,8 @@ export interface Subject extends AsyncDisposable {
   readonly title?: string | undefined;
   /** Whether the cluster outlives the run, so that the run must undo its changes. */
   readonly isShared: boolean;
+  /** Whether it is an abridged simulation. */
+  readonly isAbridged?: boolean;
   /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
   /** These two must not be used if the cluster's spec is `storeOnly`. */

@@ -95,6 +95,7 @@ export async function virtualSubject(
 ): Promise<Subject> {
   const world = createWorld({ seed });
   const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
+  const hasFaultyDisks = needsFaultyDisks(steps);
   const fleet = new SimMachineSet(world, {
     ...storedOptions(request),
     ...resolveVersionSettings(request),
@@ -102,9 +103,10 @@ export async function virtualSubject(
     controlPlanes,
     workers,
     timers,
-    storeOptions: parseStoreFlags(request),
+    // Members can come to differ only if a disk fails, so only then are their hashes compared by default.
+    storeOptions: { ...!hasFaultyDisks && { corruptCheckMs: 0 }, ...omitUndefined(parseStoreFlags(request)) },
     capacity: simulatedCapacity(request),
-    hasFaultyDisks: needsFaultyDisks(steps),
+    hasFaultyDisks,
     objectRandom: createObjectRandom(seed),
     isAbridged,
   });
@@ -135,6 +137,7 @@ export async function virtualSubject(
   return {
     system: "virtual",
     isShared: false,
+    isAbridged,
     platform,
     client,
     transport,
