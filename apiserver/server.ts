@@ -219,7 +219,7 @@ async function start(
 }
 
 async function startRoles(parts: ServerComponents, state: State): Promise<void> {
-  if (!parts.config.hasNoDefaultRoles) await retryStep(parts, state, () => reconcileRoles(parts));
+  await retryStep(parts, state, () => reconcileRoles(parts, parts.config));
   parts.authorizer.setLoaded();
   state.roles = true;
 }

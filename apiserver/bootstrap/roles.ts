@@ -26,9 +26,11 @@ interface StoredDefault {
  * Reconciles the default roles and bindings, and waits until this server's cache has them. Every apiserver runs this at
  * startup; batched compare-and-swap transactions preserve concurrent writes.
  */
-export async function reconcileRoles(registry: Deps): Promise<void> {
+export async function reconcileRoles(registry: Deps, { hasNoDefaultRoles = false } = {}): Promise<void> {
   let revision = 0;
-  const all = defaultObjects(registry.clock.now(), registry.catalog).map((of) => fromCache(registry, of));
+  const all = defaultObjects(registry.clock.now(), registry.catalog)
+    .filter(({ info }) => !hasNoDefaultRoles || info.group !== "rbac.authorization.k8s.io")
+    .map((of) => fromCache(registry, of));
   for (let at = 0; at < all.length; at += limits.bootstrapBatch) {
     revision = Math.max(revision, await reconcile(registry, all.slice(at, at + limits.bootstrapBatch)));
   }
