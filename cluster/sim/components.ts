@@ -1,7 +1,7 @@
 import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { simulatedVolumes } from "../../controllers/mod.ts";
-import { startKubelet } from "../../kubelet/mod.ts";
+import { quantitiesOf, startKubelet } from "../../kubelet/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
 import type { PodRoutes } from "../operations/machines/mod.ts";
@@ -30,6 +30,8 @@ export interface RunningComponent {
 
 export interface SimSettings {
   readonly capacity: Readonly<Record<string, string>>;
+  /** The labels with which each worker's kubelet registers. They win over those of its architecture and host name. */
+  readonly workerLabels?: readonly Readonly<Record<string, string>>[] | undefined;
   /** Unset by default, so token requests fail, because asynchronous signing would break determinism. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
   readonly objectRandom?: ServerDeps["objectRandom"];
@@ -69,7 +71,7 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     return { component: scheduler, leads: () => scheduler.isLeader };
   },
   federation: (context) => ({ component: startFederationInstance(context) }),
-  kubelet(context, { capacity }) {
+  kubelet(context, { capacity: common, workerLabels }) {
     const config = kubeletConfig(context);
     // Use JSON, because the msgpack codec loads asynchronously, which would break determinism.
     const client = instanceClient(
@@ -78,7 +80,9 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
       apiTransport(context, { tls: config.tls }),
     );
     const deps = { client, ...context.platform, simulatedFaults: simulatedFaultsOf(context.faults) };
-    return { component: startKubelet({ ...config, runtime: "hollow", capacity }, deps) };
+    const capacity = { ...common, ...quantitiesOf(config.size), ...config.capacity };
+    const labels = { ...config.labels, ...workerLabels?.[(context.instance.worker?.number ?? 0) - 1] };
+    return { component: startKubelet({ ...config, runtime: "hollow", capacity, labels }, deps) };
   },
   machines(context) {
     const readRequest = () => Promise.reject(new Error("The simulator cannot read certificate requests"));

@@ -22,8 +22,9 @@ export interface SimMachineSetOptions
   extends
     StoredOptions,
     Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions">,
-    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles"> {
+    Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "workerNames" | "workerOptions"> {
   readonly capacity: SimEnvironment["capacity"];
+  readonly workerLabels?: SimEnvironment["workerLabels"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;
   readonly hasFaultyDisks?: boolean;
@@ -49,7 +50,7 @@ export class SimMachineSet {
 
   constructor(
     world: World,
-    { capacity, tokenKeys, snapshotEntries, hasFaultyDisks, objectRandom, isAbridged, among, ...shape }:
+    { capacity, workerLabels, tokenKeys, snapshotEntries, hasFaultyDisks, objectRandom, isAbridged, among, ...shape }:
       SimMachineSetOptions,
   ) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
@@ -61,6 +62,7 @@ export class SimMachineSet {
       platform: this.admin.platform,
       prefix,
       capacity,
+      workerLabels,
       tokenKeys,
       snapshotEntries,
       hasFaultyDisks,

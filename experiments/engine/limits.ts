@@ -1,6 +1,8 @@
 /** The limits and fixed times of experiment files. docs/experiments.md states those that users meet. */
 export const maxRuns = 1_000;
-export const maxTraffic = 20;
+export const maxTraffic = 200;
+/** The seeds of two consecutive runs' traffic are this far apart. Changing it would change every recording. */
+export const trafficSeedStride = 20;
 export const maxSteps = 500;
 export const maxRounds = 200;
 /** A run ends with a problem when it has sent this many requests, so that its rows fit in memory. */

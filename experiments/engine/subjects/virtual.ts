@@ -4,7 +4,13 @@ import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { applyFaultChange, type FaultableCluster, faultKinds } from "../../../cluster/host/faults/mod.ts";
 import { parseStoreFlags } from "../../../cluster/host/store/mod.ts";
-import { apiServerUrls, type ClusterSpec, instancesOf, storeClientAddresses } from "../../../cluster/model/mod.ts";
+import {
+  apiServerUrls,
+  type ClusterSpec,
+  instancesOf,
+  isShapeField,
+  storeClientAddresses,
+} from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/mod.ts";
 import { applyNodeSettings, type UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { formatCpus, formatMemory, resolveVersionSettings, storedOptions } from "../../../cluster/options/mod.ts";
@@ -20,10 +26,18 @@ import { createWorld } from "../../../platform/sim/mod.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
+import { simulatedNodeSize } from "../limits.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
-const followedFields: readonly string[] = [...simulatedOptions, "nodes", "nodeCpus", "nodeMemory"];
+const followedFields: readonly string[] = [
+  ...simulatedOptions,
+  "nodes",
+  "nodeCpus",
+  "nodeMemory",
+  "nodePods",
+  "nodeResources",
+];
 export const liveFields: readonly string[] = [
   "name",
   "wait",
@@ -45,8 +59,8 @@ export function virtualProblems({ request, given }: ClusterDescription): string[
       `the simulator has no ${name}${name === "hollowNodes" ? ", but all its workers are simulated" : ""}`
     ),
     ...workers < 1 || workers > maxSimWorkers ? [`the simulator takes 1 to ${maxSimWorkers} workers`] : [],
-    ...nodes.some(({ isHollow, options }) => isHollow || options !== undefined)
-      ? ["the simulator's nodes take only count, labels and taints"]
+    ...nodes.some(({ isHollow, options = {} }) => isHollow || !Object.keys(options).every(isShapeField))
+      ? ["the simulator's nodes take no hollow, mounts, podPidsLimit, evictionHard or seccompDefault"]
       : [],
     ...schedulerProfiles.some(({ userPlugins = [], extenders = [] }) => userPlugins.length + extenders.length > 0)
       ? ["the simulator runs no extenders and no plug-ins of your own"]
@@ -63,7 +77,9 @@ export function withSimulatedPods(spec: ClusterSpec): Pick<FaultableCluster, "sp
   return { spec: { ...spec, runtime: "hollow" }, instances };
 }
 
-export function simulatedCapacity({ nodeCpus = 16_000, nodeMemory = 2 ** 36 }: UpRequest): Record<string, string> {
+export function simulatedCapacity(
+  { nodeCpus = simulatedNodeSize.cpuMillis, nodeMemory = simulatedNodeSize.memoryBytes }: UpRequest,
+): Record<string, string> {
   return { cpu: `${formatCpus(nodeCpus)}`, memory: formatMemory(nodeMemory), pods: "110" };
 }
 
@@ -99,7 +115,9 @@ export async function virtualSubject(
   const fleet = new SimMachineSet(world, {
     ...storedOptions(request),
     ...resolveVersionSettings(request),
-    ...omitUndefined({ schedulerProfiles }),
+    ...omitUndefined({ schedulerProfiles, workerNames: request.workerNames }),
+    workerOptions: Object.fromEntries(nodes.flatMap(({ options }, i) => options ? [[i + 1, options]] : [])),
+    workerLabels: nodes.map(({ labels }) => labels),
     controlPlanes,
     workers,
     timers,
