@@ -21,9 +21,10 @@ export function chaosSurvey(options: ChaosSurveyOptions): Promise<number> {
     const line = progressLine();
     printNote("trying every single loss in virtual time");
     const onProgress = (done: number, all: number) => line.show(`${done} of ${all} losses`);
-    const report = await survey({ ...options, out, signal, onProgress }).finally(line.clear);
+    const { inputFiles, ...report } = await survey({ ...options, out, signal, onProgress }).finally(line.clear);
     print(options.output === "json" ? JSON.stringify(report, null, 2) : surveyText(report, out));
     const files = {
+      ...inputFiles,
       ...Object.fromEntries(report.findings.map(({ experiment: { name, text } }) => [name, text])),
       ...options.out !== undefined && surveyFiles(report, out),
     };

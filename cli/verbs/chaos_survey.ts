@@ -13,7 +13,7 @@ export const chaosSurvey = defineVerb({
     file: {
       value: "<path>",
       short: "-f",
-      help: "file or directory of manifests; repeatable",
+      help: "manifests: a file, directory, kustomization or chart, or - for standard input; repeatable",
       parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
       required: true,
     },
@@ -46,7 +46,10 @@ export const chaosSurvey = defineVerb({
     },
     output: outputFlag,
   },
-  examples: ["deno task cluster chaos survey -f examples/hello.yaml"],
+  examples: [
+    "deno task cluster chaos survey -f examples/hello.yaml",
+    "helm template shop ./chart | deno task cluster chaos survey -f -",
+  ],
   notes: "Exit code 4: there is a finding.",
   run: async ({ file, ...given }) => (await import("../chaos_survey.ts")).chaosSurvey({ ...given, paths: file }),
 });

@@ -6,7 +6,12 @@ export const demo = defineVerb({
   name: "demo",
   summary: "show how a cluster heals: three zones, an application under traffic, the map and a guided tour",
   flags: {
-    file: { value: "<file>", short: "-f", help: "manifests of your own application", parse: path },
+    file: {
+      value: "<path>",
+      short: "-f",
+      help: "your own application: a file, directory, kustomization or chart, or - for standard input; repeatable",
+      parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
+    },
     tour: { value: "<directory>", help: "experiment files that replace the built-in tour", parse: path },
     terminal: { help: "show it in this terminal instead of a browser" },
     simulated: { help: "simulate the pods, also where containers could run" },

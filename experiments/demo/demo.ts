@@ -3,14 +3,16 @@ import type { StoryView } from "../../addons/dashboard/mod.ts";
 import { directoryState } from "../../cluster/directory/mod.ts";
 import { chooseRuntime } from "../../cluster/host/runtime/mod.ts";
 import type { AddOn, ClusterSpec, ManifestObject } from "../../cluster/model/mod.ts";
-import { readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { StepRunner } from "../engine/driver/steps.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
-import { readExperiment } from "../engine/file/read.ts";
+import { defaultCluster, readExperiment } from "../engine/file/read.ts";
+import { prepareCluster } from "../engine/plan/prepare.ts";
+import { readObjects } from "../engine/input/mod.ts";
+import { assumptionLines } from "../engine/report/assumptions.ts";
 import { liveSubject, temporaryCluster } from "../engine/subjects/live.ts";
 import { applicationOf } from "../survey/losses.ts";
 import { adaptTourFile } from "./own_application.ts";
@@ -21,7 +23,7 @@ import { readTour, type TourStep } from "./tour_files.ts";
 
 export interface DemoOptions {
   /** The manifests of the user's own application. */
-  readonly file: string | undefined;
+  readonly file: readonly string[] | undefined;
   /** A directory of experiment files, or a single one. */
   readonly tour: string | undefined;
   readonly workers: number;
@@ -53,10 +55,11 @@ export async function startDemo(
   options: DemoOptions,
   { platform, recorder, enableAddOn, onNote, onStart }: DemoDeps,
 ): Promise<Demo> {
-  const objects = await readManifests([{ path: options.file ?? programFile("examples/demo/app.yaml") }]);
-  const { services, workloads } = applicationOf(objects);
+  const paths = options.file ?? [programFile("examples/demo/app.yaml")];
+  const input = await readObjects(paths.map((path) => ({ path })));
+  const { services, workloads } = applicationOf(input.objects);
   if (workloads.length === 0) {
-    throw usageError(`Cannot use ${options.file}: it has no Deployment, StatefulSet or DaemonSet`);
+    throw usageError(`Cannot use ${paths.join(", ")}: it has no Deployment, StatefulSet or DaemonSet`);
   }
   const shown = options.file === undefined
     ? services.filter(({ name }) => name === "service/web")
@@ -85,7 +88,7 @@ export async function startDemo(
     return isPossible;
   });
   await using stack = new AsyncDisposableStack();
-  const request = {
+  const plain = {
     name: await freeName(platform),
     controlPlanes: 3,
     workers: options.workers,
@@ -95,6 +98,9 @@ export async function startDemo(
     timers: "fast",
     port: undefined,
   } as const;
+  const described = { ...await defaultCluster(), ...input, request: plain };
+  const { request, objects, assumptions } = prepareCluster(described, { isVirtual: false });
+  if (options.file !== undefined) assumptionLines(assumptions, { isListedElsewhere: false }).forEach(onNote);
   const { spec } = stack.use(
     await temporaryCluster(request, { waitMs: options.waitMs, defersStandbys: true }, platform),
   );

@@ -15,6 +15,7 @@ import { driveRun } from "./driver/run.ts";
 import { defaultCluster, experimentError } from "./file/read.ts";
 import type { Experiment } from "./file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
+import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
 import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
@@ -68,7 +69,9 @@ export async function runPipeline(
   const existing = await chooseExisting(given, options);
   const variants = await Promise.all(
     given.variants.map(async (each) =>
-      existing === null ? { ...each, cluster: each.cluster ?? await defaultCluster() } : each
+      existing === null
+        ? prepareVariant({ ...each, cluster: each.cluster ?? await defaultCluster() }, { isVirtual: !!options.virtual })
+        : each
     ),
   );
   const experiment = { ...given, variants };
@@ -127,6 +130,7 @@ export async function runPipeline(
     cores: navigator.hardwareConcurrency,
     loadAverage,
     interrupted: signal.aborted,
+    assumptions: assumptionsOf(variants),
   };
   const report = reportOf(provenance, groups, finished);
   if (out !== undefined) await finishDirectory(out, report);

@@ -2,15 +2,9 @@
 import type { Deployment, PersistentVolumeClaim, PodDisruptionBudget, StatefulSet } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { namespaceOf } from "../engine/input/mod.ts";
 import { type PodRow, requestErrors, type RunRecording, type TrafficRecording } from "../engine/recording/rows.ts";
-import {
-  type Application,
-  drainTimeoutOf,
-  type Loss,
-  namespaceOf,
-  type SurveyedService,
-  type Workload,
-} from "./losses.ts";
+import { type Application, drainTimeoutOf, type Loss, type SurveyedService, type Workload } from "./losses.ts";
 
 /** The causes that traffic to a workload can show. */
 const trafficCauses = [

@@ -1,9 +1,8 @@
 /** Turns an application's manifests into one experiment for each single loss. */
 import type { DaemonSet, Deployment, PodTemplateSpec, Service, StatefulSet } from "../../api/gen/types.ts";
 import { matchesSelector, selectorFromLabels } from "../../api/labels.ts";
-import type { KubeObject } from "../../api/meta.ts";
 import { type ManifestObject, zoneAt } from "../../cluster/model/mod.ts";
-import { objectText } from "../engine/driver/cluster_view.ts";
+import { namespaceOf, objectText } from "../engine/input/mod.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -70,10 +69,6 @@ export function applicationOf(objects: readonly ManifestObject[]): Application {
   const services = objects.filter(({ object }) => object.apiVersion === "v1" && object.kind === "Service")
     .flatMap(({ object }) => surveyedService(object as Service, workloads) ?? []);
   return { objects, workloads, services };
-}
-
-export function namespaceOf({ metadata }: KubeObject): string {
-  return metadata?.namespace ?? "default";
 }
 
 function surveyedService(service: Service, all: readonly Workload[]): SurveyedService | undefined {

@@ -2,6 +2,7 @@
 import { modelNote, virtualNote } from "../engine/analysis/notes.ts";
 import { junitSuite, type TestCase } from "../engine/common/formats.ts";
 import { escapeHtml, htmlPage, htmlTable } from "../engine/common/page.ts";
+import { assumptionLines, assumptionsHtml } from "../engine/report/assumptions.ts";
 import { counted, setupText, type Table, timeText } from "../engine/report/tables.ts";
 import { oneLine, tableText } from "../engine/report/text.ts";
 import type { Finding, Outage, SurveyReport } from "./survey.ts";
@@ -26,7 +27,7 @@ function headOf({ files, losses, seed, setup }: SurveyReport): string[] {
   ];
 }
 
-function notesOf({ unmeasured, skippedKinds, outages, notes }: SurveyReport): string[] {
+function notesOf({ unmeasured, outages, notes }: SurveyReport): string[] {
   return [
     ...outages.some(({ causes }) => causes.length === 0)
       ? [
@@ -40,7 +41,6 @@ function notesOf({ unmeasured, skippedKinds, outages, notes }: SurveyReport): st
         }.`,
       ]
       : [],
-    ...skippedKinds.length > 0 ? [`Left out, since no operator runs: ${skippedKinds.join(", ")}.`] : [],
     ...notes,
     modelNote,
   ];
@@ -65,14 +65,16 @@ function conclusionOf({ findings, interrupted }: SurveyReport): string {
 
 export function surveyText(report: SurveyReport, out: string): string {
   const { outages, findings } = report;
+  const touched = new Set(findings.map(({ object }) => object));
   const more = outages.length > outagesShown ? `\nand ${outages.length - outagesShown} more` : "";
   return [
     headOf(report).map(oneLine).join("\n"),
     outages.length === 0 ? "No request failed." : tableText(outageTable(outages.slice(0, outagesShown))) + more,
+    assumptionLines(report.assumptions, { touched }).map(oneLine).join("\n"),
     notesOf(report).map(oneLine).join("\n"),
     ...findings.map((finding, i) => `${i + 1}. ${findingLines(finding, out).join("\n   ")}`),
     conclusionOf(report),
-  ].join("\n\n");
+  ].filter((part) => part !== "").join("\n\n");
 }
 
 /** Returns the files of the reports by name. */
@@ -88,6 +90,7 @@ export function surveyFiles(report: SurveyReport, out: string): Record<string, s
     "<h2>Outages</h2>",
     htmlTable(outageTable(report.outages), "words"),
     ...notesOf(report).map(paragraph),
+    ...assumptionsHtml(report.assumptions),
   ];
   return {
     "report.json": JSON.stringify(report, null, 2) + "\n",

@@ -3,19 +3,18 @@ import { relative, resolve } from "node:path";
 import { stringify } from "yaml";
 import { must } from "../../base/assert.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
-import { readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { resultOf, type TrafficResult } from "../engine/analysis/run_result.ts";
-import { objectText } from "../engine/driver/cluster_view.ts";
 import { runAllVirtually } from "../engine/driver/virtual_runs.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
+import { type Assumption, objectText, standardInput } from "../engine/input/mod.ts";
 import * as limits from "../engine/limits.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
 import type { Setup } from "../engine/recording/rows.ts";
 import { requireSound } from "../engine/pipeline.ts";
 import { type Check, checksOf, diagnose, type Weakness } from "./diagnose.ts";
-import { adaptManifests } from "./manifests.ts";
+import { readSurveyInput } from "./manifests.ts";
 import {
   type Application,
   applicationOf,
@@ -27,7 +26,7 @@ import {
 } from "./losses.ts";
 
 export interface SurveyOptions extends Topology {
-  /** Files and directories of manifests. */
+  /** Files, directories, kustomizations and charts, or `-` for standard input. */
   readonly paths: readonly string[];
   readonly timers: string;
   readonly seed: number;
@@ -76,7 +75,17 @@ export interface SurveyReport {
   readonly unmeasured: readonly string[];
   /** The kinds of objects that were not applied, because they need an operator. */
   readonly skippedKinds: readonly string[];
+  /** Every stand-in, omission and ignored field of the input. */
+  readonly assumptions: readonly Assumption[];
 }
+
+export interface SurveyResult extends SurveyReport {
+  /** The files by name that the findings' experiments need beside them. */
+  readonly inputFiles: Readonly<Record<string, string>>;
+}
+
+/** The findings' experiments read a copy of standard input under this name. */
+const pipedCopy = "piped-manifests.yaml";
 
 interface Trial {
   readonly loss: Loss;
@@ -86,9 +95,10 @@ interface Trial {
 }
 
 /** @throws CliError if the manifests are invalid, have no Service, or do not become ready */
-export async function survey(options: SurveyOptions): Promise<SurveyReport> {
+export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   const { paths, seed, signal } = options;
-  const { objects, skippedKinds } = adaptManifests(await readManifests(paths.map((path) => ({ path }))));
+  const { cluster, skippedKinds, piped } = await readSurveyInput(paths, clusterFieldsOf(options));
+  const { objects, assumptions } = cluster;
   const application = applicationOf(objects);
   const { services, workloads } = application;
   if (services.length === 0 || services.length > limits.maxTraffic) {
@@ -98,26 +108,28 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
       } has ${services.length}`,
     );
   }
-  const losses = lossesOf(options, application).filter(({ name }) => options.only?.includes(name) ?? true);
+  // Node pools may have added workers.
+  const topology = { ...options, workers: cluster.request.workers };
+  const losses = lossesOf(topology, application).filter(({ name }) => options.only?.includes(name) ?? true);
   const fields = {
-    ...baseFields(options, "."),
+    ...experimentFormat,
     traffic: services.map(({ traffic }) => traffic),
     vary: { steps: losses.map(({ steps }) => steps) },
   };
-  const experiment = await readExperiment(JSON.stringify(fields), "the survey");
+  const read = await readExperiment(JSON.stringify(fields), "the survey");
+  const experiment = { ...read, variants: read.variants.map((variant) => ({ ...variant, cluster })) };
   await requireSound(experiment, groupsOf(experiment, ["virtual"]));
   const trials: Trial[] = [];
   let setup: Setup | null = null;
   const jobs = experiment.variants.map((variant, i) => {
     const loss = must(losses[i], "a variant for each loss");
-    const cluster = must(variant.cluster, "a cluster");
     // Further control planes triple the cost of a run, and matter only if one is lost.
     const controlPlanes = loss.kind === "zone" || loss.kind === "control plane" ? options.controlPlanes : 1;
     // The losses of one kind share a seed and a cluster, and so meet the same placement of the pods.
     return {
       loss,
       seed,
-      variant: { ...variant, cluster: { ...cluster, objects, request: { ...cluster.request, controlPlanes } } },
+      variant: { ...variant, cluster: { ...cluster, request: { ...cluster.request, controlPlanes } } },
     };
   });
   await runAllVirtually(jobs, signal, ({ loss }, recording) => {
@@ -163,12 +175,13 @@ export async function survey(options: SurveyOptions): Promise<SurveyReport> {
         .filter((name) => !services.some((service) => service.name === name)),
     ],
     skippedKinds,
+    assumptions,
+    inputFiles: piped === null || findings.length === 0 ? {} : { [pipedCopy]: piped },
   };
 }
 
-function baseFields({ controlPlanes, workers, zones, timers, paths }: SurveyOptions, directory: string) {
-  const manifests = paths.map((path) => relative(resolve(directory), resolve(path)) || ".");
-  return { ...experimentFormat, cluster: { controlPlanes, workers, zones, timers, manifests } };
+function clusterFieldsOf({ controlPlanes, workers, zones, timers }: SurveyOptions): object {
+  return { controlPlanes, workers, zones, timers };
 }
 
 /** Whole seconds without any response count first, and then the number of failed requests. */
@@ -226,8 +239,13 @@ function repeatingFile(
 ): string {
   const follows = weakness.workload !== "" && loss.kind !== "control plane";
   const target = follows ? `${loss.kind === "zone" ? "zone" : "node"}-of/${weakness.workload}` : loss.place;
+  // `chaos run` completes the manifests as the survey did, so the file needs no copy of them.
+  const manifests = [...new Set(options.paths)].map((path) =>
+    path === standardInput.path ? pipedCopy : relative(resolve(options.out), resolve(path)) || "."
+  );
   const fields = {
-    ...baseFields(options, options.out),
+    ...experimentFormat,
+    cluster: { ...clusterFieldsOf(options), manifests },
     traffic: services.filter(({ name }) => name === weakness.traffic).map(({ traffic }) => ({
       ...traffic,
       rate: "100rps",

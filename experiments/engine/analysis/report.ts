@@ -8,6 +8,7 @@ import {
   supportedOnly,
 } from "../common/statistics.ts";
 import type { Expectations } from "../file/types.ts";
+import type { Assumption } from "../input/types.ts";
 import type { Group } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { notesOf } from "./notes.ts";
@@ -25,6 +26,8 @@ export interface Provenance {
   readonly cores: number;
   readonly loadAverage: number;
   readonly interrupted: boolean;
+  /** Every stand-in, omission and ignored field of the input. */
+  readonly assumptions: readonly Assumption[];
 }
 
 export interface TrafficSummary {

@@ -59,7 +59,7 @@ function reportFor(expect: Expectations, ...variants: RunRecording[][]): Experim
     }))
   );
   const provenance = { file: "a.yaml", source: "</pre>", seed: 0, repeat: 1, version: "1", cores: 2, loadAverage: 0 };
-  return reportOf({ ...provenance, clock: "live", interrupted: false }, groups, finished);
+  return reportOf({ ...provenance, clock: "live", interrupted: false, assumptions: [] }, groups, finished);
 }
 
 Deno.test("a failover report measures an outage from the first failed request to the last, and fails if a run exceeds a limit", () => {

@@ -9,13 +9,14 @@ import type { ApplicationTraffic, ObjectName, Traffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { requestErrors, type TrafficRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
-import { type ClusterView, objectText } from "./cluster_view.ts";
+import type { ClusterView } from "./cluster_view.ts";
 import { CutOffClients } from "./cut_off_clients.ts";
 import { type Destination, HttpClient } from "./http_client.ts";
 import { RequestLog } from "./request_log.ts";
 import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.ts";
 import { ignoredSettingsOf } from "./service_notes.ts";
 import type { TrafficSource } from "./traffic_source.ts";
+import { objectText } from "../input/objects.ts";
 
 /**
  * If all pods are simulated, a request needs no event of its own. Those that have become due are decided together, just

@@ -23,14 +23,6 @@ import type { PodRow } from "../recording/rows.ts";
 import type { Timer } from "../../../platform/mod.ts";
 import type { Subject } from "../subjects/subject.ts";
 
-/** Returns a name such as `pod/web` or `pod/shop/web`, as steps and reports write it. */
-export function objectText(
-  kind: string,
-  { namespace = "default", name }: NonNullable<KubeObject["metadata"]> = {},
-): string {
-  return `${kind}/${namespace === "default" ? "" : `${namespace}/`}${name}`;
-}
-
 /** The Service of the cluster's DNS. */
 export const dnsService = { resource: "services", namespace: "kube-system", name: "kube-dns" } as const;
 
@@ -231,6 +223,12 @@ export class ClusterView implements Disposable {
       pod.metadata?.namespace === name.namespace &&
       (name.resource === "pods" || pod.metadata.deletionTimestamp === undefined) && selects(pod)
     );
+  }
+
+  /** Returns how many pods a workload asks for. The cast is safe, because other kinds lack these fields. */
+  replicasOf(name: ObjectName): number {
+    const { spec, status } = (this.get(name) ?? {}) as Deployment & DaemonSet;
+    return spec?.replicas ?? status?.desiredNumberScheduled ?? 0;
   }
 
   zoneOf(node: string): string {

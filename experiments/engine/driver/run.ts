@@ -20,7 +20,9 @@ import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
+import { restore } from "./restore.ts";
 import { ServiceModel } from "./service_model.ts";
+import { awaitStart } from "./start.ts";
 import { StepRunner } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
 import type { TrafficSource } from "./traffic_source.ts";
@@ -103,7 +105,14 @@ class Run {
 
   async record(): Promise<RunRecording> {
     const setup = this.#setup();
-    await this.#steps.apply(this.#variant.cluster?.objects ?? []).catch((error) => {
+    const { cluster, containers } = this.#variant;
+    const caveats = await restore(cluster?.restored ?? [], {
+      subject: this.#subject,
+      view: this.#view,
+      containers,
+      signal: this.#signal,
+    });
+    await this.#steps.apply(cluster?.objects ?? []).catch((error) => {
       throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
     });
     let traffic: TrafficRecording[] = [];
@@ -125,6 +134,7 @@ class Run {
       steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
+      caveats,
       faultProblems: [...this.#view.faultProblems],
       timeline: this.#originMs === Infinity ? [] : timeline,
       podsBefore: this.#podsBefore ?? end.pods,
@@ -153,9 +163,10 @@ class Run {
     if (cluster.spec.storeOnly || this.#variant.steps.some(({ kind }) => kind === "settle" || kind === "nemesis")) {
       await awaitRecovery(cluster, platform, this.#signal);
     }
-    await this.#steps.awaitReady(
+    await awaitStart(
       this.#workloads(),
       (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
+      { subject: this.#subject, view: this.#view, steps: this.#steps },
     );
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     for (const [i, each] of this.#variant.traffic.entries()) {
@@ -204,15 +215,16 @@ class Run {
           : []
       ),
     );
-    // A fault of someone else may keep a workload from ever being ready.
-    const existing = this.#view.faults.faults.length > 0 ? [] : this.#view.workloads();
+    // A fault of someone else may keep a workload from ever being ready, and so may its state in a dump.
+    const mayStayUnready = this.#view.faults.faults.length > 0 || this.#variant.cluster?.from !== undefined;
+    const existing = mayStayUnready ? [] : this.#view.workloads();
     return [...applied, ...existing.filter((each) => this.#view.podsOf(each).some((pod) => served.has(pod)))];
   }
 
   #startTraffic(traffic: Traffic, model: ServiceModel, index: number): TrafficSource | Promise<TrafficSource> {
     const subject = this.#subject;
     const view = this.#view;
-    const seed = this.#options.seed * limits.maxTraffic + index;
+    const seed = this.#options.seed * limits.trafficSeedStride + index;
     switch (traffic.kind) {
       case "service":
       case "ingress":

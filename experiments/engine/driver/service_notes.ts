@@ -1,5 +1,5 @@
 import type { Service } from "../../../api/gen/types.ts";
-import { objectText } from "./cluster_view.ts";
+import { objectText } from "../input/objects.ts";
 
 const topologyAnnotations = ["service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints"];
 

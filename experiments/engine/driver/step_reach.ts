@@ -5,8 +5,9 @@ import type { Fault } from "../../../cluster/host/faults/mod.ts";
 import type { Traffic } from "../file/types.ts";
 import type { StepReach, TimelineEvent } from "../recording/rows.ts";
 import { servicesBehind } from "./application_traffic.ts";
-import { type ClusterView, isDnsPod, objectText } from "./cluster_view.ts";
+import { type ClusterView, isDnsPod } from "./cluster_view.ts";
 import { nodeNamesOf, type Target } from "./step_targets.ts";
+import { objectText } from "../input/objects.ts";
 
 interface Scene {
   readonly view: ClusterView;

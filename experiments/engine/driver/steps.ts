@@ -28,7 +28,7 @@ import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts
 import { chooseComponents } from "../plan/component_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
-import { type ClusterView, objectText } from "./cluster_view.ts";
+import type { ClusterView } from "./cluster_view.ts";
 import { FaultLog } from "./fault_log.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import { type NemesisKind, runNemesis } from "./nemesis.ts";
@@ -37,6 +37,7 @@ import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
 import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";
+import { objectText } from "../input/objects.ts";
 
 const pollMs = 250;
 const acknowledgeMs = 10_000;

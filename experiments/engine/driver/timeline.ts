@@ -7,7 +7,8 @@ import type { Clock } from "../../../platform/mod.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
 import * as causes from "../analysis/causes.ts";
 import type { EventName, TimelineEvent } from "../recording/rows.ts";
-import { type ClusterView, dnsService, isDnsPod, objectText } from "./cluster_view.ts";
+import { type ClusterView, dnsService, isDnsPod } from "./cluster_view.ts";
+import { objectText } from "../input/objects.ts";
 
 const nodeLeases = "kube-node-lease";
 

@@ -12,10 +12,19 @@ import {
   readDocuments,
   readSauropodConfig,
 } from "../../../cluster/compat/config/mod.ts";
-import { checkRequest, readManifests } from "../../../cluster/operations/lifecycle/mod.ts";
-import { configurableFlags, defaultValues, parseWholeNumber } from "../../../cluster/options/mod.ts";
+import type { ManifestSource } from "../../../cluster/model/mod.ts";
+import { checkRequest, readManifests, type UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+import {
+  configurableFlags,
+  defaultValues,
+  parseWholeNumber,
+  resolveVersionSettings,
+} from "../../../cluster/options/mod.ts";
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
 import { CliError } from "../../../cluster/system/mod.ts";
+import { readCluster, readObjects } from "../input/mod.ts";
+import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
+import type { Input } from "../input/types.ts";
 import * as limits from "../limits.ts";
 import {
   containerFields,
@@ -34,6 +43,9 @@ import { expandVary, type VariedDocument } from "./vary.ts";
 export const clusterFields = Object.fromEntries(
   Object.entries(configurableFlags).filter(([name]) => name !== "output" && name !== "retain"),
 );
+
+/** The fields of `cluster` that describe its nodes. */
+const nodeFields = ["workers", "hollowNodes", "nodes", "zones", "nodeCpus", "nodeMemory", "nodePods", "nodeResources"];
 
 /** @param file the file's name, against which its paths are resolved @throws CliError listing each problem with its line */
 export async function readExperiment(source: string, file: string): Promise<Experiment> {
@@ -77,7 +89,8 @@ class FileReader {
   repeat = 1;
   readonly #file: string;
   /** Variants share most of their manifests. */
-  readonly #manifests = new Map<string, ReturnType<typeof readManifests>>();
+  readonly #manifests = new Map<string, Promise<Input>>();
+  readonly #dumps = new Map<string, Promise<RestoredCluster>>();
 
   constructor(file: string) {
     this.#file = file;
@@ -137,7 +150,7 @@ class FileReader {
     }
     const subject = subjectTree && readFields(builder, subjectTree, subjectFields);
     const cluster = (clusterTree ?? subjectTree) === undefined ? null : await this.cluster(clusterTree ?? empty);
-    const round = await Promise.all(steps.map((step) => this.#withObjects(step)));
+    const round = await Promise.all(steps.map((step) => this.#withObjects(step, cluster)));
     return {
       name,
       cluster: cluster !== null && subject !== undefined ? withSubject(cluster, subject) : cluster,
@@ -154,43 +167,74 @@ class FileReader {
     return builder;
   }
 
-  async #withObjects(step: Step): Promise<Step> {
+  async #withObjects(step: Step, cluster: ClusterDescription | null): Promise<Step> {
     if (step.kind !== "apply") return step;
-    return {
-      ...step,
-      objects: await this.#at(step.line, "apply", () => this.#readManifests([{ path: step.path }])) ?? [],
-    };
+    const sources = [{ path: step.path }];
+    // In a cluster that exists, a file may hold only the fields that it changes, which are not valid by themselves.
+    const read = async () =>
+      cluster === null ? { objects: await readManifests(sources) } : await this.#readObjects(sources, cluster.request);
+    return { ...step, ...await this.#at(step.line, "apply", read) };
   }
 
-  #readManifests(sources: Parameters<typeof readManifests>[0]): ReturnType<typeof readManifests> {
-    return this.#manifests.getOrInsertComputed(JSON.stringify(sources), () => readManifests(sources));
+  #readObjects(sources: readonly ManifestSource[], request: UpRequest | undefined): Promise<Input> {
+    const version = request === undefined ? {} : resolveVersionSettings(request);
+    return this.#manifests.getOrInsertComputed(JSON.stringify([sources, version]), () => readObjects(sources, version));
   }
 
-  async cluster(tree: DocumentNode): Promise<ClusterDescription | null> {
+  async cluster(given: DocumentNode): Promise<ClusterDescription | null> {
     const builder = this.#newBuilder();
+    const entries = new Map(given.kind === "mapping" ? given.entries : []);
+    const fromTree = entries.get("from");
+    entries.delete("from");
+    const tree = given.kind === "mapping" ? { ...given, entries } : given;
+    const from = fromTree && builder.value(fromTree, (text) => builder.pathOf(text));
     readSauropodConfig(builder, tree, clusterFields);
+    for (const name of from === undefined ? [] : nodeFields.filter((each) => entries.has(each))) {
+      builder.refuse(tree, `from gives the nodes: leave out ${name}`);
+    }
     this.builder.problems.push(...builder.problems);
     if (builder.problems.length > 0) return null;
     const configuration = builder.finish();
-    const manifestsLine = (tree.kind === "mapping" ? tree.entries.get("manifests") ?? tree : tree).line;
-    const objects = await this.#at(manifestsLine, "cluster.manifests", () => this.#readManifests(builder.manifests));
-    return await this.#at(tree.line, "cluster", async () => {
+    const described = await this.#at(tree.line, "cluster", async () => {
       const flags = { given: defaultValues(configurableFlags), sources: new Map() };
       const resolved = resolveConfiguration(flags, { file: this.#file, configuration }, () => {});
       const request = await upRequestOf(resolved, () => {});
       await checkRequest(request);
-      const lists = (["nodes", "ports", "images"] as const).filter((name) => configuration[name].length > 0);
-      const given = [...configuration.values.keys(), ...lists];
-      return {
-        line: tree.line,
-        subject: "cluster" as const,
-        request,
-        given,
-        waitMs: Number(resolved.values.wait),
-        images: builder.images,
-        objects: objects ?? [],
-      };
-    }) ?? null;
+      return { request, waitMs: Number(resolved.values.wait) };
+    });
+    const input = await this.#at(
+      (entries.get("manifests") ?? tree).line,
+      "cluster.manifests",
+      () => this.#readObjects(builder.manifests, described?.request),
+    );
+    const dump = from === undefined
+      ? undefined
+      : await this.#at((fromTree ?? tree).line, "cluster.from", () => this.#readDump(from));
+    if (described === undefined) return null;
+    const lists = (["nodes", "ports", "images"] as const).filter((name) => configuration[name].length > 0);
+    const { request, waitMs } = described;
+    return {
+      line: tree.line,
+      subject: "cluster",
+      request: dump === undefined
+        ? request
+        : { ...request, workers: dump.nodes.length, workerNames: dump.workerNames, nodes: dump.nodes },
+      given: [...configuration.values.keys(), ...lists],
+      waitMs,
+      images: builder.images,
+      objects: input?.objects ?? [],
+      ...from !== undefined && { from },
+      restored: dump?.objects ?? [],
+      assumptions: [...dump?.assumptions ?? [], ...input?.assumptions ?? []],
+    };
+  }
+
+  #readDump(file: string): Promise<RestoredCluster> {
+    return this.#dumps.getOrInsertComputed(file, async () => {
+      const restored = restoredCluster(await readCluster({ file }));
+      if (restored.nodes.length === 0) throw new ValueError(`${file} has no Node; kubectl get nodes,... prints them`);
+      return restored;
+    });
   }
 
   /** Runs `work`, and records its error as a problem of a line. */
@@ -199,7 +243,8 @@ class FileReader {
       return await work();
     } catch (error) {
       if (!(error instanceof CliError || error instanceof ValueError)) throw error;
-      return void this.builder.problems.push(`line ${line}: ${path}: ${error.message}`);
+      const hint = error instanceof CliError && error.hint ? ` (${error.hint})` : "";
+      return void this.builder.problems.push(`line ${line}: ${path}: ${error.message}${hint}`);
     }
   }
 }

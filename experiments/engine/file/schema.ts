@@ -1,3 +1,4 @@
+import { asRecord } from "../../../base/json.ts";
 import { configJsonSchema, schemaOfField } from "../../../cluster/compat/config/mod.ts";
 import { faultKinds } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
@@ -43,7 +44,14 @@ export function experimentJsonSchema(): Schema {
       apiVersion: { const: experimentFormat.apiVersion },
       kind: { const: experimentFormat.kind },
       metadata: { type: "object" },
-      cluster: { description: "the cluster to create for each run, as for up -f", ...cluster },
+      cluster: {
+        description: "the cluster to create for each run, as for up -f",
+        ...cluster,
+        properties: {
+          ...asRecord(cluster["properties"]),
+          from: { description: "a dump of a cluster, or a file of up, that gives the nodes and pods", type: "string" },
+        },
+      },
       subject: object(subjectFields),
       containers: object(containerFields),
       traffic: { type: "array", maxItems: limits.maxTraffic, items: { anyOf: kindsOf(trafficFields) } },

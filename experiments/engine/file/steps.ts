@@ -177,7 +177,7 @@ function readAction(
     }
     case "apply": {
       const path = readFields(reader, item, stepFields.apply) && reader.value(value, (text) => reader.pathOf(text));
-      return path === undefined ? undefined : { kind, path, objects: [] };
+      return path === undefined ? undefined : { kind, path, objects: [], assumptions: [] };
     }
     case "scale": {
       const given = readFields(reader, item, stepFields.scale);

@@ -2,6 +2,7 @@
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+import type { Assumption, Input } from "../input/types.ts";
 
 export interface Experiment {
   readonly file: string;
@@ -34,6 +35,10 @@ export interface ClusterDescription {
   readonly waitMs: number;
   readonly images: readonly ImageSource[];
   readonly objects: readonly ManifestObject[];
+  /** The dump that gives the nodes, and its other objects, which are created before the manifests. */
+  readonly from?: string;
+  readonly restored: readonly ManifestObject[];
+  readonly assumptions: readonly Assumption[];
 }
 
 /** How long simulated containers take to serve, and to stop after SIGTERM, unless their pods' annotations say it. */
@@ -98,7 +103,7 @@ export type Action =
   | { readonly kind: "drain"; readonly target: string; readonly timeoutMs: number }
   | { readonly kind: "uncordon"; readonly target: string }
   | { readonly kind: "taint"; readonly target: string; readonly taint: Taint }
-  | { readonly kind: "apply"; readonly path: string; readonly objects: readonly ManifestObject[] }
+  | Input & { readonly kind: "apply"; readonly path: string }
   | { readonly kind: "scale"; readonly object: ObjectName; readonly replicas: number }
   | { readonly kind: "restart" | "rollback"; readonly object: ObjectName }
   /** Deletes a pod, or one pod of a workload. */

@@ -9,6 +9,8 @@ export interface Target {
   readonly runsContainers: boolean;
   /** The names of the scheduler's profiles, besides the default one. */
   readonly schedulerNames: readonly string[];
+  /** The pods are those of a dump, so one that waits for another scheduler or for a gate goes on waiting. */
+  readonly keepsPodFields: boolean;
 }
 
 export interface OwnPod extends PodPart {
@@ -26,7 +28,7 @@ export class Draft {
   readonly #assumptions: Assumption[];
 
   constructor({ objects, assumptions }: Input, cluster: readonly KubeObject[], target: Partial<Target>) {
-    this.target = { runsContainers: false, schedulerNames: [], ...target };
+    this.target = { runsContainers: false, schedulerNames: [], keepsPodFields: false, ...target };
     this.cluster = cluster;
     this.#given = new Map(objects.map((each) => [each.object, each]));
     this.#assumptions = [...assumptions];

@@ -7,7 +7,7 @@ import type { ManifestObject, ManifestSource } from "../../../cluster/model/mod.
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "./api_rules.ts";
 import { assumption, groupOf, isBuiltIn, nameOf, placeOf } from "./objects.ts";
-import { readSource } from "./sources.ts";
+import { readSource, standardInput } from "./sources.ts";
 import type { Assumption, Input } from "./types.ts";
 
 const maxReportedProblems = 20;
@@ -29,7 +29,9 @@ export async function readObjects(sources: readonly ManifestSource[], version: V
   for (const source of sources) {
     const read = await readSource(source);
     assumptions.push(...read.assumptions);
+    let isEmpty = true;
     for (const given of read.objects) {
+      isEmpty = false;
       try {
         const object = accept(given.object, rules, assumptions);
         if (object === null) continue;
@@ -44,6 +46,10 @@ export async function readObjects(sources: readonly ManifestSource[], version: V
         if (!(error instanceof ValueError)) throw error;
         problems.push(problemText(given, error));
       }
+    }
+    // The program before a pipe has probably failed.
+    if (isEmpty && "path" in source && source.path === standardInput.path) {
+      throw usageError(`Cannot use ${standardInput.name}: it has no objects`);
     }
   }
   refuseProblems(problems);

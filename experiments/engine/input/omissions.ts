@@ -35,6 +35,7 @@ function omitUndefinedResources(draft: Draft): void {
 
 function omitPodFields(draft: Draft): void {
   for (const { object, pod: { spec }, path } of draft.pods) {
+    if (object.kind === "Pod" && draft.target.keepsPodFields) continue;
     const { schedulerName = "default-scheduler" } = spec;
     if (schedulerName !== "default-scheduler" && !draft.target.schedulerNames.includes(schedulerName)) {
       spec.schedulerName = "default-scheduler";

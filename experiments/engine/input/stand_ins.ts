@@ -75,7 +75,7 @@ function addConfiguration(draft: Draft, user: KubeObject, { kind, name, keys }: 
   const object = own ?? draft.addStandIn<Configuration>(
     { apiVersion: "v1", kind, metadata: { name, namespace } },
     user,
-    `A stand-in is created, because ${nameOf(user)} needs it and the input lacks it.`,
+    "A stand-in is created, because a pod needs it and the input lacks it.",
   );
   const hasKey = (key: string) => [object.data, object.stringData, object.binaryData].some((map) => map && key in map);
   for (const key of keys.filter((each) => !hasKey(each))) {
@@ -89,7 +89,7 @@ function addServiceAccount(draft: Draft, { object, pod: { spec } }: OwnPod): voi
   const namespace = namespaceOf(object);
   if (name === "default" || draft.has("ServiceAccount", name, namespace)) return;
   const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } };
-  draft.addStandIn(account, object, `A stand-in without rights is created, because ${nameOf(object)} needs it.`);
+  draft.addStandIn(account, object, "A stand-in without rights is created, because a pod needs it.");
 }
 
 type Priority = Pick<PodSpec, "priority" | "preemptionPolicy">;

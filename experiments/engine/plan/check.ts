@@ -30,6 +30,7 @@ export function expectedCluster(request: UpRequest, system: System): Pick<Faulta
     port: apiServerPort,
     controlPlanes,
     workers,
+    ...request.workerNames && { workerNames: request.workerNames },
     hollowNodes,
     timers,
     proxyMode: "nft",
@@ -141,7 +142,11 @@ async function checkStep(given: Step, variant: Variant, cluster: FaultableCluste
 }
 
 /** Returns why a file's `subject` does not fit the rest of its `cluster`, or the system. */
-export function subjectProblems({ subject, request, given, objects }: ClusterDescription, system: System): string[] {
+export function subjectProblems(
+  { subject, request, given, objects, from }: ClusterDescription,
+  system: System,
+): string[] {
+  if (from !== undefined && system !== "virtual") return ["the pods of from are simulated, so it needs --virtual"];
   const changesStore = request.bug !== undefined || request.losesPageCache === true;
   if (system !== "live") return subject !== "cluster" || changesStore ? ["this subject only runs live"] : [];
   if (request.bug !== undefined && subject !== "store") return ["subject.bug needs subject.kind: store"];
@@ -157,9 +162,8 @@ export function subjectProblems({ subject, request, given, objects }: ClusterDes
 /** Refuses an object that the manifests lack, unless an add-on or an operator among them could create it. */
 function requireObject({ cluster, steps }: Variant, resource: string, namespace: string, name: string): void {
   if (cluster === null || namespace === "kube-system" || name === "kubernetes") return;
-  const objects = [cluster, ...steps].flatMap((each) => "objects" in each ? each.objects : []).map(({ object }) =>
-    object
-  );
+  const applied = [cluster, ...steps].flatMap((each) => "objects" in each ? each.objects : []);
+  const objects = [...cluster.restored, ...applied].map(({ object }) => object);
   const kind = resources.find((each) => each.resource === resource)?.kind;
   const names = objects.filter((each) => each.kind === kind).map(({ metadata }) =>
     `${metadata?.namespace ?? "default"}/${metadata?.name}`
@@ -169,7 +173,7 @@ function requireObject({ cluster, steps }: Variant, resource: string, namespace:
   );
   if (mayCreate || names.includes(`${namespace}/${name}`)) return;
   throw usageError(
-    `cluster.manifests has no ${kind} ${namespace}/${name}${
+    `cluster.${cluster.from === undefined ? "manifests" : "from"} has no ${kind} ${namespace}/${name}${
       names.length > 0 ? `, but ${names.slice(0, 5).join(", ")}` : ""
     }`,
   );

@@ -185,6 +185,8 @@ export interface RunRecording {
   readonly faults?: readonly FaultRecord[];
   /** How many faults of each kind the `nemesis` steps injected. */
   readonly nemesis?: Readonly<Record<string, number>>;
+  /** A sentence for each way in which the run did not begin as its input describes. */
+  readonly caveats?: readonly string[];
   /** A sentence for each fault that at some time could not follow its targets. */
   readonly faultProblems: readonly string[];
   readonly timeline: readonly TimelineEvent[];

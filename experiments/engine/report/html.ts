@@ -5,6 +5,7 @@ import type { RunResult, TrafficResult } from "../analysis/run_result.ts";
 import { escapeHtml, htmlPage, htmlTable } from "../common/page.ts";
 import { htmlPlot, type Mark } from "../common/plot.ts";
 import type { EventName } from "../recording/rows.ts";
+import { assumptionsHtml } from "./assumptions.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
@@ -40,6 +41,7 @@ export function experimentHtml(report: ExperimentReport): string {
       ...run.traffic.some(({ failed }) => failed > 0) ? [htmlTable(tables.outageTable(run))] : [],
       htmlTable(tables.timelineTable(run.timeline), "words timeline"),
     ]),
+    ...assumptionsHtml(report.assumptions),
     "<h2>What was run</h2>",
     paragraph(tables.provenanceText(report)),
     `<pre>${escapeHtml(report.source)}</pre>`,

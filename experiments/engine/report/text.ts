@@ -1,6 +1,7 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
+import { assumptionLines } from "./assumptions.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
@@ -67,6 +68,7 @@ export function experimentText(report: ExperimentReport): string {
       `${oneLine(each.title)}:\n${"table" in each ? tableText(each.table) : each.drawing}`
     ),
     report.comparisons.length > 0 ? tableText(tables.comparisonTable(report.comparisons)) : "",
+    assumptionLines(report.assumptions).map(oneLine).join("\n"),
     tables.otherNotes(report).map(oneLine).join("\n"),
     [
       ...tables.findingsOf(report).map(([label, text]) => `${label.padEnd(6)} ${oneLine(text)}`),

@@ -1,0 +1,176 @@
+/** Turns a dump into the nodes and objects of a cluster with simulated pods, in which every pod keeps its place. */
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, Service } from "../../../api/gen/types.ts";
+import { asRecord, clone } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
+import { parseInteger } from "../../../api/quantity.ts";
+import { defaultFeatures } from "../../../api/versions/mod.ts";
+import { bindingAnnotations, claimKeysOf } from "../../../api/volume_binding.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { NodeSettings, Taint } from "../../../cluster/model/mod.ts";
+import { ApiRules } from "./api_rules.ts";
+import { complete } from "./complete.ts";
+import { assumption, isBuiltIn, namespaceOf, ofKind } from "./objects.ts";
+import { placeholderPod, restorePods } from "./restored_pods.ts";
+import type { Assumption, Input } from "./types.ts";
+
+export interface RestoredCluster extends Input {
+  readonly workerNames: readonly string[];
+  readonly nodes: readonly NodeSettings[];
+}
+
+const restoredKinds: ReadonlySet<string> = new Set([
+  "Namespace",
+  "PriorityClass",
+  "RuntimeClass",
+  "StorageClass",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "Service",
+  "Ingress",
+  "Pod",
+  "ReplicaSet",
+  "ReplicationController",
+  "StatefulSet",
+  "DaemonSet",
+  "Deployment",
+  "PodDisruptionBudget",
+  "LimitRange",
+  "ResourceQuota",
+]);
+
+/** The node controller sets these taints from the Node's conditions and from `unschedulable`. */
+const derivedTaints = /^node\.(cloudprovider\.)?kubernetes\.io\//;
+
+/** The objects have no owner references to each other, so that their controllers adopt them as they are created. */
+export function restoredCluster(dump: Input): RestoredCluster {
+  const file = dump.objects[0]?.file ?? "";
+  const all = dump.objects.map(({ object }) => object);
+  const assumptions = [...dump.assumptions];
+  const nodes = ofKind<Node>(all, "Node");
+  const isRestored = (object: KubeObject) => isBuiltIn(object) && restoredKinds.has(object.kind ?? "");
+  const omitted = new Set(all.filter((each) => !isRestored(each)).map(({ kind = "" }) => kind));
+  omitted.delete("Node");
+  for (const kind of omitted) {
+    assumptions.push({ object: kind, field: "", assumed: "Objects of this kind are left out." });
+  }
+  const kept = all.filter((each) => isRestored(each) && !isOfEveryCluster(each) && !hasEnded(each)).map(clone);
+  const objects = restorePods(kept, nodes, assumptions);
+  selectNodesOfClaims(objects);
+  for (const object of objects) clearServerFields(object);
+  const completed = complete({ objects: objects.map((object) => ({ object, file })), assumptions }, [], {
+    keepsPodFields: true,
+  });
+  const valid = withValidObjects(completed);
+  return {
+    objects: [...nodes.map((node) => ({ object: nodePatchOf(node), file })), ...valid.objects],
+    assumptions: [...valid.assumptions, ...nodes.flatMap(nodeAssumptions)],
+    workerNames: nodes.map(({ metadata }) => metadata?.name ?? ""),
+    nodes: nodes.map(settingsOf),
+  };
+}
+
+function isOfEveryCluster(object: KubeObject): boolean {
+  const { kind, metadata: { name = "" } = {} } = object;
+  return kind === "PriorityClass" && name.startsWith("system-") ||
+    kind === "Service" && name === "kubernetes" && namespaceOf(object) === "default";
+}
+
+/** A pod that is being deleted has already been replaced. The cast follows a check of the kind. */
+function hasEnded(object: KubeObject): boolean {
+  return object.kind === "Pod" && (isPodTerminal(object as Pod) || object.metadata?.deletionTimestamp !== undefined);
+}
+
+function isReady({ status }: Node): boolean {
+  return status?.conditions?.every(({ type, status }) => type !== "Ready" || status === "True") ?? true;
+}
+
+function settingsOf(node: Node): NodeSettings {
+  const { metadata, spec } = node;
+  // The cast is safe, because the API allows no other effects.
+  const taints = (spec?.taints ?? []).filter(({ key }) => !derivedTaints.test(key))
+    .map(({ timeAdded: _, ...taint }) => taint as Taint);
+  return {
+    isHollow: false,
+    labels: metadata?.labels ?? {},
+    taints,
+    options: { resources: capacityOf(node) },
+  };
+}
+
+/** Returns the fields of a Node that its kubelet does not register. */
+function nodePatchOf(node: Node): Node {
+  const { name = "", annotations = {} } = node.metadata ?? {};
+  const spec = node.spec?.unschedulable || !isReady(node) ? { unschedulable: true } : {};
+  return { apiVersion: "v1", kind: "Node", metadata: { name, annotations }, spec };
+}
+
+/** Returns the capacity of a simulated node that has this one's allocatable. Its kubelet keeps a tenth of the disk free. */
+function capacityOf({ status }: Node): Record<string, string> {
+  const allocatable = status?.allocatable ?? status?.capacity ?? {};
+  const disk = allocatable["ephemeral-storage"];
+  return { ...allocatable, ...disk && { "ephemeral-storage": `${Math.ceil(parseInteger(disk) / 0.9)}` } };
+}
+
+function nodeAssumptions(node: Node): Assumption[] {
+  if (isReady(node)) return [];
+  return [assumption(node, "status.conditions", "The node is not Ready in the dump. Here it is Ready, but cordoned.")];
+}
+
+/** A claim whose volume is not in the dump gets a new one, which must be where its pod is. */
+function selectNodesOfClaims(objects: readonly KubeObject[]): void {
+  const pods = ofKind<Pod>(objects, "Pod");
+  const nodes = new Map(pods.flatMap((pod) => claimKeysOf(pod).map((key) => [key, pod.spec?.nodeName] as const)));
+  for (const { metadata = {} } of ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")) {
+    const node = nodes.get(`${metadata.namespace}/${metadata.name}`);
+    metadata.annotations = node === undefined ? {} : { [bindingAnnotations.selectedNode]: node };
+  }
+}
+
+/** Removes what the other cluster has assigned, and this one assigns again. The casts follow a check of the kind. */
+function clearServerFields(object: KubeObject): void {
+  const { name, namespace, labels, annotations, ownerReferences } = object.metadata ?? {};
+  // The pods were admitted once, and a policy that was tightened later has not evicted them.
+  const keptLabels = Object.entries(labels ?? {}).filter(([key]) => !key.startsWith("pod-security.kubernetes.io/"));
+  object.metadata = omitUndefined({
+    name,
+    namespace,
+    labels: Object.fromEntries(keptLabels),
+    annotations,
+    ownerReferences: object.kind === "Pod" ? ownerReferences : undefined,
+  });
+  delete asRecord(object)["status"];
+  if (object.kind === "PersistentVolume") {
+    const { claimRef } = (object as PersistentVolume).spec ?? {};
+    delete claimRef?.uid;
+    delete claimRef?.resourceVersion;
+  }
+  if (object.kind === "Service") {
+    const { spec = {} } = object as Service;
+    if (spec.clusterIP !== "None") delete spec.clusterIP;
+    delete spec.clusterIPs;
+    delete spec.healthCheckNodePort;
+    for (const port of spec.ports ?? []) delete port.nodePort;
+  }
+}
+
+/** A cluster of another version holds objects that this one refuses. Such a pod must still take its room. */
+function withValidObjects(input: Input): Input {
+  const rules = new ApiRules(defaultFeatures);
+  const assumptions = [...input.assumptions];
+  const objects = input.objects.flatMap((each) => {
+    try {
+      rules.validate(rules.decode(each.object).object);
+      return [each];
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      const isPod = each.object.kind === "Pod";
+      const outcome = isPod ? "A pod with only its labels, requests and node stands in" : "It is left out";
+      assumptions.push(assumption(each.object, "", `${outcome}, because this version refuses it: ${error.message}`));
+      // The cast is safe, because it follows a check of the kind.
+      return isPod ? [{ ...each, object: placeholderPod(each.object as Pod) }] : [];
+    }
+  });
+  return { objects, assumptions };
+}

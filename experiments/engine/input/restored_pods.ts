@@ -1,0 +1,163 @@
+/** Prepares the pods and workloads of a dump, so that controllers adopt the pods instead of replacing them. */
+import type {
+  Deployment,
+  Node,
+  OwnerReference,
+  Pod,
+  PodTemplateSpec,
+  ReplicaSet,
+  StatefulSet,
+} from "../../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { configSourceAnnotation, controllerOf, isMirrorPod, isPodReady, mirrorAnnotation } from "../../../api/pods.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { assumption, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "./objects.ts";
+import type { Assumption } from "./types.ts";
+
+const templateHashLabel = "pod-template-hash";
+export const revisionLabel = "controller-revision-hash";
+
+/** No cluster serves this group, so the garbage collector leaves the pods of such an owner alone. */
+const standInOwnerVersion = "stand-in.sauropod.dev/v1";
+
+/**
+ * Changes the objects in place. Returns them without the pods of unknown nodes, and with the ReplicaSets that they lack.
+ * @param assumptions gets those that this makes
+ */
+export function restorePods(
+  given: readonly KubeObject[],
+  nodes: readonly Node[],
+  assumptions: Assumption[],
+): KubeObject[] {
+  const nodeNames = new Set(nodes.map(({ metadata }) => metadata?.name));
+  const [pods, homeless] = partition(
+    ofKind<Pod>(given, "Pod"),
+    ({ spec }) => !spec?.nodeName || nodeNames.has(spec.nodeName),
+  );
+  for (const pod of homeless) {
+    assumptions.push(assumption(pod, "", "It is left out, because its node is not in the dump."));
+  }
+  // A ReplicaSet without replicas is only a Deployment's history.
+  const others = given.filter((each) =>
+    each.kind !== "Pod" && !(each.kind === "ReplicaSet" && (each as ReplicaSet).spec?.replicas === 0)
+  );
+  const byName = new Map(others.map((object) => [nameOf(object), object]));
+  const deployments = Map.groupBy(ofKind<Deployment>(others, "Deployment"), namespaceOf);
+  const added: KubeObject[] = [];
+  for (const [name, group] of Map.groupBy(pods, ownerNameOf)) {
+    const [first] = group;
+    if (first === undefined) continue;
+    const reference = controllerOf(first.metadata);
+    const isBuiltInOwner = /^(apps\/)?v1$/.test(reference?.apiVersion ?? "");
+    const owner = isBuiltInOwner ? byName.get(name) : undefined;
+    const isAdopted = owner !== undefined || isBuiltInOwner && reference?.kind === "ReplicaSet";
+    if (owner === undefined && isAdopted) {
+      added.push(replicaSetOf(group, deployments.get(namespaceOf(first)) ?? []));
+      assumptions.push({
+        object: name,
+        field: "",
+        assumed: "A stand-in is made from its pods, since the dump lacks it.",
+      });
+    }
+    if (owner?.kind === "StatefulSet" || owner?.kind === "DaemonSet") assumptions.push(...finishRollout(owner, group));
+    if (reference !== undefined && !isAdopted) {
+      const assumed = "Its pods keep their room and their place, but nothing replaces one that is lost.";
+      assumptions.push({ object: name, field: "", assumed });
+    }
+    for (const pod of group) restorePod(pod, isAdopted ? undefined : reference);
+  }
+  const all = [...others, ...added, ...pods];
+  for (const object of all) assumptions.push(...omitDevicesAndSystem(object));
+  return all;
+}
+
+function partition<T>(list: readonly T[], test: (item: T) => boolean): [T[], T[]] {
+  return [list.filter(test), list.filter((item) => !test(item))];
+}
+
+function ownerNameOf(pod: Pod): string {
+  const { kind = "", name = "" } = controllerOf(pod.metadata) ?? {};
+  return objectText(kind.toLowerCase(), { namespace: namespaceOf(pod), name });
+}
+
+/** @param owner the controller that does not run here, if the pod has one */
+function restorePod(pod: Pod, owner: OwnerReference | undefined): void {
+  const { metadata = {}, spec } = pod;
+  const annotations = metadata.annotations ??= {};
+  if (spec?.nodeName && pod.status?.phase !== undefined && !isPodReady(pod)) {
+    annotations["sauropod.dev/never-ready"] = "true";
+  }
+  // A simulated container that need not be restarted would end at once. This is the longest time that it can run.
+  if (spec?.restartPolicy !== "Always") annotations["sauropod.dev/exit-after"] = "576h";
+  // A static pod stays with its node, as a DaemonSet's does, and a kubelet would delete a mirror that it has not made.
+  const kind = isMirrorPod(pod) ? "DaemonSet" : owner?.kind;
+  if (isMirrorPod(pod) && spec !== undefined) spec.tolerations = [{ operator: "Exists" }];
+  delete annotations[mirrorAnnotation];
+  delete annotations[configSourceAnnotation];
+  metadata.ownerReferences = owner && kind ? [{ ...owner, apiVersion: standInOwnerVersion, kind }] : [];
+  // A readiness gate has no controller here, and admission sets the other fields again.
+  delete spec?.readinessGates;
+  delete spec?.ephemeralContainers;
+  if (spec?.priorityClassName === undefined) delete spec?.priority;
+}
+
+/** Returns the ReplicaSet of these pods. If they are a Deployment's only pods, it has that Deployment's template. */
+function replicaSetOf(pods: readonly Pod[], deployments: readonly Deployment[]): ReplicaSet {
+  const { metadata = {}, spec } = structuredClone(pods[0]) ?? {};
+  const name = controllerOf(metadata)?.name ?? "";
+  const hash = metadata.labels?.[templateHashLabel];
+  const deployment = deployments.find((each) =>
+    `${each.metadata?.name}-${hash}` === name && matchesLabelSelector(each.spec?.selector, metadata.labels)
+  );
+  const isCurrent = deployment?.status?.updatedReplicas === deployment?.status?.replicas;
+  const shared = Object.entries(metadata.labels ?? {})
+    .filter(([key, value]) => pods.every((pod) => pod.metadata?.labels?.[key] === value));
+  delete spec?.nodeName;
+  const template: PodTemplateSpec = deployment?.spec !== undefined && isCurrent
+    ? structuredClone(deployment.spec.template)
+    : omitUndefined({ metadata: { labels: Object.fromEntries(shared) }, spec });
+  const labels = { ...template.metadata?.labels, ...hash !== undefined && { [templateHashLabel]: hash } };
+  return {
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    metadata: { name, namespace: metadata.namespace ?? "default", labels },
+    spec: {
+      replicas: pods.length,
+      selector: { matchLabels: labels },
+      template: { ...template, metadata: { ...template.metadata, labels } },
+    },
+  };
+}
+
+/** Gives all pods one revision, because the earlier templates are not restored. The cast follows a check of the kind. */
+function finishRollout(owner: KubeObject, pods: readonly Pod[]): Assumption[] {
+  const revisions = new Set(pods.map(({ metadata }) => metadata?.labels?.[revisionLabel]));
+  const [first] = revisions;
+  const revision = (owner as StatefulSet).status?.updateRevision ?? first ?? `${owner.metadata?.name}-restored`;
+  for (const { metadata = {} } of pods) metadata.labels = { ...metadata.labels, [revisionLabel]: revision };
+  if (revisions.size === 1 && (first ?? revision) === revision) return [];
+  return [assumption(owner, "status", "Its rollout counts as finished, although its pods have other revisions.")];
+}
+
+/** A simulated kubelet would refuse a pod for Windows, and no driver publishes devices. */
+function omitDevicesAndSystem(object: KubeObject): Assumption[] {
+  const part = podPartOf(object);
+  delete part?.pod.spec.os;
+  if (part?.pod.spec.resourceClaims === undefined) return [];
+  delete part.pod.spec.resourceClaims;
+  const { containers, initContainers = [] } = part.pod.spec;
+  for (const { resources } of [...initContainers, ...containers]) delete resources?.claims;
+  return [assumption(object, `${part.path}.resourceClaims`, "The pod needs no device, because no driver runs.")];
+}
+
+/** Returns a pod that has only the name, labels, owner, node and requests of another. */
+export function placeholderPod({ metadata = {}, spec }: Pod): Pod {
+  const containers = (spec?.containers ?? []).map(({ name, resources: { requests = {} } = {} }) => ({
+    name,
+    image: "sauropod.dev/pause:1",
+    resources: { requests, limits: requests },
+  }));
+  const placed = { ...omitUndefined({ nodeName: spec?.nodeName }), tolerations: [{ operator: "Exists" }] };
+  return { apiVersion: "v1", kind: "Pod", metadata, spec: { ...placed, containers } };
+}

@@ -1,0 +1,75 @@
+/** Completes a variant's manifests and nodes for the system that will run it. */
+import type { KubeObject } from "../../../api/meta.ts";
+import type { ClusterDescription, Step, Variant } from "../file/types.ts";
+import { complete, withoutWhatCannotRun } from "../input/complete.ts";
+import type { Target } from "../input/draft.ts";
+import { ignoredFieldsOf } from "../input/field_classes.ts";
+import { withNodePools } from "../input/node_pools.ts";
+import { withNodeSizes } from "../input/node_sizes.ts";
+import type { Assumption } from "../input/types.ts";
+
+/** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
+export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVirtual: boolean }): Variant {
+  if (variant.cluster === null || variant.cluster.subject !== "cluster") return variant;
+  const cluster = prepareCluster(variant.cluster, { isVirtual });
+  const target = targetOf(cluster, isVirtual);
+  const present = objectsOf([...cluster.restored, ...cluster.objects]);
+  const assumptions = [...cluster.assumptions];
+  // With `rounds`, one step stands in several places.
+  const prepared = new Map<Step, Step>();
+  for (const step of new Set(variant.steps)) {
+    if (step.kind !== "apply") continue;
+    const input = withoutWhatCannotRun(step, present, target);
+    assumptions.push(...input.assumptions);
+    prepared.set(step, { ...step, objects: input.objects });
+  }
+  return {
+    ...variant,
+    cluster: { ...cluster, assumptions },
+    steps: variant.steps.map((step) => prepared.get(step) ?? step),
+  };
+}
+
+export function prepareCluster(
+  cluster: ClusterDescription,
+  { isVirtual }: { readonly isVirtual: boolean },
+): ClusterDescription {
+  const target = targetOf(cluster, isVirtual);
+  const restored = objectsOf(cluster.restored);
+  const { objects, assumptions } = complete(cluster, restored, target);
+  const own = objectsOf(objects);
+  // The nodes of a dump are the real ones, so a workload that does not fit them is a result.
+  const unchanged = { request: cluster.request, assumptions: [] };
+  const pools = cluster.from === undefined ? withNodePools(cluster.request, own) : unchanged;
+  const sizes = cluster.from === undefined && isVirtual ? withNodeSizes(pools.request, own) : undefined;
+  // The pods of a dump repeat what their workloads say.
+  const described = [...own, ...restored.filter(({ kind }) => kind !== "Pod" && kind !== "ReplicaSet")];
+  return {
+    ...cluster,
+    request: sizes?.request ?? pools.request,
+    objects,
+    assumptions: [
+      ...assumptions,
+      ...pools.assumptions,
+      ...sizes?.assumptions ?? [],
+      ...target.runsContainers ? [] : described.flatMap(ignoredFieldsOf),
+    ],
+  };
+}
+
+/** Returns the assumptions of all variants, each once. */
+export function assumptionsOf(variants: readonly Variant[]): Assumption[] {
+  const all = variants.flatMap(({ cluster }) => cluster?.assumptions ?? []);
+  return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
+}
+
+function targetOf({ request }: ClusterDescription, isVirtual: boolean): Partial<Target> {
+  return {
+    runsContainers: !isVirtual && request.runtime !== "hollow" && request.workers > 0,
+    schedulerNames: request.schedulerProfiles?.flatMap(({ schedulerName }) => schedulerName ?? []) ?? [],
+  };
+}
+
+function objectsOf(list: ClusterDescription["objects"]): KubeObject[] {
+  return list.map(({ object }) => object);
+}
