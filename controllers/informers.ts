@@ -93,6 +93,8 @@ const index = {
   /** The namespace of an object that has no controller. */
   orphan: "orphan",
   node: "node",
+  /** `namespace/key=value` for each label of a pod, and for the first one that a Service selects. */
+  label: "label",
   /** `namespace/name` of the Service that a slice belongs to. */
   service: "service",
   /** `namespace/name` of the claims that a pod needs. */
@@ -115,6 +117,11 @@ const index = {
   /** `driver/pool` of a ResourceSlice, and of a ResourceClaim's devices. */
   pool: "pool",
 } as const;
+
+/** Returns the values of `index.label` for these labels. */
+export function labelKeysOf(namespace = "", labels: Readonly<Record<string, string>> = {}): string[] {
+  return Object.keys(labels).map((key) => `${namespace}/${key}=${labels[key]}`);
+}
 
 const commonIndexers = {
   [index.owner]: (object: Readonly<KubeObject>) =>
@@ -250,6 +257,7 @@ function openInformers(inform: Inform, features: Features) {
       indexers: {
         ...controllerIndexers,
         [index.node]: (pod) => pod.spec?.nodeName ? [pod.spec.nodeName] : [],
+        [index.label]: ({ metadata }) => labelKeysOf(metadata?.namespace, metadata?.labels),
         [index.claim]: claimKeysOf,
         [index.devices]: ({ metadata, spec }) =>
           (spec?.resourceClaims ?? []).map((it) =>
@@ -276,6 +284,7 @@ function openInformers(inform: Inform, features: Features) {
     secrets: inform<Secret>(resources.secrets, { transform: onlyTokens }),
     services: inform<Service>(resources.services, {
       indexers: {
+        [index.label]: ({ metadata, spec }) => labelKeysOf(metadata?.namespace, spec?.selector).slice(0, 1),
         [index.clusterAddress]: allocatedClusterIps,
         [index.ingressAddress]: ingressAddresses,
         [index.awaitedAddress]: (service) =>
