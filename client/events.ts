@@ -188,7 +188,7 @@ class Recorder implements EventRecorder {
     message: string,
     details?: EventDetails,
   ): void {
-    if (this.#stop.signal.aborted) return;
+    if (this.#stop.signal.aborted || type === "Normal" && this.#deps.client.discardsNormalEvents) return;
     if (this.#queue.size >= this.#queuedMax || !this.#admit(object, this.#deps.limitsByMessage ? message : type)) {
       this.#dropped++;
       return;

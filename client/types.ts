@@ -66,6 +66,8 @@ export interface ApiFailure extends Error {
 
 /** A typed API client. Calls reject with an `ApiError` (see `client/errors.ts`) on a failure Status. */
 export interface RestClient {
+  /** Tells event recorders to keep only warnings, as in an abridged simulation. */
+  readonly discardsNormalEvents?: boolean;
   get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T>;
   list<T extends KubeObject>(info: ResourceInfo, options?: ListOptions): Promise<ObjectList<T>>;
   /** With `ignoresResult`, this saves decoding the created object and resolves to `object` itself. */

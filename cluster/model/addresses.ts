@@ -1,4 +1,5 @@
 import { type ClusterSpec, isPortable, isRootless } from "./spec.ts";
+import { maxWorkers } from "./limits.ts";
 import { ownMachine } from "./roster.ts";
 import { hasCniNetwork, hasPodNetwork } from "./runtimes.ts";
 
@@ -129,11 +130,14 @@ export function podPrefix({ slice, podCidr }: Pick<ClusterSpec, "slice" | "podCi
 
 /** @param index the worker's zero-based index */
 export function nodeAddress(spec: ClusterSpec, index: number): string {
+  if (index >= maxWorkers && spec.workers > maxWorkers) return podCidr(spec, index).replace("0/24", "1");
   if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.1`;
   return loopbackHost(spec, 1, firstWorkerHost + index);
 }
 
 export function podCidr(spec: ClusterSpec, index: number): string {
+  // Only the simulator has more workers than the cluster's range holds.
+  if (index >= maxWorkers && spec.workers > maxWorkers) return hollowPodCidr(index);
   if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.0/24`;
   return `127.${spec.slice}.${firstPodBlock + index}.0/24`;
 }

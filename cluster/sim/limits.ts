@@ -6,7 +6,7 @@ export const leaderWaitTimeoutMs = 30_000;
 export const pollIntervalMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const reconfigureTimeoutMs = 600_000;
-export const maxSimWorkers = 200;
+export const maxSimWorkers = 5_000;
 /** How often an abridged simulation looks at an election of the store, and how long it runs on after one. */
 export const electionPollMs = 20;
 export const storeCalmMs = 300;

@@ -171,6 +171,8 @@ export class SimSupervisor {
     const link = abridged.link(instance.name, platform);
     return await start({
       ...context,
+      // Proxies and the model of requests read only EndpointSlices.
+      spec: { ...this.spec, controllers: ["-endpoints", ...this.spec.controllers ?? ["*"]] },
       directClient: (tls, overNetwork, clientOver) =>
         createDirectClient(link, { caller: { peer: peerOf(tls) }, overNetwork, clientOver }),
     }, this.#site);

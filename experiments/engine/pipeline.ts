@@ -4,7 +4,7 @@ import { loadavg } from "node:os";
 import { must } from "../../base/assert.ts";
 import { checkClusterName, ownVersion, readSpec } from "../../cluster/directory/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import type { ClusterSpec, ImageSource } from "../../cluster/model/mod.ts";
+import { type ClusterSpec, type ImageSource, maxWorkers } from "../../cluster/model/mod.ts";
 import { requireUnix, usageError } from "../../cluster/system/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { type ExperimentReport, type FinishedRun, type Provenance, reportOf } from "./analysis/report.ts";
@@ -162,6 +162,9 @@ export async function requireSound({ file }: Pick<Experiment, "file">, groups: r
     if (variant.cluster === null) continue;
     const { line, request } = variant.cluster;
     const unfit = { live: () => [], virtual: virtualProblems, kubernetes: kubernetesProblems }[system](variant.cluster);
+    if (system !== "virtual" && request.workers > maxWorkers) {
+      unfit.push(`a live cluster takes at most ${maxWorkers} workers, and --virtual more`);
+    }
     const own = [...subjectProblems(variant.cluster, system), ...unfit].map((why) => `line ${line}: cluster: ${why}`);
     problems.push(...own.length > 0 ? own : await problemsOf(variant, expectedCluster(request, system), system));
   }

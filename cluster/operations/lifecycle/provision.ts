@@ -106,6 +106,7 @@ function requireInRange(what: string, value: number, low: number, high: number):
 export function checkNodeCounts(
   { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
   prefix = "",
+  workersMax = maxWorkers,
 ): void {
   requireInRange(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
   if (controlPlanes % 2 === 0) {
@@ -114,17 +115,17 @@ export function checkNodeCounts(
       { hint: `use ${controlPlanes - 1} or ${controlPlanes + 1}` },
     );
   }
-  requireInRange(`${prefix}workers`, workers, 0, maxWorkers);
+  requireInRange(`${prefix}workers`, workers, 0, workersMax);
   requireInRange(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
 }
 
 /** Checks all that does not depend on this machine's ports, addresses, files and kernel. @throws CliError */
-export async function checkRequest(request: UpRequest): Promise<void> {
+export async function checkRequest(request: UpRequest, workersMax = maxWorkers): Promise<void> {
   checkClusterName(request.name);
   checkDependencies(request);
   checkTimersAndZones(request);
   checkScheduler(request);
-  checkNodeCounts(request, "--");
+  checkNodeCounts(request, "--", workersMax);
   if (request.port !== undefined) requireInRange("--port", request.port, 1, 65_535);
   if (request.listen !== undefined && !isIpv4(request.listen)) checkListenAddress(request.listen, request.port);
   if (request.registry !== undefined) requireInRange("--registry", request.registry, 1, 65_535);

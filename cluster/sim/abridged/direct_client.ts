@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../api/meta.ts";
-import { events, pods, type ResourceInfo } from "../../../api/resources.ts";
+import { pods, type ResourceInfo } from "../../../api/resources.ts";
 import type { Caller } from "../../../apiserver/mod.ts";
 import {
   type ListOptions,
@@ -36,6 +36,8 @@ export function createDirectClient(
   return {
     ...requests,
     transport,
+    // A run reads only warnings, and the other Events are a quarter of all writes.
+    discardsNormalEvents: true,
     get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
       if (!isDirect(info)) return requests.get(info, name, namespace);
       return connection.call(false, () => objects().get(info, namespace ?? "", name) as T);
@@ -47,8 +49,6 @@ export function createDirectClient(
     },
     create<T extends KubeObject>(info: ResourceInfo, object: T, options = {}): Promise<T> {
       if (!isDirect(info)) return requests.create(info, object, options);
-      // Nothing in a simulation reads Events, which are a quarter of all writes.
-      if (info === events) return Promise.resolve(object);
       return connection.call(true, () => objects().create(caller, info, object)) as Promise<T>;
     },
     update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {
@@ -62,7 +62,6 @@ export function createDirectClient(
       body: unknown,
     ): Promise<T> {
       if (!isDirect(info, target.subresource)) return requests.patch(info, target, type, body);
-      if (info === events) return Promise.resolve(body as T);
       return connection.call(true, () => objects().patch(caller, info, target, { type, body })) as Promise<T>;
     },
     async bind(namespace, name, uid, node) {

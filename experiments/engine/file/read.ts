@@ -21,6 +21,7 @@ import {
   resolveVersionSettings,
 } from "../../../cluster/options/mod.ts";
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
+import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { CliError } from "../../../cluster/system/mod.ts";
 import { readCluster, readObjects } from "../input/mod.ts";
 import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
@@ -39,9 +40,10 @@ import { readTraffic } from "./traffic.ts";
 import type { ClusterDescription, Experiment, Step, Traffic, Variant } from "./types.ts";
 import { expandVary, type VariedDocument } from "./vary.ts";
 
-/** The flags of `up` that describe the cluster, and not the command. */
+/** The flags of `up` that describe the cluster, and not the command. The simulator takes more workers than `up`. */
 export const clusterFields = Object.fromEntries(
-  Object.entries(configurableFlags).filter(([name]) => name !== "output" && name !== "retain"),
+  Object.entries({ ...configurableFlags, workers: { ...configurableFlags.workers, max: maxSimWorkers } })
+    .filter(([name]) => name !== "output" && name !== "retain"),
 );
 
 /** The fields of `cluster` that describe its nodes. */
@@ -199,7 +201,7 @@ class FileReader {
       const flags = { given: defaultValues(configurableFlags), sources: new Map() };
       const resolved = resolveConfiguration(flags, { file: this.#file, configuration }, () => {});
       const request = await upRequestOf(resolved, () => {});
-      await checkRequest(request);
+      await checkRequest(request, maxSimWorkers);
       return { request, waitMs: Number(resolved.values.wait) };
     });
     const input = await this.#at(
