@@ -14,6 +14,7 @@ import { network } from "./network.ts";
 import { restore } from "./restore.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
+import { virtual } from "./virtual.ts";
 
 export const benchmarks: readonly Verb[] = [
   scheduling,
@@ -33,4 +34,5 @@ export const benchmarks: readonly Verb[] = [
   envtest,
   restore,
   federation,
+  virtual,
 ];
