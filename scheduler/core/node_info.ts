@@ -163,8 +163,8 @@ export function updateNodeUsage(node: NodeInfo, pod: PodInfo, sign: 1 | -1): voi
   for (const [name, amount] of request.extended) {
     node.used.extended.set(name, (node.used.extended.get(name) ?? 0) + sign * amount);
   }
-  node.nonZero.cpu += sign * request.nonZeroCpu;
-  node.nonZero.memory += sign * request.nonZeroMemory;
+  node.nonZero.cpu += sign * request.placedCpu;
+  node.nonZero.memory += sign * request.placedMemory;
   node.podsVersion++;
   node.sortedPods = null;
   if (sign === 1) node.pods.set(pod.uid, pod);

@@ -1,6 +1,6 @@
 import { podRequests } from "../../api/pods.ts";
 import type { Container, Pod } from "../../api/gen/types.ts";
-import { integerValue, milliValue, parseInteger, parseMilli } from "../../api/quantity.ts";
+import { integerValue, milliValue, parseInteger, parseMilli, type Quantity } from "../../api/quantity.ts";
 
 /** A pod's requests in millicores, bytes and counts. All are safe integers. */
 export interface PodRequest {
@@ -11,9 +11,15 @@ export interface PodRequest {
   readonly extended: readonly (readonly [name: string, amount: number])[];
   /** Whether the pod requests any resource. If not, only the node's pod count is checked. */
   readonly any: boolean;
-  /** The requests used for scoring, which default to 100m and 200 MiB for each container without one. */
+  /**
+   * The requests with which NodeResourcesFit scores this pod. They default to 100m and 200 MiB for each container without
+   * one. They leave out pod-level requests, because upstream's `NewFit` does not pass that feature gate to its scorer.
+   */
   readonly nonZeroCpu: number;
   readonly nonZeroMemory: number;
+  /** The requests with which the pod counts on its node when others are scored. They include pod-level requests. */
+  readonly placedCpu: number;
+  readonly placedMemory: number;
 }
 
 /** @see k8s.io/kubernetes pkg/scheduler/util/pod_resources.go */
@@ -57,7 +63,19 @@ function plainRequest(pod: Readonly<Pod>): PodRequest | null {
   for (const container of spec.containers) {
     if (!addPlain(sum, container.resources?.requests)) return null;
   }
-  return { ...sum, extended: [], any: sum.cpu !== 0 || sum.memory !== 0 || sum.ephemeral !== 0 };
+  const { cpu, memory, ephemeral, nonZeroCpu, nonZeroMemory } = sum;
+  const any = cpu !== 0 || memory !== 0 || ephemeral !== 0;
+  return {
+    cpu,
+    memory,
+    ephemeral,
+    extended: [],
+    any,
+    nonZeroCpu,
+    nonZeroMemory,
+    placedCpu: nonZeroCpu,
+    placedMemory: nonZeroMemory,
+  };
 }
 
 function addPlain(sum: Sum, requests: Readonly<Record<string, string>> | undefined): boolean {
@@ -87,33 +105,38 @@ function addPlain(sum: Sum, requests: Readonly<Record<string, string>> | undefin
 
 function exactRequest(pod: Readonly<Pod>): PodRequest {
   const requests = podRequests(pod);
-  const defaultedRequests = podRequests(withDefaults(pod));
-  const amount = (name: string) => {
-    const quantity = requests.get(name);
-    return quantity === undefined ? 0 : integerValue(quantity);
-  };
-  const cpu = requests.get("cpu");
-  const nonZeroCpu = defaultedRequests.get("cpu");
-  const nonZeroMemory = defaultedRequests.get("memory");
-  const extended: [string, number][] = [];
-  for (const name of [...requests.keys()].sort()) if (isScalarResource(name)) extended.push([name, amount(name)]);
-  const plain = {
-    cpu: cpu === undefined ? 0 : milliValue(cpu),
-    memory: amount("memory"),
-    ephemeral: amount("ephemeral-storage"),
-  };
+  const scored = podRequests(containersWithDefaults(pod));
+  // Beside pod-level requests, containers get a default only for a resource that nothing in the pod requests.
+  const hasPodLevel = Object.keys(pod.spec?.resources?.requests ?? {}).length > 0;
+  const placed = (name: string) => hasPodLevel && requests.has(name) ? requests : scored;
+  const cpu = amountIn(requests, "cpu");
+  const memory = amountIn(requests, "memory");
+  const ephemeral = amountIn(requests, "ephemeral-storage");
+  const extended = [...requests.keys()].sort().filter(isScalarResource)
+    .map((name) => [name, amountIn(requests, name)] as const);
   return {
-    ...plain,
+    cpu,
+    memory,
+    ephemeral,
     extended,
-    any: plain.cpu !== 0 || plain.memory !== 0 || plain.ephemeral !== 0 || extended.length > 0,
-    nonZeroCpu: nonZeroCpu === undefined ? 0 : milliValue(nonZeroCpu),
-    nonZeroMemory: nonZeroMemory === undefined ? 0 : integerValue(nonZeroMemory),
+    any: cpu !== 0 || memory !== 0 || ephemeral !== 0 || extended.length > 0,
+    nonZeroCpu: amountIn(scored, "cpu"),
+    nonZeroMemory: amountIn(scored, "memory"),
+    placedCpu: amountIn(placed("cpu"), "cpu"),
+    placedMemory: amountIn(placed("memory"), "memory"),
   };
 }
 
-function withDefaults(pod: Readonly<Pod>): Pod {
-  const spec = pod.spec;
-  if (spec === undefined) return pod;
+function amountIn(requests: ReadonlyMap<string, Quantity>, name: string): number {
+  const quantity = requests.get(name);
+  if (quantity === undefined) return 0;
+  return name === "cpu" ? milliValue(quantity) : integerValue(quantity);
+}
+
+/** Returns the pod without its pod-level resources, and with the defaults for scoring in its containers. */
+function containersWithDefaults(pod: Readonly<Pod>): Pod {
+  if (pod.spec === undefined) return pod;
+  const { resources: _podLevel, ...spec } = pod.spec;
   const fill = (container: Container): Container => ({
     ...container,
     resources: {

@@ -24,7 +24,18 @@ Deno.test("requestOf() defaults missing requests to 100m and 200Mi, for scoring 
     any: true,
     nonZeroCpu: 350,
     nonZeroMemory: 400 * mebi,
+    placedCpu: 350,
+    placedMemory: 400 * mebi,
   });
+});
+
+Deno.test("requestOf() leaves pod-level requests out of the pod's own score, and counts them once it is placed", () => {
+  const containers = [{}, { resources: { requests: { memory: "64Mi" } } }];
+  const request = requestOf(withContainers(containers, { resources: { requests: { cpu: "2" } } }));
+  assert.deepEqual([request.cpu, request.nonZeroCpu, request.placedCpu], [2_000, 200, 2_000]);
+  assert.deepEqual([request.memory, request.nonZeroMemory, request.placedMemory], [64 * mebi, 264 * mebi, 64 * mebi]);
+  const unrequested = requestOf(withContainers([{}, {}], { resources: { requests: { cpu: "2" } } }));
+  assert.deepEqual([unrequested.memory, unrequested.placedMemory], [0, 400 * mebi]);
 });
 
 Deno.test("requestOf() treats an explicit zero request as zero, without the default that scoring uses for missing ones", () => {
