@@ -60,7 +60,7 @@ export function pod(name: string, options: PodOptions = {}): Pod {
   };
 }
 
-function choose<T>(random: Prng, items: readonly [T, ...T[]]): T {
+export function choose<T>(random: Prng, items: readonly [T, ...T[]]): T {
   return items[random.int(items.length)] ?? items[0];
 }
 

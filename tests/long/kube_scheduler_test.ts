@@ -1,30 +1,39 @@
 import assert from "node:assert/strict";
-import type { Node, Pod } from "../../api/gen/types.ts";
-import { podCondition } from "../../api/pods.ts";
-import * as resources from "../../api/resources.ts";
+import type { Pod } from "../../api/gen/types.ts";
 import { featuresOf } from "../../api/versions/mod.ts";
+import type { GateName } from "../../api/versions/gates.ts";
 import { prng } from "../../base/prng.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { explain } from "../../scheduler/core/explanation.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { Snapshot } from "../../scheduler/core/snapshot.ts";
-import { profileWithUserPlugins } from "../../scheduler/plugins/settings.ts";
+import type { ScoringStrategy } from "../../scheduler/plugins/scoring_strategy.ts";
+import { type ProfileSettings, profileWithUserPlugins } from "../../scheduler/plugins/settings.ts";
 import { createSources } from "../../scheduler/sources.ts";
-import { randomNode } from "../../scheduler/testing.ts";
-import { driver, randomClaim, randomDevices, validPod } from "./random_scheduling.ts";
-import { startUpstream, upstreamMissing } from "./upstream.ts";
+import { randomStrategy } from "../../scheduler/testing.ts";
+import { clusterWithDevices, clusterWithWorkloads, type RandomCluster } from "./random_scheduling.ts";
+import {
+  createAll,
+  decideVirtually,
+  disabledAdmission,
+  type Outcome,
+  PodSubmitter,
+  startOurs,
+} from "./scheduling_clusters.ts";
+import { startUpstream, upstreamMissing, type UpstreamVersion } from "./upstream.ts";
 
 /**
- * The real kube-scheduler places random pods, one by one. Ours is asked before: it must let the same nodes pass, which
- * upstream shows to an extender, and choose the same one.
+ * Random pods go one by one to our scheduler and to the real kube-scheduler, which must decide the same. An extender
+ * gives our node a bonus that is too small to do more than break a tie. So kube-scheduler chooses that node only if it
+ * has the best score there too, and both clusters stay in the same state. The extender also sees the feasible nodes.
  */
 
-const missing = upstreamMissing();
-const seed = Number(Deno.env.get("SCHEDULER_SEED") ?? 1);
-/** We give this plugin the score of 1.36 in every version, and the kube-scheduler that can be installed is 1.34. */
-const changedScores = ["DynamicResources"];
-/** Upstream's, a thousand times: the extender's scores then only break ties, and a seed always takes the same course. */
+const firstSeed = Number(Deno.env.get("SCHEDULER_SEED") ?? 1);
+/** `deno task soak:kube-scheduler` runs more. */
+const seeds = Number(Deno.env.get("KUBE_SCHEDULER_SEEDS") ?? 3);
+
+/** These are upstream's weights times 1,000, which is more than the extender's bonus of 10. */
 const weights = {
   TaintToleration: 3_000,
   NodeAffinity: 2_000,
@@ -32,98 +41,152 @@ const weights = {
   NodeResourcesBalancedAllocation: 1_000,
   PodTopologySpread: 2_000,
   InterPodAffinity: 2_000,
+  ImageLocality: 1_000,
 };
-const featureGates = ["DRAConsumableCapacity", "DRADeviceTaints", "DRAPartitionableDevices"] as const;
-const features = featuresOf({ kubernetesVersion: "1.34", featureGates });
 
-function eventually<T>(find: () => T | undefined): Promise<T> {
-  return until(() => find() || undefined, { description: String(find), timeoutMs: 120_000 });
+interface Trial {
+  readonly seed: number;
+  readonly kubernetesVersion: UpstreamVersion;
+  readonly featureGates: readonly GateName[];
+  readonly scoringStrategy?: ScoringStrategy | undefined;
+  readonly cluster: RandomCluster;
 }
 
-Deno.test(
-  `our scheduler filters and scores as kube-scheduler does${missing === null ? "" : ` (skipped: ${missing})`}`,
-  { ignore: missing !== null },
-  async () => {
-    const shown = new Map<string, string[]>();
-    await using extender = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
-      const { Pod, NodeNames }: { Pod: Pod; NodeNames: string[] } = await request.json();
-      shown.set(Pod.metadata?.name ?? "", NodeNames.sort());
-      const byName = NodeNames.map((Host, i) => ({ Host, Score: NodeNames.length - i }));
-      return Response.json(request.url.endsWith("/filter") ? { NodeNames } : byName);
-    });
-    await using upstream = await startUpstream({
-      featureGates,
-      apiServerFlags: [
-        "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition",
-        "--runtime-config=resource.k8s.io/v1alpha3=true",
-      ],
-    });
-    const { client } = upstream;
-    const sources = createSources({ ...cliPlatform(), client }, { features });
-    const snapshot = new Snapshot(sources.listers);
-    const random = prng(seed);
-    await client.create(resources.namespaces, { metadata: { name: "other" } });
-    await client.create(resources.deviceClasses, { metadata: { name: "gpu" }, spec: {} });
-    for (let i = 0; i < 24; i++) {
-      const name = `n${i}`;
-      const node = randomNode(random, name);
-      const taints = node.spec?.taints?.slice(0, 1) ?? [];
-      snapshot.setNode(await client.create<Node>(resources.nodes, { ...node, spec: { ...node.spec, taints } }));
-      const sharedCounters = [{ name: "chip", counters: { cores: { value: "4" } } }];
-      const pool = { name, generation: 1, resourceSliceCount: 1 };
-      await client.create(resources.resourceSlices, {
-        metadata: { name },
-        spec: { driver, nodeName: name, pool, sharedCounters, devices: randomDevices(random) },
-      });
-    }
-    const pods = Array.from({ length: 300 }, (_, i) => validPod(random, `p${i}`));
-    for (const { metadata = {}, spec } of pods.filter(() => random.int(3) === 0)) {
-      await client.create(resources.resourceClaims, { metadata, spec: { devices: randomClaim(random) } });
-      Object.assign(spec ?? {}, { resourceClaims: [{ name: "c", resourceClaimName: metadata.name }] });
-    }
-    await upstream.startScheduler({
-      profiles: [{
-        plugins: {
-          score: {
-            disabled: [{ name: "*" }],
-            enabled: Object.entries(weights).map(([name, weight]) => ({ name, weight })),
-          },
-        },
-      }],
-      extenders: [{
-        urlPrefix: `http://127.0.0.1:${extender.addr.port}`,
-        filterVerb: "filter",
-        prioritizeVerb: "score",
-        weight: 1,
-        nodeCacheCapable: true,
-      }],
-    });
-    using _informers = { [Symbol.dispose]: () => sources.all.forEach((each) => each.stop()) };
-    for (const informer of sources.all) informer.start();
-    await Promise.all([...sources.all.map(({ synced }) => synced), sources.selectorsLoaded]);
+interface Step {
+  /** The pod as kube-apiserver has admitted it. */
+  readonly pod: Pod;
+  readonly outcome: Outcome;
+  readonly isTie: boolean;
+}
 
-    const profile = profileWithUserPlugins(
-      [],
-      { schedulerName: "default-scheduler", off: { score: changedScores } },
-      features,
-    );
-    const seen = { placed: 0, refused: 0, allocated: 0 };
-    for (const pod of pods) {
-      const info = podInfo(pod);
-      const { fitting } = explain(profile, snapshot, info);
-      await client.create(resources.pods, pod);
-      await eventually(() => podCondition(sources.pods.get(info.key) ?? {}, "PodScheduled"));
-      const decided = sources.pods.get(info.key) ?? {};
-      const claim = () => sources.devices.claims.get(info.key);
-      const about = JSON.stringify({ seed, claim: claim()?.spec, pod, fitting });
-      assert.deepEqual(fitting.map(({ node }) => node).sort(), shown.get(info.name) ?? [], about);
-      const nodeName = decided.spec?.nodeName;
-      assert.equal(fitting[0]?.node, nodeName, about);
-      if (nodeName === undefined) await client.delete(resources.pods, info.name, info.namespace);
-      else snapshot.setPod(podInfo(decided), nodeName);
-      if (nodeName !== undefined && claim() !== undefined) await eventually(() => claim()?.status?.allocation);
-      seen[nodeName === undefined ? "refused" : claim() === undefined ? "placed" : "allocated"]++;
+function settingsOf({ scoringStrategy }: Trial): ProfileSettings {
+  // We give DynamicResources the score of 1.36 in every version, and no kube-scheduler that new can be installed.
+  const off = { score: ["DynamicResources"] };
+  return { schedulerName: "default-scheduler", off, args: scoringStrategy ? { scoringStrategy } : {} };
+}
+
+function configurationOf({ scoringStrategy }: Trial, extenderPort: number): object {
+  const enabled = Object.entries(weights).map(([name, weight]) => ({ name, weight }));
+  const { type, resources, shape } = scoringStrategy ?? {};
+  const curve = type === "RequestedToCapacityRatio" ? { requestedToCapacityRatio: { shape } } : {};
+  const pluginConfig = [{ name: "NodeResourcesFit", args: { scoringStrategy: { type, resources, ...curve } } }];
+  return {
+    profiles: [{ plugins: { score: { disabled: [{ name: "*" }], enabled } }, ...scoringStrategy && { pluginConfig } }],
+    extenders: [{
+      urlPrefix: `http://127.0.0.1:${extenderPort}`,
+      filterVerb: "filter",
+      prioritizeVerb: "score",
+      weight: 1,
+      nodeCacheCapable: true,
+    }],
+  };
+}
+
+/**
+ * Gives each pod to kube-scheduler, and requires our plug-ins' feasible nodes and our outcome.
+ * @param decide returns our outcome. It gets the node that our plug-ins score highest in kube-scheduler's cluster.
+ */
+async function compareWithUpstream(
+  trial: Trial,
+  decide: (pod: Pod, best: string | null) => Promise<Outcome>,
+): Promise<Step[]> {
+  const { seed, kubernetesVersion, featureGates, cluster } = trial;
+  const features = featuresOf(trial);
+  const shown = new Map<string, string[]>();
+  let favored: string | null = null;
+  await using extender = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    const { Pod, NodeNames }: { Pod: Pod; NodeNames: string[] } = await request.json();
+    shown.set(Pod.metadata?.name ?? "", NodeNames.sort());
+    const scores = NodeNames.map((Host) => ({ Host, Score: Number(Host === favored) }));
+    return Response.json(request.url.endsWith("/filter") ? { NodeNames } : scores);
+  });
+  await using upstream = await startUpstream({
+    kubernetesVersion,
+    featureGates,
+    apiServerFlags: [
+      `--disable-admission-plugins=${disabledAdmission}`,
+      "--runtime-config=resource.k8s.io/v1alpha3=true",
+    ],
+  });
+  const { client } = upstream;
+  await createAll(client, cluster.objects);
+  // kube-scheduler's queueing hints miss some victims' ends, so its preemption is followed only to the nomination.
+  const flags = ["--feature-gates=SchedulerAsyncPreemption=false"];
+  await upstream.startScheduler(configurationOf(trial, extender.addr.port), flags);
+  using submitter = new PodSubmitter(client, "nominated");
+  const sources = createSources({ ...cliPlatform(), client }, { features });
+  using _informers = { [Symbol.dispose]: () => sources.all.forEach((each) => each.stop()) };
+  for (const informer of sources.all) informer.start();
+  await Promise.all(sources.all.map(({ synced }) => synced));
+  if (sources.devices.claims.list().length > 0) await sources.selectorsLoaded;
+  const snapshot = new Snapshot(sources.listers);
+  for (const node of sources.nodes.list()) snapshot.setNode(node);
+  const profile = profileWithUserPlugins([], settingsOf(trial), features);
+
+  const steps: Step[] = [];
+  for (const pod of cluster.pods) {
+    const info = podInfo({ ...pod, metadata: { ...pod.metadata, uid: pod.metadata?.name ?? "" } });
+    const claim = () => sources.devices.claims.get(info.key);
+    const { fitting } = explain(profile, snapshot, info);
+    const ours = await decide(pod, fitting[0]?.node ?? null);
+    favored = ours.node;
+    const { outcome, admitted } = await submitter.submit(pod);
+    const about = JSON.stringify({ seed, ours, upstream: outcome, claim: claim()?.spec, pod, fitting });
+    assert.deepEqual(ours, outcome, about);
+    // The extender may see a preempting pod again while its victims terminate.
+    const feasible = outcome.victims.length > 0 ? [] : shown.get(info.name) ?? [];
+    assert.deepEqual(fitting.map(({ node }) => node).sort(), feasible, about);
+    for (const victim of outcome.victims) snapshot.removePod(victim);
+    if (outcome.node !== null) snapshot.setPod(info, outcome.node);
+    if (outcome.node !== null && claim() !== undefined) await until(() => claim()?.status?.allocation);
+    steps.push({ pod: admitted, outcome, isTie: fitting.length > 1 && fitting[0]?.total === fitting[1]?.total });
+  }
+  return steps;
+}
+
+function testAgainst(version: UpstreamVersion, title: string, body: () => Promise<void>): void {
+  const missing = upstreamMissing(version);
+  Deno.test(`${title}${missing === null ? "" : ` (skipped: ${missing})`}`, { ignore: missing !== null }, body);
+}
+
+for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+  const kubernetesVersion = seed % 2 === 0 ? "1.33" : "1.34";
+  const title =
+    `our scheduler, live and in virtual time, decides as kube-scheduler ${kubernetesVersion} does: seed ${seed}`;
+  testAgainst(kubernetesVersion, title, async () => {
+    const random = prng(seed);
+    const cluster = clusterWithWorkloads(random, kubernetesVersion);
+    const scoringStrategy = seed % 3 === 0 ? randomStrategy(random) : undefined;
+    const trial: Trial = { seed, kubernetesVersion, featureGates: ["PodLevelResources"], scoringStrategy, cluster };
+    await using ours = await startOurs(cluster.objects, settingsOf(trial), featuresOf(trial));
+    using submitter = new PodSubmitter(ours.client, "bound");
+    const steps = await compareWithUpstream(trial, async (pod) => (await submitter.submit(pod)).outcome);
+
+    const arrivals = steps.map(({ pod, outcome }) => ({ pod, isWithdrawn: outcome.node === null }));
+    const virtual = await decideVirtually(cluster.objects, arrivals, settingsOf(trial), featuresOf(trial));
+    for (const [i, { pod, outcome }] of steps.entries()) {
+      assert.deepEqual(virtual[i], outcome, JSON.stringify({ seed, virtual: virtual[i], upstream: outcome, pod }));
     }
-    assert.ok(Object.values(seen).every((count) => count >= 10), `all outcomes occur: ${JSON.stringify(seen)}`);
-  },
-);
+    const seen = {
+      placed: steps.filter(({ outcome }) => outcome.node !== null).length,
+      preempting: steps.filter(({ outcome }) => outcome.victims.length > 0).length,
+      refused: steps.filter(({ outcome }) => outcome.node === null).length,
+    };
+    console.log(JSON.stringify({ seed, ...seen, ties: steps.filter(({ isTie }) => isTie).length }));
+    assert.ok(Object.values(seen).every((count) => count > 0), `all outcomes occur: ${JSON.stringify(seen)}`);
+  });
+}
+
+// Virtual time has no claims, and two schedulers may allocate different devices. So only our plug-ins take part here.
+testAgainst("1.34", "our scheduler filters and scores pods that claim devices as kube-scheduler does", async () => {
+  const steps = await compareWithUpstream({
+    seed: firstSeed,
+    kubernetesVersion: "1.34",
+    featureGates: ["DRAConsumableCapacity", "DRADeviceTaints", "DRAPartitionableDevices"],
+    cluster: clusterWithDevices(prng(firstSeed)),
+  }, (_pod, best) => Promise.resolve({ node: best, victims: [] }));
+  const placed = steps.filter(({ outcome }) => outcome.node !== null);
+  const allocated = placed.filter(({ pod }) => pod.spec?.resourceClaims !== undefined).length;
+  const seen = { placed: placed.length - allocated, allocated, refused: steps.length - placed.length };
+  assert.ok(Object.values(seen).every((count) => count >= 10), `all outcomes occur: ${JSON.stringify(seen)}`);
+});

@@ -16,7 +16,7 @@ export interface Upstream extends AsyncDisposable {
   /** The IDs of all processes that were started so far. */
   readonly pids: readonly number[];
   /** @param fields of its configuration */
-  startScheduler(fields?: object): Promise<void>;
+  startScheduler(fields?: object, flags?: readonly string[]): Promise<void>;
   /** With the cluster's authority and its key for tokens. */
   startControllerManager(flags?: readonly string[]): void;
 }
@@ -83,7 +83,7 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   }, { description: () => `kube-apiserver: ${apiServer.stderrTail}`, timeoutMs: readyMs, intervalMs: 200 });
   const running = stack.move();
   const pids = [...etcd.pids, apiServer.pid];
-  async function startScheduler(fields = {}): Promise<void> {
+  async function startScheduler(fields = {}, flags: readonly string[] = []): Promise<void> {
     const configuration = {
       apiVersion: "kubescheduler.config.k8s.io/v1",
       kind: "KubeSchedulerConfiguration",
@@ -93,7 +93,7 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
       ...fields,
     };
     await Deno.writeTextFile(`${directory}/scheduler.json`, JSON.stringify(configuration));
-    pids.push(running.use(spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"])).pid);
+    pids.push(running.use(spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0", ...flags])).pid);
   }
   function startControllerManager(flags: readonly string[] = []): void {
     const manager = spawn("kube-controller-manager", [
