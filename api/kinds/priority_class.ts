@@ -51,7 +51,7 @@ export const priorityClass = defineKind<PriorityClass>(priorityClasses, {
 /** Higher priorities are reserved for the system. @see kubernetes pkg/apis/scheduling HighestUserDefinablePriority */
 const highestUserPriority = 1_000_000_000;
 
-const systemPriorities: Readonly<Record<string, number>> = {
+export const systemPriorities: Readonly<Record<string, number>> = {
   "system-node-critical": 2_000_001_000,
   "system-cluster-critical": 2_000_000_000,
 };

@@ -22,14 +22,14 @@ export const limitRanger: AdmissionPluginDefinition = {
   make: (objects) => ({
     mutate({ operation, info, subresource, namespace, object }) {
       if (operation !== "CREATE" || info !== pods || subresource !== "" || object === null) return;
-      setDefaultLimits(objects, namespace, object);
+      setDefaultLimits(limitRangesOf(objects, namespace), object);
     },
     validate({ operation, info, subresource, namespace, object }) {
       // A pod's resources change only by a resize; a claim may grow in any update.
       const isChecked = info === pods
         ? subresource === "resize" || (subresource === "" && operation === "CREATE")
         : info === persistentVolumeClaims && subresource === "";
-      if (isChecked && object !== null) checkLimits(objects, info, namespace, object);
+      if (isChecked && object !== null) checkLimits(limitRangesOf(objects, namespace), info, object);
     },
   }),
 };
@@ -39,9 +39,9 @@ function limitRangesOf(objects: ObjectDeps, namespace: string): LimitRange[] {
 }
 
 /** Applies the default requests and limits of the namespace's LimitRanges, and lists them in an annotation. */
-function setDefaultLimits(objects: ObjectDeps, namespace: string, object: KubeObject): void {
+export function setDefaultLimits(ranges: readonly LimitRange[], object: KubeObject): void {
   const pod = object as Pod;
-  for (const range of limitRangesOf(objects, namespace)) {
+  for (const range of ranges) {
     const texts: string[] = [];
     for (const item of range.spec?.limits ?? []) {
       if (item.type !== "Container") continue;
@@ -71,8 +71,9 @@ function missingKeys(have: Record<string, string> | undefined, defaults: Record<
   return Object.keys(defaults ?? {}).filter((name) => have?.[name] === undefined);
 }
 
-function checkLimits(objects: ObjectDeps, info: ResourceInfo, namespace: string, object: KubeObject): void {
-  const errors = limitRangesOf(objects, namespace).flatMap((range) => range.spec?.limits ?? [])
+/** @throws ApiError 403 if a pod or a claim is outside the ranges */
+export function checkLimits(ranges: readonly LimitRange[], info: ResourceInfo, object: KubeObject): void {
+  const errors = ranges.flatMap((range) => range.spec?.limits ?? [])
     .flatMap((item) =>
       info === pods ? podErrors(object as Pod, item) : claimErrors(object as PersistentVolumeClaim, item)
     );

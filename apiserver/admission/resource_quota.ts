@@ -105,7 +105,12 @@ function limitedNames(quota: ResourceQuota, info: ResourceInfo, object: KubeObje
 }
 
 /** Returns the quota with `delta` added to its usage, or null if it does not apply. @throws ApiError 403 */
-function charged(quota: ResourceQuota, info: ResourceInfo, object: KubeObject, delta: Amounts): KubeObject | null {
+export function charged(
+  quota: ResourceQuota,
+  info: ResourceInfo,
+  object: KubeObject,
+  delta: Amounts,
+): KubeObject | null {
   const limited = limitedNames(quota, info, object);
   if (limited.length === 0) return null;
   const { hard = {}, used = {} } = quota.status ?? {};

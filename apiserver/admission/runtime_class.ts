@@ -32,13 +32,19 @@ export const runtimeClass: AdmissionPluginDefinition = {
 
 async function setRuntimeClass(objects: ObjectDeps, object: KubeObject): Promise<void> {
   const pod = object as Pod;
+  const name = pod.spec?.runtimeClassName;
+  const runtimeClass = name === undefined
+    ? null
+    : await findObject(objects, runtimeClasses, "", name) as Readonly<RuntimeClass> | null;
+  applyRuntimeClass(pod, runtimeClass);
+}
+
+/** @param runtimeClass the class that the pod names, or null if there is none @throws ApiError 403 */
+export function applyRuntimeClass(pod: Pod, runtimeClass: Readonly<RuntimeClass> | null): void {
   const { spec } = pod;
   if (spec === undefined) return;
   const refuse = (why: string) => forbidden(pods, displayName(pod), why);
   const name = spec.runtimeClassName;
-  const runtimeClass = name === undefined
-    ? null
-    : await findObject(objects, runtimeClasses, "", name) as Readonly<RuntimeClass> | null;
   if (name !== undefined && runtimeClass === null) throw refuse(`pod rejected: RuntimeClass "${name}" not found`);
   const overhead = runtimeClass?.overhead?.podFixed;
   if (overhead === undefined) return addScheduling(pod, runtimeClass);
