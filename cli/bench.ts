@@ -13,8 +13,10 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
     const report = await runBench(options, {
       signal,
       onStatus: (text) => progress.show(text),
-      onFinished({ run, workload, pods, bound, problems: [problem] }, runs, label) {
+      onFinished({ run, workload, pods, bound, problems: [problem] }, runs, label, isAnswer) {
         progress.clear();
+        // The answer to a question has a verdict of its own.
+        if (isAnswer) return;
         const outcome = problem ?? `${bound} of ${pods} pods bound`;
         (problem === undefined ? ok : printFailure)(
           oneLine(`run ${run} of ${runs}, ${workload}, ${label}: ${outcome}`),

@@ -30,15 +30,15 @@ function policyWord(text: string): string {
 const policyList = repeatable((text: string) => text.split(",").map(policyWord));
 const pathList = repeatable((text: string) => [path(text)]);
 const textList = repeatable((text: string) => [text]);
-const recordFlags = ["kubeconfig", "context", "for"];
+const recordFlags = ["kubeconfig", "context", "for", "out"];
 
 export const bench = defineVerb({
   name: "bench",
   summary:
-    "benchmark a scheduler on your own workload, live or in virtual time; `bench record` writes a cluster's trace",
+    "benchmark a scheduler on your own workload, or ask what fits in your cluster; `bench record` writes a cluster's trace and dump",
   takes: {
     input: {
-      help: "a trace as CSV, a scheduler_perf file, manifests with pods, or the word record",
+      help: "a cluster's dump, manifests with pods, a trace as CSV, a scheduler_perf file, or the word record",
       optional: true,
       parse: path,
       suggests: ["record"],
@@ -46,6 +46,17 @@ export const bench = defineVerb({
   },
   flags: {
     virtual: { help: "run only the scheduler's core, on a virtual clock" },
+    add: {
+      value: "<path>",
+      help: "manifests or a chart: does it fit, and whom does it preempt? repeatable",
+      parse: pathList,
+    },
+    withoutNodes: {
+      value: "<selector>",
+      help: "labels such as zone=zone-c or pool=spot, or names: what does not fit without these nodes? repeatable",
+      parse: textList,
+    },
+    fewestNodes: { help: "how many nodes of each pool do the pods need, if all are placed anew?" },
     policy: {
       value: "<name>",
       help: `${policyChoices}; several are compared`,
@@ -107,7 +118,8 @@ export const bench = defineVerb({
     },
     nodeShape: {
       value: "<resources>",
-      help: "resources of a generated node, such as cpu=64,memory=256Gi,gpu=8,pods=250",
+      help:
+        "resources of a generated node, or of each worker with --fewest-nodes, such as cpu=64,memory=256Gi,gpu=8,pods=250",
       parse: (text: string) => parseAmounts(text, "node"),
       defaultText: "cpu=4,memory=32Gi",
     },
@@ -141,8 +153,13 @@ export const bench = defineVerb({
     },
     allInOne: { help: "run the live cluster in one process" },
     kubernetesVersion: { value: "<version>", help: "the Kubernetes version to behave as" },
-    kubeconfig: { value: "<file>", help: "record: the cluster's kubeconfig", parse: path, defaultText: "as kubectl" },
-    context: { value: "<name>", help: "record: the context in it" },
+    kubeconfig: {
+      value: "<file>",
+      help: "a cluster to read as the input, or to record; it is only listed and watched",
+      parse: path,
+      defaultText: "for record, as kubectl",
+    },
+    context: { value: "<name>", help: "the context in it" },
     for: { value: "<duration>", help: "record: watch for this long, besides listing what exists", parse: duration },
     out: {
       value: "<directory>",
@@ -153,24 +170,29 @@ export const bench = defineVerb({
   },
   flagGroups: {
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
+    "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
     "A trace or another file as input": ["nodesFile", "columns", "speed", "inflate", "only", "labels"],
     "Your own scheduler": ["schedulerConfig", "schedulerCommand", "schedulerName"],
     "The cluster": ["zones", "kubernetesVersion", "controlPlanes", "allInOne", "warmUp"],
-    "bench record": ["kubeconfig", "context", "for"],
+    "bench record": ["for"],
   },
   examples: [
     "deno task cluster bench",
     "deno task cluster bench pods.csv --nodes-file nodes.csv --virtual --policy default,best-fit --repeat 5 --out report",
     "deno task cluster bench --policy default --scheduler-command 'kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0'",
+    "deno task cluster bench cluster.yaml --add app.yaml",
+    "deno task cluster bench --kubeconfig prod.yaml --without-nodes zone=zone-c --out report",
+    "deno task cluster bench cluster.yaml --fewest-nodes --node-shape cpu=16,memory=64Gi",
     "deno task cluster bench record --for 1h --out trace",
   ],
-  notes: "Exit code 4: a run measured nothing, a scheduler failed, or generated pods never got a node.",
+  notes:
+    "Exit code 4: a run measured nothing, a scheduler failed, generated pods never got a node, or the answer to a question is not that all fits.",
   async run({ output, kubeconfig, context, for: forMs = 0, ...given }, sources) {
     const isRecord = given.input === "record";
-    const stray = [...sources.keys()].find((name) => name !== "out" && recordFlags.includes(name) !== isRecord);
+    const stray = [...sources.keys()].find((name) => isRecord ? !recordFlags.includes(name) : name === "for");
     if (stray !== undefined) throw usageError(`--${kebabCase(stray)} is ${isRecord ? "not" : "only"} for bench record`);
-    if (!isRecord) return (await import("../bench.ts")).bench(omitUndefined(given), output);
+    if (!isRecord) return (await import("../bench.ts")).bench(omitUndefined({ ...given, kubeconfig, context }), output);
     return (await import("../bench_record.ts")).benchRecord({ kubeconfig, context, forMs, out: given.out ?? "trace" });
   },
 });

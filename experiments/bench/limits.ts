@@ -2,6 +2,8 @@
 export const maxVirtualPods = 2_000_000;
 export const maxLivePods = 200_000;
 export const maxNodes = 50_000;
+/** The pods of a cluster that a question is asked of, with those of `--add`. Kubernetes supports 150,000. */
+export const maxClusterPods = 200_000;
 export const maxTraceBytes = 256 * 2 ** 20;
 export const maxRuns = 1_000;
 /** A live run whose last pod would arrive later than this is refused. */

@@ -9,8 +9,13 @@ type Names = string | readonly string[];
 
 /** The argument and the flags of `bench`, in camel case. Resources, columns and durations are written as in a flag. */
 export interface BenchmarkOptions {
-  /** A trace as CSV, a scheduler_perf file, or manifests with pods. */
+  /** A cluster's dump, manifests with pods, a trace as CSV, or a scheduler_perf file. */
   readonly input?: string;
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  readonly add?: Names;
+  readonly withoutNodes?: Names;
+  readonly fewestNodes?: boolean;
   readonly virtual?: boolean;
   readonly policy?: Names;
   readonly schedulerConfig?: Names;
@@ -59,7 +64,7 @@ export function runBenchmark(options: BenchmarkOptions = {}): Promise<BenchRepor
   const flags = Object.entries(values).flatMap(([name, value]) => {
     if (value === undefined || value === false) return [];
     if (value === true) return `--${kebabCase(name)}`;
-    const items = name.startsWith("scheduler") ? [value].flat() : [[value].flat().join()];
+    const items = /^(scheduler|add$|withoutNodes$)/.test(name) ? [value].flat() : [[value].flat().join()];
     return items.map((each) => `--${kebabCase(name)}=${each}`);
   });
   const file = input === undefined ? [] : [input === "record" ? "./record" : input];

@@ -1,7 +1,7 @@
 /** Takes a benchmark from its input to its report. */
 import { loadavg } from "node:os";
 import { resolve } from "node:path";
-import { featuresOf } from "../../api/versions/mod.ts";
+import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
 import { kebabCase } from "../../base/values/mod.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { resolveVersionSettings } from "../../cluster/options/mod.ts";
@@ -10,8 +10,11 @@ import { createClock, createTimers } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
 import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
+import type { Question } from "./capacity/mod.ts";
 import type { Contender } from "./contenders.ts";
-import { type BenchCase, type InputOptions, readInput } from "./input/mod.ts";
+import { type BenchCase, type BenchInput, readInput } from "./input/mod.ts";
+import type { InputOptions } from "./input/options.ts";
+import { questionFlagOf } from "./input/question.ts";
 import { demandOf } from "./input/shapes.ts";
 import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import * as limits from "./limits.ts";
@@ -24,9 +27,6 @@ import type { BenchReport, BenchRun } from "./report/types.ts";
 import { runVirtually, virtualProblem } from "./virtual/run.ts";
 
 export interface BenchOptions extends InputOptions, Omit<LiveOptions, "signal" | "onStatus"> {
-  readonly virtual?: boolean | undefined;
-  /** The policies, in any spelling that `parsePolicy` takes. */
-  readonly policy?: readonly string[] | undefined;
   readonly schedulerConfig?: readonly string[] | undefined;
   readonly schedulerCommand?: readonly string[] | undefined;
   readonly schedulerName?: string | undefined;
@@ -40,27 +40,33 @@ export interface BenchHooks {
   readonly signal: AbortSignal;
   /** Receives a line about the present run, as often as it changes. */
   readonly onStatus: (text: string) => void;
-  readonly onFinished: (result: BenchRun, runs: number, label: string) => void;
+  readonly onFinished: (result: BenchRun, runs: number, label: string, isAnswer: boolean) => void;
 }
 
 /** @throws CliError for bad input, before any run */
-export async function runBench(options: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
+export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
+  // A cluster's kubeconfig never starts a live run, which could be mistaken for one on that cluster.
+  const virtualFlag = questionFlagOf(given) ?? (given.kubeconfig === undefined ? undefined : "--kubeconfig");
+  const options = virtualFlag === undefined ? given : { ...given, virtual: true };
   const { virtual = false, repeat = 1, seed = 1 } = options;
   const out = options.out === undefined ? undefined : resolve(options.out);
   const notes: string[] = [];
   const versionSettings = resolveVersionSettings(options, (line) => notes.push(line));
-  const contenders = await contendersOf(options, notes);
+  const contenders = await contendersOf(options, virtualFlag, notes);
   const input = await readInput(options);
   const skipped = [...input.skipped];
-  const cases = input.cases.filter(({ name, workloadFor }) => {
-    const workload = workloadFor(seed);
-    const reason = virtual ? virtualProblem(workload) : liveProblem(workload);
-    if (!virtual && samplePods(workload, 1_000).some((pod) => demandOf(pod).gpuMilli % 1_000 !== 0)) {
-      notes.push("A live cluster pools the shares of a node's GPUs, so more may fit than --virtual finds.");
-    }
-    if (reason !== null) skipped.push({ name, reason });
-    return reason === null;
-  });
+  const question = await questionOf(input, options, contenders, versionSettings);
+  const cases = question
+    ? [{ name: question.workload.name, workloadFor: () => question.workload }]
+    : input.cases.filter(({ name, workloadFor }) => {
+      const workload = workloadFor(seed);
+      const reason = virtual ? virtualProblem(workload) : liveProblem(workload);
+      if (!virtual && samplePods(workload, 1_000).some((pod) => demandOf(pod).gpuMilli % 1_000 !== 0)) {
+        notes.push("A live cluster pools the shares of a node's GPUs, so more may fit than --virtual finds.");
+      }
+      if (reason !== null) skipped.push({ name, reason });
+      return reason === null;
+    });
   if (cases.length === 0) {
     throw usageError(["Nothing can run:", ...skipped.map(({ name, reason }) => `${name}: ${reason}`)].join("\n   "));
   }
@@ -74,6 +80,7 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
   if (out !== undefined) await beginDirectory(out, !virtual);
 
   const finished: FinishedRun[] = [];
+  const capacity: BenchReport["capacity"][number][] = [];
   /** A run that was interrupted, or whose scheduler failed, is reported, but would distort a comparison. */
   const broken = new Set<FinishedRun>();
   const { signal } = hooks;
@@ -82,24 +89,26 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     const label = contender.label ?? contender.name;
     const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${label}: ${text}`);
     const workload = benchCase.workloadFor(seed);
-    const recording: RunRecording = virtual
-      ? await runVirtually(workload, contender, seed, {
-        features: featuresOf(versionSettings),
-        modules: createUserModules(),
-        clock: createClock(),
-        signal,
-        pause: pauses(onStatus),
-      })
+    const deps = {
+      features: featuresOf(versionSettings),
+      modules: createUserModules(),
+      clock: createClock(),
+      signal,
+      pause: pauses(onStatus),
+    };
+    const recording: RunRecording | null = question
+      ? await question.answer(contender, seed, deps)
+      : virtual
+      ? await runVirtually(workload, contender, seed, deps)
       : await (await import("./live/run.ts")).runLive(workload, contender, seed, { ...options, signal, onStatus });
-    const run = finishedRun(
-      { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed },
-      recording,
-      workload,
-    );
+    if (recording === null) break;
+    const identity = { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed };
+    const run = finishedRun(identity, recording, workload);
+    if (recording.answer !== undefined) capacity.push({ ...identity, ...recording.answer });
     finished.push(run);
     if (signal.aborted || recording.problems.length > 0) broken.add(run);
     if (out !== undefined) await appendRun(out, run.result, recording.log, !virtual);
-    hooks.onFinished(run.result, planned.length, label);
+    hooks.onFinished(run.result, planned.length, label, question !== null);
   }
 
   const runs = finished.map(({ result }) => result);
@@ -118,7 +127,7 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
       `${workload}: no run was complete, so its figures are of failed or interrupted runs, and are not compared.`,
     );
   }
-  const { out: _out, ...given } = options;
+  const { out: _out, ...flags } = options;
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
     interrupted: signal.aborted,
@@ -127,20 +136,37 @@ export async function runBench(options: BenchOptions, hooks: BenchHooks): Promis
     kubernetesVersion: versionSettings.kubernetesVersion,
     machine,
     options: {
-      ...given,
-      ...given.policy && { policy: given.policy.map(parsePolicy) },
-      ...given.rate === Infinity && { rate: "max" },
+      ...flags,
+      ...flags.policy && { policy: flags.policy.map(parsePolicy) },
+      ...flags.rate === Infinity && { rate: "max" },
     },
     schedulers: contenders,
     skipped,
-    notes: [...new Set([...input.notes, ...notes, ...notesOn(runs, contenders, options)])],
+    notes: [...new Set([...input.notes, ...notes, ...question ? [] : notesOn(runs, contenders, options)])],
     summaries,
     comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),
     runs,
     dataItems: shown.flatMap(({ dataItems }) => dataItems),
+    assumptions: question?.assumptions ?? input.assumptions ?? [],
+    capacity,
   };
   if (out !== undefined) await finishDirectory(out, report, shown);
   return report;
+}
+
+/** The import is lazy, because only a question needs the code of the controllers and of admission. */
+async function questionOf(
+  { asked }: BenchInput,
+  options: BenchOptions,
+  contenders: readonly Contender[],
+  version: VersionSettings,
+): Promise<Question | null> {
+  if (asked === undefined) return null;
+  const schedulerNames = contenders.flatMap(({ profiles = [] }) => profiles.map(({ schedulerName }) => schedulerName));
+  return await (await import("./capacity/mod.ts")).readQuestion(asked.name, asked.cluster, options, {
+    version,
+    schedulerNames,
+  });
 }
 
 /** Interleaves the schedulers, in an order that is reversed each time, so that a drift of the machine meets all alike. */
@@ -159,23 +185,30 @@ function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[],
 }
 
 /** Returns a function that lets signals and the progress line through a few times a second. */
-function pauses(onStatus: (text: string) => void): (share: number) => Promise<void> {
+function pauses(onStatus: (text: string) => void): (share?: number) => Promise<void> {
   const clock = createClock();
   const timers = createTimers();
   let pausedAtMs = clock.monotonic();
   return async (share) => {
     if (clock.monotonic() - pausedAtMs < 200) return;
-    onStatus(`${Math.floor(100 * share)} % of the pods have arrived`);
+    onStatus(share === undefined ? "placing pods" : `${Math.floor(100 * share)} % of the pods have arrived`);
     await timers.sleep(0);
     pausedAtMs = clock.monotonic();
   };
 }
 
-async function contendersOf(options: BenchOptions, notes: string[]): Promise<Contender[]> {
+/** @param virtualFlag the flag that implies `--virtual`, if one does */
+async function contendersOf(
+  options: BenchOptions,
+  virtualFlag: string | undefined,
+  notes: string[],
+): Promise<Contender[]> {
   const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerName } = options;
   const liveOnly = (["schedulerCommand", "controlPlanes", "allInOne", "warmUp"] as const)
     .find((name) => options[name] !== undefined && options[name] !== false);
-  if (virtual && liveOnly) throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out --virtual`);
+  if (virtual && liveOnly) {
+    throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
+  }
   if (!virtual) requireUnix("A live benchmark");
   const unfit = policy.find((each) => !virtual && virtualPolicies.includes(parsePolicy(each)));
   if (unfit !== undefined) throw usageError(`--policy ${unfit} needs --virtual`);
@@ -191,7 +224,7 @@ async function contendersOf(options: BenchOptions, notes: string[]): Promise<Con
     const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
     const profiles = await readSchedulerProfiles(file, (line) => notes.push(line));
     if (virtual && profiles.some(({ extenders }) => extenders?.length)) {
-      throw usageError(`${file} has extenders, which need a live cluster: leave out --virtual`);
+      throw usageError(`${file} has extenders, which need a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
     }
     if (virtual && profiles.some(({ userPlugins }) => userPlugins?.length)) {
       notes.push("Virtual time does not call a plug-in's permit, preBind, bind and postBind.");

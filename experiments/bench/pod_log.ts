@@ -2,6 +2,7 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { type Demand, demandOf } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
+import type { CapacityAnswer } from "./report/capacity_types.ts";
 import type { LiveFigures, SlowPod, Stage } from "./report/types.ts";
 import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 
@@ -9,6 +10,8 @@ export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
   readonly live?: LiveFigures;
+  /** The answer to a question about a cluster, which alone decides whether such a run is green. */
+  readonly answer?: CapacityAnswer;
 }
 
 /** Returns the key that breaks a pod's ties, which is the same in a live run and a virtual one. */

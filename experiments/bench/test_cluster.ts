@@ -1,8 +1,10 @@
 /** Builds the objects of a cluster's dump, and runs `bench --virtual` on them. */
 import type { Node, Pod, PodSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { must } from "../../base/assert.ts";
 import { hostLabel, zoneLabel } from "./input/shapes.ts";
 import { type BenchOptions, runBench } from "./pipeline.ts";
+import type { CapacityAnswer } from "./report/capacity_types.ts";
 import type { BenchReport } from "./report/types.ts";
 
 export interface NodeShape {
@@ -64,6 +66,19 @@ export function podsOf(kind: string, name: string, nodeNames: readonly string[],
     spec: { ...spec, ...nodeName && { nodeName } },
     status: nodeName ? { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } : { phase: "Pending" },
   }));
+}
+
+/** Returns a claim and its volume, which only the nodes of a zone can use. */
+export function zonalClaim(name: string, zone: string): object[] {
+  const required = { nodeSelectorTerms: [{ matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] }] };
+  return [
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec: { volumeName: name } },
+    { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec: { nodeAffinity: { required } } },
+  ];
+}
+
+export function answerIn({ report }: BenchOutcome): CapacityAnswer {
+  return must(report.capacity[0], "a question was answered");
 }
 
 export interface BenchOutcome {

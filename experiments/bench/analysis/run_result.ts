@@ -3,6 +3,7 @@ import { mean, percentiles, quantile, supportedOnly } from "../../engine/common/
 import type { Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import type { PodLog, RunRecording } from "../pod_log.ts";
+import { verdictText } from "../report/capacity_tables.ts";
 import {
   type BenchRun,
   type DataItem,
@@ -30,7 +31,7 @@ export function waitsOf(valuesMs: Float64Array): Waits {
 
 export function finishedRun(
   identity: RunIdentity,
-  { log, problems, live }: RunRecording,
+  { log, problems, live, answer }: RunRecording,
   { mayLeavePods = false, resultName = identity.workload }: Pick<Workload, "mayLeavePods" | "resultName">,
 ): FinishedRun {
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
@@ -46,7 +47,9 @@ export function finishedRun(
   // A pod that the workload itself deleted while it waited is no failure of the scheduler.
   const starved = unbound.filter((row) => Number.isNaN(log.endedMs[row])).length;
   const why = unboundReason === null ? "" : `: ${unboundReason}`;
-  const own = rows.length === 0
+  const own = answer !== undefined
+    ? answer.verdict === "fits" ? [] : [verdictText(answer)]
+    : rows.length === 0
     ? ["nothing was measured"]
     : bound === 0 || starved > 0 && !mayLeavePods
     ? [`${unbound.length} of ${rows.length} pods never got a node${why}`]

@@ -3,32 +3,19 @@ import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
 import { splitKey } from "../../../client/cache.ts";
-import { decodeUserText, readUserBytes, usageError } from "../../../cluster/system/mod.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
-import * as limits from "../limits.ts";
-import { filtered, inflated, inOrderOfArrival, paced, type Pacing } from "./arrivals.ts";
+import type { Assumption, Input } from "../../engine/input/mod.ts";
+import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
+import { readInputFile, readKubeconfigCluster } from "./files.ts";
 import { type ManifestParts, partsOf, type PodTemplate } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
 import { generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
-import { type Amounts, gpuMilliIn, hostLabel, podWith } from "./shapes.ts";
-import type { ColumnMapping } from "./table.ts";
+import type { InputOptions } from "./options.ts";
+import { clusterOf, isReplay, questionFlagOf } from "./question.ts";
+import { gpuMilliIn, hostLabel, podWith } from "./shapes.ts";
 import { readNodeTable, readPodTrace, type TraceReading } from "./trace.ts";
 import type { Operation, PodList, Workload } from "./workload.ts";
-
-export interface InputOptions extends Pacing {
-  /** A scheduler_perf file, a trace or manifests. Without it, the pods are those of `requests`. */
-  readonly input?: string | undefined;
-  readonly nodesFile?: string | undefined;
-  readonly nodes?: number | undefined;
-  readonly nodeShape?: Partial<Amounts> | undefined;
-  readonly zones?: number | undefined;
-  readonly pods?: number | undefined;
-  readonly requests?: Partial<Amounts> | undefined;
-  readonly inflate?: number | undefined;
-  readonly columns?: ColumnMapping | undefined;
-  readonly only?: readonly string[] | undefined;
-  readonly labels?: readonly string[] | undefined;
-}
 
 export interface BenchCase {
   readonly name: string;
@@ -39,6 +26,9 @@ export interface BenchInput {
   readonly cases: readonly BenchCase[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
+  readonly assumptions?: readonly Assumption[];
+  /** The cluster that is replayed as itself, or that a question is asked of. There are no cases then. */
+  readonly asked?: { readonly name: string; readonly cluster: Input };
 }
 
 /** The pod is scheduler_perf's default. */
@@ -55,27 +45,8 @@ function refuse(options: InputOptions, names: readonly (keyof InputOptions)[], w
   if (given !== undefined) throw usageError(`--${kebabCase(given)} ${why}`);
 }
 
-interface InputFile {
-  readonly file: string;
-  readonly text: string;
-  readonly format: "table" | "manifests" | "scheduler_perf";
-}
-
-async function readInputFile(file: string): Promise<InputFile> {
-  const text = decodeUserText(await readUserBytes(file, limits.maxTraceBytes), file);
-  const head = /\.[ct]sv$/i.test(file) ? "" : text.slice(0, 2 ** 16);
-  if (/\bworkloadTemplate"?\s*:/.test(head)) return { file, text, format: "scheduler_perf" };
-  return {
-    file,
-    text,
-    format: /\.(ya?ml|json)$/i.test(file) || /\bapiVersion"?\s*:/.test(head) ? "manifests" : "table",
-  };
-}
-
-async function readParts({ file, text }: InputFile, notes: string[]): Promise<ManifestParts> {
-  // The import is lazy, because the replay of a trace should not wait for the code that starts clusters.
-  const { readManifests } = await import("../../../cluster/operations/lifecycle/mod.ts");
-  const objects: KubeObject[] = (await readManifests([{ name: file, text }])).map(({ object }) => object);
+function readParts(file: string, { objects: read }: Input, notes: string[]): ManifestParts {
+  const objects = read.map(({ object }) => object);
   try {
     const parts = partsOf(objects);
     if (parts.ignoredKinds.length > 0) notes.push(`Left out of ${file}: ${parts.ignoredKinds.join(", ")}.`);
@@ -87,7 +58,22 @@ async function readParts({ file, text }: InputFile, notes: string[]): Promise<Ma
 
 /** @throws CliError for a bad file, or a flag that does not apply to it */
 export async function readInput(options: InputOptions): Promise<BenchInput> {
-  const input = options.input === undefined ? null : await readInputFile(options.input);
+  const { kubeconfig, context } = options;
+  if (kubeconfig !== undefined && options.input !== undefined) {
+    throw usageError(`--kubeconfig goes without a file: either it or ${options.input} is the input`, {
+      hint: `to add an application to the cluster, give --add ${options.input}`,
+    });
+  }
+  if (kubeconfig === undefined) refuse(options, ["context"], "needs --kubeconfig");
+  const input = kubeconfig !== undefined
+    ? await readKubeconfigCluster(kubeconfig, context)
+    : options.input === undefined
+    ? null
+    : await readInputFile(options.input);
+  if (questionFlagOf(options) !== undefined || isReplay(input, options)) {
+    const cluster = await clusterOf(input, options);
+    return { cases: [], skipped: [], notes: [], asked: { name: input?.file ?? "generated nodes", cluster } };
+  }
   if (input?.format === "scheduler_perf") return await readPerfCases(input.file, options);
   refuse(options, ["only", "labels"], "chooses among the cases of a scheduler_perf file");
   if (input !== null) refuse(options, ["requests"], `goes without a file: ${input.file} has the pods`);
@@ -107,7 +93,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
     onMissing: (title, rows) => notes.push(`Rows of ${file} with no value for ${title}, which counts as 0: ${rows}.`),
   });
   const isTrace = input?.format === "table";
-  const parts = input?.format === "manifests" ? await readParts(input, notes) : null;
+  const parts = input?.format === "manifests" ? readParts(input.file, input.cluster, notes) : null;
   if (parts?.templates.length === 0 && parts.daemons.length === 0) {
     throw usageError(
       [`Cannot use ${input?.file}: it has no pod and no pod template with replicas`, ...notes].join("\n   "),
@@ -115,7 +101,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   }
   const templates = parts?.templates ??
     [{ name: "pod", pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
-  const whole = input !== null && isTrace
+  const whole = isTrace
     ? inOrderOfArrival(readPodTrace(input.text, readingOf(input.file)))
     : repeating(templates, templates.length === 0 ? 0 : options.pods ?? defaults.pods);
 
@@ -124,7 +110,9 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
     ? parts?.nodes ?? []
     : nodesFile.format === "table"
     ? readNodeTable(nodesFile.text, readingOf(nodesFile.file))
-    : (await readParts(nodesFile, notes)).nodes;
+    : nodesFile.format === "manifests"
+    ? readParts(nodesFile.file, nodesFile.cluster, notes).nodes
+    : [];
   if (nodesFile !== null && listed.length === 0) throw usageError(`Cannot use ${nodesFile.file}: it has no Node`);
   for (const [field, { column }] of unmapped) {
     throw usageError(`--columns: no file has a column ${column} for ${field}`);
@@ -164,7 +152,12 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
     return { name, operations, mayLeavePods, hasGangs: groups.length > 0, ...parts && { context: parts.context } };
   };
   const name = input?.file ?? "plain pods";
-  return { cases: [{ name, workloadFor }], skipped: [], notes };
+  return {
+    cases: [{ name, workloadFor }],
+    skipped: [],
+    notes,
+    ...input?.format === "manifests" && { assumptions: input.cluster.assumptions },
+  };
 }
 
 async function readPerfCases(file: string, options: InputOptions): Promise<BenchInput> {

@@ -43,7 +43,7 @@ export function poolOf(node: Readonly<Node>): string {
 }
 
 /** Machines of one type differ by some kilobytes of memory, so the size is rounded. */
-function sizeOf(node: Readonly<Node>): string {
+export function sizeOf(node: Readonly<Node>): string {
   const { cpu, memory } = allocatableOf(node);
   return `${Math.ceil(cpu / 1_000)}cpu-${Math.round(memory / 2 ** 30)}gi`;
 }

@@ -4,6 +4,7 @@ import { getPath } from "../../../api/json_value.ts";
 import type { Labels } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isMirrorPod } from "../../../api/pods.ts";
+import { objectText } from "../../engine/input/objects.ts";
 
 /** The outermost owner of some pods, or a pod that has none. */
 export interface PodOwner {
@@ -34,6 +35,10 @@ function ownerReferenceOf({ metadata }: Readonly<KubeObject>): OwnerReference | 
 /** Other projects have kinds of the same names, such as Volcano's Job and OpenKruise's StatefulSet. */
 function isController({ apiVersion = "v1", kind = "" }: Pick<KubeObject, "apiVersion" | "kind">): boolean {
   return controllerKinds.has(kind) && /^((apps|batch)\/)?v1$/.test(apiVersion);
+}
+
+export function ownerText({ kind, namespace, name }: Omit<PodOwner, "object">): string {
+  return objectText(kind.toLowerCase(), { namespace, name });
 }
 
 export class Owners {
@@ -124,4 +129,13 @@ export function selectorHolder(
   const spec = { replicas: 0, selector: isLegacy ? selector.matchLabels : selector, template };
   const holder = { apiVersion: isLegacy ? "v1" : "apps/v1", kind, metadata, spec };
   return holder;
+}
+
+/** Returns whether the objects are those of a cluster in which pods were scheduled. */
+export function isDump(objects: readonly KubeObject[]): boolean {
+  const wasRun = (object: KubeObject) =>
+    object.kind === "Pod"
+      ? Boolean(getPath(object, "spec", "nodeName") || getPath(object, "status", "phase"))
+      : isController(object) && getPath(object, "status", "observedGeneration") !== undefined;
+  return objects.some(({ kind }) => kind === "Node") && objects.some(wasRun);
 }

@@ -2,6 +2,7 @@ import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
 import { htmlPlot } from "../../engine/common/plot.ts";
 import { quantile } from "../../engine/common/statistics.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
+import { capacityHtml } from "./capacity_html.ts";
 import { labelOf, withLabels } from "./labels.ts";
 import * as tables from "./tables.ts";
 import { type BenchReport, type Gauge, gaugeNames } from "./types.ts";
@@ -55,6 +56,7 @@ function plotsOf(runs: readonly FinishedRun[], isLive: boolean): string[] {
 }
 
 export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): string {
+  if (result.capacity.length > 0) return capacityHtml(result);
   const report = withLabels(result);
   const finished = runs.map((run) => ({
     ...run,
@@ -89,7 +91,7 @@ export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): st
       "<h1>Scheduling benchmark</h1>",
       ...tables.findingsOf(report).map((words) => paragraph(words, words.startsWith("FAILED") ? "bad" : "")),
       ...sections,
-      ...report.notes.map((note) => paragraph(note)),
+      ...[...report.notes, ...tables.assumptionNotes(report)].map((note) => paragraph(note)),
       "<h2>What was run</h2>",
       paragraph(tables.provenanceText(report)),
       `<pre>${escapeHtml(JSON.stringify({ options, schedulers }, null, 2))}</pre>`,

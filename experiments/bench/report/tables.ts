@@ -94,3 +94,7 @@ export function findingsOf({ skipped, runs, interrupted }: BenchReport): string[
     ...interrupted ? ["FAILED: interrupted"] : [],
   ];
 }
+
+export function assumptionNotes({ assumptions }: BenchReport): string[] {
+  return assumptions.map(({ object, field, assumed }) => `${object}${field && ` ${field}`}: ${assumed}`);
+}

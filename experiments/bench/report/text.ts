@@ -1,6 +1,7 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import type { Table } from "../../engine/report/tables.ts";
 import { oneLine } from "../../engine/report/text.ts";
+import { capacityText } from "./capacity_text.ts";
 import { withLabels } from "./labels.ts";
 import * as tables from "./tables.ts";
 import type { BenchReport } from "./types.ts";
@@ -10,6 +11,7 @@ function aligned(table: Table, isRightAligned: (column: number) => boolean): str
 }
 
 export function benchText(result: BenchReport): string {
+  if (result.capacity.length > 0) return capacityText(result);
   const report = withLabels(result);
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
@@ -24,7 +26,7 @@ export function benchText(result: BenchReport): string {
   return [
     [...report.clock === "virtual" ? [tables.virtualNote] : [], tables.provenanceText(report)].join("\n"),
     ...sections,
-    report.notes.map(oneLine).join("\n"),
+    [...report.notes, ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
     tables.findingsOf(report).map(oneLine).join("\n"),
   ].filter((part) => part !== "").join("\n\n");
 }

@@ -1,4 +1,6 @@
 /** The report of a benchmark, which `-o json` prints. */
+import type { Assumption } from "../../engine/input/mod.ts";
+import type { CapacityAnswer } from "./capacity_types.ts";
 import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
 
 /** The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. */
@@ -141,4 +143,8 @@ export interface BenchReport {
   readonly comparisons: readonly BenchComparison[];
   readonly runs: readonly BenchRun[];
   readonly dataItems: readonly DataItem[];
+  /** The stand-ins for what the input lacks, and the parts of it that were left out. */
+  readonly assumptions: readonly Assumption[];
+  /** Each run's answer, if a cluster was replayed as itself or asked a question. Otherwise it is empty. */
+  readonly capacity: readonly (RunIdentity & CapacityAnswer)[];
 }

@@ -32,7 +32,7 @@ export interface VirtualDeps extends Pick<LoadedPluginDeps, "modules" | "clock">
   readonly features: Features;
   readonly signal: AbortSignal;
   /** Called often. It should yield to the event loop now and then, so that a signal can arrive. */
-  readonly pause: (share: number) => Promise<void>;
+  readonly pause: (share?: number) => Promise<void>;
 }
 
 const localPlugins = new Set(

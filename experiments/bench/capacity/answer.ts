@@ -1,0 +1,163 @@
+/** Derives the answer to a question from the state in which a simulation has ended. */
+import type { Node } from "../../../api/gen/types.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { counted } from "../../engine/report/tables.ts";
+import { poolOf, zoneOf } from "../input/nodes.ts";
+import { ownerText } from "../input/owners.ts";
+import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
+import { budgetsOf } from "./budgets.ts";
+import type { ClusterPod } from "./contents.ts";
+import type { FewestNodesResult } from "./fewest_nodes.ts";
+import type { Scenario, ScenarioResult } from "./scenario.ts";
+import type { PodState } from "./simulation.ts";
+import {
+  type CapacityAnswer,
+  type NodeResult,
+  type Outcome,
+  type OutcomeCounts,
+  outcomes,
+  type PoolResult,
+  type WorkloadResult,
+} from "../report/capacity_types.ts";
+
+type Result = ScenarioResult & Partial<FewestNodesResult>;
+
+interface JudgedPod extends PodState {
+  readonly outcome: Outcome;
+}
+
+function outcomeOf({ source, state, node, isEvicted }: PodState, excused: ReadonlySet<ClusterPod>): Outcome {
+  if (state === "gone" || state === "lost") return state;
+  if (state === "bound") {
+    return source.from === null ? "placed" : source.from === node && !isEvicted ? "unchanged" : "moved";
+  }
+  return excused.has(source) ? "pending" : state === "unchecked" ? "unchecked" : "unfit";
+}
+
+function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
+  // The cast is safe, because every outcome is mapped.
+  const counts = Object.fromEntries(outcomes.map((outcome) => [outcome, 0])) as Record<Outcome, number>;
+  for (const { outcome } of pods) counts[outcome]++;
+  return counts;
+}
+
+export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
+  const { contents } = scenario;
+  const { simulation, excused, fewestNodes = null } = result;
+  const pods = simulation.pods.map((each) => ({
+    ...each,
+    reason: simulation.explain(each),
+    outcome: outcomeOf(each, excused),
+  }));
+  const counts = countOutcomes(pods);
+  const nodes = nodeResultsOf(scenario, result);
+  const details = {
+    pods: { ...counts, finished: contents.finishedCount },
+    removedNodes: [...scenario.removedNodes],
+    fewestNodes,
+    workloads: workloadResultsOf(scenario, pods),
+    changes: pods.filter(({ outcome }) => outcome !== "unchanged").map(({ source, outcome, node, reason }) => ({
+      pod: keyOf(source.pod),
+      workload: ownerText(source.owner),
+      outcome,
+      from: source.from,
+      to: node,
+      reason,
+    })),
+    preemptions: simulation.victims.map(({ victim, node, by }) => ({
+      pod: keyOf(victim.source.pod),
+      workload: ownerText(victim.source.owner),
+      node,
+      by: keyOf(by.source.pod),
+      outcome: outcomeOf(victim, excused),
+    })),
+    budgets: budgetsOf(contents.objects, simulation.pods),
+    pools: poolResultsOf(contents.nodes, nodes, result),
+    nodes,
+  };
+  const verdict = counts.unfit + counts.lost > 0 ? "does not fit" : counts.unchecked > 0 ? "unknown" : "fits";
+  return { verdict, summary: summaryOf(scenario, pods, details), ...details };
+}
+
+function workloadResultsOf({ contents }: Scenario, pods: readonly JudgedPod[]): WorkloadResult[] {
+  const before = Map.groupBy(
+    [...contents.pods, ...contents.replaced].filter(({ from }) => from !== null),
+    ({ owner }) => owner,
+  );
+  const results = [...Map.groupBy(pods, ({ source }) => source.owner)].map(([owner, own]) => {
+    const { object: _object, ...identity } = owner;
+    // A StatefulSet's later pods only wait for the first, whose reason is the one to show.
+    const [first] = own.filter(({ reason }) => reason !== null)
+      .sort((a, b) => keyOf(a.source.pod).localeCompare(keyOf(b.source.pod), "en", { numeric: true }));
+    return {
+      ...identity,
+      before: before.get(owner)?.length ?? 0,
+      after: own.filter(({ node }) => node !== null).length,
+      pods: countOutcomes(own),
+      reason: first?.reason ?? null,
+    };
+  });
+  return results.sort((a, b) => `${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1);
+}
+
+function nodeResultsOf({ contents }: Scenario, { simulation, poolsByNode }: Result): NodeResult[] {
+  const before = Map.groupBy([...contents.pods, ...contents.replaced], ({ from }) => from);
+  const after = Map.groupBy(simulation.pods, ({ node }) => node);
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  return [...simulation.nodes].sort(([a], [b]) => compare(a, b)).map(([name, node]) => ({
+    name,
+    pool: poolsByNode?.get(name) ?? poolOf(node),
+    zone: zoneOf(node),
+    allocatable: resourcesOf(node),
+    requested: sumOf(after.get(name)?.map(({ source }) => requestsOf(source.pod)) ?? []),
+    requestedBefore: sumOf(before.get(name)?.map(({ pod }) => requestsOf(pod)) ?? []),
+  }));
+}
+
+function poolResultsOf(given: readonly Node[], nodes: readonly NodeResult[], { boundsByPool }: Result): PoolResult[] {
+  const after = Map.groupBy(nodes, ({ pool }) => pool);
+  return [...Map.groupBy(given, poolOf)].sort(([a], [b]) => a < b ? -1 : 1).map(([name, before]) => {
+    const own = after.get(name) ?? [];
+    const zones = [...new Set(before.map(zoneOf))].sort();
+    return {
+      name,
+      nodesBefore: before.length,
+      nodes: own.length,
+      nodesByZone: Object.fromEntries(zones.map((zone) => [zone, own.filter((each) => each.zone === zone).length])),
+      allocatable: sumOf(own.map(({ allocatable }) => allocatable)),
+      requested: sumOf(own.map(({ requested }) => requested)),
+      lowerBound: boundsByPool?.get(name) ?? null,
+    };
+  });
+}
+
+/** Says what was done and what came of it, with every pod that has no node accounted for. */
+function summaryOf(
+  { added, removedNodes, hasQuestion }: Scenario,
+  pods: readonly JudgedPod[],
+  { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary">,
+): string {
+  const outOf = (some: readonly JudgedPod[]) => `${some.filter(({ node }) => node !== null).length} of ${some.length}`;
+  const evicted = pods.filter(({ isEvicted }) => isEvicted);
+  const waited = pods.filter(({ source, outcome }) => source.from === null && outcome !== "gone");
+  const isScenario = fewestNodes === null;
+  const sentences = [
+    !hasQuestion && `${counts.unchanged} pods stay where they are, on ${counted(nodes.length, "node")}.`,
+    !hasQuestion && (waited.length === 0 ? "No pod is pending." : `${outOf(waited)} pending pods get a node.`),
+    fewestNodes !== null &&
+    `Placed anew, ${outOf(pods)} pods have a node on ${
+        counted(fewestNodes.nodes, "node")
+      }. The input has ${fewestNodes.nodesBefore}, ` +
+      `and the lower bound by arithmetic is ${fewestNodes.lowerBound.nodes}.`,
+    isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
+    isScenario && hasQuestion && added.size + removedNodes.size === 0 &&
+    "The manifests add no pod to those of the cluster.",
+    isScenario && (added.size > 0 || preemptions.length > 0) && `Pods that are preempted: ${preemptions.length}.`,
+    isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
+    isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,
+    counts.lost > 0 && `Pods without a controller, which are lost: ${counts.lost}.`,
+    counts.unchecked > 0 && `Pods that need a node and were not checked: ${counts.unchecked}.`,
+    counts.pending > 0 && `Pods that were pending before, and still are: ${counts.pending}.`,
+  ];
+  return sentences.filter((each) => each !== false).join(" ");
+}

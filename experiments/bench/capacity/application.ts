@@ -1,0 +1,170 @@
+/** Adds the objects of manifests to a cluster's contents, as `kubectl apply` and the controllers would. */
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import { equalJson, getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import { targetNode } from "../../../controllers/core/daemon_pods.ts";
+import { type Assumption, nameOf, namespaceOf } from "../../engine/input/mod.ts";
+import { assumption, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { counted } from "../../engine/report/tables.ts";
+import { replicasOf } from "../input/manifests.ts";
+import { ownerText, type PodOwner, templateHashLabel } from "../input/owners.ts";
+import * as limits from "../limits.ts";
+import { Admission } from "./admission.ts";
+import { requestsOf } from "./amounts.ts";
+import type { ClusterContents, ClusterPod } from "./contents.ts";
+import { newPodsOf } from "./new_pods.ts";
+import { createClaims } from "./volumes.ts";
+
+/** The fields of a pod, besides its requests and labels, by which a scheduler chooses its node. */
+const placementFields = [
+  "nodeName",
+  "nodeSelector",
+  "affinity",
+  "tolerations",
+  "topologySpreadConstraints",
+  "priorityClassName",
+  "runtimeClassName",
+  "schedulerName",
+  "hostNetwork",
+] as const;
+
+/**
+ * Returns the contents with the given objects and the pods of their workloads, which have no nodes yet. An object
+ * replaces one of the same name. @throws CliError if that makes too many pods
+ */
+export function withObjects(contents: ClusterContents, given: readonly KubeObject[]): ClusterContents {
+  const byName = new Map(contents.objects.map((each) => [nameOf(each), each]));
+  const podsByOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
+  const assumptions: Assumption[] = [];
+  const claims = ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim");
+  const made: { readonly pod: Pod; readonly owner: PodOwner }[] = [];
+  const replaced = new Set<ClusterPod>();
+  for (const object of given) {
+    const before = byName.get(nameOf(object));
+    if (podPartOf(object) === undefined) {
+      const isKept = object.kind === "PersistentVolumeClaim" ||
+        object.kind === "PersistentVolume" && before !== undefined;
+      if (!isKept) byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : object);
+      continue;
+    }
+    const workload = withReplicasOf(before, object);
+    if (workload.kind !== "DaemonSet" && made.length + replicasOf(workload) > limits.maxClusterPods) {
+      throw usageError(`Too many pods with ${nameOf(workload)}: the limit is ${limits.maxClusterPods}`);
+    }
+    const existing = podsByOwner.get(nameOf(workload)) ?? [];
+    const candidates = before !== undefined && placesAlike(before, workload) ? existing : [];
+    const fresh = newPodsOf(workload, contents.nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
+    const { kept, missing } = matchPods(workload, candidates, fresh.pods);
+    for (const each of existing) if (!kept.has(each)) replaced.add(each);
+    const owner = existing[0]?.owner ?? ownerFor(workload);
+    for (const pod of missing) made.push({ pod, owner });
+    for (const claim of fresh.claims) claims.push(claim);
+    for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
+    if (workload.kind !== "Pod") byName.set(nameOf(workload), workload);
+    assumptions.push(...assumptionsOn(workload, existing.length, kept.size));
+  }
+  const objects = [...byName.values()];
+  const storage = createClaims(
+    claims.filter((each) => !byName.has(nameOf({ ...each, kind: "PersistentVolumeClaim" }))),
+    objects,
+  );
+  const staying = contents.pods.filter((each) => !replaced.has(each));
+  const admission = new Admission(objects, staying.map(({ pod }) => pod));
+  const added = made.map(({ pod, owner }) => ({ ...admission.admit(pod), owner, from: null, isNew: true }));
+  return {
+    ...contents,
+    pods: [...staying, ...added],
+    replaced: [...contents.replaced, ...replaced],
+    objects: [...objects, ...storage.objects],
+    assumptions: [...contents.assumptions, ...assumptions, ...storage.assumptions],
+  };
+}
+
+/** Returns the contents with the pods of the workloads of which the input has only the templates. */
+export function withPodsOfTemplates(contents: ClusterContents): ClusterContents {
+  const hasPods = contents.pods.length + contents.finishedCount > 0;
+  const withPods = new Set(contents.pods.map(({ owner }) => ownerText(owner)));
+  const names = new Set(contents.objects.map(nameOf));
+  const isOwned = ({ metadata }: KubeObject) =>
+    metadata?.ownerReferences?.some(({ kind, name }) => names.has(nameOf({ kind, metadata: { ...metadata, name } })));
+  const podless = contents.objects.filter((each) =>
+    podPartOf(each) !== undefined && each.kind !== "CronJob" && !withPods.has(nameOf(each)) && !isOwned(each) &&
+    replicasOf(each) > 0
+  );
+  // A controller that has seen a workload and made no pod has a reason, which holds here too.
+  const wasSeen = (workload: KubeObject) => hasPods && Object.keys(getPath(workload, "status") ?? {}).length > 0;
+  const workloads = podless.filter((each) => !wasSeen(each));
+  const assumptions = [
+    ...workloads.map((each) => assumption(each, "", "The input has none of its pods, so they are made and scheduled.")),
+    ...podless.filter((each) => wasSeen(each) && each.kind !== "DaemonSet" && each.kind !== "Job")
+      .map((each) => assumption(each, "", "The input has none of its pods, so it takes no room.")),
+  ];
+  const listed = { ...contents, assumptions: [...contents.assumptions, ...assumptions] };
+  return workloads.length === 0 ? listed : withObjects(listed, workloads);
+}
+
+function available(volume: KubeObject): PersistentVolume {
+  return { ...volume, status: { phase: "Available" } };
+}
+
+function ownerFor(workload: KubeObject): PodOwner {
+  const { kind = "", metadata: { name = "" } = {} } = workload;
+  const managedBy = kind === "Pod" ? "nobody" : "controller";
+  return { kind, namespace: namespaceOf(workload), name, managedBy, object: workload };
+}
+
+/** A manifest without `replicas` leaves the number that the cluster has. */
+function withReplicasOf(before: KubeObject | undefined, workload: KubeObject): KubeObject {
+  const replicas = getPath(before, "spec", "replicas");
+  if (replicas === undefined || getPath(workload, "spec", "replicas") !== undefined) return workload;
+  const scaled = { ...workload, spec: { ...getPath(workload, "spec") ?? {}, replicas } };
+  return scaled;
+}
+
+/** Returns whether a scheduler treats the pods of two templates alike. A new image or variable does not matter to it. */
+function placesAlike(a: KubeObject, b: KubeObject): boolean {
+  const essence = (workload: KubeObject) => {
+    const { metadata, spec = { containers: [] } } = podPartOf(workload)?.pod ?? {};
+    const limitsOnly = spec.containers.map(({ resources }) => resources?.limits ?? {});
+    const hostPorts = spec.containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort ?? []));
+    const claims = spec.volumes?.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []) ?? [];
+    const fields = placementFields.map((field) => spec[field] ?? null);
+    return [metadata?.labels ?? {}, requestsOf({ spec }), limitsOnly, hostPorts, claims, fields];
+  };
+  return equalJson(essence(a), essence(b));
+}
+
+/** Pairs the pods that exist with those that are wanted: by name, by node, or else by their number. */
+function matchPods(
+  { kind }: KubeObject,
+  existing: readonly ClusterPod[],
+  wanted: readonly Pod[],
+): { readonly kept: ReadonlySet<ClusterPod>; readonly missing: readonly Pod[] } {
+  const identify = kind === "DaemonSet" ? targetNode : kind === "StatefulSet" ? keyOf : undefined;
+  if (identify === undefined) {
+    // A controller that scales down removes pending pods first.
+    const ranked = existing.filter(({ pod }) => pod.metadata?.deletionTimestamp === undefined)
+      .sort((a, b) => Number(a.from === null) - Number(b.from === null));
+    return { kept: new Set(ranked.slice(0, wanted.length)), missing: wanted.slice(ranked.length) };
+  }
+  const have = new Set(existing.map(({ pod }) => identify(pod)));
+  const want = new Set(wanted.map(identify));
+  return {
+    kept: new Set(existing.filter(({ pod }) => want.has(identify(pod)))),
+    missing: wanted.filter((pod) => !have.has(identify(pod))),
+  };
+}
+
+function assumptionsOn(workload: KubeObject, existing: number, kept: number): Assumption[] {
+  const rollout = "The extra pods of a rollout are not checked.";
+  const texts = [
+    existing > 0 &&
+    `The cluster has it already. Of its ${
+      counted(existing, "pod")
+    }, ${kept} stay, and the others end first. ${rollout}`,
+    workload.kind === "CronJob" && "One of its Jobs is taken to run.",
+  ];
+  return texts.filter((text) => text !== false).map((text) => assumption(workload, "", text));
+}

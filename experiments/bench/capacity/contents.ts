@@ -1,0 +1,123 @@
+/** The cluster that a question is asked of: its nodes, its pods with their owners, and the objects that pods refer to. */
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { SelectorError } from "../../../api/labels.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
+import { QuantityError } from "../../../api/quantity.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import { termsOf } from "../../../scheduler/core/terms.ts";
+import { type Assumption, type Input, nameOf, placeOf } from "../../engine/input/mod.ts";
+import { assumption, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { counted } from "../../engine/report/tables.ts";
+import { classesOfPods } from "../input/manifests.ts";
+import { Owners, ownerText, type PodOwner } from "../input/owners.ts";
+import { hostLabel } from "../input/shapes.ts";
+import { requestsOf, resourcesOf } from "./amounts.ts";
+import { standInsForStorage } from "./volumes.ts";
+
+export interface ClusterPod {
+  readonly pod: Readonly<Pod>;
+  readonly owner: PodOwner;
+  /** The node that it has in the input, or null if it is pending or new. */
+  readonly from: string | null;
+  /** Whether it is made from a workload's template, and so is not one of the input's pods. */
+  readonly isNew: boolean;
+  /** The reason why it never reaches the scheduler, such as the API's refusal to create it. */
+  readonly refusal?: string;
+}
+
+export interface ClusterContents {
+  readonly nodes: readonly Node[];
+  /** The pods that have not finished. */
+  readonly pods: readonly ClusterPod[];
+  /** The pods of the input that the new ones replace. */
+  readonly replaced: readonly ClusterPod[];
+  readonly finishedCount: number;
+  /** All other objects, with the stand-ins for those that the input lacks. */
+  readonly objects: readonly KubeObject[];
+  readonly assumptions: readonly Assumption[];
+}
+
+/** Returns whether a pod comes and goes with its node. */
+export function belongsToNode({ owner }: ClusterPod): boolean {
+  return owner.managedBy === "kubelet" || owner.managedBy === "controller" && owner.kind === "DaemonSet";
+}
+
+/** @throws CliError for a node or a pod that no scheduler could read */
+export function contentsOf(input: Input): ClusterContents {
+  for (const each of input.objects) refuseUnreadable(each.object, placeOf(each));
+  const all = input.objects.map(({ object }) => object).filter(isBuiltIn);
+  const assumptions = [...input.assumptions];
+  const nodes = ofKind<Node>(all, "Node").map((node) => wholeNode(node, assumptions));
+  const allPods = ofKind<Pod>(all, "Pod");
+  const active = allPods.filter((pod) => !isPodTerminal(pod));
+  const given = all.filter(({ kind }) => kind !== "Node" && kind !== "Pod");
+  const owners = new Owners(given);
+  const pods = active.map((pod) => ({ pod, owner: owners.of(pod), from: pod.spec?.nodeName || null, isNew: false }));
+  const classes = classesOfPods(allPods).filter((each) =>
+    !owners.get("PriorityClass", "default", each.metadata?.name ?? "")
+  );
+  const storage = standInsForStorage(active, nodes, given);
+  assumptions.push(...assumptionsOnPods(pods, nodes), ...storage.assumptions);
+  return {
+    nodes,
+    pods,
+    replaced: [],
+    finishedCount: allPods.length - active.length,
+    objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
+    assumptions,
+  };
+}
+
+/** A dump is not validated, so its quantities and selectors are checked here. The casts follow a check of the kind. */
+function refuseUnreadable(object: KubeObject, place: string): void {
+  if (!isBuiltIn(object)) return;
+  try {
+    if (object.kind === "Node") resourcesOf(object as Node);
+    const pod = podPartOf(object)?.pod;
+    if (pod === undefined) return;
+    if (!(pod.spec.containers?.length > 0)) throw usageError(`Cannot use ${place}: ${nameOf(object)} has no container`);
+    requestsOf(pod);
+    termsOf(pod);
+  } catch (cause) {
+    if (!(cause instanceof QuantityError || cause instanceof SelectorError)) throw cause;
+    throw usageError(`Cannot use ${place}: ${nameOf(object)} is invalid: ${cause.message}`, { cause });
+  }
+}
+
+/** Gives a node that was written by hand what its kubelet would report. */
+function wholeNode(node: Node, assumptions: Assumption[]): Node {
+  const { name = "", labels } = node.metadata ?? {};
+  const { capacity, allocatable = capacity } = node.status ?? {};
+  if (allocatable === undefined) {
+    assumptions.push(assumption(node, "status.allocatable", "The node reports no resources, so it takes no pods."));
+  }
+  return {
+    ...node,
+    metadata: { ...node.metadata, labels: { [hostLabel]: name, ...labels } },
+    status: { ...node.status, allocatable: allocatable === undefined ? {} : { pods: "110", ...allocatable } },
+  };
+}
+
+/** Lists the pods that something else than Kubernetes's controllers and scheduler looks after. */
+function assumptionsOnPods(pods: readonly ClusterPod[], nodes: readonly Node[]): Assumption[] {
+  const nodeNames = new Set(nodes.map(({ metadata }) => metadata?.name));
+  return [...Map.groupBy(pods, ({ owner }) => owner)].flatMap(([owner, own]) => {
+    const object = ownerText(owner);
+    const scheduler = own[0]?.pod.spec?.schedulerName ?? "default-scheduler";
+    const homeless = own.filter(({ from }) => from !== null && !nodeNames.has(from)).length;
+    const rows = [
+      owner.managedBy === "kubelet" && ["", "It is a static pod, which keeps its room and ends with its node."],
+      owner.managedBy === "operator" &&
+      ["", "Its operator does not run. Its pods keep their room, and one that is evicted is replaced by an equal one."],
+      scheduler !== "default-scheduler" && [
+        "spec.schedulerName",
+        `Its pods keep their room and place. Only a --scheduler-config with a profile ${scheduler} can place them.`,
+      ],
+      own.some(({ pod }) => pod.spec?.resourceClaims !== undefined) &&
+      ["spec.resourceClaims", "Its pods keep their room and place. Claims of devices are not modelled."],
+      homeless > 0 && ["spec.nodeName", `The input lacks the nodes of ${counted(homeless, "pod")}, which stay there.`],
+    ];
+    return rows.filter((row) => row !== false).map(([field = "", assumed = ""]) => ({ object, field, assumed }));
+  });
+}

@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { hostLabel, zoneLabel } from "../input/shapes.ts";
+import type { BenchOptions } from "../pipeline.ts";
+import {
+  answerIn,
+  apart,
+  benchOn,
+  node,
+  podsOf,
+  requesting,
+  workload,
+  zonalClaim,
+  zonedNodes,
+} from "../test_cluster.ts";
+
+async function fewest(objects: readonly object[], options: BenchOptions = {}) {
+  const answer = answerIn(await benchOn(objects, { fewestNodes: true, ...options }));
+  const byPool = Object.fromEntries(answer.pools.map(({ name, nodes }) => [name, nodes]));
+  return { ...answer, byPool, counts: [answer.fewestNodes?.nodes, answer.fewestNodes?.lowerBound.nodes] };
+}
+
+Deno.test("the fewest nodes leave room for each node's DaemonSet pod, and for what cannot be split", async () => {
+  const logs = workload("DaemonSet", "logs", 0, requesting(1));
+  assert.deepEqual((await fewest([...zonedNodes(12), workload("Deployment", "web", 16, requesting(2))])).counts, [
+    4,
+    4,
+  ]);
+  // A node has 7 CPUs left, which hold three such pods: 32 CPUs need 5 nodes, and 16 pods need 6.
+  const { counts, workloads } = await fewest([
+    ...zonedNodes(12),
+    logs,
+    workload("Deployment", "web", 16, requesting(2)),
+  ]);
+  assert.deepEqual([counts, workloads.map(({ after }) => after)], [[6, 5], [6, 16]]);
+});
+
+Deno.test("the fewest nodes keep every zone, the nodes that volumes need, and those for anti-affinity", async () => {
+  assert.deepEqual((await fewest([...zonedNodes(9), workload("Deployment", "web", 1, requesting(1))])).counts, [3, 1]);
+  const apartByHost = workload("Deployment", "web", 5, requesting(1, apart("web", hostLabel)));
+  assert.deepEqual((await fewest([...zonedNodes(9), apartByHost])).counts, [5, 1]);
+  const databases = ["x", "y", "z"].flatMap((name, i) => [
+    ...zonalClaim(name, "a"),
+    ...podsOf(
+      "StatefulSet",
+      name,
+      [`n${3 * i}`],
+      requesting(6, { volumes: [{ name, persistentVolumeClaim: { claimName: name } }] }),
+    ),
+  ]);
+  assert.deepEqual((await fewest([...zonedNodes(9), ...databases])).pools[0]?.nodesByZone, { a: 3, b: 1, c: 1 });
+});
+
+Deno.test("a pool keeps the zones over which a workload must spread", async () => {
+  const own = [..."abc"].map((zone) => node(`db-${zone}`, { zone, pool: "db" }));
+  const labelSelector = { matchLabels: { app: "db" } };
+  const topologySpreadConstraints = [{
+    maxSkew: 1,
+    topologyKey: zoneLabel,
+    whenUnsatisfiable: "DoNotSchedule",
+    labelSelector,
+  }];
+  const db = workload(
+    "Deployment",
+    "db",
+    3,
+    requesting(1, { nodeSelector: { "example.com/pool": "db" }, topologySpreadConstraints }),
+  );
+  assert.equal((await fewest([...zonedNodes(3), ...own, db])).byPool["db"], 3);
+});
+
+Deno.test("a smaller --node-shape needs more nodes than there are, each with its DaemonSet's pod", async () => {
+  const names = ["n0", "n1", "n2"];
+  const cluster = [
+    ...zonedNodes(3),
+    ...podsOf("DaemonSet", "logs", names, requesting(1)),
+    ...podsOf("Deployment", "web", [...names, ...names, ...names], requesting(2)),
+  ];
+  const { counts, workloads, verdict } = await fewest(cluster, { nodeShape: { cpu: 4_000 } });
+  assert.deepEqual([verdict, counts, workloads.map(({ after }) => after)], ["fits", [9, 6], [9, 9]]);
+  const tooSmall = await fewest(cluster, { nodeShape: { cpu: 2_000 } });
+  assert.equal(tooSmall.verdict, "does not fit");
+  assert.match(tooSmall.workloads[1]?.reason ?? "", /Insufficient cpu/);
+});
+
+Deno.test("only the pool that a pending pod needs grows, and the control plane and other schedulers' nodes stay", async () => {
+  const taints = (key: string) => ({ taints: [{ key, effect: "NoSchedule" }] });
+  const training = requesting(8, {
+    nodeSelector: { "example.com/pool": "gpu" },
+    tolerations: [{ key: "gpu", operator: "Exists" }],
+  });
+  const { byPool, nodes } = await fewest([
+    ...["m0", "m1", "m2"].map((name) => node(name)),
+    ...["c0", "c1"].map((name) =>
+      node(name, { pool: "control", spec: taints("node-role.kubernetes.io/control-plane") })
+    ),
+    node("g0", { pool: "gpu", spec: taints("gpu") }),
+    ...podsOf("Deployment", "train", ["g0", "", ""], training),
+    ...podsOf("Deployment", "other", ["m2"], requesting(1, { schedulerName: "volcano" })),
+  ]);
+  assert.deepEqual(byPool, { control: 2, gpu: 3, main: 1 });
+  assert.equal(nodes.find(({ pool }) => pool === "main")?.name, "m2");
+});
+
+Deno.test("manifests without nodes get as many of --node-shape as they need", async () => {
+  const { counts } = await fewest([workload("Deployment", "web", 100, requesting(1))], {
+    nodeShape: { cpu: 8_000 },
+    zones: 3,
+  });
+  assert.deepEqual(counts, [13, 13]);
+});

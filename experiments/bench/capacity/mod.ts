@@ -1,0 +1,137 @@
+/** Answers questions about a cluster as it is: whether an application fits, what a loss of nodes leaves, how few will do. */
+import type { VersionSettings } from "../../../api/versions/mod.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import type { Evaluator } from "../../../scheduler/core/profile.ts";
+import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
+import { type Assumption, complete, type Input, readObjects } from "../../engine/input/mod.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
+import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
+import type { QuestionOptions } from "../input/options.ts";
+import type { Workload } from "../input/workload.ts";
+import * as limits from "../limits.ts";
+import { PodLog, type RunRecording } from "../pod_log.ts";
+import type { VirtualDeps } from "../virtual/run.ts";
+import { answerOf } from "./answer.ts";
+import { withObjects, withPodsOfTemplates } from "./application.ts";
+import { type ClusterContents, contentsOf } from "./contents.ts";
+import { findFewestNodes } from "./fewest_nodes.ts";
+import { selectNodes } from "./node_selection.ts";
+import { playScenario, type Scenario } from "./scenario.ts";
+import type { Simulation, SimulationDeps } from "./simulation.ts";
+
+export interface Question {
+  readonly assumptions: readonly Assumption[];
+  /** The cluster's pods, as the code that all runs share looks at them. */
+  readonly workload: Workload;
+  /** @returns null if the run is interrupted @throws RangeError if a plug-in does not load */
+  answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<RunRecording | null>;
+}
+
+export interface QuestionSetup {
+  readonly version: VersionSettings;
+  /** The profiles of the schedulers that are asked. */
+  readonly schedulerNames: readonly string[];
+}
+
+/** @throws CliError for bad input */
+export async function readQuestion(
+  name: string,
+  cluster: Input,
+  options: QuestionOptions,
+  setup: QuestionSetup,
+): Promise<Question> {
+  const { add = [], withoutNodes = [], fewestNodes = false } = options;
+  const present = withPodsOfTemplates(contentsOf(cluster));
+  if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
+  const removedNodes = selectNodes(withoutNodes, present.nodes);
+  const contents = add.length === 0 ? present : await withApplication(present, add, setup);
+  const added = new Set(contents.pods).difference(new Set(present.pods));
+  const scenario = { contents, added, removedNodes, hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes };
+  if (fewestNodes && contents.pods.length === 0) throw usageError(`Cannot use ${name}: it has no pod and no workload`);
+  const pods = { count: contents.pods.length, podAt: (i: number) => contents.pods[i]?.pod ?? {} };
+  const workload: Workload = { name, mayLeavePods: true, operations: [{ opcode: "createPods", namespace: "", pods }] };
+  return {
+    assumptions: contents.assumptions,
+    workload,
+    answer: (contender, seed, deps) => answerQuestion({ scenario, options, workload }, contender, seed, deps),
+  };
+}
+
+async function withApplication(
+  contents: ClusterContents,
+  paths: readonly string[],
+  { version, schedulerNames }: QuestionSetup,
+): Promise<ClusterContents> {
+  const read = await readObjects(paths.map((path) => ({ path })), version);
+  const given = read.objects.map(({ object }) => object);
+  if (!given.some((object) => podPartOf(object) !== undefined)) {
+    const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
+    throw usageError(`Cannot use ${paths.join(", ")}: it has no pod and no workload of a built-in kind`, {
+      hint: `it has ${kinds}`,
+    });
+  }
+  if (given.some(({ kind }) => kind === "Node")) {
+    throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
+  }
+  const completed = complete(read, [...contents.objects, ...contents.nodes], { schedulerNames });
+  const objects = completed.objects.map(({ object }) => object).filter(({ kind }) => kind !== "Node");
+  // These kinds decide whether a container starts, which is not asked here, and a dump seldom has them.
+  const assumptions = completed.assumptions.filter(({ object }) =>
+    !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
+  );
+  return withObjects({ ...contents, assumptions: [...contents.assumptions, ...assumptions] }, objects);
+}
+
+async function answerQuestion(
+  { scenario, options, workload }: { scenario: Scenario; options: QuestionOptions; workload: Workload },
+  contender: Contender,
+  seed: number,
+  deps: VirtualDeps,
+): Promise<RunRecording | null> {
+  const problems = new Set<string>();
+  const onFailure = (message: string) =>
+    void problems.add(message.replace(" is off until its file is saved again", " failed"));
+  const profiles = profilesFor(contender, workload);
+  const simulationDeps: SimulationDeps = {
+    features: deps.features,
+    seed,
+    schedulerName: schedulerNameOf(contender),
+    evaluators: (): Promise<Evaluator[]> =>
+      Promise.all(profiles.map((each) => evaluatorOf(each, deps.features, { ...deps, onFailure }))),
+    async pause() {
+      await deps.pause();
+      deps.signal.throwIfAborted();
+    },
+  };
+  try {
+    const result = options.fewestNodes
+      ? await findFewestNodes(scenario, options.nodeShape, simulationDeps)
+      : await playScenario(scenario, simulationDeps);
+    const answer = answerOf(scenario, result);
+    // A plug-in that has failed no longer filters, so pods may be where they must not.
+    const verdict = problems.size > 0 && answer.verdict === "fits" ? "unknown" : answer.verdict;
+    return { answer: { ...answer, verdict }, log: logOf(result.simulation, workload), problems: [...problems] };
+  } catch (error) {
+    if (deps.signal.aborted && error === deps.signal.reason) return null;
+    throw error;
+  }
+}
+
+/** Returns the rows of pods.csv. All happens in one instant, and a victim has a row before that of its replacement. */
+function logOf(simulation: Simulation, workload: Workload): PodLog {
+  const log = new PodLog(workload);
+  for (const node of simulation.nodes.values()) log.addNode(node);
+  for (const { victim: { source: { pod } }, node } of simulation.victims) {
+    const row = log.arrive(keyOf(pod), pod, 0, false);
+    log.bind(row, node, 0);
+    log.end(row, 0, true);
+  }
+  for (const each of simulation.pods.filter(({ state }) => state !== "gone")) {
+    const row = log.arrive(keyOf(each.source.pod), each.source.pod, 0, true);
+    if (each.node !== null) log.bind(row, each.node, 0);
+    else log.explain(row, simulation.explain(each) ?? "");
+  }
+  log.finish(0);
+  return log;
+}

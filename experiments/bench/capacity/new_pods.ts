@@ -1,0 +1,86 @@
+/** Makes the pods and claims that the controllers would make for a workload. The casts follow a check of the kind. */
+import type {
+  DaemonSet,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  PodTemplateSpec,
+  StatefulSet,
+} from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { podTemplateHash } from "../../../api/pods.ts";
+import { replicaSets } from "../../../api/resources.ts";
+import { claimNameOf } from "../../../api/volume_binding.ts";
+import { podFromTemplate } from "../../../controllers/core/replica_pods.ts";
+import { newClaim } from "../../../controllers/core/stateful_claims.ts";
+import { firstOrdinal, statefulPod } from "../../../controllers/core/stateful_pods.ts";
+import { namespaceOf } from "../../engine/input/mod.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
+import { replicasOf } from "../input/manifests.ts";
+import { daemonPodsOf } from "../input/node_pods.ts";
+import { selectorHolder, selectorOf, templateHashLabel } from "../input/owners.ts";
+
+export interface NewPods {
+  readonly pods: readonly Pod[];
+  readonly claims: readonly PersistentVolumeClaim[];
+  /** A Deployment's ReplicaSet, by whose selector the scheduler spreads the pods. */
+  readonly owners: readonly KubeObject[];
+}
+
+/** @param knownHash the hash of a Deployment's pods that stay, whose ReplicaSet the new ones join */
+export function newPodsOf(workload: KubeObject, nodes: readonly Node[], knownHash?: string): NewPods {
+  const template: PodTemplateSpec = podPartOf(workload)?.pod ?? {};
+  const hash = knownHash ?? podTemplateHash(template);
+  const indexes = () => Array.from({ length: replicasOf(workload) }, (_, i) => i);
+  const withClaims = (pods: Pod[], more: Partial<NewPods> = {}) => ({
+    pods,
+    claims: [...more.claims ?? [], ...pods.flatMap(ephemeralClaimsOf)],
+    owners: more.owners ?? [],
+  });
+  const replicas = (owner: KubeObject, pod: Pod) =>
+    indexes().map((i) => ({ ...pod, metadata: { ...pod.metadata, name: `${owner.metadata?.name}-new-${i + 1}` } }));
+  switch (workload.kind) {
+    case "Pod":
+      return withClaims([workload as Pod]);
+    case "DaemonSet":
+      return withClaims(daemonPodsOf(workload as DaemonSet, nodes));
+    case "StatefulSet": {
+      const set = workload as StatefulSet;
+      const ordinals = indexes().map((i) => firstOrdinal(set) + i);
+      const claims = ordinals.flatMap((i) =>
+        set.spec?.volumeClaimTemplates?.map((each) => newClaim(set, each, i)) ?? []
+      );
+      return withClaims(ordinals.map((i) => statefulPod(set, i, template, `${set.metadata?.name}-${hash}`)), {
+        claims,
+      });
+    }
+    case "Deployment": {
+      const given = selectorOf(workload);
+      const selector = { ...given, matchLabels: { ...given?.matchLabels, [templateHashLabel]: hash } };
+      const labels = { ...template.metadata?.labels, [templateHashLabel]: hash };
+      const metadata = { namespace: namespaceOf(workload), name: `${workload.metadata?.name}-${hash}` };
+      const set = selectorHolder("ReplicaSet", metadata, selector, labels);
+      const pod = podFromTemplate(replicaSets, set, { ...template, metadata: { ...template.metadata, labels } });
+      return withClaims(replicas(workload, pod), { owners: [set] });
+    }
+    default: {
+      const { kind = "", metadata: { name = "" } = {} } = workload;
+      const jobLabels = kind.endsWith("Job") ? { "job-name": name, "batch.kubernetes.io/job-name": name } : {};
+      const labels = { ...jobLabels, ...template.metadata?.labels };
+      const pod = podFromTemplate({ ...replicaSets, kind }, workload, {
+        ...template,
+        metadata: { ...template.metadata, labels },
+      });
+      return withClaims(replicas(workload, pod));
+    }
+  }
+}
+
+export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
+  return (pod.spec?.volumes ?? []).flatMap((volume) => {
+    const spec = volume.ephemeral?.volumeClaimTemplate?.spec;
+    return spec === undefined
+      ? []
+      : { metadata: { namespace: namespaceOf(pod), name: claimNameOf(pod, volume) ?? "" }, spec };
+  });
+}

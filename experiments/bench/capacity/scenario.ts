@@ -1,0 +1,55 @@
+/** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
+import { type Prng, prng } from "../../../base/prng.ts";
+import type { ClusterContents, ClusterPod } from "./contents.ts";
+import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
+
+export interface Scenario {
+  readonly contents: ClusterContents;
+  /** The pods that `--add` brings. */
+  readonly added: ReadonlySet<ClusterPod>;
+  readonly removedNodes: ReadonlySet<string>;
+  /** Whether anything but the replay is asked for. */
+  readonly hasQuestion: boolean;
+}
+
+export interface ScenarioResult {
+  readonly simulation: Simulation;
+  /** The pods that have no node whatever the question is, and so do not count against it. */
+  readonly excused: ReadonlySet<ClusterPod>;
+}
+
+export function shuffled<T>(items: readonly T[], random: Prng): T[] {
+  return items.map((item) => ({ item, key: random.next() })).sort((a, b) => a.key - b.key).map(({ item }) => item);
+}
+
+export async function playScenario(scenario: Scenario, deps: SimulationDeps): Promise<ScenarioResult> {
+  const { contents, added, removedNodes, hasQuestion } = scenario;
+  const simulation = await Simulation.create(contents.objects, deps);
+  for (const node of contents.nodes) simulation.addNode(node);
+  const load = (pod: ClusterPod) => pod.from === null ? simulation.addWaiting(pod) : simulation.addBound(pod, pod.from);
+  const present = contents.pods.filter((pod) => !added.has(pod)).map(load);
+  const replaced = contents.replaced.map(load);
+  endTerminating(simulation, present);
+  await simulation.settle();
+  const excused = new Set(hasQuestion ? present.filter(({ state, isEvicted }) => state !== "bound" && !isEvicted) : []);
+
+  // The controllers of several workloads create their pods at the same time, in no fixed order.
+  const random = prng(deps.seed);
+  for (const pod of replaced) simulation.end(pod);
+  for (const pod of shuffled([...added], random)) simulation.addWaiting(pod);
+  await simulation.settle();
+  if (removedNodes.size > 0) {
+    simulation.removeNodes(removedNodes, (pods) => shuffled(pods, random));
+    await simulation.settle();
+  }
+  return { simulation, excused: new Set(excused.values().map(({ source }) => source)) };
+}
+
+/** Ends the terminating pods that have no node, and those that a pending pod has preempted and now waits for. */
+function endTerminating(simulation: Simulation, pods: readonly PodState[]): void {
+  const nominated = new Set(pods.map(({ source, node }) => node === null && source.pod.status?.nominatedNodeName));
+  for (const each of pods) {
+    const isTerminating = each.source.pod.metadata?.deletionTimestamp !== undefined;
+    if (isTerminating && (each.node === null || nominated.has(each.node))) simulation.end(each);
+  }
+}

@@ -1,0 +1,33 @@
+import type { Pacing } from "./arrivals.ts";
+import type { Amounts } from "./shapes.ts";
+import type { ColumnMapping } from "./table.ts";
+
+export interface QuestionOptions {
+  /** Files, directories, kustomizations or charts, or `-`. */
+  readonly add?: readonly string[] | undefined;
+  /** Label selectors, or lists of names. */
+  readonly withoutNodes?: readonly string[] | undefined;
+  readonly fewestNodes?: boolean | undefined;
+  /** The resources of a generated node, or of each worker in the search for the fewest nodes. */
+  readonly nodeShape?: Partial<Amounts> | undefined;
+}
+
+export interface InputOptions extends Pacing, QuestionOptions {
+  /** A scheduler_perf file, a trace or manifests. Without it or `kubeconfig`, the pods are those of `requests`. */
+  readonly input?: string | undefined;
+  /** The kubeconfig of a cluster whose objects are the input. */
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+  readonly virtual?: boolean | undefined;
+  /** The policies, in any spelling that `parsePolicy` takes. */
+  readonly policy?: readonly string[] | undefined;
+  readonly nodesFile?: string | undefined;
+  readonly nodes?: number | undefined;
+  readonly zones?: number | undefined;
+  readonly pods?: number | undefined;
+  readonly requests?: Partial<Amounts> | undefined;
+  readonly inflate?: number | undefined;
+  readonly columns?: ColumnMapping | undefined;
+  readonly only?: readonly string[] | undefined;
+  readonly labels?: readonly string[] | undefined;
+}

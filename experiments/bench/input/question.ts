@@ -1,0 +1,80 @@
+/** Decides whether `bench` is asked about a cluster as it is, and gathers that cluster from the files and flags. */
+import type { KubeObject } from "../../../api/meta.ts";
+import { kebabCase } from "../../../base/values/mod.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import type { Input } from "../../engine/input/mod.ts";
+import { parsePolicy, virtualPolicies } from "../policy_names.ts";
+import { type InputFile, readInputFile } from "./files.ts";
+import { generatedNodes } from "./nodes.ts";
+import type { InputOptions } from "./options.ts";
+import { isDump } from "./owners.ts";
+import { readNodeTable } from "./trace.ts";
+
+/** These flags describe pods that are drawn and arrive over time. */
+const drawingFlags = ["pods", "requests", "rate", "arrivals", "lifetime", "inflate", "speed", "columns"] as const;
+
+/** Returns the flag of the first question that is asked, if any. */
+export function questionFlagOf({ add, withoutNodes, fewestNodes }: InputOptions): string | undefined {
+  return add?.length ? "--add" : withoutNodes?.length ? "--without-nodes" : fewestNodes ? "--fewest-nodes" : undefined;
+}
+
+function gpuPolicyOf({ policy = [] }: InputOptions): string | undefined {
+  return policy.find((each) => virtualPolicies.includes(parsePolicy(each)));
+}
+
+/** Returns whether the input is a dump that no flag asks to draw from or to change. */
+export function isReplay(input: InputFile | null, options: InputOptions): boolean {
+  const flags = [...drawingFlags, "nodes", "nodesFile", "nodeShape", "zones"] as const;
+  return options.virtual === true && input?.format === "manifests" && gpuPolicyOf(options) === undefined &&
+    flags.every((name) => options[name] === undefined) && isDump(input.cluster.objects.map(({ object }) => object));
+}
+
+/** Returns the input's objects, with the nodes of `--nodes-file` or of the flags if it has none. @throws CliError */
+export async function clusterOf(input: InputFile | null, options: InputOptions): Promise<Input> {
+  const flag = questionFlagOf(options);
+  const refuse = (names: readonly (keyof InputOptions)[], why: string) => {
+    const given = names.find((name) => options[name] !== undefined);
+    if (given !== undefined) throw usageError(`--${kebabCase(given)} ${why}`);
+  };
+  refuse([...drawingFlags, "only", "labels"], `goes without ${flag}, which takes the pods as they are`);
+  if (gpuPolicyOf(options) !== undefined) throw usageError(`--policy ${gpuPolicyOf(options)} goes without ${flag}`);
+  if (input !== null && input.format !== "manifests") {
+    throw usageError(`${flag} needs a cluster's dump or manifests, and ${input.file} is neither`, {
+      hint: "bench record writes a dump as cluster.yaml",
+    });
+  }
+  const { objects = [], assumptions = [] } = input?.cluster ?? {};
+  const hasNodes = objects.some(({ object }) => object.kind === "Node");
+  if (hasNodes) refuse(["nodesFile"], `goes without the Nodes of ${input?.file}`);
+  if (hasNodes || options.nodesFile !== undefined) {
+    refuse(["nodes", "zones"], `goes without a file's nodes when ${flag} is given`);
+    if (!options.fewestNodes) refuse(["nodeShape"], "changes a file's nodes only with --fewest-nodes");
+  }
+  if (hasNodes) return { objects, assumptions };
+  const nodes = await nodesFromFlags(options);
+  if (nodes.length > 0) {
+    const file = options.nodesFile ?? "the generated nodes";
+    return { objects: [...objects, ...nodes.map((object) => ({ object, file }))], assumptions };
+  }
+  const lacking = options.nodesFile ?? input?.file;
+  throw usageError(`${flag} needs a cluster${lacking === undefined ? "" : `, and ${lacking} has no Node`}`, {
+    hint: "give a dump with nodes, --kubeconfig FILE, or --nodes N --node-shape cpu=8,memory=32Gi",
+  });
+}
+
+async function nodesFromFlags(
+  { nodesFile, nodes, nodeShape, zones, fewestNodes }: InputOptions,
+): Promise<KubeObject[]> {
+  if (nodesFile === undefined) {
+    // The search adds the nodes that it needs.
+    const count = nodes ?? (fewestNodes && nodeShape !== undefined ? zones ?? 1 : 0);
+    const labels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" };
+    return generatedNodes(count, nodeShape, zones)
+      .map((node) => ({ ...node, metadata: { ...node.metadata, labels: { ...labels, ...node.metadata?.labels } } }));
+  }
+  const read = await readInputFile(nodesFile);
+  if (read.format === "table") return readNodeTable(read.text, { file: read.file, mapping: {}, onHeader() {} });
+  return read.format === "manifests"
+    ? read.cluster.objects.map(({ object }) => object).filter(({ kind }) => kind === "Node")
+    : [];
+}
