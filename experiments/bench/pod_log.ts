@@ -106,7 +106,8 @@ export class PodLog {
   bind(row: number, node: string, atMs: number): void {
     const demand = this.#demands.get(row);
     if (demand === undefined || this.nodes[row] !== "") return;
-    [this.boundMs[row], this.nodes[row]] = [atMs, node];
+    this.boundMs[row] = atMs;
+    this.nodes[row] = node;
     this.#reasons.delete(row);
     this.usage.wait(atMs, -1);
     this.usage.change(atMs, node, demand, 1);

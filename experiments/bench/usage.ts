@@ -11,10 +11,13 @@ export type GpusOfNode = (name: string) => FreeGpus | undefined;
 type Triple = [cpu: number, memory: number, gpuMilli: number];
 
 interface NodeState {
+  readonly name: string;
   readonly model: string;
   readonly maxPods: number;
   readonly free: Triple;
   stranded: Triple;
+  /** Whether its pods have changed in the present instant. */
+  isChanged: boolean;
   pods: number;
   /** The pods that put the node in use, which those of DaemonSets do not. */
   users: number;
@@ -22,14 +25,43 @@ interface NodeState {
 
 const resourceIndexes = [0, 1, 2] as const;
 
+function addTo(sums: Triple, cpu: number, memory: number, gpuMilli: number): void {
+  sums[0] += cpu;
+  sums[1] += memory;
+  sums[2] += gpuMilli;
+}
+
+/** The pods of the sample that ask for the same GPUs. */
+interface SampleGroup {
+  readonly gpuMilli: number;
+  readonly models: Demand["models"];
+  readonly cpus: Float64Array;
+  readonly memories: Float64Array;
+}
+
+function groupsOf(sample: readonly Demand[]): SampleGroup[] {
+  return Array.from(Map.groupBy(sample, ({ gpuMilli, models }) => `${gpuMilli} ${models}`).values(), (demands) => ({
+    gpuMilli: demands[0]?.gpuMilli ?? 0,
+    models: demands[0]?.models ?? null,
+    cpus: Float64Array.from(demands, ({ cpu }) => cpu),
+    memories: Float64Array.from(demands, ({ memory }) => memory),
+  }));
+}
+
+/** Counts without a branch, because whether a pod fits is hard to predict. */
+function countFitting({ cpus, memories }: SampleGroup, freeCpu: number, freeMemory: number): number {
+  let count = 0;
+  for (let i = 0; i < cpus.length; i++) count += +((cpus[i] ?? 0) <= freeCpu) & +((memories[i] ?? 0) <= freeMemory);
+  return count;
+}
+
 export class ClusterUsage {
   /** Each row has the time and then the gauges. */
   readonly rows: Float64Array[] = [];
   readonly capacity: Triple = [0, 0, 0];
   readonly #nodes = new Map<string, NodeState>();
-  /** The nodes whose pods have changed in the present instant. */
-  readonly #changed = new Set<string>();
-  readonly #sample: readonly (readonly [Demand, number])[];
+  readonly #changed: NodeState[] = [];
+  readonly #sample: readonly SampleGroup[];
   readonly #gpusOf: GpusOfNode | undefined;
   readonly #allocated: Triple = [0, 0, 0];
   readonly #stranded: Triple = [0, 0, 0];
@@ -45,7 +77,7 @@ export class ClusterUsage {
 
   /** @param sample pods that stand for the workload */
   constructor(sample: readonly Demand[], gpusOf?: GpusOfNode) {
-    this.#sample = [...Map.groupBy(sample, (each) => each)].map(([demand, { length }]) => [demand, length]);
+    this.#sample = groupsOf(sample);
     this.#gpusOf = gpusOf;
   }
 
@@ -55,11 +87,21 @@ export class ClusterUsage {
 
   /** A node that is created again keeps its first size. */
   addNode(node: Readonly<Node>): void {
-    if (this.#nodes.has(node.metadata?.name ?? "")) return;
+    const name = node.metadata?.name ?? "";
+    if (this.#nodes.has(name)) return;
     const { cpu, memory, pods, extended } = allocatableOf(node);
     const free: Triple = [cpu, memory, gpuMilliIn(extended)];
     const model = labelOf(node, gpuModelLabel) ?? "";
-    this.#nodes.set(node.metadata?.name ?? "", { model, maxPods: pods, free, stranded: [0, 0, 0], pods: 0, users: 0 });
+    this.#nodes.set(name, {
+      name,
+      model,
+      maxPods: pods,
+      free,
+      stranded: [0, 0, 0],
+      isChanged: false,
+      pods: 0,
+      users: 0,
+    });
     for (const i of resourceIndexes) this.capacity[i] += free[i];
   }
 
@@ -74,29 +116,27 @@ export class ClusterUsage {
     this.#counts.running += sign;
     const node = this.#nodes.get(name);
     if (node === undefined) return;
-    const amounts = [cpu, memory, gpuMilli] as const;
-    for (const i of resourceIndexes) {
-      node.free[i] -= sign * amounts[i];
-      this.#allocated[i] += sign * amounts[i];
-    }
+    addTo(node.free, -sign * cpu, -sign * memory, -sign * gpuMilli);
+    addTo(this.#allocated, sign * cpu, sign * memory, sign * gpuMilli);
     node.pods += sign;
     if (!isOverhead) {
       node.users += sign;
       if (node.users === (sign === 1 ? 1 : 0)) this.#counts.nodesInUse += sign;
     }
-    this.#changed.add(name);
+    if (!node.isChanged) this.#changed.push(node);
+    node.isChanged = true;
   }
 
   /** Ends the present instant. Virtual time calls it before the next one changes any node's devices. */
   settle(): void {
-    for (const name of this.#changed) {
-      const node = this.#nodes.get(name);
-      if (node === undefined) continue;
-      const stranded = this.#strandedOn(node, name);
-      for (const i of resourceIndexes) this.#stranded[i] += stranded[i] - node.stranded[i];
-      node.stranded = stranded;
+    for (const node of this.#changed) {
+      const before = node.stranded;
+      const after = node.stranded = this.#strandedOn(node);
+      addTo(this.#stranded, after[0] - before[0], after[1] - before[1], after[2] - before[2]);
+      node.isChanged = false;
     }
-    if (this.#changed.size > 0) this.#changed.clear();
+    // Setting the length to 0 would free the array's storage in every instant.
+    while (this.#changed.length > 0) this.#changed.pop();
   }
 
   finish(atMs: number): void {
@@ -124,10 +164,14 @@ export class ClusterUsage {
     this.settle();
     const row = this.#last;
     const { pending, running, nodesInUse } = this.#counts;
-    [row[0], row[1], row[2], row[9]] = [this.#nowMs, pending, running, nodesInUse];
-    for (const i of resourceIndexes) {
-      row[3 + i] = this.#allocated[i] / (this.capacity[i] || 1);
-      row[6 + i] = Math.max(0, this.#stranded[i] / (this.capacity[i] || 1));
+    row[0] = this.#nowMs;
+    row[1] = pending;
+    row[2] = running;
+    row[9] = nodesInUse;
+    for (let i = 0; i < resourceIndexes.length; i++) {
+      const capacity = this.capacity[i] || 1;
+      row[3 + i] = (this.#allocated[i] ?? 0) / capacity;
+      row[6 + i] = Math.max(0, (this.#stranded[i] ?? 0) / capacity);
     }
     for (let i = 1; i < row.length; i++) {
       this.#integrals[i] = (this.#integrals[i] ?? 0) + (row[i] ?? 0) * lastsMs;
@@ -145,9 +189,8 @@ export class ClusterUsage {
    * Returns the free resources of a node in use that a pod of the workload could not use, on average over the pods that
    * ask for each: all of them if the pod does not fit, and otherwise the GPUs with too little room.
    */
-  #strandedOn({ model, maxPods, free, pods, users }: NodeState, name: string): Triple {
-    const stranded: Triple = [0, 0, 0];
-    if (users === 0) return stranded;
+  #strandedOn({ name, model, maxPods, free, pods, users }: NodeState): Triple {
+    if (users === 0) return [0, 0, 0];
     const [freeCpu, freeMemory, freeGpu] = free;
     const gpus = freeGpu > 0 && this.#gpusOf?.(name) ||
       { whole: Math.floor(freeGpu / 1_000), shares: [freeGpu % 1_000] };
@@ -155,14 +198,15 @@ export class ClusterUsage {
     let unfit = 0;
     let gpuPods = 0;
     let unusable = 0;
-    for (const [{ cpu, memory, gpuMilli, models }, weight] of this.#sample) {
+    for (const group of this.#sample) {
+      const { gpuMilli, models, cpus: { length: size } } = group;
       const usable = gpuMilli > 0 && (models?.includes(model) ?? true) ? usableGpuMilli(gpus, gpuMilli) : 0;
-      const fits = pods < maxPods && cpu <= freeCpu && memory <= freeMemory && (gpuMilli === 0 || usable > 0);
-      all += weight;
-      if (!fits) unfit += weight;
+      const fitting = pods < maxPods && (gpuMilli === 0 || usable > 0) ? countFitting(group, freeCpu, freeMemory) : 0;
+      all += size;
+      unfit += size - fitting;
       if (gpuMilli === 0) continue;
-      gpuPods += weight;
-      unusable += weight * (fits ? freeGpu - usable : freeGpu);
+      gpuPods += size;
+      unusable += size * freeGpu - fitting * usable;
     }
     return [freeCpu * unfit / (all || 1), freeMemory * unfit / (all || 1), unusable / (gpuPods || 1)];
   }

@@ -36,6 +36,7 @@ export function bestNodes(
   chosen: number,
   count: number,
 ): NodeVerdict[] {
+  if (count === 0) return [];
   const best: { index: number; total: number }[] = [];
   const others = count - 1;
   const { length } = snapshot.nodes;

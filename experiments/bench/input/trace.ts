@@ -148,7 +148,8 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
       const gpuMilli = gpus[i] ?? 0;
       const kind = kinds[i] ?? 0;
       return pods.getOrInsertComputed(
-        `${cpu} ${memory} ${gpuMilli} ${kind}`,
+        // Mebibytes are mostly small integers, which V8 formats several times faster than large numbers.
+        `${cpu} ${memory / 2 ** 20} ${gpuMilli} ${kind}`,
         () => podWith({ cpu, memory, gpuMilli, others: kindList[kind]?.others }, kindList[kind]),
       );
     },

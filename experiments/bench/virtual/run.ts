@@ -103,9 +103,8 @@ export async function runVirtually(
   const trustsShapes = profiles.every(({ userPlugins = [] }) => userPlugins.length === 0);
   const run = new VirtualRun(workload, {
     evaluators,
-    devices,
+    devices: hasShares ? devices : null,
     trustsShapes,
-    largestGrant: (node, resource) => hasShares ? devices.largestGrant(node, resource) : undefined,
     seed,
     schedulerName: schedulerNameOf(contender),
   }, deps);
@@ -115,9 +114,9 @@ export async function runVirtually(
 
 interface RunSetup {
   readonly evaluators: readonly Evaluator[];
-  readonly devices: GpuDevices;
+  /** Null if no pod asks for a share, in which case a node's totals tell its free GPUs. */
+  readonly devices: GpuDevices | null;
   readonly trustsShapes: boolean;
-  readonly largestGrant: LargestGrant;
   readonly seed: number;
   readonly schedulerName: string;
 }
@@ -167,15 +166,17 @@ class VirtualRun {
       namespaceLabels: (name: string) => ({ ...context.namespaceLabels(name), ...this.#namespaces.get(name) }),
       quorumOf: (group: string) => this.#quorums.get(group),
     };
+    const { devices } = setup;
+    const largestGrant: LargestGrant = (node, resource) => devices?.largestGrant(node, resource);
     const activeOf = ({ uid }: PodInfo) => must(this.#pods.get(uid), "the scheduler knows only active pods");
     this.#scheduler = new InstantScheduler(setup.evaluators, {
       attempted: (pod, failure) => this.#log.attempted(activeOf(pod).row, failure),
       bound: (pod, node) => this.#onBound(activeOf(pod), node),
       preempted: (pod) => this.#onEnded(activeOf(pod), true),
-    }, { listers, localPlugins, trustsShapes: setup.trustsShapes, largestGrant: setup.largestGrant });
+    }, { listers, localPlugins, trustsShapes: setup.trustsShapes, largestGrant });
     this.#log = new PodLog(workload, (name) => {
-      const node = this.#scheduler.view.snapshot.node(name);
-      return node && setup.devices.of(node);
+      const node = devices ? this.#scheduler.view.snapshot.node(name) : undefined;
+      return node && devices?.of(node);
     });
   }
 
@@ -259,7 +260,8 @@ class VirtualRun {
     const shapeOf = (pod: Pod) =>
       podInfo({
         ...pod,
-        metadata: { ...pod.metadata, namespace: namespaceFor(step, pod) },
+        // V8 copies an object much faster if no property is added, so the shape has those that each pod sets.
+        metadata: { ...pod.metadata, namespace: namespaceFor(step, pod), name: "", uid: "" },
         spec: { containers: [], schedulerName, ...pod.spec },
       });
     const arrive = (i: number) => {
@@ -299,7 +301,7 @@ class VirtualRun {
 
   #onEnded({ row, info: { uid } }: ActivePod, isPreempted: boolean): void {
     this.#pods.delete(uid);
-    this.#setup.devices.forget(uid);
+    this.#setup.devices?.forget(uid);
     this.#log.end(row, this.#nowMs, isPreempted);
   }
 
