@@ -1,9 +1,13 @@
-/** An entry of a {@linkcode RequestTree}. Entries with a lower `order` come first, and no two have the same. */
+/** An entry of a {@linkcode RequestTree}. Entries come by `priority`, highest first, and then by `order`. */
 export interface Request {
   /** One amount for each resource, in the same order for all entries of a tree. */
   readonly amounts: readonly number[];
+  readonly priority: number;
   readonly order: number;
 }
+
+/** Returns whether amounts fit at a priority. If so, it must also accept smaller amounts and higher priorities. */
+export type Fits = (amounts: readonly number[], priority: number) => boolean;
 
 interface TreeNode<T> {
   readonly request: T;
@@ -27,7 +31,7 @@ const maxChildShare = 0.75;
 const minRebuiltSize = 8;
 
 /**
- * Finds the first request that fits into given amounts, without looking at most of the others. It is a k-d tree that
+ * Finds the first request that fits, without looking at most of the others. It is a k-d tree that
  * stays balanced by partial rebuilding. A search skips each subtree whose least amounts do not fit, or whose first request
  * comes too late, so its result does not depend on how the tree is divided.
  */
@@ -77,9 +81,9 @@ export class RequestTree<T extends Request> {
     return this.#root?.first ?? null;
   }
 
-  /** Returns the first request of which no amount exceeds that of `room`, or null. */
-  firstWithin(room: readonly number[]): T | null {
-    return search(this.#root, room, null);
+  /** Returns the first request that fits, or null. */
+  firstFitting(fits: Fits): T | null {
+    return search(this.#root, fits, null);
   }
 
   /** Replaces a subtree with a balanced one, and drops its deleted nodes. */
@@ -94,21 +98,20 @@ export class RequestTree<T extends Request> {
 }
 
 /** Returns the first request of the subtree that fits and comes before `best`, or else `best`. */
-function search<T extends Request>(node: TreeNode<T> | null, room: readonly number[], best: T | null): T | null {
-  if (node === null || node.first === null || !isBefore(node.first, best) || !isWithin(node.least, room)) return best;
-  if (isWithin(node.first.amounts, room)) return node.first;
-  const { request, left, right } = node;
-  const isBetter = !node.isDeleted && isBefore(request, best) && isWithin(request.amounts, room);
-  return search(right, room, search(left, room, isBetter ? request : best));
+function search<T extends Request>(node: TreeNode<T> | null, fits: Fits, best: T | null): T | null {
+  if (node === null) return best;
+  const { request, first, least, left, right } = node;
+  // The first request has the subtree's highest priority.
+  if (first === null || !isBefore(first, best) || !fits(least, first.priority)) return best;
+  if (fits(first.amounts, first.priority)) return first;
+  const isBetter = !node.isDeleted && isBefore(request, best) && fits(request.amounts, request.priority);
+  return search(right, fits, search(left, fits, isBetter ? request : best));
 }
 
-function isBefore(request: Request, other: Request | null): boolean {
-  return other === null || request.order < other.order;
-}
-
-function isWithin(amounts: readonly number[], room: readonly number[]): boolean {
-  for (let i = 0; i < amounts.length; i++) if ((amounts[i] ?? 0) > (room[i] ?? 0)) return false;
-  return true;
+/** Returns whether a request comes before another, or there is no other. */
+export function isBefore(request: Request, other: Request | null): boolean {
+  if (other === null) return true;
+  return request.priority === other.priority ? request.order < other.order : request.priority > other.priority;
 }
 
 function amountOf({ request }: TreeNode<Request>, axis: number): number {

@@ -1,6 +1,6 @@
-import type { NodeInfo, PodInfo, Resources } from "./node_info.ts";
+import { type NodeInfo, type PodInfo, podsByImportance, type Resources } from "./node_info.ts";
 import type { Profile } from "./profile.ts";
-import { type Request, RequestTree } from "./request_tree.ts";
+import { type Fits, isBefore, type Request, RequestTree } from "./request_tree.ts";
 import { extendedRequest, type PodRequest } from "./requests.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -19,10 +19,9 @@ interface Entry extends Request {
   readonly group: Group;
 }
 
-/** Waiting pods that the filters of a single node tell apart only by the amounts that they request, and by host ports. */
+/** Waiting pods that differ, for a single node, only in their priorities, the amounts that they request, and host ports. */
 interface Group {
   readonly key: string;
-  readonly sample: WaitingPod;
   /** The resources that the pods request. */
   readonly resources: readonly string[];
   readonly tree: RequestTree<Entry>;
@@ -78,20 +77,19 @@ export class WaitingForRoom {
 
   /** Removes and returns the first pod that fits on a node which has gained room. */
   takeFirstFitting(): WaitingPod | undefined {
-    let best: WaitingPod | undefined;
+    let best: Entry | null = null;
     for (const group of this.#groupsWithFreedNodes) {
-      const first = group.tree.first()?.pod;
+      const first = group.tree.first();
       for (const node of group.freedNodes) {
-        if (first === undefined || !isBefore(first, best)) break;
-        const room = this.#roomOn(node, group);
-        const found = room && group.tree.firstWithin(room)?.pod;
-        if (!found || !this.#isAdmitted(found, node)) group.freedNodes.delete(node);
+        if (first === null || !isBefore(first, best)) break;
+        const found = group.tree.firstFitting(this.#fitsOn(node, group, first.pod.info));
+        if (found === null || !this.#isAdmitted(found.pod, node)) group.freedNodes.delete(node);
         else if (isBefore(found, best)) best = found;
       }
       if (group.freedNodes.size === 0) this.#groupsWithFreedNodes.delete(group);
     }
-    if (best !== undefined) this.delete(best.info.uid);
-    return best;
+    if (best !== null) this.delete(best.pod.info.uid);
+    return best?.pod;
   }
 
   /** Returns the pods that were added before a node last gained room. */
@@ -103,28 +101,35 @@ export class WaitingForRoom {
     const { info, profile, order } = pod;
     const resources = [...nativeResources.keys(), ...info.request.extended.map(([name]) => name)]
       .filter((name) => amountOf(info.request, name) > 0);
-    const key = `${profile.name} ${info.priority} ${preemptsBelow(info)} ${resources} ${info.signature}`;
+    const key = `${profile.name} ${info.pod.spec?.preemptionPolicy === "Never"} ${resources} ${info.signature}`;
     const group = this.#groups.getOrInsertComputed(
       key,
-      () => ({ key, sample: pod, resources, tree: new RequestTree(), freedNodes: new Set() }),
+      () => ({ key, resources, tree: new RequestTree(), freedNodes: new Set() }),
     );
-    const entry = { pod, group, order, amounts: resources.map((name) => amountOf(info.request, name)) };
+    const amounts = resources.map((name) => amountOf(info.request, name));
+    const entry = { pod, group, amounts, priority: info.priority, order };
     this.#entries.set(info.uid, entry);
     group.tree.add(entry);
   }
 
-  /** Returns how much of each resource a pod of the group could get, also by preemption. It is null without a pod slot. */
-  #roomOn(node: NodeInfo, { sample, resources }: Group): number[] | null {
-    const priority = preemptsBelow(sample.info);
-    const victims = this.#snapshot.hasBelow(priority)
-      ? [...node.pods.values()].filter((other) => other.priority < priority)
-      : [];
-    if (node.pods.size - victims.length >= node.allocatable.pods) return null;
-    return resources.map((name) => {
-      let room = totalOf(node.allocatable, name) - totalOf(node.used, name);
-      for (const { request } of victims) room += amountOf(request, name);
-      return victims.length > 0 ? room : Math.min(room, this.#largestGrant?.(node, name) ?? room);
-    });
+  /** Returns the test whether a pod of the group fits on the node, also by preemption. @param first the group's first pod */
+  #fitsOn(node: NodeInfo, { resources }: Group, first: PodInfo): Fits {
+    const { allocatable, used, pods } = node;
+    const free = resources.map((name) => totalOf(allocatable, name) - totalOf(used, name));
+    const granted = resources.map((name, i) => Math.min(free[i] ?? 0, this.#largestGrant?.(node, name) ?? Infinity));
+    const levels = [{ above: -Infinity, slots: allocatable.pods - pods.size, room: granted }];
+    // Each further level has the room that is left when one more pod is preempted, the least important first.
+    const mayPreempt = this.#snapshot.hasBelow(preemptsBelow(first));
+    let room = free;
+    for (const { priority, request } of mayPreempt ? podsByImportance(node).toReversed() : []) {
+      if (priority >= first.priority) break;
+      room = room.map((amount, i) => amount + amountOf(request, resources[i] ?? ""));
+      levels.push({ above: priority, slots: allocatable.pods - pods.size + levels.length, room });
+    }
+    return (amounts, priority) => {
+      const level = levels.findLast(({ above }) => priority > above);
+      return level !== undefined && level.slots > 0 && amounts.every((amount, i) => amount <= (level.room[i] ?? 0));
+    };
   }
 
   /** Runs the filters that read only the pod's signature, whose verdict is therefore that for its whole group. */
@@ -154,9 +159,4 @@ function totalOf(resources: Resources, resource: string): number {
 /** Returns the priority below which the pod may preempt others. */
 export function preemptsBelow({ pod, priority }: PodInfo): number {
   return pod.spec?.preemptionPolicy === "Never" ? -Infinity : priority;
-}
-
-function isBefore(pod: WaitingPod, other: WaitingPod | undefined): boolean {
-  if (other === undefined) return true;
-  return pod.info.priority === other.info.priority ? pod.order < other.order : pod.info.priority > other.info.priority;
 }
