@@ -1,11 +1,14 @@
 /** The rows of `bench virtual`. Each writes its input, and measures one or two commands. */
 import { fileURLToPath } from "node:url";
+import { prng } from "../../base/prng.ts";
 import type { Cost, Measure } from "./command.ts";
 
 export interface RowContext {
   readonly measure: Measure;
   /** Writes JSON documents to a file beside the command, and returns its name. */
   write(name: string, ...documents: object[]): Promise<string>;
+  /** Writes lines to such a file, and returns its name. */
+  writeLines(name: string, lines: readonly string[]): Promise<string>;
 }
 
 export interface RowResult extends Cost {
@@ -65,6 +68,57 @@ async function zoneLoss({ measure, write }: RowContext, workers: number): Promis
   return await measure("chaos", "run", file, "--virtual");
 }
 
+/** Jobs arrive about fifteen times as fast as the nodes can run them. */
+async function longQueue({ measure, writeLines }: RowContext, jobs: number): Promise<Cost> {
+  const random = prng(1);
+  const job = (i: number) => `${2 ** random.int(4)},${1_000 + random.int(15_000)}Mi,${i},${600 + random.int(1_200)}`;
+  const lines = Array.from({ length: jobs }, (_, i) => job(i));
+  const file = await writeLines("queue.csv", ["cpu,memory,arrival,duration", ...lines]);
+  return await measure("bench", file, "--virtual", "--nodes", "10", "--node-shape", "cpu=32,memory=128Gi");
+}
+
+/** Each node has 15 pods, in Deployments of ten that each keep their pods on different nodes. */
+async function antiAffinity({ measure, write }: RowContext, nodes: number): Promise<Cost> {
+  const deployments = Array.from({ length: 1.5 * nodes }, (_, i) => {
+    const labels = { app: `app-${i}` };
+    const term = { labelSelector: { matchLabels: labels }, topologyKey: "kubernetes.io/hostname" };
+    const spec = {
+      containers: [{
+        name: "server",
+        image: "sauropod.dev/echo:1",
+        resources: { requests: { cpu: `${100 + i % 5 * 25}m` } },
+      }],
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
+    };
+    return {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: labels.app },
+      spec: { replicas: 10, selector: term.labelSelector, template: { metadata: { labels }, spec } },
+    };
+  });
+  const file = await write("deployments.yaml", ...deployments);
+  return await measure("bench", file, "--virtual", "--pods", `${15 * nodes}`, "--nodes", `${nodes}`, "--zones", "3");
+}
+
+/** About 10,000 pods run at a time, and none has to wait. */
+async function randomTrace({ measure, writeLines }: RowContext, pods: number): Promise<Cost> {
+  const random = prng(1);
+  const gpus = [0, 0, 0, 1, 1, 2, 4, 8];
+  const pod = (i: number) =>
+    `${1 + random.int(16)},${1 + random.int(64)}Gi,${gpus[random.int(gpus.length)]},${i},${60 + random.int(20_000)}`;
+  const lines = Array.from({ length: pods }, (_, i) => pod(i));
+  const file = await writeLines("trace.csv", ["cpu,memory,gpu,arrival,duration", ...lines]);
+  return await measure("bench", file, "--virtual", "--nodes", "5000", "--node-shape", "cpu=96,memory=384Gi,gpu=8");
+}
+
+/** Runs at a size and at a tenth of it, and notes the ratio of their costs. */
+async function withTenth(run: (size: number) => Promise<Cost>, size: number): Promise<RowResult> {
+  const whole = await run(size);
+  const tenth = await run(size / 10);
+  return { ...whole, note: `${(whole.cpuSeconds / tenth.cpuSeconds).toFixed(1)} times a tenth of it` };
+}
+
 export const rows = {
   survey: {
     what: "survey of examples/experiments/shop.yaml",
@@ -84,11 +138,19 @@ export const rows = {
   },
   zone: {
     what: "a zone lost for 7 minutes, 500 nodes and 10,000 pods",
-    async run(context) {
-      const whole = await zoneLoss(context, 500);
-      const tenth = await zoneLoss(context, 50);
-      return { ...whole, note: `${(whole.cpuSeconds / tenth.cpuSeconds).toFixed(1)} times a tenth of it` };
-    },
+    run: (context) => withTenth((workers) => zoneLoss(context, workers), 500),
+  },
+  queue: {
+    what: "a queue of 100,000 varied jobs on ten nodes",
+    run: (context) => withTenth((jobs) => longQueue(context, jobs), 100_000),
+  },
+  "anti-affinity": {
+    what: "15,000 pods with anti-affinity on 1,000 nodes",
+    run: (context) => withTenth((nodes) => antiAffinity(context, nodes), 1_000),
+  },
+  million: {
+    what: "a million pods on 5,000 nodes",
+    run: (context) => randomTrace(context, 1_000_000),
   },
 } as const satisfies Record<string, Row>;
 

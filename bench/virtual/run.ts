@@ -22,15 +22,18 @@ export async function benchVirtual(
 ): Promise<VirtualResult> {
   const machine = await describeMachine();
   const directory = await Deno.makeTempDir({ prefix: "sauropod-bench-" });
-  async function write(name: string, ...documents: object[]): Promise<string> {
-    await Deno.writeTextFile(`${directory}/${name}`, documents.map((each) => JSON.stringify(each)).join("\n---\n"));
+  async function writeLines(name: string, lines: readonly string[]): Promise<string> {
+    await Deno.writeTextFile(`${directory}/${name}`, lines.join("\n"));
     return name;
+  }
+  function write(name: string, ...documents: object[]): Promise<string> {
+    return writeLines(name, documents.flatMap((each) => ["---", JSON.stringify(each)]));
   }
   async function outcomeOf(row: Row, checkout: string): Promise<Outcome> {
     log(`${row.what}: ${checkout}`);
     const measure = measureIn(checkout, directory, signal);
     try {
-      return await row.run({ measure, write });
+      return await row.run({ measure, write, writeLines });
     } catch (error) {
       signal.throwIfAborted();
       return { failure: errorMessage(error) };
