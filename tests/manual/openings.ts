@@ -30,10 +30,17 @@ export const runOnTutorialCluster: readonly string[] = [
   "autoscaling.md",
   "security.md",
   "chaos.md",
+  "input.md",
 ];
 
 /** The first command of these pages is, word for word, a command of a tutorial. */
-export const runByTutorial: readonly string[] = ["experiments.md", "federation.md", "safety.md", "timers.md"];
+export const runByTutorial: readonly string[] = [
+  "experiments.md",
+  "federation.md",
+  "input.md",
+  "safety.md",
+  "timers.md",
+];
 
 /**
  * The first command of these pages needs a cluster or a program of its own. The named test runs the same command with

@@ -25,6 +25,10 @@ export const promises: Readonly<Record<string, string>> = {
     the same words in => tests/sim/experiment_reports_test.ts => mean by their words what the earlier step meant
     make the expectations of the application's traffic inconclusive => tests/sim/experiment_reports_test.ts => misses the application is inconclusive
   `,
+  "input.md": `
+    never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
+    in no file that Sauropod writes => experiments/engine/input/cluster_test.ts => keep no password
+  `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
