@@ -65,6 +65,7 @@ import { readSchedulerFormat } from "../../cluster/compat/scheduler/scheduler_fo
 import { CliError } from "../../cluster/system/errors.ts";
 import { addContext, removeContext } from "../../cluster/host/kubeconfig/context_text.ts";
 import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
+import { objectsIn } from "../../cluster/operations/lifecycle/mod.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
 import { compileTemplate } from "../../experiments/bench/input/perf/go_template.ts";
 import { readPodTrace } from "../../experiments/bench/input/trace.ts";
@@ -289,6 +290,15 @@ const texts: readonly Target[] = [
     }
   }, [JsonSyntaxError]),
   target("YAML", textOf(yaml), (input) => void parseYaml(input), [YamlSyntaxError]),
+  target(
+    "manifests",
+    textOf([
+      ...yaml,
+      "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: A\n- { apiVersion: v1, kind: B }\nkind: List\n",
+    ]),
+    (input) => void [...objectsIn("a.yaml", () => input)],
+    [CliError],
+  ),
   target("YAML reads back what it wrote", jsonValue, (value) => {
     const plain = JSON.parse(JSON.stringify(value)) as unknown;
     equal(stringifyWithBigints(parseYaml(encodeYaml(plain)).value), JSON.stringify(plain));

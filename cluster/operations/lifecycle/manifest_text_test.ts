@@ -1,5 +1,9 @@
 import { deepStrictEqual as equal, throws } from "node:assert/strict";
-import { parseManifestText } from "./manifest_text.ts";
+import fc from "fast-check";
+import { stringify } from "yaml";
+import { parseYaml } from "../../../api/codec/yaml.ts";
+import { getPath } from "../../../api/json_value.ts";
+import { parseManifests, parseManifestText } from "./manifest_text.ts";
 
 const map = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 const names = (text: string) => parseManifestText(text).map(({ metadata }) => metadata?.name);
@@ -21,4 +25,28 @@ Deno.test("parseManifestText() rejects a document whose apiVersion or kind is no
   for (const text of ["apiVersion: 1\nkind: ConfigMap\n", "apiVersion: v1\nkind:\n"]) {
     throws(() => parseManifestText(text), /^TypeError: line 1: not a Kubernetes object/, text);
   }
+});
+
+Deno.test("parseManifests() gives each item of a list its line, and reads anchors across items", () => {
+  const item = (name: string) => `- apiVersion: v1\n  kind: ConfigMap\n  metadata: ${name}\n`;
+  const list = (...items: string[]) => `apiVersion: v1\nitems:\n${items.map(item).join("")}kind: List\n`;
+  equal([...parseManifests(list("{ name: a }", "{ name: b }"))].map(({ line }) => line), [3, 6]);
+  equal(names(list("&same { name: a }", "*same")), ["a", "a"]);
+  throws(() => parseManifestText(list("{ name: a }", "{ name: b ]")), /line 8/);
+});
+
+Deno.test("parseManifestText() reads a list item by item as it reads it whole, whatever its strings hold", () => {
+  const tricky = fc.constantFrom("\n- a", "\nkind: x\n", "items:\n- ", "\n        {", "\n    ]", "# c", "\n\n");
+  const text = fc.array(fc.oneof(tricky, fc.string()), { maxLength: 4 }).map((parts) => parts.join(""));
+  const object = fc.array(text, { maxLength: 3 }).map((texts) => ({ apiVersion: "v1", kind: "A", items: texts }));
+  fc.assert(
+    fc.property(fc.array(object, { maxLength: 4 }), (items) => {
+      const list = { apiVersion: "v1", items, kind: "List" };
+      const yaml = stringify(list, { indentSeq: false, aliasDuplicateObjects: false });
+      for (const each of [yaml, yaml.replaceAll("\n", "\r\n"), JSON.stringify(list, null, 4)]) {
+        equal(parseManifestText(each), getPath(parseYaml(each).value, "items"));
+      }
+    }),
+    { seed: 1, numRuns: 200 },
+  );
 });

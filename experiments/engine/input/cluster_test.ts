@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import { getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { createRestClient } from "../../../client/mod.ts";
+import { dumpText, listCluster, nameOf, readCluster } from "./mod.ts";
+import { deployment, manifestText } from "./testing.ts";
+
+const password = "hunter2";
+
+function withPassword(name: string, value: string): object {
+  const container = {
+    name: "c",
+    image: "a",
+    args: [`--password=${value}`],
+    env: [{ name: "PASSWORD", value }],
+    readinessProbe: { httpGet: { port: 80, httpHeaders: [{ name: "Authorization", value }] } },
+    lifecycle: { preStop: { exec: { command: ["sh", "-c", `notify ${value}; sleep 15`] } } },
+  };
+  const object = deployment(name, { containers: [container] });
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(object), team: "shop" };
+  return { ...object, metadata: { name, annotations } };
+}
+
+async function objectsOf(objects: readonly object[]): Promise<KubeObject[]> {
+  return (await readCluster({ file: "dump.yaml", text: manifestText(objects) })).objects.map(({ object }) => object);
+}
+
+Deno.test("readCluster() and dumpText() keep no password, while templates that differed still differ", async () => {
+  const given = [
+    withPassword("a", password),
+    withPassword("b", password),
+    withPassword("c", `${password}-new`),
+    {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "s" },
+      data: { a: btoa(password) },
+      stringData: { b: password },
+    },
+    { apiVersion: "db.example/v1", kind: "Database", metadata: { name: "d" }, spec: { password } },
+  ];
+  const objects = await objectsOf(given);
+  for (const text of [JSON.stringify(objects), dumpText(given)]) {
+    assert.doesNotMatch(text, RegExp(`${password}|${btoa(password)}`));
+    assert.match(text, /sleep 15/);
+    assert.match(text, /shop/);
+  }
+  const [a, b, c] = objects.map((each) => getPath(each, "spec", "template", "spec"));
+  assert.deepEqual(a, b);
+  assert.notDeepEqual(a, c);
+  assert.deepEqual((await readCluster({ file: "again", text: dumpText(objects) })).objects.length, given.length);
+});
+
+Deno.test("readCluster() keeps objects with a newer version's fields, and lists each such field once", async () => {
+  const text = manifestText(["a", "b", "c"].map((name) => deployment(name, { future: true })));
+  const { objects, assumptions } = await readCluster({ file: "dump.yaml", text });
+  assert.equal(objects.length, 3);
+  assert.deepEqual(assumptions.map(({ field }) => field), ["spec.template.spec.future"]);
+  assert.match(assumptions[0]?.assumed ?? "", /here and in 2 more/);
+});
+
+Deno.test("readCluster() turns a file of up into Nodes with its labels, taints, zones and sizes", async () => {
+  const text = "apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\nzones: 2\n" +
+    "nodes: [{ count: 2, cpus: 8, labels: { pool: big }, taints: [{ key: a, effect: NoSchedule }] }]\n";
+  const { objects } = await readCluster({ file: "up.yaml", text });
+  const facts = objects.map(({ object }) => [
+    object.metadata?.labels?.["pool"],
+    object.metadata?.labels?.["topology.kubernetes.io/zone"],
+    getPath(object, "status", "allocatable", "cpu"),
+    getPath(object, "spec", "taints"),
+  ]);
+  const taints = [{ key: "a", effect: "NoSchedule" }];
+  assert.deepEqual(facts, [["big", "zone-a", "8000m", taints], ["big", "zone-b", "8000m", taints]]);
+});
+
+Deno.test("listCluster() only lists, follows pages, asks for no Secret, and names the kinds that it may not read", async () => {
+  const requests: string[] = [];
+  const client = createRestClient(async (path, { method }) => {
+    requests.push(`${method} ${path}`);
+    if (path.includes("/priorityclasses")) return Response.json({ kind: "Status", code: 403 }, { status: 403 });
+    if (!path.includes("/pods?")) return Response.json({ items: [], metadata: {} });
+    const isLast = path.includes("continue=next");
+    return Response.json({
+      items: [{ metadata: { name: isLast ? "b" : "a" } }],
+      metadata: isLast ? {} : { continue: "next" },
+    });
+  }, { encoding: "json", userAgent: "test" });
+  const { objects, assumptions } = await listCluster(client);
+  assert.deepEqual(objects.map(nameOf), ["pod/a", "pod/b"]);
+  assert.deepEqual(assumptions.map(({ object }) => object), ["priorityclasses"]);
+  assert.deepEqual(requests.filter((each) => !/^GET .*limit=500/.test(each) || /secrets|configmaps/.test(each)), []);
+});

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { schemaOf } from "../../../api/schema.ts";
+import { fieldClasses, ignoredFieldsOf } from "./field_classes.ts";
+import { deployment, inputOf } from "./testing.ts";
+
+Deno.test("every field of the pod, Service, workload, budget and volume schemas has exactly one class", () => {
+  for (const [type, { modelled, irrelevant, ignored = {} }] of Object.entries(fieldClasses)) {
+    const classified = [...`${modelled} ${irrelevant}`.trim().split(" "), ...Object.keys(ignored)];
+    assert.deepEqual(classified.sort(), [...schemaOf(`io.k8s.api.${type}`).fields.keys()].sort(), type);
+  }
+});
+
+Deno.test("ignoredFieldsOf() names the ignored fields that are set, and no default", async () => {
+  const container = { name: "c", image: "a", livenessProbe: { tcpSocket: { port: 1 } } };
+  const service = (name: string, spec: object) => ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name },
+    spec: { ports: [{ port: 80 }], ...spec },
+  });
+  const { objects } = await inputOf([
+    deployment("plain"),
+    deployment("probed", { containers: [container] }),
+    service("plain", { type: "NodePort" }),
+    service("local", { internalTrafficPolicy: "Local" }),
+  ]);
+  const found = objects.flatMap(({ object }) => ignoredFieldsOf(object));
+  assert.deepEqual(found.map(({ object, field }) => `${object} ${field}`), [
+    "deployment/probed spec.template.spec.containers[0].livenessProbe",
+    "service/local spec.internalTrafficPolicy",
+  ]);
+});

@@ -1,0 +1,141 @@
+/** Other people's manifests and dumps, from the reader to a virtual run. */
+import assert from "node:assert/strict";
+import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
+import { deployment, manifestText } from "../../experiments/engine/input/testing.ts";
+import { run } from "./virtual_experiment.ts";
+
+/** Runs an experiment whose fields are made from the path of a file with these objects. */
+async function runWith(objects: readonly object[], fieldsOf: (file: string) => object): Promise<ExperimentReport> {
+  const file = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(file, manifestText(objects));
+    return await run(fieldsOf(file));
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+const small = { controlPlanes: 1, workers: 2, zones: 2 };
+
+function eventsOf({ runs }: ExperimentReport, name: string): string[] {
+  return runs.flatMap(({ timeline }) => timeline).filter(({ event }) => event === name)
+    .map(({ object, cause }) => `${object} ${cause}`);
+}
+
+Deno.test("an application starts although it selects pools, zones, GPUs and classes that the cluster lacks", async () => {
+  const container = { name: "c", image: "a", resources: { limits: { cpu: 40, "example.com/gpu": 1 } } };
+  const report = await runWith([
+    deployment("web", {
+      nodeSelector: { pool: "apps", "topology.kubernetes.io/zone": "eu-west-1a", "kubernetes.io/arch": "arm64" },
+      volumes: [{ name: "tls", secret: { secretName: "tls" } }],
+      readinessGates: [{ conditionType: "example.com/registered" }],
+    }),
+    deployment("model", { nodeSelector: { pool: "gpu" }, containers: [container], runtimeClassName: "nvidia" }),
+    deployment("agent", { priorityClassName: "system-cluster-critical", schedulerName: "other" }),
+  ], (file) => ({
+    cluster: { ...small, manifests: [file] },
+    steps: [{ restart: "deploy/model" }, { wait: "deploy/model" }],
+  }));
+  assert.deepEqual([report.runs[0]?.problems, report.variants[0]?.setup.workers], [[], 4]);
+  assert.match(eventsOf(report, "scheduled").join(), /^pod\/model-\S+ to worker-[34]/);
+  assert.match(report.assumptions.map(({ assumed }) => assumed).join(), /zone-a stands in for eu-west-1a/);
+});
+
+Deno.test("a run names each workload that cannot start, with what it lacks", async () => {
+  const apart = { labelSelector: { matchLabels: { app: "spread" } }, topologyKey: "kubernetes.io/hostname" };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } };
+  const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+  const { runs: [result] } = await runWith([
+    deployment("spread", { affinity }, { replicas: 3 }),
+    { apiVersion: "v1", kind: "Namespace", metadata: { name: "strict", labels } },
+    deployment("root", {}, { namespace: "strict" }),
+  ], (file) => ({ cluster: { ...small, manifests: [file] }, steps: [{ kill: "worker-1" }] }));
+  assert.match(result?.problems[0] ?? "", /deployment\/spread cannot start: .*anti-affinity/);
+  assert.match(result?.problems[0] ?? "", /deployment\/strict\/root cannot start: its pods are forbidden: violates/);
+});
+
+Deno.test("a volume of a stand-in StorageClass keeps its pod in its zone", async () => {
+  const spec = { storageClassName: "gp3", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const report = await runWith(
+    [
+      { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec },
+      deployment("db", { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }),
+    ],
+    (file) => ({ cluster: { ...small, manifests: [file] }, steps: [{ drain: "node-of/deploy/db" }, { sleep: "5s" }] }),
+  );
+  assert.match(eventsOf(report, "unschedulable").join(), /node affinity/);
+});
+
+function node(name: string, zone: string, spec: object = {}): object {
+  const labels = { "topology.kubernetes.io/zone": zone, "kubernetes.io/arch": "arm64" };
+  const allocatable = { cpu: "1900m", memory: "7Gi", pods: "29" };
+  return { apiVersion: "v1", kind: "Node", metadata: { name, labels }, spec, status: { allocatable } };
+}
+
+const oneCpu = {
+  containers: [{ name: "c", image: "a", resources: { requests: { cpu: "1" } } }],
+  nodeSelector: { "kubernetes.io/arch": "arm64" },
+};
+
+/** @param owner the controller's apiVersion, kind and name */
+function pod(name: string, owner: string, labels: object, spec: object, phase = "Running"): object {
+  const [apiVersion, kind, ownerName] = owner.split(" ");
+  const ownerReferences = [{ apiVersion, kind, name: ownerName, uid: owner, controller: true }];
+  const annotations = kind === "Node" ? { "kubernetes.io/config.mirror": "1" } : {};
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, labels, annotations, ownerReferences },
+    spec: { containers: [{ name: "c", image: "sauropod.dev/echo:1" }], ...spec },
+    status: { phase, conditions: [{ type: "Ready", status: phase === "Running" ? "True" : "False" }] },
+  };
+}
+
+const nodeNames = ["ip-1.internal", "ip-2.internal", "ip-3.internal"] as const;
+const webLabels = { app: "web", "pod-template-hash": "abc" };
+
+/** The dump has no ReplicaSet and no ControllerRevision, as `kubectl get nodes,pods,deploy,sts,ds` prints it. */
+const dump = [
+  node(nodeNames[0], "eu-1a"),
+  node(nodeNames[1], "eu-1b"),
+  node(nodeNames[2], "eu-1b", { unschedulable: true }),
+  deployment("web", oneCpu, { replicas: 3 }),
+  pod("web-abc-1", "apps/v1 ReplicaSet web-abc", webLabels, { ...oneCpu, nodeName: nodeNames[0] }),
+  pod("web-abc-2", "apps/v1 ReplicaSet web-abc", webLabels, { ...oneCpu, nodeName: nodeNames[1] }),
+  pod("web-abc-3", "apps/v1 ReplicaSet web-abc", webLabels, oneCpu, "Pending"),
+  { ...deployment("db"), kind: "StatefulSet" },
+  pod("db-0", "apps/v1 StatefulSet db", { app: "db", "controller-revision-hash": "db-7" }, { nodeName: nodeNames[0] }),
+  { ...deployment("agent"), kind: "DaemonSet" },
+  ...nodeNames.map((nodeName, i) =>
+    pod(`agent-${i}`, "apps/v1 DaemonSet agent", { app: "agent", "controller-revision-hash": "9" }, { nodeName })
+  ),
+  pod("proxy", `v1 Node ${nodeNames[0]}`, {}, { nodeName: nodeNames[0] }),
+  pod("pg-1", "db.example/v1 Cluster pg", {}, { nodeName: nodeNames[1], dnsPolicy: "OfANewerVersion" }),
+  pod("report-1", "batch/v1 Job report", {}, { nodeName: nodeNames[1], restartPolicy: "Never" }),
+  pod("report-0", "batch/v1 Job report", {}, { ...oneCpu, nodeName: nodeNames[1] }, "Succeeded"),
+  pod("gang-1", "batch.example/v1 Job gang", {}, { schedulerName: "other" }, "Pending"),
+];
+
+Deno.test("a dump reproduces itself, and a drain of one of its nodes moves only what a controller replaces", async () => {
+  const report = await runWith(dump, (from) => ({
+    cluster: { controlPlanes: 1, from },
+    steps: [{ sleep: "10m" }, { drain: nodeNames[0] }, { sleep: "10s" }],
+  }));
+  const [result] = report.runs;
+  assert.deepEqual([result?.problems, report.caveats], [[], []]);
+  assert.deepEqual(result?.timeline.filter(({ atMs }) => atMs > 0 && atMs < 600_000), []);
+  assert.deepEqual(eventsOf(report, "evicted").map((each) => each.split(" ")[0]).sort(), ["pod/db-0", "pod/web-abc-1"]);
+  assert.deepEqual(eventsOf(report, "scheduled"), [`pod/db-0 to ${nodeNames[1]}`]);
+  const listed = report.assumptions.map(({ object }) => object);
+  for (const name of ["cluster/pg", "pod/pg-1", "job/report", "replicaset/web-abc"]) {
+    assert.ok(listed.includes(name), name);
+  }
+});
+
+Deno.test("a run says so if its cluster does not begin as the dump does", async () => {
+  const { caveats } = await runWith([...dump, node("ip-4.internal", "eu-1a")], (from) => ({
+    cluster: { controlPlanes: 1, from },
+    steps: [{ kill: "zone=eu-1a", for: "1m" }],
+  }));
+  assert.match(caveats.join(), /have appeared: pod\/agent-.*now have a node: pod\/web-abc-3/);
+});
