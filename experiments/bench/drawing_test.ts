@@ -90,6 +90,11 @@ Deno.test("a plug-in sees the annotations of a file's Nodes", async () => {
   assert.deepEqual(nodesOf(outcome), Array(4).fill("cheap"));
 });
 
+Deno.test("pods are drawn from a custom resource that has a pod template", async () => {
+  const rollout = { ...workload("Rollout", "web", 2, requesting(1)), apiVersion: "argoproj.io/v1alpha1" };
+  assert.deepEqual(nodesOf(await benchOn([node("n0"), rollout], { pods: 2 }), "web"), ["n0", "n0"]);
+});
+
 Deno.test("pods with claims are drawn without them, and the report says so", async () => {
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
   const { report } = await benchOn([node("n0"), workload("Deployment", "db", 1, requesting(1, { volumes }))], {

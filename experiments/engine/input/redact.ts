@@ -1,6 +1,6 @@
 /** Removes from objects what may be a password, before they are kept or written. */
 import { encodeYaml } from "../../../api/codec/yaml.ts";
-import { asRecord, clone, isRecord, type Json } from "../../../api/json_value.ts";
+import { asRecord, clone, getPath, isRecord, type Json } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isBuiltIn } from "./objects.ts";
 
@@ -18,13 +18,19 @@ const mapFields: readonly string[] = ["volumeAttributes", "options"];
 export class Redactor {
   readonly #placeholders = new Map<string, string>();
 
-  /** Changes the object in place. Of a custom resource, only the name, labels and owners remain. */
+  /** Changes the object in place. A custom resource keeps only its name, labels, owners and pod template. */
   redact(object: KubeObject): void {
     const fields = asRecord(object);
     const metadata = asRecord(object.metadata);
     delete metadata["managedFields"];
     if (!isBuiltIn(object)) {
+      const { replicas, template } = asRecord(fields["spec"]);
       for (const name of Object.keys(fields)) if (!/^(apiVersion|kind|metadata)$/.test(name)) delete fields[name];
+      // A benchmark draws pods from any workload that is shaped like a Deployment, such as Argo's Rollout.
+      if (Array.isArray(getPath(template, "spec", "containers"))) {
+        fields["spec"] = { ...typeof replicas === "number" && { replicas }, template };
+        this.#visit(template);
+      }
       delete metadata["annotations"];
     } else if (object.kind === "Secret" || object.kind === "ConfigMap") {
       for (const name of ["data", "stringData", "binaryData"]) {
