@@ -1,12 +1,12 @@
 /** Implements `bench record`. */
 import { ApiError, createRestClient, createTransport, TransportError } from "../client/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
-import { exitCode, failedError } from "../cluster/system/mod.ts";
+import { exitCode, failedError, mayExist } from "../cluster/system/mod.ts";
 import { refuseToReplace, writeFiles } from "../experiments/engine/common/output_files.ts";
-import { accessFor, recordTrace } from "../experiments/bench/record.ts";
+import { accessFor, dumpText, listCluster } from "../experiments/engine/input/mod.ts";
+import { recordTrace } from "../experiments/bench/record.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, printNote } from "./output.ts";
-import { throwCliError } from "./user_context.ts";
 
 export interface RecordOptions {
   readonly kubeconfig: string | undefined;
@@ -18,23 +18,25 @@ export interface RecordOptions {
 /** A watch that resumes within this time loses nothing, and delays events by no more than the API rounds them. */
 const maxGapMs = 1_000;
 
+const dumpName = "cluster.yaml";
+
 /** Ctrl-C ends the recording early, and the trace is still written. @return the exit code */
 export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions): Promise<number> {
   return runInterruptible(async (signal) => {
     const platform = cliPlatform();
-    const access = await accessFor(kubeconfig, context).catch(throwCliError);
+    const access = await accessFor(kubeconfig, context);
     const transport = createTransport(access, platform);
     using _closing = { [Symbol.dispose]: transport.close };
     const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
     for (const name of ["pods.csv", "nodes.csv"]) await refuseToReplace(`${out}/${name}`, null);
     await writeFiles(out, {});
     if (forMs > 0) printNote(`recording ${access.endpoints[0]}; Ctrl-C ends it early`);
-    const { pods, nodes, restrictedNodes, gap, files } = await recordTrace(client, { forMs, signal }, platform).catch(
-      (cause) => {
-        if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
-        throw failedError(`Cannot read the pods and nodes of ${access.endpoints[0]}: ${cause.message}`, { cause });
-      },
-    );
+    const failToRead = (what: string) => (cause: unknown) => {
+      if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
+      throw failedError(`Cannot read the ${what} of ${access.endpoints[0]}: ${cause.message}`, { cause });
+    };
+    const { pods, nodes, restrictedNodes, gap, files } = await recordTrace(client, { forMs, signal }, platform)
+      .catch(failToRead("pods and nodes"));
     await writeFiles(out, files);
     if (gap !== null && gap.ms > maxGapMs) {
       throw failedError(
@@ -46,9 +48,18 @@ export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions):
     }
     ok(`recorded ${pods} pods and ${nodes} nodes`);
     if (restrictedNodes > 0) {
-      printNote(`cordoned or tainted nodes, which a replay fills like others: ${restrictedNodes}`);
+      printNote(`cordoned or unready nodes, which a replay of the trace fills like others: ${restrictedNodes}`);
     }
     printNote(`deno task cluster bench ${out}/pods.csv --nodes-file ${out}/nodes.csv --virtual replays them`);
+    if (await mayExist(`${out}/${dumpName}`)) {
+      printNote(`${out}/${dumpName} exists, so no dump is written`);
+      return exitCode.ok;
+    }
+    const { objects, assumptions } = await listCluster(client).catch(failToRead("objects for the dump"));
+    await writeFiles(out, { [dumpName]: dumpText(objects) });
+    ok(`dumped ${objects.length} objects, without Secrets and the values of variables`);
+    for (const { assumed } of assumptions) printNote(assumed);
+    printNote(`deno task cluster bench ${out}/${dumpName} --fewest-nodes asks how many nodes they need`);
     return exitCode.ok;
   }, "writing the trace");
 }

@@ -3,21 +3,20 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import { nodes as nodesInfo, pods as podsInfo } from "../../api/resources.ts";
 import { createInformer, keyOf, type RestClient } from "../../client/mod.ts";
-import { openKubeconfig } from "../../client/read_kubeconfig.ts";
-import type { ObjectList } from "../../client/types.ts";
-import { readUserFileIfPresent } from "../../cluster/system/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { kubeconfigHost } from "../../platform/node/mod.ts";
 import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
 import { requestOf } from "../../scheduler/core/requests.ts";
 import { csvLine } from "../engine/common/formats.ts";
+import { listAll } from "../engine/input/mod.ts";
+import { lastingTaintsOf } from "./input/nodes.ts";
 import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zoneLabel } from "./input/shapes.ts";
+import { taintsCell, tolerationsCell } from "./input/taint_cells.ts";
 import { observeWatches, type WatchGap } from "./watch_gaps.ts";
 
 export interface RecordedTrace {
   readonly pods: number;
   readonly nodes: number;
-  /** The number of nodes whose cordon or taints the trace does not keep. */
+  /** The number of nodes that are cordoned or not ready, which a trace does not keep because it passes. */
   readonly restrictedNodes: number;
   /** The longer of the times for which pods or nodes were not watched. */
   readonly gap: WatchGap | null;
@@ -28,6 +27,8 @@ export interface RecordedTrace {
 interface Row {
   readonly cells: (string | number)[];
   readonly others: ReadonlyMap<string, number>;
+  /** The taints or the tolerations. They come last, so that the other columns keep their places. */
+  readonly last: string;
 }
 
 const podHead = [
@@ -43,7 +44,6 @@ const podHead = [
   "pinned_node",
 ];
 const nodeHead = ["name", "cpu_milli", "memory_bytes", "gpu", "gpu_model", "pods", "zone"];
-const pageSize = 500;
 
 function othersOf(extended: Iterable<readonly [string, number]>): Map<string, number> {
   return new Map(
@@ -51,10 +51,11 @@ function othersOf(extended: Iterable<readonly [string, number]>): Map<string, nu
   );
 }
 
-function tableOf(head: readonly string[], rows: readonly Row[]): string {
+function tableOf(head: readonly string[], lastTitle: string, rows: readonly Row[]): string {
   const names = [...new Set(rows.flatMap(({ others }) => [...others.keys()]))].sort();
-  return csvLine([...head, ...names]) +
-    rows.map(({ cells, others }) => csvLine([...cells, ...names.map((name) => others.get(name) ?? "")])).join("");
+  return csvLine([...head, ...names, lastTitle]) +
+    rows.map(({ cells, others, last }) => csvLine([...cells, ...names.map((name) => others.get(name) ?? ""), last]))
+      .join("");
 }
 
 function nodeRow(node: Readonly<Node>): Row {
@@ -64,6 +65,7 @@ function nodeRow(node: Readonly<Node>): Row {
   return {
     cells: [node.metadata?.name ?? "", cpu, memory, gpuMilliIn(extended) / 1_000, model, pods, zone],
     others: othersOf(extended),
+    last: taintsCell(lastingTaintsOf(node)),
   };
 }
 
@@ -104,35 +106,16 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
   ];
   const name = keyOf(pod);
   const others = othersOf(requestOf(pod).extended);
+  // Nearly every pod tolerates the taints for a node's state, which the trace does not have.
+  const last = tolerationsCell(spec?.tolerations?.filter(({ key }) => !key?.startsWith("node.kubernetes.io/")) ?? []);
   return {
     createdMs,
     boundMs,
     endedMs,
     nodeName: spec?.nodeName ?? "",
     isPinned,
-    row: (originMs) => ({ cells: [name, ...timesFrom(originMs), ...rest], others }),
+    row: (originMs) => ({ cells: [name, ...timesFrom(originMs), ...rest], others, last }),
   };
-}
-
-async function listAll<T extends Node | Pod>(
-  client: RestClient,
-  info: typeof podsInfo | typeof nodesInfo,
-  onItem: (item: T) => void,
-) {
-  for (let next: string | undefined = ""; next !== undefined;) {
-    const { items, metadata }: ObjectList<T> = await client.list<T>(info, {
-      limit: pageSize,
-      ...next && { continue: next },
-    });
-    items.forEach(onItem);
-    next = metadata.continue || undefined;
-  }
-}
-
-/** Finds a cluster as kubectl does. @throws KubeconfigError or CredentialPluginError */
-export function accessFor(path: string | undefined, context: string | undefined): ReturnType<typeof openKubeconfig> {
-  const host = { ...kubeconfigHost, readFile: readUserFileIfPresent };
-  return openKubeconfig(host, { ...path && { paths: [path] }, ...context && { context } });
 }
 
 /** Lists the pods that exist, and watches for `forMs` or until `signal`. @throws ApiError or TransportError */
@@ -148,18 +131,19 @@ export async function recordTrace(
   const startMs = platform.clock.now();
   const onNode = (node: Readonly<Node>) => {
     const name = node.metadata?.name ?? "";
-    // A trace has no taints, so a control plane's node would take any pod in the replay.
+    // The control plane's nodes and their pods are no part of the workload.
     if (node.spec?.taints?.some(({ key }) => key === "node-role.kubernetes.io/control-plane")) reserved.add(name);
     else nodes.set(name, nodeRow(node));
-    if (nodes.has(name) && (node.spec?.unschedulable || node.spec?.taints?.length)) restricted.add(name);
+    const hasPassingTaint = lastingTaintsOf(node).length < (node.spec?.taints?.length ?? 0);
+    if (nodes.has(name) && (node.spec?.unschedulable || hasPassingTaint)) restricted.add(name);
   };
   const onPod = (pod: Readonly<Pod>, seenMs?: number, isGone = false) => {
     const uid = pod.metadata?.uid ?? "";
     lives.set(uid, lifeOf(pod, lives.get(uid), seenMs, isGone));
   };
   // An informer would retry a refusal for ever, so the first lists are made directly.
-  await listAll<Node>(client, nodesInfo, onNode);
-  await listAll<Pod>(client, podsInfo, (pod) => onPod(pod));
+  for (const node of await listAll<Node>(client, nodesInfo)) onNode(node);
+  for (const pod of await listAll<Pod>(client, podsInfo)) onPod(pod);
   let gap: WatchGap | null = null;
   if (forMs > 0) {
     const { clock, timers } = platform;
@@ -189,6 +173,9 @@ export async function recordTrace(
     !reserved.has(nodeName) && (!isPinned || nodes.has(nodeName)) && (forMs === 0 || endedMs >= startMs)
   ).sort((a, b) => a.createdMs - b.createdMs);
   const podRows = sorted.map(({ row }) => row(forMs > 0 ? startMs : sorted[0]?.createdMs ?? 0));
-  const files = { "pods.csv": tableOf(podHead, podRows), "nodes.csv": tableOf(nodeHead, [...nodes.values()]) };
+  const files = {
+    "pods.csv": tableOf(podHead, "tolerations", podRows),
+    "nodes.csv": tableOf(nodeHead, "taints", [...nodes.values()]),
+  };
   return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, gap, files };
 }

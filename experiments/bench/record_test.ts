@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { createRestClient, TransportError } from "../../client/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { parseTolerations, tolerationsCell } from "./input/taint_cells.ts";
 import { recordTrace } from "./record.ts";
+import { benchOn, node, podsOf, requesting } from "./test_cluster.ts";
 
 /** Records an empty cluster. @param watch the response to a resource's nth watch, or undefined for an open one */
 function record(watch: (attempt: number) => Response | undefined) {
@@ -34,4 +36,34 @@ Deno.test("recording a cluster's pods as a trace reports how long its watch was 
   assert.match(gap.reason, /connection refused/);
   assert.equal((await record(() => undefined)).gap, null);
   assert.equal((await record((attempt) => attempt === 1 ? failure(410) : undefined)).gap, null);
+});
+
+Deno.test("a recorded trace keeps taints and tolerations, so that its replay leaves a tainted node to its own pods", async () => {
+  const nodes = [node("plain"), node("gpu", { spec: { taints: [{ key: "gpu", value: "t4", effect: "NoSchedule" }] } })];
+  const pods = [
+    ...podsOf("Deployment", "web", ["plain", "plain"], requesting(4)),
+    ...podsOf("Deployment", "train", ["gpu"], requesting(8, { tolerations: [{ key: "gpu", operator: "Exists" }] })),
+  ].map((pod, i) => ({ ...pod, metadata: { ...pod.metadata, uid: `${i}` } }));
+  const client = createRestClient(
+    (path) => Promise.resolve(Response.json({ metadata: {}, items: path.includes("/nodes") ? nodes : pods })),
+    { encoding: "json", userAgent: "test" },
+  );
+  const platform = createDenoPlatform({ component: "test", logLevel: "error" });
+  const { files } = await recordTrace(client, { forMs: 0, signal: new AbortController().signal }, platform);
+  assert.match(files["nodes.csv"], /,gpu=t4:NoSchedule\n/);
+  const { placed } = await benchOn([], (at) => ({ input: `${at}/pods.csv`, nodesFile: `${at}/nodes.csv` }), files);
+  assert.deepEqual(placed, [["default/web-0", "plain"], ["default/web-1", "plain"], ["default/train-0", "gpu"]]);
+});
+
+Deno.test("every form of a toleration reads back from its cell as it was written", () => {
+  const forms = [undefined, "NoSchedule", "NoExecute"].flatMap((effect) =>
+    [
+      { operator: "Exists" },
+      { key: "a.b/c", operator: "Exists" },
+      ...["", "v-1"].map((value) => ({ key: "k", operator: "Equal", value })),
+    ]
+      .map((each) => ({ ...each, ...effect && { effect } }))
+  );
+  assert.deepEqual(parseTolerations(tolerationsCell(forms)), forms);
+  assert.throws(() => parseTolerations("gpu:Never"), /is not a toleration/);
 });

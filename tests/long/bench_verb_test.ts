@@ -86,4 +86,8 @@ Deno.test("`bench record` saves a cluster's pods and nodes as CSV files that the
   ];
   const { runs: [run] } = reportOf(await test.cluster(["bench", ...replay]));
   assert.deepEqual([run?.nodes, run?.unbound], [2, 0]);
+  const [answer] = reportOf(
+    await test.cluster(["bench", `${test.home}/trace/cluster.yaml`, "--add=examples/hello.yaml", "--output=json"]),
+  ).capacity;
+  assert.deepEqual([answer?.verdict, answer?.workloads.find(({ name }) => name === "hello")?.after], ["fits", 3]);
 });

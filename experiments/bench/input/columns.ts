@@ -27,12 +27,14 @@ export const podColumns = {
   priority: plain("priority"),
   group: plain("group", "gang"),
   pinned_node: plain("pinned_node"),
+  tolerations: plain("tolerations"),
 };
 export const nodeColumns = {
   ...sharedColumns,
   name: { ...sharedColumns.name, node: "" },
   pods: plain("pods"),
   zone: plain("zone"),
+  taints: plain("taints"),
 };
 const dimensions: Readonly<Record<string, Dimension>> = {
   cpu: "cpu",

@@ -1,5 +1,5 @@
 /** Builds the Pods and Nodes of generated workloads and traces from their resources. */
-import type { Node, Pod, PodSpec } from "../../../api/gen/types.ts";
+import type { Node, Pod, PodSpec, Toleration } from "../../../api/gen/types.ts";
 import type { Labels } from "../../../api/labels.ts";
 import { controllerOf, staysWithNode } from "../../../api/pods.ts";
 import { type PodRequest, requestOf } from "../../../scheduler/core/requests.ts";
@@ -29,6 +29,7 @@ export interface PodConstraints {
   readonly priority?: number | undefined;
   readonly group?: string | undefined;
   readonly node?: string | undefined;
+  readonly tolerations?: readonly Toleration[] | undefined;
 }
 
 function quantitiesOf({ cpu, memory, gpuMilli, others }: Amounts): Record<string, string> {
@@ -41,7 +42,7 @@ function quantitiesOf({ cpu, memory, gpuMilli, others }: Amounts): Record<string
   };
 }
 
-export function podWith(amounts: Amounts, { models, priority, group, node }: PodConstraints = {}): Pod {
+export function podWith(amounts: Amounts, { models, priority, group, node, tolerations }: PodConstraints = {}): Pod {
   // Extended resources need limits that equal the requests.
   const requests = quantitiesOf(amounts);
   const matchExpressions = [{ key: gpuModelLabel, operator: "In", values: [...models ?? []] }];
@@ -52,6 +53,7 @@ export function podWith(amounts: Amounts, { models, priority, group, node }: Pod
     ...priority && { priority },
     ...group && { schedulingGroup: { podGroupName: group } },
     ...node && { nodeSelector: { [hostLabel]: node } },
+    ...tolerations?.length && { tolerations: [...tolerations] },
     ...models?.length && {
       affinity: {
         nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } },

@@ -8,6 +8,7 @@ import { amountReader, textOf } from "./cells.ts";
 import { nodeColumns, podColumns, type sharedColumns } from "./columns.ts";
 import { type Amounts, gpuModelLabel, nodeWith, type PodConstraints, podWith, zoneLabel } from "./shapes.ts";
 import { type Column, type ColumnMapping, openTable, type Table } from "./table.ts";
+import { parseTaints, parseTolerations } from "./taint_cells.ts";
 import type { PodList } from "./workload.ts";
 
 const needed = ["cpu", "memory", "gpu"] as const;
@@ -109,12 +110,14 @@ export function readPodTrace(text: string, reading: TraceReading): PodList {
     if (priority > 1e9 || priority < -(2 ** 31)) throw new ValueError(`the priority ${priority} is out of range`);
     const group = textOf(cells[columns.group?.index ?? -1]);
     const node = textOf(cells[columns.pinned_node?.index ?? -1]);
-    const key = `${model}\0${priority}\0${group}\0${node}\0${others ? JSON.stringify(others) : ""}`;
+    const tolerated = textOf(cells[columns.tolerations?.index ?? -1]);
+    const key = `${model}\0${priority}\0${group}\0${node}\0${tolerated}\0${others ? JSON.stringify(others) : ""}`;
     const kind = kindIndexes.getOrInsertComputed(key, () => {
       const models = model.split(/[|,;]/).map((each) => labelText(each.trim())).filter((each) => each !== "");
       // The hash keeps apart groups whose names differ only in characters that an object's name cannot have.
       const groupName = objectName(group) === group ? group : `${objectName(group).slice(0, 40)}g${hashOf(group)}`;
-      return kindList.push({ models, priority, group: groupName, node: objectName(node), others }) - 1;
+      const tolerations = parseTolerations(tolerated);
+      return kindList.push({ tolerations, models, priority, group: groupName, node: objectName(node), others }) - 1;
     });
     const cpu = read.cpu(cells);
     const memory = read.memory(cells);
@@ -179,10 +182,12 @@ export function readNodeTable(text: string, reading: TraceReading): Node[] {
     const model = read.model(cells);
     const zone = textOf(cells[table.columns.zone?.index ?? -1]);
     const labels = { ...model && { [gpuModelLabel]: labelText(model) }, ...zone && { [zoneLabel]: labelText(zone) } };
+    const taints = parseTaints(textOf(cells[table.columns.taints?.index ?? -1]));
     for (const given of read.names(cells, "node", nodes.size, limits.maxNodes)) {
       const name = objectName(given) || `node-${nodes.size + 1}`;
       if (nodes.has(name)) throw new ValueError(`there is already a node named ${name}`);
-      nodes.set(name, nodeWith(name, { cpu, memory, gpuMilli, others }, labels));
+      const node = nodeWith(name, { cpu, memory, gpuMilli, others }, labels);
+      nodes.set(name, taints.length === 0 ? node : { ...node, spec: { taints } });
     }
   });
   if (nodes.size === 0) throw usageError(`Cannot use ${reading.file}: it has no node`);
