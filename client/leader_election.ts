@@ -1,4 +1,5 @@
 import { renewalDelayMs } from "../base/aligned_delay.ts";
+import { type Prng, prng } from "../base/prng.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { leases } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
@@ -119,6 +120,8 @@ class Election implements LeaderElection {
   readonly #config: LeaderElectionConfig;
   readonly #deps: LeaderElectionDeps;
   readonly #informer: Informer<LeaseObject>;
+  /** The election has a generator of its own, so that in a simulation nothing else can shift its polls. */
+  readonly #jitter: Prng;
   readonly #stop = new AbortController();
   readonly #done: Promise<void>;
   /** The latest observed Lease, and the monotonic time at which that version was first seen. */
@@ -134,6 +137,7 @@ class Election implements LeaderElection {
   constructor(config: LeaderElectionConfig, deps: LeaderElectionDeps) {
     this.#config = config;
     this.#deps = deps;
+    this.#jitter = prng(deps.random.int(2 ** 32));
     this.#ownsIdentity = config.waitsForExpiry !== true;
     this.#status = deps.metrics.gauge("leader_election_master_status", "1 while this one holds the Lease, by its name.")
       .with({ name: config.name });
@@ -187,11 +191,11 @@ class Election implements LeaderElection {
       if (heldForMs <= 0) {
         if (await this.#tryAcquireOrRenew()) return true;
         // The attempt failed. Back off with jitter, since the other candidates retry at the same time.
-        if (this.#heldByOtherForMs() <= 0) await this.#sleep(retryPeriodMs * (0.25 + 0.75 * this.#deps.random.next()));
+        if (this.#heldByOtherForMs() <= 0) await this.#sleep(retryPeriodMs * (0.25 + 0.75 * this.#jitter.next()));
         continue;
       }
       // Sleep until the Lease expires. The watch wakes us earlier if the holder changes, so no polling is needed.
-      await this.#sleep(heldForMs + this.#deps.random.next() * Math.min(20, retryPeriodMs / 4));
+      await this.#sleep(heldForMs + this.#jitter.next() * Math.min(20, retryPeriodMs / 4));
     }
     return false;
   }
@@ -200,7 +204,7 @@ class Election implements LeaderElection {
     while (!this.#stop.signal.aborted) {
       const isRead = await this.#read().then(() => true, () => false);
       if (isRead && await this.#tryAcquireOrRenew()) return true;
-      await this.#sleep(this.#config.retryPeriodMs * (1 + pollJitterFactor * this.#deps.random.next()), true);
+      await this.#sleep(this.#config.retryPeriodMs * (1 + pollJitterFactor * this.#jitter.next()), true);
     }
     return false;
   }

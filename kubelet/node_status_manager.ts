@@ -1,4 +1,5 @@
 import { renewalDelayMs } from "../base/aligned_delay.ts";
+import { type Prng, prng } from "../base/prng.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
@@ -51,6 +52,8 @@ export class NodeStatusManager {
   readonly #node: NodeDescription;
   readonly #periods: NodeStatusTimers;
   readonly #deps: NodeStatusDeps;
+  /** The heartbeats have a generator of their own, so that in a simulation nothing else can shift their phase. */
+  readonly #jitter: Prng;
   readonly #abort = new AbortController();
   readonly #resolveRegistered: () => void;
   #current: Readonly<NodeObject> | null = null;
@@ -64,6 +67,7 @@ export class NodeStatusManager {
     this.#node = node;
     this.#periods = periods;
     this.#deps = deps;
+    this.#jitter = prng(deps.random.int(2 ** 32));
     const { promise, resolve } = Promise.withResolvers<void>();
     this.registered = promise;
     this.#resolveRegistered = resolve;
@@ -72,7 +76,7 @@ export class NodeStatusManager {
   start(): void {
     void this.#register().then(() => {
       const { firstBeatMs = 0, hasRandomPhase = false } = this.#periods;
-      const intervalFraction = hasRandomPhase ? this.#deps.random.next() : 1;
+      const intervalFraction = hasRandomPhase ? this.#jitter.next() : 1;
       if (firstBeatMs === 0 || this.#abort.signal.aborted) return void this.#heartbeat(intervalFraction);
       this.#timer = this.#deps.timers.schedule(firstBeatMs, () => void this.#heartbeat(intervalFraction));
     });
@@ -177,7 +181,7 @@ export class NodeStatusManager {
     // Jitter keeps thousands of kubelets from sending heartbeats at the same moment.
     const delayMs = alignsHeartbeats && retryMs === undefined
       ? renewalDelayMs(clock.now(), heartbeatMs)
-      : (retryMs ?? heartbeatMs * intervalFraction) * (1 + random.next() * heartbeatJitter);
+      : (retryMs ?? heartbeatMs * intervalFraction) * (1 + this.#jitter.next() * heartbeatJitter);
     const dueAtMs = clock.monotonic() + delayMs;
     this.#timer = timers.schedule(delayMs, () => {
       const lateMs = Math.round(clock.monotonic() - dueAtMs);

@@ -16,6 +16,7 @@ import { applySpecChange, type ReconfigureContext, replaceComponents } from "../
 import { AbridgedControlPlane } from "./abridged/control_plane.ts";
 import { callTimeoutMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
+import { createObjectRandom, startTimes } from "./repeatable.ts";
 import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 
 export interface SimMachineSetOptions
@@ -28,7 +29,8 @@ export interface SimMachineSetOptions
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
   readonly snapshotEntries?: number;
   readonly hasFaultyDisks?: boolean;
-  readonly objectRandom?: SimEnvironment["objectRandom"];
+  /** Lets the world's seed alone decide names, leaders and the phases of timers, as `repeatable.ts` explains. */
+  readonly isRepeatable?: boolean;
   /** Runs one apiserver without Raft for all control planes. The cluster's machines then cannot be changed. */
   readonly isAbridged?: boolean;
   /** Set if several clusters share a world: this one's name, and the second octet of its addresses. */
@@ -50,7 +52,7 @@ export class SimMachineSet {
 
   constructor(
     world: World,
-    { capacity, workerLabels, tokenKeys, snapshotEntries, hasFaultyDisks, objectRandom, isAbridged, among, ...shape }:
+    { capacity, workerLabels, tokenKeys, snapshotEntries, hasFaultyDisks, isRepeatable, isAbridged, among, ...shape }:
       SimMachineSetOptions,
   ) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
@@ -66,13 +68,16 @@ export class SimMachineSet {
       tokenKeys,
       snapshotEntries,
       hasFaultyDisks,
-      objectRandom,
+      ...isRepeatable && {
+        objectRandom: createObjectRandom(world.seed),
+        startsAtMs: startTimes(world.seed, shape.controlPlanes),
+      },
       abridged: isAbridged
         ? new AbridgedControlPlane(world.host(`${prefix}api`), () => this.first.members())
         : undefined,
     };
     // Hosts get their seeds in order, and those of the components must be the same in both kinds of simulation.
-    if (objectRandom !== undefined) world.host(`${prefix}api`);
+    if (isRepeatable) world.host(`${prefix}api`);
     this.first = new SimSupervisor(this.#site, {
       version: 1,
       name,

@@ -26,6 +26,8 @@ export interface SimEnvironment extends SimSettings {
   readonly prefix: string;
   /** Lets the table of faults reach the disks. It costs every write a few promises, so it is off by default. */
   readonly hasFaultyDisks?: boolean | undefined;
+  /** Returns the time before which an instance does not start, on its host's monotonic clock. */
+  readonly startsAtMs?: ((instance: Instance) => number) | undefined;
   readonly abridged?: AbridgedControlPlane | undefined;
 }
 
@@ -142,6 +144,8 @@ export class SimSupervisor {
     platform: Platform,
     reportRole: InstanceContext["reportRole"],
   ): Promise<RunningComponent> {
+    const waitMs = (this.#site.startsAtMs?.(instance) ?? 0) - platform.clock.monotonic();
+    if (waitMs > 0) await platform.timers.sleep(waitMs);
     const faults = new FaultFeed(this.#faults);
     this.#feeds.set(instance.name, faults);
     const diskFaults = new DiskFaults(platform);

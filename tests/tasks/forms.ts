@@ -31,6 +31,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,
   "soak:federation-users": oneSeed,
+  "soak:oracle": { args: ["2"], prints: /"agrees":1\b/ },
   "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
   "soak:scheduler": { args: ["--filter", "floating-point shortcuts"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
   // CI runs the first seeds of this task's file with `test:long`.

@@ -40,6 +40,8 @@ export interface RunOptions {
 }
 
 const pollMs = 250;
+/** A simulation places one workload's pods before the next arrives, so that the seed decides where they go, and no race. */
+const virtualWorkloadGapMs = 200;
 /** How long the traffic may fail after its workloads are ready, and a shared cluster may take to recover. */
 const settleMs = 30_000;
 
@@ -112,7 +114,8 @@ class Run {
       containers,
       signal: this.#signal,
     });
-    await this.#steps.apply(cluster?.objects ?? []).catch((error) => {
+    const workloadGapMs = this.#subject.system === "virtual" ? virtualWorkloadGapMs : 0;
+    await this.#steps.apply(cluster?.objects ?? [], workloadGapMs).catch((error) => {
       throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
     });
     let traffic: TrafficRecording[] = [];

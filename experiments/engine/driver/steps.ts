@@ -208,7 +208,8 @@ export class StepRunner {
     return reach;
   }
 
-  async apply(objects: readonly ManifestObject[]): Promise<void> {
+  /** @param workloadGapMs the pause after each workload */
+  async apply(objects: readonly ManifestObject[], workloadGapMs = 0): Promise<void> {
     const { subject, containers } = this.#context;
     const hasSimulatedPods = subject.dial === null || subject.cluster.spec.hollowNodes > 0;
     const timed = objects.map((each) =>
@@ -216,11 +217,11 @@ export class StepRunner {
     );
     if (objects.length === 0) return;
     const { items: namespaces } = await subject.client.list(resources.namespaces);
-    await applyObjects(
-      withNamespacesFirst(timed, new Set(namespaces.map(({ metadata }) => metadata?.name))),
-      subject.transport,
-      subject.platform,
-    );
+    const ordered = withNamespacesFirst(timed, new Set(namespaces.map(({ metadata }) => metadata?.name)));
+    for (const each of ordered) {
+      await applyObjects([each], subject.transport, subject.platform);
+      if (workloadGapMs > 0 && each.object.apiVersion === "apps/v1") await subject.platform.timers.sleep(workloadGapMs);
+    }
   }
 
   /** @param forMs how long they must stay ready @throws CliError at the timeout */

@@ -20,7 +20,6 @@ import { SimulationDriver } from "../../../cluster/sim/driver.ts";
 import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
-import { createObjectRandom } from "../../../cluster/sim/object_random.ts";
 import { simulatedOptions, Simulation } from "../../../cluster/sim/sim_cluster.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { apiUsers } from "../clients/api_users.ts";
@@ -125,7 +124,7 @@ export async function virtualSubject(
     storeOptions: { ...!hasFaultyDisks && { corruptCheckMs: 0 }, ...omitUndefined(parseStoreFlags(request)) },
     capacity: simulatedCapacity(request),
     hasFaultyDisks,
-    objectRandom: createObjectRandom(seed),
+    isRepeatable: true,
     isAbridged,
   });
   const driver = new SimulationDriver(world);
