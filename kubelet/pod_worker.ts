@@ -160,6 +160,8 @@ export class PodWorker {
   }
 
   update(pod: Readonly<PodObject>): void {
+    // In an abridged simulation, the response to a write and its watch event are one object.
+    if (pod === this.#pod && this.#syncType !== "create") return;
     const known = this.#pod.metadata?.resourceVersion ?? "";
     const seen = pod.metadata?.resourceVersion ?? "";
     // The informer may lag behind the response to our own write.
