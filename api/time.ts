@@ -29,7 +29,8 @@ export function formatZonedTime(unixMs: number, timeZone: string): string {
 
 /** metav1.MicroTime: six digits. @param micros microseconds beyond `unixMs`, 0-999 */
 export function formatMicroTime(unixMs: number, micros = 0): string {
-  return `${new Date(Math.floor(unixMs)).toISOString().slice(0, 23)}${String(micros).padStart(3, "0")}Z`;
+  const millis = (Math.floor(unixMs) % 1_000 + 1_000) % 1_000;
+  return `${formatTime(unixMs).slice(0, -1)}.${String(millis * 1_000 + micros).padStart(6, "0")}Z`;
 }
 
 const rfc3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;

@@ -11,11 +11,11 @@ import { formatTime } from "../api/time.ts";
 import { invariant } from "../base/assert.ts";
 import { podTopologyLabels, withTopologyLabels } from "./admission/pod_topology.ts";
 import type { ServerComponents } from "./parts.ts";
+import { placeholder } from "./placeholders.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { keyOf } from "./registry/write.ts";
 import { bindPod } from "./subresources/binding.ts";
-import { storedBytes } from "./watchcache/cached.ts";
-import type { ParsedObjects } from "./watchcache/parsed_objects.ts";
+import { type ParsedObjects, UnencodedEntry } from "./watchcache/parsed_objects.ts";
 
 export interface WriteTarget {
   readonly strategy: Strategy;
@@ -120,13 +120,8 @@ export class RoutineWrites {
     const { feed, store } = this.#parts;
     const revision = feed.revision + 1;
     const object = { ...next, metadata: { ...next.metadata, resourceVersion: String(revision) } };
-    const whole = managedFields === undefined ? object : { ...object, metadata: { ...object.metadata, managedFields } };
-    this.#parsed.expect(cached.key, revision, { object, managedFields });
-    const put = {
-      kind: "put",
-      key: keyOf(strategy, namespace, name),
-      value: storedBytes(cache.resource, whole),
-    } as const;
+    cache.announce(new UnencodedEntry(cache.resource, cached, revision, { object, managedFields }));
+    const put = { kind: "put", key: keyOf(strategy, namespace, name), value: placeholder } as const;
     void store.store.txn({ compare: [], success: [put], failure: [] });
     const stored = cache.get(namespace, name);
     invariant(stored?.revision === revision, "a local store without a quota applies every write at once");

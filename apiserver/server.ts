@@ -47,6 +47,7 @@ import { registerGauges } from "./gauges.ts";
 import { IdleEvictingCache } from "./idle_cache.ts";
 import { limits } from "./limits.ts";
 import { ObjectAccess } from "./object_access.ts";
+import { hidePlaceholders } from "./placeholders.ts";
 import { handleNonResource, type NonResourceDeps, respondToUnknownPath } from "./plain_handler.ts";
 import { createComponents, type ServerComponents, withEncryption } from "./parts.ts";
 import { checkTimeout } from "./query.ts";
@@ -65,7 +66,8 @@ import { WriteStreams } from "./write_streams.ts";
 /** The apiserver's request handler and lifecycle, without a network listener. */
 export interface ApiServer {
   handle(request: Request, context: RequestContext): Promise<Response>;
-  readonly objects: ObjectAccess;
+  /** Opens the calls of an abridged simulation. It changes the store, which must be local and this server's alone. */
+  openObjectAccess(): ObjectAccess;
   /** Resolves when the watch cache is loaded and the bootstrap objects exist. */
   readonly ready: Promise<void>;
   stop(): Promise<void>;
@@ -130,7 +132,10 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
         );
       });
     },
-    objects: new ObjectAccess(parts),
+    openObjectAccess() {
+      hidePlaceholders(deps.store, caches);
+      return new ObjectAccess(parts);
+    },
     ready,
     stop: async () => {
       if (state.stopping) return;

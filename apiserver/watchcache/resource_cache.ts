@@ -26,6 +26,7 @@ export class ResourceCache {
   /** The keys whose stored values cannot be decrypted or parsed. */
   readonly #unreadableKeys = new Set<string>();
   readonly #ring = new Deque<Change>();
+  #announced: CachedObject | undefined;
   #ringFrom = 0;
   #ringBytes = 0;
   #changedAt = 0;
@@ -99,6 +100,11 @@ export class ResourceCache {
     this.#objects.set(key, cacheEntryFromBytes(this.resource, key, stored, revision));
   }
 
+  /** Provides the entry for a write that is about to be applied, whose stored value is then not read. */
+  announce(entry: CachedObject): void {
+    this.#announced = entry;
+  }
+
   apply(key: string, event: StoreEvent): void {
     const revision = event.kv.modRevision;
     // Skip events already included in the load, which may have been ahead of the feed.
@@ -107,7 +113,9 @@ export class ResourceCache {
     const previous = this.#objects.get(key) ?? null;
     let object: CachedObject | null = null;
     if (event.type === "put") {
-      object = cacheEntryFromBytes(this.resource, key, event.kv.value, revision);
+      const announced = this.#announced;
+      const isAnnounced = announced?.revision === revision && announced.key === key;
+      object = isAnnounced ? announced : cacheEntryFromBytes(this.resource, key, event.kv.value, revision);
       this.#objects.set(key, object);
     } else {
       this.#objects.delete(key);
@@ -139,6 +147,10 @@ export class ResourceCache {
 
   get(namespace: string, name: string): CachedObject | undefined {
     return this.#objects.get(this.keyOf(namespace, name));
+  }
+
+  at(key: string): CachedObject | undefined {
+    return this.#objects.get(key);
   }
 
   keyOf(namespace: string, name: string): string {

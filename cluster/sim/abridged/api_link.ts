@@ -1,4 +1,4 @@
-import type { ApiServer, ObjectChange } from "../../../apiserver/mod.ts";
+import type { ApiServer, ObjectAccess, ObjectChange } from "../../../apiserver/mod.ts";
 import { copyIfShared } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/mod.ts";
 import { BytesRequest } from "../../../platform/sim/mod.ts";
@@ -6,6 +6,7 @@ import type { PeerIdentity, Timers } from "../../../platform/mod.ts";
 
 interface SharedApi {
   readonly server: ApiServer;
+  readonly objects: ObjectAccess;
   readonly election: { readonly vacancy: Promise<void> | null };
 }
 
@@ -69,8 +70,8 @@ export class DirectConnection {
     return this.#isOpen;
   }
 
-  get server(): ApiServer {
-    return this.#api.server;
+  get objects(): ObjectAccess {
+    return this.#api.objects;
   }
 
   close(): void {
@@ -116,7 +117,7 @@ export class DirectConnection {
       const request = body === undefined
         ? new Request(url, { method, headers })
         : new BytesRequest(url, copyIfShared(body).slice(), { method, headers });
-      return this.call(method !== "GET", () => this.server.handle(request, context));
+      return this.call(method !== "GET", () => this.#api.server.handle(request, context));
     };
   }
 

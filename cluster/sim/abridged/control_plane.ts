@@ -2,7 +2,7 @@
  * The API of an abridged simulation. One apiserver with a store in memory stands for all control
  * planes, and the other components call it directly for as long as their links have no fault.
  */
-import { type ApiServer, createApiServer } from "../../../apiserver/mod.ts";
+import { type ApiServer, createApiServer, type ObjectAccess } from "../../../apiserver/mod.ts";
 import { must } from "../../../base/assert.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { SimHost } from "../../../platform/sim/mod.ts";
@@ -23,6 +23,7 @@ export class AbridgedControlPlane {
   readonly host: SimHost;
   readonly election: StoreElection;
   #server: ApiServer | undefined;
+  #objects: ObjectAccess | undefined;
   /** The link of each component's present process, by the component's name in a table of faults. */
   readonly #links = new Map<string, ApiLink>();
   #faultyLinks: ReadonlySet<string> = new Set();
@@ -35,6 +36,10 @@ export class AbridgedControlPlane {
 
   get server(): ApiServer {
     return must(this.#server, "an apiserver starts before its clients");
+  }
+
+  get objects(): ObjectAccess {
+    return this.#objects ??= this.server.openObjectAccess();
   }
 
   /** Starts an apiserver's process, which only passes the requests that reach its address on to the shared server. */

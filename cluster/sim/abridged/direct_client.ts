@@ -28,7 +28,7 @@ export function createDirectClient(
   const connection = link.connect(() => overNetwork("/livez?exclude=etcd", { method: "GET", headers: {} }));
   const transport = connection.transport(caller.peer, overNetwork);
   const requests = clientOver(transport);
-  const objects = () => connection.server.objects;
+  const objects = () => connection.objects;
   const isDirect = (info: ResourceInfo, subresource?: string) =>
     connection.isOpen && objects().serves(info, subresource);
 

@@ -17,6 +17,7 @@ import { parseTime } from "../../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../../client/mod.ts";
 import { type FaultTable, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
 import { zoneLabel } from "../../../cluster/model/mod.ts";
+import { labelKeysOf } from "../../../controllers/informers.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
 import type { ObjectName } from "../file/types.ts";
 import type { PodRow } from "../recording/rows.ts";
@@ -58,6 +59,7 @@ export class ClusterView implements Disposable {
     this.#subject = subject;
     this.nodes = this.#inform(resources.nodes);
     this.pods = this.#inform<Pod>(resources.pods, {
+      label: ({ metadata }) => labelKeysOf(metadata?.namespace, metadata?.labels),
       ip: (pod) => pod.status?.podIP && !pod.spec?.hostNetwork && !isPodTerminal(pod) ? [pod.status.podIP] : [],
     });
     this.services = this.#inform(resources.services);
@@ -219,7 +221,7 @@ export class ClusterView implements Disposable {
       return selector !== undefined && matchesSelector(selectorFromLabels(selector), metadata?.labels);
     };
     if (object === undefined || name.resource === "nodes") return [];
-    return this.pods.list().filter((pod) =>
+    return this.#candidatesOf(name, object).filter((pod) =>
       pod.metadata?.namespace === name.namespace &&
       (name.resource === "pods" || pod.metadata.deletionTimestamp === undefined) && selects(pod)
     );
@@ -229,6 +231,17 @@ export class ClusterView implements Disposable {
   replicasOf(name: ObjectName): number {
     const { spec, status } = (this.get(name) ?? {}) as Deployment & DaemonSet;
     return spec?.replicas ?? status?.desiredNumberScheduled ?? 0;
+  }
+
+  /** Returns few pods that include all of an object's, so that a look at every workload is not quadratic. */
+  #candidatesOf({ resource, namespace }: ObjectName, object: Readonly<KubeObject>): Readonly<Pod>[] {
+    // The casts are safe, because the resource determines the kind.
+    if (resource === "pods") return [object as Pod];
+    const labels = resource === "services"
+      ? (object as Service).spec?.selector
+      : (object as Deployment).spec?.selector?.matchLabels;
+    const buckets = labelKeysOf(namespace, labels).map((key) => this.pods.byIndex("label", key));
+    return buckets.sort((a, b) => a.length - b.length)[0] ?? this.pods.list();
   }
 
   zoneOf(node: string): string {

@@ -38,12 +38,20 @@ export async function runVirtually(variant: Variant, options: VirtualRunOptions)
   }
 }
 
-/** A thread costs about as much as two short runs, and a few hundred megabytes. */
-const runsPerThread = 4;
+/** A thread compiles all code anew, which costs as much as twenty small abridged runs, and a few hundred megabytes. */
+const weightPerThread = 40;
+const fullRunWeight = 10;
+const workersPerWeight = 10;
 const threadsMax = 8;
 
-export function threadsFor(runs: number): number {
-  return Math.max(1, Math.min(navigator.hardwareConcurrency, threadsMax, Math.floor(runs / runsPerThread)));
+/** Returns the rough cost of a run, in units of a small abridged one. */
+function weightOf({ variant, isFull }: { readonly variant: Variant } & Pick<VirtualRunOptions, "isFull">): number {
+  const size = Math.max(1, (variant.cluster?.request.workers ?? 0) / workersPerWeight);
+  return isFull || whyFileNeedsFull(variant) !== null ? fullRunWeight * size : size;
+}
+
+function threadsFor(runs: number, weight: number): number {
+  return Math.max(1, Math.min(navigator.hardwareConcurrency, threadsMax, runs, Math.floor(weight / weightPerThread)));
 }
 
 /** A worker thread that runs one simulation at a time. */
@@ -80,7 +88,7 @@ export async function runAllVirtually<T extends { readonly variant: Variant } & 
   onRecording: (job: T, recording: RunRecording) => void | Promise<void>,
 ): Promise<void> {
   const queue = [...jobs];
-  const threads = threadsFor(jobs.length);
+  const threads = threadsFor(jobs.length, jobs.reduce((sum, job) => sum + weightOf(job), 0));
   using stack = new DisposableStack();
   await Promise.all(Array.from({ length: threads }, async () => {
     const thread = threads === 1 ? null : stack.use(new VirtualThread());
