@@ -8,7 +8,6 @@ import {
   type UpRequest,
 } from "../cluster/mod.ts";
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
-import { queryComponent } from "../cluster/host/supervisor/component_socket.ts";
 import { clusterPaths, dataDirectory } from "../cluster/directory/home.ts";
 import { exitCode } from "../cluster/system/errors.ts";
 import { apiServerUrls } from "../cluster/model/topology.ts";
@@ -30,8 +29,6 @@ export interface LiveCluster extends AsyncDisposable {
   pids(): Promise<ReadonlyMap<string, number>>;
   isReady(component: string): Promise<boolean>;
   cpu(): Promise<ReadonlyMap<string, number>>;
-  /** Sends a GET to a component's socket. Returns null if there is no response. */
-  ask(component: string, path: string): Promise<string | null>;
 }
 
 export interface LiveClusterOptions {
@@ -128,7 +125,6 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       isReady: async (component) =>
         (await queryStatus(name, platform))?.components.find((each) => each.name === component)?.ready === true,
       cpu: async () => new Map([...await pids()].map(([component, pid]) => [component, cpuSeconds(pid)])),
-      ask: (component, path) => queryComponent(name, component, path),
       async [Symbol.asyncDispose]() {
         for (const transport of [...transports, failoverTransport, balancerTransport]) transport.close();
         try {

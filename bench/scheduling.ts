@@ -1,13 +1,11 @@
 import { nodes as nodesInfo, pods as podsInfo } from "../api/resources.ts";
 import type { Node, Pod } from "../api/gen/types.ts";
-import { prng } from "../base/prng.ts";
 import { CliError, exitCode } from "../cluster/system/errors.ts";
 import type { LatencyHistogram, LatencySummary } from "../experiments/engine/common/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 import { profileCluster } from "./profile.ts";
 import { cpuPerPod, round } from "./steady/figures.ts";
-import { createNodes, requireCapacity, runPodLoad, watchPodBindings } from "./steady/pod_load.ts";
-import { drainTimings, emptyLatencies } from "./steady/stage_times.ts";
+import { createNodes, requireCapacity, runPodLoad } from "./steady/pod_load.ts";
 import { cpuSeconds, describeMachine, type Machine } from "./machine.ts";
 
 /** METHOD.md describes what this benchmark measures, what it leaves out, and the units. */
@@ -86,30 +84,17 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
   if (!options.withKubelets) await createNodes(cluster, options.nodes, options.concurrency);
   options.log(`${options.nodes} nodes`);
 
-  const watch = await watchPodBindings(cluster);
-  const suffix = Math.floor(prng(options.seed).next() * 2 ** 32).toString(36);
-  await runPodLoad(cluster, watch, { ...options, rate: null, pods: options.initPods }, `init-${suffix}`);
+  await runPodLoad(cluster, { ...options, rate: null, pods: options.initPods });
   options.log(`${options.initPods} initial pods are bound`);
 
-  const cursors = new Map<string, number>();
-  const latencies = emptyLatencies();
-  await drainTimings(cluster, cursors, emptyLatencies(), options.initPods);
   const stopProfiles = options.profile === undefined ? null : await profileCluster(cluster, options.profile);
-  const cpuBefore = await cluster.cpu();
   const ownBefore = cpuSeconds(Deno.pid);
-  const startedAt = performance.now();
-  const run = await runPodLoad(cluster, watch, options, `pod-${suffix}`);
-  const elapsedMs = run.lastBoundAt - startedAt;
-  const cpuAfter = await cluster.cpu();
+  const { elapsedMs, latencies, cpu } = await runPodLoad(cluster, options);
   const ownAfter = cpuSeconds(Deno.pid);
   for (const file of await stopProfiles?.() ?? []) options.log(`wrote ${file}`);
-  await drainTimings(cluster, cursors, latencies, options.pods);
-  watch.stop();
 
-  for (const tookMs of run.createToBoundMs) latencies.createToBound.record(tookMs);
-  for (const tookMs of run.createMs) latencies.create.record(tookMs);
   const spread = await placements(cluster, total);
-  const msPerPodByKind = cpuPerPod(cpuBefore, cpuAfter, options.pods);
+  const msPerPodByKind = cpuPerPod(...cpu, options.pods);
   const secondsPerPod = Object.values(msPerPodByKind).reduce((sum, each) => sum + each, 0) / 1_000;
   const result: SchedulingResult = {
     benchmark: "scheduling",
@@ -129,7 +114,7 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
     machine,
     podsPerSecond: round(options.pods / (elapsedMs / 1_000), 1),
     elapsedMs: round(elapsedMs, 1),
-    bound: run.createToBoundMs.length,
+    bound: latencies.createToBound.count,
     createToBoundMs: latencies.createToBound.summary("ms"),
     createMs: latencies.create.summary("ms"),
     queueMs: latencies.queue.summary("ms"),
@@ -144,7 +129,7 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
     },
     spread,
   };
-  return { result, latencies: { ...latencies } };
+  return { result, latencies };
 }
 
 /** Lists all pods, checks that `expected` of them are bound to existing nodes, and returns their spread. */

@@ -1,16 +1,19 @@
 import type { Lease } from "../../api/gen/types.ts";
 import { configMaps, leases, pathOf } from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import { utf8 } from "../../base/bytes.ts";
 import { table } from "../../cli/output.ts";
 import { LatencyHistogram, type LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import { runOpenLoop } from "../../experiments/engine/common/open_loop.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";
 import type { costBreakdownSteps } from "../step_names.ts";
 import { percentile } from "../../experiments/engine/common/statistics.ts";
-import { inParallel } from "../workers.ts";
+import { inParallel, realTime } from "../workers.ts";
 import { benchmarkPod } from "../../experiments/bench/input/workload.ts";
 import { counterNames, type Counts, measureCountersDuring } from "./counters.ts";
-import { createNodes, post, requireCapacity, runAtRate, runPodLoad, watchPodBindings } from "./pod_load.ts";
+import { createNodes, requireCapacity, runPodLoad } from "./pod_load.ts";
 
 type Step = typeof costBreakdownSteps[number];
 
@@ -75,12 +78,12 @@ async function onCluster(options: CostBreakdownOptions): Promise<Account[]> {
   await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log, ...profile && { profile } });
   const units = rate * seconds;
   const accounts: Account[] = [];
-  async function count(step: Step, work: () => Promise<readonly number[]>): Promise<void> {
+  async function count(step: Step, work: () => Promise<LatencyHistogram>): Promise<void> {
     log(`counting: ${step}`);
-    const latency = new LatencyHistogram();
+    let latency = new LatencyHistogram();
     const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile);
     const processes = await measureCountersDuring(await pidsByRole(cluster), units, async () => {
-      for (const tookMs of await work()) latency.record(tookMs);
+      latency = await work();
     });
     await stopProfiles?.();
     accounts.push({ ...accountOf(step, processes), ...latency.count > 0 && { latencyMs: latency.summary("ms") } });
@@ -91,21 +94,38 @@ async function onCluster(options: CostBreakdownOptions): Promise<Account[]> {
       post(cluster, index, pathOf(configMaps, "default"), { metadata: { name: `write-${index}` }, data });
     await inParallel(warmUp, concurrency, (i) => write(units + i));
     await count("write", async () => {
-      const tookMs: number[] = [];
-      await runAtRate(units, rate, (i, dueAt) => write(i).then(() => void tookMs.push(performance.now() - dueAt)));
-      return tookMs;
+      const latency = new LatencyHistogram();
+      await runAtRate(units, rate, (i, dueAt) => write(i).then(() => latency.record(performance.now() - dueAt)));
+      return latency;
     });
   }
   if (only.includes("pod")) {
     await createNodes(cluster, options.nodes, concurrency);
-    const watch = await watchPodBindings(cluster);
-    using _stopping = { [Symbol.dispose]: watch.stop };
-    await runPodLoad(cluster, watch, { pods: warmUp, rate: null, concurrency }, "init");
-    const load = { pods: units, rate, concurrency };
-    await count("pod", async () => (await runPodLoad(cluster, watch, load, "pod")).createToBoundMs);
+    await runPodLoad(cluster, { pods: warmUp, rate: null, concurrency });
+    // Without the spec, no scheduler is asked for its timings, which would be counted too.
+    const { spec: _spec, ...target } = cluster;
+    await count(
+      "pod",
+      async () => (await runPodLoad(target, { pods: units, rate, concurrency })).latencies.createToBound,
+    );
   }
-  if (only.includes("rest")) await count("rest", () => cluster.platform.timers.sleep(seconds * 1_000).then(() => []));
+  if (only.includes("rest")) {
+    await count("rest", () => cluster.platform.timers.sleep(seconds * 1_000).then(() => new LatencyHistogram()));
+  }
   return accounts;
+}
+
+/** Sends the n-th request to the n-th apiserver, so that all share the load. */
+async function post({ transports }: LiveCluster, index: number, path: string, object: unknown): Promise<void> {
+  const transport = must(transports[index % transports.length], "a cluster has an apiserver");
+  const headers = { "content-type": "application/json", accept: "application/json", "user-agent": "sauropod-bench" };
+  const response = await transport(path, { method: "POST", headers, body: utf8(JSON.stringify(object)) });
+  if (response.ok) await response.body?.cancel();
+  else throw new Error(`POST ${path}: ${response.status} ${await response.text()}`);
+}
+
+function runAtRate(count: number, rate: number, call: (index: number, dueAt: number) => Promise<void>): Promise<void> {
+  return runOpenLoop({ count, dueAt: (i) => i / rate * 1_000 }, call, realTime);
 }
 
 /** Returns pids by component name, with " (leads)" appended for the leading scheduler and controller manager. */

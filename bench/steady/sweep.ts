@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { serviceAccounts } from "../../api/resources.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { createRestClient, createTransport, TransportError } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
@@ -7,11 +6,10 @@ import { cliPlatform } from "../../cluster/mod.ts";
 import { untilQuiet } from "../../experiments/engine/common/cpu_time.ts";
 import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
 import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
-import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
+import { startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds, describeMachine, type Machine } from "../machine.ts";
 import { cpuPerPod, round } from "./figures.ts";
-import { createNodes, podsPerNode, requireCapacity, runPodLoad, type Target, watchPodBindings } from "./pod_load.ts";
-import { drainTimings, emptyLatencies } from "./stage_times.ts";
+import { createNodes, podsPerNode, requireCapacity, runPodLoad, type Target } from "./pod_load.ts";
 
 /** Options for measuring latency against offered load, optionally next to Kubernetes. See METHOD.md. */
 export interface SweepOptions {
@@ -73,7 +71,7 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
       : null;
     await using kubernetesCluster = sauropodCluster === null ? await startKubernetes() : null;
     const cluster = sauropodCluster ?? kubernetesCluster;
-    for await (const point of cluster === null ? [] : measureRates(subject, cluster, sauropodCluster, options)) {
+    for await (const point of cluster === null ? [] : measureRates(subject, cluster, options)) {
       if ("createToBoundMs" in point) points.push(point);
       else overloaded.push(point);
       const outcome = "createToBoundMs" in point ? `p50 ${point.createToBoundMs.p50} ms` : "overloaded";
@@ -87,44 +85,34 @@ function podsAt(rate: number, { pods, seconds }: SweepOptions): number {
   return pods ?? Math.ceil(rate * seconds);
 }
 
-/** @param ours `cluster` again if it is Sauropod, whose schedulers report stage timings; otherwise null */
 async function* measureRates(
   subject: SweepPoint["subject"],
-  cluster: Target & Pick<LiveCluster, "cpu">,
-  ours: LiveCluster | null,
+  cluster: Target,
   options: SweepOptions,
 ): AsyncGenerator<SweepPoint | Pick<SweepPoint, "subject" | "rate">> {
   const { rates, nodes, initPods, concurrency, log } = options;
   await createNodes(cluster, nodes, concurrency);
-  const watch = await watchPodBindings(cluster);
-  using _stopping = { [Symbol.dispose]: watch.stop };
-  await runPodLoad(cluster, watch, { pods: initPods, rate: null, concurrency }, "init");
-  const cursors = new Map<string, number>();
-  if (ours !== null) await drainTimings(ours, cursors, emptyLatencies(), initPods);
+  await runPodLoad(cluster, { pods: initPods, rate: null, concurrency });
+  let created = initPods;
   for (const rate of rates === "sweep" ? sweptRates : rates) {
     const pods = podsAt(rate, options);
-    if (watch.boundAt.size + pods > nodes * podsPerNode) return log(`${subject}: no room for ${rate} pods/s`);
+    created += pods;
+    if (created > nodes * podsPerNode) return log(`${subject}: no room for ${rate} pods/s`);
     await untilQuiet(async () => (await cluster.cpu()).values().reduce((sum, each) => sum + each, 0), sleep);
-    const cpuBefore = await cluster.cpu();
-    const startedAt = performance.now();
-    const run = await runPodLoad(cluster, watch, { pods, rate, concurrency }, `pod-${rate}`).catch((error) => {
+    const run = await runPodLoad(cluster, { pods, rate, concurrency }).catch((error) => {
       if (error instanceof TransportError) return null;
       throw error;
     });
     if (run === null) return yield { subject, rate };
-    const cpuMsPerPodByKind = cpuPerPod(cpuBefore, await cluster.cpu(), pods);
-    const latencies = emptyLatencies();
-    if (ours !== null) await drainTimings(ours, cursors, latencies, pods);
-    const { createToBound, ...stages } = latencies;
-    for (const tookMs of run.createToBoundMs) createToBound.record(tookMs);
-    for (const tookMs of run.createMs) stages.create.record(tookMs);
+    const cpuMsPerPodByKind = cpuPerPod(...run.cpu, pods);
+    const { createToBound, ...stages } = run.latencies;
     const createToBoundMs = createToBound.summary("ms");
     const isSaturated = createToBoundMs.p50 > saturatedMs;
     const measured = Object.entries(stages).filter(([, { count }]) => count > 0);
     yield {
       subject,
       rate,
-      podsPerSecond: round(pods / (run.lastBoundAt - startedAt) * 1_000, 1),
+      podsPerSecond: round(pods / run.elapsedMs * 1_000, 1),
       isSaturated,
       createToBoundMs,
       stagesMs: Object.fromEntries(measured.map(([stage, latency]) => [stage, latency.summary("ms")])),
@@ -136,14 +124,12 @@ async function* measureRates(
 }
 
 /** Starts one etcd, kube-apiserver and kube-scheduler, accessed with the same client as Sauropod. */
-async function startKubernetes(): Promise<Target & Pick<LiveCluster, "cpu"> & AsyncDisposable> {
+async function startKubernetes(): Promise<Target & AsyncDisposable> {
   await using stack = new AsyncDisposableStack();
   const upstream = stack.use(
     await startUpstream({ apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"] }),
   );
   await upstream.startScheduler();
-  // There is no controller manager to create the default service account.
-  await upstream.client.create(serviceAccounts, { metadata: { name: "default", namespace: "default" } });
   const platform = cliPlatform();
   const options = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));
   const transport = createTransport({ ...options, http2: "only" }, platform);
@@ -152,7 +138,6 @@ async function startKubernetes(): Promise<Target & Pick<LiveCluster, "cpu"> & As
   const kinds = ["store", "apiserver", "scheduler"];
   return {
     platform,
-    transports: [transport],
     direct: createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
     cpu: () => Promise.resolve(new Map(upstream.pids.map((pid, i) => [kinds[i] ?? "other", cpuSeconds(pid)]))),
     [Symbol.asyncDispose]: () => running.disposeAsync(),

@@ -52,7 +52,7 @@ export const scheduling = defineVerb({
     controlPlanes: { ...controlPlanesWithoutDefault, defaultText: "3; with --all-in-one 1" },
     allInOne: { help: "run all components in one process, as kind create cluster does" },
     profile: profileFlag,
-    seed: { value: "<s>", help: "of the pods' names", parse: count(0, Number.MAX_SAFE_INTEGER), default: 1 },
+    seed: { value: "<s>", help: "breaks the scheduler's ties", parse: count(0, Number.MAX_SAFE_INTEGER), default: 1 },
     suite: {
       value: "<name>",
       help: "workloads named after scheduler_perf's, one after the other",

@@ -35,6 +35,8 @@ export class PodLog {
   readonly preempted = new Set<number>();
   /** Each is a sparse column. */
   readonly stagesMs: Readonly<Record<Stage, number[]>> = { create: [], queue: [], filter: [], score: [], bind: [] };
+  /** The whole decision of a live scheduler, of which filtering and scoring are parts. It is sparse too. */
+  readonly decisionsMs: number[] = [];
   readonly usage: ClusterUsage;
   /** The slow pods of a live run, by row. */
   slowPods: ReadonlyMap<number, SlowPod> = new Map();

@@ -4,15 +4,12 @@ import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, createRestClient, createTransport, TransportError } from "../../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
 import { adminTls, cliPlatform } from "../../../cluster/host/access/mod.ts";
-import { queryComponent } from "../../../cluster/host/supervisor/mod.ts";
 import { apiServerUrls, type ClusterSpec, pausesEnvVar } from "../../../cluster/model/mod.ts";
 import { queryStatus } from "../../../cluster/operations/control/mod.ts";
 import { resolveVersionSettings } from "../../../cluster/options/mod.ts";
-import { poll } from "../../../platform/async/mod.ts";
 import { recordPauses } from "../../../platform/deno/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { Pause } from "../../../platform/pauses.ts";
-import type { SchedulingTiming } from "../../../scheduler/mod.ts";
 import { cpuSeconds } from "../../engine/common/cpu_time.ts";
 import { temporaryCluster } from "../../engine/subjects/live.ts";
 import { attributeSlowPods } from "../analysis/slow_pods.ts";
@@ -24,7 +21,8 @@ import type { LiveFigures } from "../report/types.ts";
 import { ObjectFactory, WorkloadError } from "./object_factory.ts";
 import { startOwnScheduler } from "./own_scheduler.ts";
 import { readPauses } from "./pause_reader.ts";
-import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run.ts";
+import { TimingReader } from "./timing_reader.ts";
+import { type LiveTarget, WorkloadRun } from "./workload_run.ts";
 
 export interface LiveOptions {
   readonly controlPlanes?: number | undefined;
@@ -46,8 +44,6 @@ const podControllers = [
   "endpointslice",
 ];
 const upWaitMs = 120_000;
-/** The schedulers keep their last 16,384 timings, so they are fetched this often. */
-const timingsMs = 2_000;
 
 export async function runLive(
   workload: Workload,
@@ -186,54 +182,4 @@ async function warmUpCluster(
   }
   await nodes.removeAll(concurrency);
   return { pods, isLevel: levelBatches >= 2 };
-}
-
-/** Collects the stages of each pod from the built-in schedulers. */
-class TimingReader implements Disposable {
-  readonly #timings = new Map<string, SchedulingTiming>();
-  readonly #cursors: number[];
-  readonly #cluster: string;
-  readonly #platform: Platform;
-  readonly #stop = new AbortController();
-
-  constructor({ name }: ClusterSpec, schedulers: number, platform: Platform) {
-    [this.#cluster, this.#platform, this.#cursors] = [name, platform, new Array(schedulers).fill(0)];
-    const always = { timeoutMs: Infinity, intervalMs: timingsMs, signal: this.#stop.signal };
-    poll(platform, always, () => this.#read()).catch(() => {});
-  }
-
-  async #read(): Promise<undefined> {
-    for (const [i, after] of this.#cursors.entries()) {
-      const text = await queryComponent(this.#cluster, `scheduler-${i}`, `/timings?after=${after}`);
-      const { next, timings }: { next: number; timings: SchedulingTiming[] } = JSON.parse(text ?? "null") ??
-        { next: after, timings: [] };
-      this.#cursors[i] = next;
-      for (const each of timings) this.#timings.set(each.pod, each);
-    }
-  }
-
-  async addTo({ log, rows }: LiveRecording): Promise<void> {
-    if (this.#cursors.length === 0) return;
-    // The watch may show a binding before the scheduler has its response.
-    await poll(this.#platform, { timeoutMs: timingsMs, intervalMs: 200 }, async () => {
-      await this.#read();
-      return rows.entries().every(([key, row]) => log.nodes[row] === "" || this.#timings.has(key));
-    });
-    const { queue, filter, score, bind } = log.stagesMs;
-    for (const [key, row] of rows) {
-      const timing = this.#timings.get(key);
-      if (timing === undefined) continue;
-      log.attempts[row] = timing.attempts;
-      [queue[row], filter[row], score[row], bind[row]] = [
-        timing.queuedMs,
-        timing.filterMs,
-        timing.scoreMs,
-        timing.bindMs,
-      ];
-    }
-  }
-
-  [Symbol.dispose](): void {
-    this.#stop.abort();
-  }
 }

@@ -1,0 +1,60 @@
+import { queryComponent } from "../../../cluster/host/supervisor/mod.ts";
+import type { ClusterSpec } from "../../../cluster/model/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import type { SchedulingTiming } from "../../../scheduler/mod.ts";
+import type { LiveRecording } from "./workload_run.ts";
+
+/** The schedulers keep their last 16,384 timings, so they are fetched this often. */
+const timingsMs = 2_000;
+
+/** Collects the stages of each pod from the built-in schedulers. */
+export class TimingReader implements Disposable {
+  readonly #timings = new Map<string, SchedulingTiming>();
+  readonly #cursors: number[];
+  readonly #cluster: string;
+  readonly #platform: Platform;
+  readonly #stop = new AbortController();
+
+  constructor({ name }: ClusterSpec, schedulers: number, platform: Platform) {
+    this.#cluster = name;
+    this.#platform = platform;
+    this.#cursors = new Array(schedulers).fill(0);
+    const always = { timeoutMs: Infinity, intervalMs: timingsMs, signal: this.#stop.signal };
+    poll(platform, always, () => this.#read()).catch(() => {});
+  }
+
+  async #read(): Promise<undefined> {
+    for (const [i, after] of this.#cursors.entries()) {
+      const text = await queryComponent(this.#cluster, `scheduler-${i}`, `/timings?after=${after}`);
+      const { next, timings }: { next: number; timings: SchedulingTiming[] } = JSON.parse(text ?? "null") ??
+        { next: after, timings: [] };
+      this.#cursors[i] = next;
+      for (const each of timings) this.#timings.set(each.pod, each);
+    }
+  }
+
+  async addTo({ log, rows }: LiveRecording): Promise<void> {
+    if (this.#cursors.length === 0) return;
+    // The watch may show a binding before the scheduler has its response.
+    await poll(this.#platform, { timeoutMs: timingsMs, intervalMs: 200 }, async () => {
+      await this.#read();
+      return rows.entries().every(([key, row]) => log.nodes[row] === "" || this.#timings.has(key));
+    });
+    const { queue, filter, score, bind } = log.stagesMs;
+    for (const [key, row] of rows) {
+      const timing = this.#timings.get(key);
+      if (timing === undefined) continue;
+      log.attempts[row] = timing.attempts;
+      queue[row] = timing.queuedMs;
+      filter[row] = timing.filterMs;
+      score[row] = timing.scoreMs;
+      bind[row] = timing.bindMs;
+      log.decisionsMs[row] = timing.decisionMs;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+}
