@@ -1,5 +1,6 @@
 /** Runs simulations, several at once in worker threads if that is worth their start-up. */
 import { pathToFileURL } from "node:url";
+import { mapLimit, Semaphore } from "../../../platform/async/mod.ts";
 import { programFile } from "../../../platform/program/mod.ts";
 import { CliError, type ExitCode } from "../../../cluster/system/mod.ts";
 import { must } from "../../../base/assert.ts";
@@ -50,12 +51,8 @@ function weightOf({ variant, isFull }: { readonly variant: Variant } & Pick<Virt
   return isFull || whyFileNeedsFull(variant) !== null ? fullRunWeight * size : size;
 }
 
-function threadsFor(runs: number, weight: number): number {
-  return Math.max(1, Math.min(navigator.hardwareConcurrency, threadsMax, runs, Math.floor(weight / weightPerThread)));
-}
-
 /** A worker thread that runs one simulation at a time. */
-export class VirtualThread implements Disposable {
+class VirtualThread implements Disposable {
   readonly #worker = new Worker(pathToFileURL(programFile("experiments/engine/driver/virtual_thread.ts")), {
     type: "module",
   });
@@ -81,22 +78,51 @@ export class VirtualThread implements Disposable {
   }
 }
 
+/** Runs simulations in the order of the calls, in this thread or in several others. */
+export class VirtualPool implements Disposable {
+  readonly size: number;
+  readonly #permits: Semaphore;
+  readonly #threads = new DisposableStack();
+  readonly #idle: VirtualThread[] = [];
+
+  /** @param threads the number that the work is worth, which the machine's cores limit */
+  constructor(threads: number) {
+    this.size = Math.max(1, Math.min(navigator.hardwareConcurrency, threadsMax, threads));
+    this.#permits = new Semaphore(this.size);
+  }
+
+  /** @returns null if an abort or the pool's disposal has prevented the run or interrupted its thread */
+  run(variant: Variant, options: VirtualRunOptions): Promise<RunRecording | null> {
+    return this.#permits.run(async () => {
+      if (options.signal.aborted || this.#threads.disposed) return null;
+      const thread = this.size === 1 ? null : this.#idle.pop() ?? this.#threads.use(new VirtualThread());
+      try {
+        return await (thread?.run(variant, options) ?? runVirtually(variant, options));
+      } catch (error) {
+        if (options.signal.aborted) return null;
+        throw error;
+      } finally {
+        if (thread !== null) this.#idle.push(thread);
+      }
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#threads.dispose();
+  }
+}
+
 /** Runs the simulations in any order, and passes on each recording. Those that an abort interrupts may be missing. */
 export async function runAllVirtually<T extends { readonly variant: Variant } & Omit<VirtualRunOptions, "signal">>(
   jobs: readonly T[],
   signal: AbortSignal,
   onRecording: (job: T, recording: RunRecording) => void | Promise<void>,
 ): Promise<void> {
-  const queue = [...jobs];
-  const threads = threadsFor(jobs.length, jobs.reduce((sum, job) => sum + weightOf(job), 0));
-  using stack = new DisposableStack();
-  await Promise.all(Array.from({ length: threads }, async () => {
-    const thread = threads === 1 ? null : stack.use(new VirtualThread());
-    for (let job = queue.shift(); job !== undefined && !signal.aborted; job = queue.shift()) {
-      const options = { seed: job.seed, signal, isFull: job.isFull };
-      const recording = await (thread?.run(job.variant, options) ?? runVirtually(job.variant, options))
-        .catch((error) => signal.aborted ? null : Promise.reject(error));
-      if (recording !== null) await onRecording(job, recording);
-    }
-  }));
+  const weight = jobs.reduce((sum, job) => sum + weightOf(job), 0);
+  using pool = new VirtualPool(Math.min(jobs.length, Math.floor(weight / weightPerThread)));
+  // A recording is large, so the next run begins only when the last has been passed on.
+  await mapLimit(jobs, pool.size, async (job) => {
+    const recording = await pool.run(job.variant, { seed: job.seed, signal, isFull: job.isFull });
+    if (recording !== null) await onRecording(job, recording);
+  });
 }
