@@ -20,14 +20,18 @@ export const virtual = defineVerb({
   flags: {
     only: { value: "<rows>", help: `some of ${names.join(",")}`, parse: parseRows },
     against: { value: "<directory>", help: "another checkout, which runs each row too" },
+    manifests: { value: "<path>", help: "an application to survey in the row manifests, which is otherwise left out" },
     ...outputFlags,
   },
-  async run({ output, out, only = names, against }) {
+  async run({ output, out, against, manifests, only = names.filter((name) => name !== "manifests" || manifests) }) {
+    if (only.includes("manifests") && manifests === undefined) {
+      throw new CliError(exitCode.usage, "The row manifests needs --manifests");
+    }
     const interruption = new AbortController();
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
       Deno.addSignalListener(signal, () => interruption.abort(new CliError(exitCode.interrupted, "Interrupted")));
     }
-    const result = await benchVirtual({ only, against }, log, interruption.signal);
+    const result = await benchVirtual({ only, against, manifests }, log, interruption.signal);
     const head = ["WHAT", "THIS CHECKOUT", ...result.against === null ? [] : [result.against]];
     const cells = result.rows.map(({ what, own, other }) => [what, textOf(own), ...other ? [textOf(other)] : []]);
     await emitResult({ output, out }, result, () => table(head, cells));

@@ -5,6 +5,8 @@ import type { Cost, Measure } from "./command.ts";
 
 export interface RowContext {
   readonly measure: Measure;
+  /** The absolute path of the application that the row `manifests` surveys. */
+  readonly manifests: string;
   /** Writes JSON documents to a file beside the command, and returns its name. */
   write(name: string, ...documents: object[]): Promise<string>;
   /** Writes lines to such a file, and returns its name. */
@@ -123,6 +125,17 @@ export const rows = {
   survey: {
     what: "survey of examples/experiments/shop.yaml",
     run: ({ measure }) => measure("chaos", "survey", "-f", `${examples}/experiments/shop.yaml`),
+  },
+  deployments: {
+    what: "survey of 120 Deployments",
+    async run({ measure, write }) {
+      const objects = Array.from({ length: 120 }, (_, i) => application(`app-${i}`, 2)).flat();
+      return await measure("chaos", "survey", "-f", await write("deployments.yaml", ...objects));
+    },
+  },
+  manifests: {
+    what: "survey of --manifests",
+    run: ({ measure, manifests }) => measure("chaos", "survey", "-f", manifests),
   },
   start: {
     what: "a run of 1 s, 3 control planes and 6 workers",

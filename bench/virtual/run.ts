@@ -15,8 +15,14 @@ export interface VirtualResult {
   readonly rows: readonly { name: RowName; what: string; own: Outcome; other: Outcome | null }[];
 }
 
+export interface VirtualOptions {
+  readonly only: readonly RowName[];
+  readonly against: string | undefined;
+  readonly manifests: string | undefined;
+}
+
 export async function benchVirtual(
-  { only, against }: { readonly only: readonly RowName[]; readonly against: string | undefined },
+  { only, against, manifests = "" }: VirtualOptions,
   log: (line: string) => void,
   signal: AbortSignal,
 ): Promise<VirtualResult> {
@@ -33,7 +39,7 @@ export async function benchVirtual(
     log(`${row.what}: ${checkout}`);
     const measure = measureIn(checkout, directory, signal);
     try {
-      return await row.run({ measure, write, writeLines });
+      return await row.run({ measure, write, writeLines, manifests: resolve(manifests) });
     } catch (error) {
       signal.throwIfAborted();
       return { failure: errorMessage(error) };
