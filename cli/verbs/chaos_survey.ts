@@ -38,6 +38,7 @@ export const chaosSurvey = defineVerb({
       parse: parseWholeNumber,
       default: 1,
     },
+    fullSimulation: { help: "install everything anew for each loss, in the full simulation, which is much slower" },
     out: {
       value: "<directory>",
       help: "write the report as HTML, JSON and JUnit, and each finding's experiment",

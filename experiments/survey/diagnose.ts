@@ -20,6 +20,14 @@ const trafficCauses = [
 
 export type Cause = typeof trafficCauses[number] | "budget blocks" | "step fails";
 
+/** A workload with one of these loses all its pods to a single loss, so a loss in a rollout shows nothing new. */
+export const simpleCauses: readonly Cause[] = [
+  "single replica",
+  "replicas on one node",
+  "replicas in one zone",
+  "rollout stops all replicas",
+];
+
 export type Check = Pick<Weakness, "object" | "cause">;
 
 const allManifests = "the manifests";
@@ -58,7 +66,7 @@ export function diagnose(application: Application, loss: Loss, run: RunRecording
     const traffic = run.traffic.find(({ name }) => name === service.name);
     return traffic === undefined ? [] : service.workloads.flatMap((workload) =>
       [
-        ...refusals(workload, service, traffic, run),
+        ...refusals({ application, loss, run, service, workload, traffic }),
         ...totalOutage({ application, loss, run, service, workload, traffic }),
       ]
         .map((each) => ({
@@ -75,17 +83,12 @@ export function diagnose(application: Application, loss: Loss, run: RunRecording
 
 type Diagnosis = Pick<Weakness, "cause" | "explanation" | "remedy">;
 
-function podsOf({ namespace, object }: Workload, pods: readonly PodRow[]): PodRow[] {
+export function podsOf({ namespace, object }: Workload, pods: readonly PodRow[]): PodRow[] {
   return pods.filter((pod) => pod.namespace === namespace && matchesLabelSelector(object.spec?.selector, pod.labels));
 }
 
 /** Explains requests that reached a pod of the workload before it served, or after it had stopped. */
-function refusals(
-  workload: Workload,
-  service: SurveyedService,
-  { requests }: TrafficRecording,
-  run: RunRecording,
-): Diagnosis[] {
+function refusals({ loss, run, service, workload, traffic: { requests } }: Evidence): Diagnosis[] {
   // A pod's name begins with that of its workload, and `web-canary-1` does not belong to `web`.
   const prefixes = service.workloads.map(({ object }) => `${object.metadata?.name}-`).toSorted((a, b) =>
     b.length - a.length
@@ -106,7 +109,9 @@ function refusals(
   }
   // The last pod keeps its endpoint until it has stopped, which no hook can change.
   const wasLast = hasHook && requests.some(({ error }) => error === requestErrors.noEndpoints);
-  if (errors.has(requestErrors.stopped) && wasTerminated && !wasLast) {
+  // Endpoints do not change until a lost control plane has a successor, which takes longer than any usual hook.
+  const wasUnattended = hasHook && (loss.kind === "control plane" || loss.kind === "zone");
+  if (errors.has(requestErrors.stopped) && wasTerminated && !wasLast && !wasUnattended) {
     found.push({
       cause: "no preStop",
       explanation: service.isHeadless
@@ -231,7 +236,8 @@ function stuckStep({ objects, workloads, services }: Application, loss: Loss, ru
   if (problem === undefined || loss.isInRollout && problem.includes("have not left")) return [];
   const remaining = run.podsAfter.filter(({ node, isTerminating }) => node === loss.place && !isTerminating);
   const trafficOf = (workload: Workload) => services.find((each) => each.workloads.includes(workload))?.name ?? "";
-  const blocking = objects.filter(({ object }) => loss.kind === "drain" && object.kind === "PodDisruptionBudget")
+  const isEvictionRefused = loss.kind === "drain" && problem.includes("have not left");
+  const blocking = objects.filter(({ object }) => isEvictionRefused && object.kind === "PodDisruptionBudget")
     .flatMap(({ object, file }) => {
       const { selector, minAvailable, maxUnavailable } = (object as PodDisruptionBudget).spec ?? {};
       const covered = remaining.filter((pod) =>

@@ -37,7 +37,6 @@ export interface Loss {
   /** The node, zone or control plane. */
   readonly place: string;
   readonly isInRollout: boolean;
-  readonly steps: readonly Fields[];
 }
 
 export interface Topology {
@@ -100,6 +99,11 @@ function surveyedService(service: Service, all: readonly Workload[]): SurveyedSe
   return { name, traffic, isHeadless: service.spec?.clusterIP === "None", workloads };
 }
 
+/** Returns the words by which a step names the place of a loss. */
+export function targetOf({ kind, place }: Loss): string {
+  return kind === "zone" ? `zone=${place}` : place;
+}
+
 /** Returns the steps of a loss, with `target` for its place. */
 export function lossSteps(
   { kind, isInRollout }: Pick<Loss, "kind" | "isInRollout">,
@@ -125,7 +129,7 @@ export function lossesOf({ controlPlanes, workers, zones }: Topology, { workload
   ] as const;
   const rollout = { name: "rollout", kind: "rollout", place: "", isInRollout: true } as const;
   return [
-    { ...rollout, steps: lossSteps(rollout, "", workloads) },
+    rollout,
     ...[false, true].flatMap((isInRollout) =>
       places.flatMap(([kind, names]) =>
         names.map((place) => ({
@@ -133,7 +137,6 @@ export function lossesOf({ controlPlanes, workers, zones }: Topology, { workload
           kind,
           place,
           isInRollout,
-          steps: lossSteps({ kind, isInRollout }, kind === "zone" ? `zone=${place}` : place, workloads),
         }))
       )
     ),

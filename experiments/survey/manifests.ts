@@ -7,6 +7,8 @@ import type { ClusterDescription } from "../engine/file/types.ts";
 import { dumpText, readObjects, standardInput } from "../engine/input/mod.ts";
 import { assumption, isBuiltIn, ofKind } from "../engine/input/objects.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
+import { groupsOf } from "../engine/plan/runs.ts";
+import { requireSound } from "../engine/pipeline.ts";
 
 export interface SurveyInput {
   /** The cluster with the completed manifests. */
@@ -20,7 +22,9 @@ export interface SurveyInput {
 /** @param fields the `cluster` of an experiment, without manifests @throws CliError */
 export async function readSurveyInput(paths: readonly string[], fields: object): Promise<SurveyInput> {
   const file = JSON.stringify({ ...experimentFormat, cluster: fields, steps: [{ sleep: "1s" }] });
-  const plain = must((await readExperiment(file, "the survey")).variants[0]?.cluster, "the file has a cluster");
+  const experiment = await readExperiment(file, "the survey");
+  await requireSound(experiment, groupsOf(experiment, ["virtual"]));
+  const plain = must(experiment.variants[0]?.cluster, "the file has a cluster");
   const input = await readObjects([...new Set(paths)].map((path) => ({ path })));
   const cluster = prepareCluster({ ...plain, ...input }, { isVirtual: true });
   const objects = cluster.objects.map(({ object }) => object);

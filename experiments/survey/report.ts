@@ -19,15 +19,15 @@ function outageTable(outages: readonly Outage[]): Table {
   ];
 }
 
-function headOf({ files, losses, seed, setup }: SurveyReport): string[] {
+function headOf({ files, losses, runs, seed, setup }: SurveyReport): string[] {
   return [
     virtualNote,
-    `${files.join(", ")}: ${losses} losses with seed ${seed}`,
+    `${files.join(", ")}: ${losses} losses with seed ${seed}, in ${counted(runs, "run")}`,
     ...setup === null ? [] : [setupText(setup)],
   ];
 }
 
-function notesOf({ unmeasured, outages, notes }: SurveyReport): string[] {
+function notesOf({ unmeasured, notTriedInRollouts, outages, notes }: SurveyReport): string[] {
   return [
     ...outages.some(({ causes }) => causes.length === 0)
       ? [
@@ -39,6 +39,12 @@ function notesOf({ unmeasured, outages, notes }: SurveyReport): string[] {
         `Not measured, since traffic needs a Service with a TCP port and a Deployment, StatefulSet or DaemonSet: ${
           unmeasured.join(", ")
         }.`,
+      ]
+      : [],
+    ...notTriedInRollouts.length > 0
+      ? [
+        `${counted(notTriedInRollouts.length, "workload")} that a single loss takes down went through no loss in a ` +
+        "rollout. Run the survey again when those findings are mended.",
       ]
       : [],
     ...notes,

@@ -4,16 +4,10 @@ import { stringify } from "yaml";
 import { must } from "../../base/assert.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import { resultOf, type TrafficResult } from "../engine/analysis/run_result.ts";
-import { runAllVirtually } from "../engine/driver/virtual_runs.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
-import { readExperiment } from "../engine/file/read.ts";
 import { type Assumption, objectText, standardInput } from "../engine/input/mod.ts";
-import * as limits from "../engine/limits.ts";
-import { groupsOf } from "../engine/plan/runs.ts";
 import type { Setup } from "../engine/recording/rows.ts";
-import { requireSound } from "../engine/pipeline.ts";
-import { type Check, checksOf, diagnose, type Weakness } from "./diagnose.ts";
+import { type Check, checksOf, simpleCauses, type Weakness } from "./diagnose.ts";
 import { readSurveyInput } from "./manifests.ts";
 import {
   type Application,
@@ -24,21 +18,19 @@ import {
   lossSteps,
   type Topology,
 } from "./losses.ts";
+import { runTrials, type TrafficFigures, type Trial, type TrialOptions } from "./trials.ts";
 
-export interface SurveyOptions extends Topology {
+export interface SurveyOptions extends Topology, TrialOptions {
   /** Files, directories, kustomizations and charts, or `-` for standard input. */
   readonly paths: readonly string[];
   readonly timers: string;
-  readonly seed: number;
   /** The names of the losses to try. By default all are. */
   readonly only?: readonly string[] | undefined;
   /** The directory that the findings' files will be in, to which their paths are relative. */
   readonly out: string;
-  readonly signal: AbortSignal;
-  readonly onProgress: (done: number, all: number) => void;
 }
 
-export interface Outage extends Pick<TrafficResult, "requests" | "failed" | "outageMs" | "gapMs" | "hasRecovered"> {
+export interface Outage extends Omit<TrafficFigures, "name"> {
   readonly loss: string;
   readonly traffic: string;
   /** The causes in the manifests. Without any, only the requests to a lost pod failed, until its node was NotReady. */
@@ -61,6 +53,10 @@ export interface SurveyReport {
   readonly seed: number;
   readonly setup: Setup | null;
   readonly losses: number;
+  /** The number of simulations. Equivalent losses share one, and a loss that takes no pod needs none. */
+  readonly runs: number;
+  /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
+  readonly notTriedInRollouts: readonly string[];
   readonly interrupted: boolean;
   /** Whether every loss was tried, and none showed a weakness. */
   readonly green: boolean;
@@ -87,13 +83,6 @@ export interface SurveyResult extends SurveyReport {
 /** The findings' experiments read a copy of standard input under this name. */
 const pipedCopy = "piped-manifests.yaml";
 
-interface Trial {
-  readonly loss: Loss;
-  readonly weaknesses: readonly Weakness[];
-  readonly outages: readonly Outage[];
-  readonly notes: readonly string[];
-}
-
 /** @throws CliError if the manifests are invalid, have no Service, or do not become ready */
 export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   const { paths, seed, signal } = options;
@@ -101,56 +90,13 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   const { objects, assumptions } = cluster;
   const application = applicationOf(objects);
   const { services, workloads } = application;
-  if (services.length === 0 || services.length > limits.maxTraffic) {
-    throw usageError(
-      `A survey needs 1 to ${limits.maxTraffic} Services that select a workload's pods; ${
-        paths.join(", ")
-      } has ${services.length}`,
-    );
+  if (services.length === 0) {
+    throw usageError(`A survey needs a Service that selects a workload's pods, and ${paths.join(", ")} has none`);
   }
   // Node pools may have added workers.
   const topology = { ...options, workers: cluster.request.workers };
-  const losses = lossesOf(topology, application).filter(({ name }) => options.only?.includes(name) ?? true);
-  const fields = {
-    ...experimentFormat,
-    traffic: services.map(({ traffic }) => traffic),
-    vary: { steps: losses.map(({ steps }) => steps) },
-  };
-  const read = await readExperiment(JSON.stringify(fields), "the survey");
-  const experiment = { ...read, variants: read.variants.map((variant) => ({ ...variant, cluster })) };
-  await requireSound(experiment, groupsOf(experiment, ["virtual"]));
-  const trials: Trial[] = [];
-  let setup: Setup | null = null;
-  const jobs = experiment.variants.map((variant, i) => {
-    const loss = must(losses[i], "a variant for each loss");
-    // Further control planes triple the cost of a run, and matter only if one is lost.
-    const controlPlanes = loss.kind === "zone" || loss.kind === "control plane" ? options.controlPlanes : 1;
-    // The losses of one kind share a seed and a cluster, and so meet the same placement of the pods.
-    return {
-      loss,
-      seed,
-      variant: { ...variant, cluster: { ...cluster, request: { ...cluster.request, controlPlanes } } },
-    };
-  });
-  await runAllVirtually(jobs, signal, ({ loss }, recording) => {
-    if (signal.aborted) return;
-    if (recording.durationMs === 0) {
-      throw usageError(`The application does not start: ${recording.problems[0]?.replace(/^[^:]*: /, "")}`);
-    }
-    const weaknesses = diagnose(application, loss, recording);
-    const { traffic, notes } = resultOf({ run: 0, variant: "", seed }, recording);
-    const outages = traffic.map(
-      ({ name, requests, failed, outageMs, gapMs, hasRecovered }) => {
-        const causes = [...new Set(weaknesses.filter(({ traffic }) => traffic === name).map(({ cause }) => cause))];
-        const reasons = losesQuorum(loss, options) ? [...causes, "the control plane is lost too"] : causes;
-        return { loss: loss.name, traffic: name, requests, failed, outageMs, gapMs, hasRecovered, causes: reasons };
-      },
-    );
-    setup = { ...recording.setup, controlPlanes: options.controlPlanes };
-    options.onProgress(trials.push({ loss, weaknesses, outages, notes }), losses.length);
-  });
-  // Threads finish in any order, and the report must not depend on it.
-  trials.sort((a, b) => losses.indexOf(a.loss) - losses.indexOf(b.loss));
+  const wanted = lossesOf(topology, application).filter(({ name }) => options.only?.includes(name) ?? true);
+  const { setup, trials, losses, runs, notTriedInRollouts } = await runTrials(application, cluster, wanted, options);
   const findings = findingsOf(trials, application, options);
   return {
     clock: "virtual",
@@ -158,13 +104,15 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
     version: ownVersion(),
     seed,
     setup,
-    losses: trials.length,
+    losses,
+    runs,
+    notTriedInRollouts,
     interrupted: signal.aborted,
     green: findings.length === 0 && !signal.aborted,
     findings,
     checks: checksOf(application),
     notes: [...new Set(trials.flatMap(({ notes }) => notes))],
-    outages: trials.flatMap(({ outages }) => outages).filter(({ failed }) => failed > 0).sort(worseFirst),
+    outages: trials.flatMap((each) => outagesOf(each, options)).filter(({ failed }) => failed > 0).sort(worseFirst),
     unmeasured: [
       ...workloads.filter((each) => !services.some((service) => service.workloads.includes(each))).map(({ name }) =>
         name
@@ -180,6 +128,14 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   };
 }
 
+function outagesOf({ loss, weaknesses, traffic }: Trial, topology: Topology): Outage[] {
+  return traffic.map(({ name, ...figures }) => {
+    const causes = [...new Set(weaknesses.filter((each) => each.traffic === name).map(({ cause }) => cause))];
+    const reasons = losesQuorum(loss, topology) ? [...causes, "the control plane is lost too"] : causes;
+    return { loss: loss.name, traffic: name, ...figures, causes: reasons };
+  });
+}
+
 function clusterFieldsOf({ controlPlanes, workers, zones, timers }: SurveyOptions): object {
   return { controlPlanes, workers, zones, timers };
 }
@@ -191,22 +147,17 @@ function worseFirst(a: Outage | null, b: Outage | null): number {
 }
 
 function findingsOf(trials: readonly Trial[], application: Application, options: SurveyOptions): Finding[] {
-  const all = trials.flatMap(({ loss, weaknesses, outages }) =>
-    weaknesses.map((weakness) => ({
-      loss,
+  const all = trials.flatMap((trial) => {
+    const outages = outagesOf(trial, options);
+    return trial.weaknesses.map((weakness) => ({
+      loss: trial.loss,
       weakness,
       outage: outages.find(({ traffic }) => traffic === weakness.traffic) ?? null,
-    }))
-  );
+    }));
+  });
   // A loss in a rollout that leaves no pod only repeats a simpler finding, if there is one.
-  const simpler: readonly string[] = [
-    "single replica",
-    "replicas on one node",
-    "replicas in one zone",
-    "rollout stops all replicas",
-  ];
   const explained = new Set(
-    all.filter(({ weakness }) => simpler.includes(weakness.cause)).map(({ weakness }) => weakness.object),
+    all.filter(({ weakness }) => simpleCauses.includes(weakness.cause)).map(({ weakness }) => weakness.object),
   );
   const distinct = all.filter(({ weakness }) =>
     weakness.cause !== "no replica left" || !explained.has(weakness.object)

@@ -65,7 +65,7 @@ Deno.test("with Kubernetes's default timers, failover waits for the scheduler's 
 });
 
 /** Returns the findings of a survey on a small cluster, as `object: cause`. */
-async function findingsIn(path: string): Promise<string[]> {
+async function findingsIn(path: string, fullSimulation: boolean): Promise<string[]> {
   const report = await survey({
     paths: [path],
     controlPlanes: 1,
@@ -74,6 +74,7 @@ async function findingsIn(path: string): Promise<string[]> {
     timers: "fast",
     seed: 1,
     out: examples,
+    fullSimulation,
     only: ["rollout", "loss of worker-1", "loss of zone-b", "drain of worker-2", "drain of worker-4"],
     signal: new AbortController().signal,
     onProgress: () => {},
@@ -92,7 +93,10 @@ async function findingsIn(path: string): Promise<string[]> {
 }
 
 Deno.test("a workload resilience check reports each planted weakness, such as a missing probe, and none for a sound workload", async () => {
-  assert.deepEqual(await findingsIn(new URL("testdata/weak_application.yaml", import.meta.url).pathname), [
+  const path = new URL("testdata/weak_application.yaml", import.meta.url).pathname;
+  const findings = await findingsIn(path, false);
+  assert.deepEqual(findings, await findingsIn(path, true), "the full simulation of the whole application agrees");
+  assert.deepEqual(findings, [
     "deployment/no-hook: no preStop",
     "deployment/no-probe: no readiness probe",
     "deployment/one-node: replicas on one node",
