@@ -54,10 +54,15 @@ export interface Filter {
 /** Why a pod cannot run on the node; empty when it can. */
 export interface NodeCheck {
   (node: NodeInfo): readonly string[];
-  /** If set, the check need not run on other nodes, because it would reject none that the other filters accept. It is iterated once. */
+  /** If set, the check need not run on other nodes, because it would reject none that the other filters accept. */
   readonly onlyOn?: Iterable<NodeInfo>;
 }
 export const noReasons: readonly string[] = [];
+
+/** Restricts a check to the listed nodes, unless one of the lists is null. */
+export function onlyOn(lists: readonly (readonly NodeInfo[] | null)[], check: NodeCheck): NodeCheck {
+  return lists.includes(null) ? check : Object.assign(check, { onlyOn: lists.flatMap((nodes) => nodes ?? []) });
+}
 
 /** A filter that needs cluster-wide state. It combines PreFilter and Filter, with their shared state in a closure. */
 export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible"> {

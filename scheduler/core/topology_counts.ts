@@ -16,6 +16,10 @@ export interface CountQuery {
   readonly nodes?: { readonly id: string; includes(node: NodeInfo): boolean } | undefined;
 }
 
+/** `nodesAbove` lists up to this share of the nodes, or up to this many. */
+const maxListedShare = 0.25;
+const minListedNodes = 16;
+
 /** The pod counts per domain for a {@linkcode CountQuery}. They are kept up to date until the next cycle begins. */
 export class DomainCounts {
   readonly query: CountQuery;
@@ -23,6 +27,7 @@ export class DomainCounts {
   /** The count of each domain. Only `add` changes it. */
   readonly counts: Int32Array;
   total = 0;
+  /** The domains whose count is not 0. */
   readonly #occupied = new Set<number>();
   /** A histogram of the domains' counts, so that finding the minimum needs no scan of all domains. */
   readonly #histogram = new Map<number, number>();
@@ -45,9 +50,21 @@ export class DomainCounts {
     return this.#min ??= Math.min(...this.#histogram.keys());
   }
 
-  /** The domains whose count is not 0. */
-  get occupied(): ReadonlySet<number> {
-    return this.#occupied;
+  /**
+   * Lists the nodes of the domains whose count exceeds `bound`, which must not be negative.
+   * @returns null if they are so many that looking at all nodes in their order is faster
+   */
+  nodesAbove(bound: number): NodeInfo[] | null {
+    const { members, domains } = this.topology;
+    const most = Math.max(minListedNodes, domains.length * maxListedShare);
+    if (this.#occupied.size > most) return null;
+    const found: NodeInfo[] = [];
+    for (const domain of this.#occupied) {
+      const nodes = (this.counts[domain] ?? 0) > bound ? members[domain] ?? [] : [];
+      if (found.length + nodes.length > most) return null;
+      for (const node of nodes) found.push(node);
+    }
+    return found;
   }
 
   /** Adds `count * weight + offset` to `sums[i]` if the node with `indexes[i]` is in a domain. */
@@ -86,9 +103,14 @@ export function adjustCount<K>(counts: Map<K, number>, key: K, change: number): 
 /** The pods that have one `likeness`. */
 interface PodClass {
   readonly sample: PodInfo;
-  readonly tags: readonly string[];
+  /** The cached result of {@linkcode tagsOfClass}. */
+  tags: readonly string[] | null;
   /** The number of such pods on each node that has any. */
   readonly nodes: Map<NodeInfo, number>;
+}
+
+function tagsOfClass(podClass: PodClass): readonly string[] {
+  return podClass.tags ??= tagsOf(podClass.sample);
 }
 
 /**
@@ -99,6 +121,8 @@ export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
   readonly #podClasses = new Map<string, PodClass>();
   readonly #podClassIndex = new TagIndex<PodClass>();
+  /** The classes are indexed only when pods are next counted, which in many clusters is never. */
+  readonly #unindexedClasses = new Set<PodClass>();
   /** The affinity terms of the pods on nodes, each with the tags that it is indexed by and the number of its uses. */
   readonly #terms = new Map<string, { readonly term: AffinityTerm; readonly tags: readonly string[]; uses: number }>();
   readonly #termIndex = new TagIndex<AffinityTerm>();
@@ -143,6 +167,8 @@ export class TopologyCounts {
     if (cached !== undefined) return cached.tally;
     const query = queryOf();
     const tally = new DomainCounts(query, this.#topologyFor(query));
+    for (const podClass of this.#unindexedClasses) this.#podClassIndex.add(podClass, tagsOfClass(podClass));
+    this.#unindexedClasses.clear();
     this.#podClassIndex.forEach(this.#podClassIndex.rarest(query.condition), ({ sample, nodes }) => {
       const each = query.counts(sample);
       if (each !== 0) nodes.forEach((times, node) => tally.add(node, times * each));
@@ -158,19 +184,20 @@ export class TopologyCounts {
   record(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
     let podClass = this.#podClasses.get(pod.likeness);
     if (podClass === undefined) {
-      podClass = { sample: pod, tags: tagsOf(pod), nodes: new Map() };
+      podClass = { sample: pod, tags: null, nodes: new Map() };
       this.#podClasses.set(pod.likeness, podClass);
-      this.#podClassIndex.add(podClass, podClass.tags);
+      this.#unindexedClasses.add(podClass);
       for (const term of pod.terms) this.#addTerm(term);
     }
     adjustCount(podClass.nodes, node, sign);
     if (podClass.nodes.size === 0) {
       this.#podClasses.delete(pod.likeness);
-      this.#podClassIndex.delete(podClass, podClass.tags);
+      if (!this.#unindexedClasses.delete(podClass)) this.#podClassIndex.delete(podClass, tagsOfClass(podClass));
       for (const term of pod.terms) this.#removeTerm(term);
     }
     for (const claim of pod.claims) adjustCount(this.#claims, claim, sign);
-    this.#tallyIndex.forEach(podClass.tags, (tally) => tally.add(node, sign * tally.query.counts(pod)));
+    if (this.#tallies.size === 0) return;
+    this.#tallyIndex.forEach(tagsOfClass(podClass), (tally) => tally.add(node, sign * tally.query.counts(pod)));
   }
 
   /** Clears the cached counts. Call it when nodes or namespaces change. */

@@ -74,8 +74,12 @@ Deno.test("TopologyCounts finds the same counts and terms as a scan of all pods,
         const tally = topologyCounts.tally(`${i}`, () => query);
         const expected = snapshot.nodes.map((each) => scan(snapshot, query, each));
         assert.deepEqual(snapshot.nodes.map((each) => tally.at(each)), expected, where);
-        const occupied = [...tally.occupied].flatMap((domain) => tally.topology.members[domain] ?? []);
-        assert.deepEqual(new Set(occupied), new Set(snapshot.nodes.filter((each) => tally.at(each) > 0)), where);
+        const bound = step % 3;
+        assert.deepEqual(
+          new Set(tally.nodesAbove(bound)),
+          new Set(snapshot.nodes.filter((each) => tally.at(each) > bound)),
+          where,
+        );
         found.pods += tally.total;
       }
       const selecting = (terms: readonly AffinityTerm[]) =>

@@ -2,7 +2,15 @@ import { matchesSelector } from "../../api/labels.ts";
 import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { maxNodeScore, minMax, type NodeCheck, noReasons, type Plugin, type ScoreNodes } from "../core/plugin.ts";
+import {
+  maxNodeScore,
+  minMax,
+  type NodeCheck,
+  noReasons,
+  onlyOn,
+  type Plugin,
+  type ScoreNodes,
+} from "../core/plugin.ts";
 import { termTag } from "../core/pod_tags.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { type AffinityTerm, termMatchesPod } from "../core/terms.ts";
@@ -52,12 +60,7 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): NodeCheck | null {
     return noReasons;
   };
   if (required.length > 0) return check;
-  return Object.assign(check, { onlyOn: occupiedNodes([...antiAffinityCounts, ...existingAntiAffinityCounts]) });
-}
-
-/** Lists the nodes of the domains that have a counted pod, when it is iterated. */
-function* occupiedNodes(tallies: readonly DomainCounts[]): Iterable<NodeInfo> {
-  for (const { occupied, topology } of tallies) for (const domain of occupied) yield* topology.members[domain] ?? [];
+  return onlyOn([...antiAffinityCounts, ...existingAntiAffinityCounts].map((tally) => tally.nodesAbove(0)), check);
 }
 
 function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs): ScoreNodes | null {

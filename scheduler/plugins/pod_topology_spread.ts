@@ -5,7 +5,15 @@ import { countDomainsOf } from "../core/topology.ts";
 import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import { labelOf, type NodeInfo, type PodInfo, type Spread } from "../core/node_info.ts";
-import { maxNodeScore, minMax, type NodeCheck, noReasons, type Plugin, type ScoreNodes } from "../core/plugin.ts";
+import {
+  maxNodeScore,
+  minMax,
+  type NodeCheck,
+  noReasons,
+  onlyOn,
+  type Plugin,
+  type ScoreNodes,
+} from "../core/plugin.ts";
 import { conditionOf, matchesNoPod } from "../core/pod_tags.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { hasUntoleratedTaint } from "./taint_toleration.ts";
@@ -48,19 +56,10 @@ export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] 
   };
 }
 
-/** One hard constraint for one pod. */
-interface Bound {
-  readonly tally: DomainCounts;
-  /** The number of pods by which a domain may exceed the emptiest one before this pod is added. */
-  readonly skewLeft: number;
-  /** Whether there are fewer than `minDomains`, in which case the emptiest domain counts as empty. */
-  readonly lacksDomains: boolean;
-}
-
 function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Snapshot): NodeCheck | null {
   if (constraints.length === 0) return null;
   const keys = constraints.map(({ topologyKey }) => topologyKey);
-  const bounds = constraints.map((constraint): Bound => {
+  const bounds = constraints.map((constraint) => {
     const { maxSkew, minDomains = 1, selector } = constraint;
     const tally = domainCountsOf(pod, constraint, keys, cluster);
     return {
@@ -77,18 +76,11 @@ function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Sna
     }
     return noReasons;
   };
-  return Object.assign(check, { onlyOn: nodesBeyondBounds(bounds) });
-}
-
-/** Lists the nodes that lack a label or whose domain has too many pods, when it is iterated. */
-function* nodesBeyondBounds(bounds: readonly Bound[]): Iterable<NodeInfo> {
-  for (const { tally, skewLeft, lacksDomains } of bounds) {
-    const { members, unlabeled } = tally.topology;
-    yield* unlabeled;
-    // `maxSkew` is at least 1, so an empty domain is never beyond the bound.
-    const most = (lacksDomains ? 0 : tally.least) + skewLeft;
-    for (const domain of tally.occupied) if ((tally.counts[domain] ?? 0) > most) yield* members[domain] ?? [];
-  }
+  // `maxSkew` is at least 1, so `skewLeft` is not negative.
+  const suspects = bounds.flatMap((
+    { tally, skewLeft, lacksDomains },
+  ) => [tally.topology.unlabeled, tally.nodesAbove((lacksDomains ? 0 : tally.least) + skewLeft)]);
+  return onlyOn(suspects, check);
 }
 
 /** @param needsAllKeys if true, a node that lacks any of the topology labels scores 0 */
