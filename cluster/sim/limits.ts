@@ -7,6 +7,8 @@ export const pollIntervalMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const reconfigureTimeoutMs = 600_000;
 export const maxSimWorkers = 5_000;
+/** With more workers, the full simulation takes too long to be chosen only for the seconds of a change of apiserver. */
+export const maxWorkersForExactFailover = 200;
 /** How often an abridged simulation looks at an election of the store, and how long it runs on after one. */
 export const electionPollMs = 20;
 export const storeCalmMs = 300;

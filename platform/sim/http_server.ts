@@ -94,6 +94,7 @@ export function serveSimHttp(
   log: Log,
 ): HttpListener {
   const served = new Set<{ end(): void; endpoint: Endpoint }>();
+  let sweepAtSize = 0;
   const { tls } = options;
   const registered = network.listen(options.address, {
     life,
@@ -101,7 +102,11 @@ export function serveSimHttp(
     tls: tls === undefined ? null : { ...tls, clientCertificates: tls.clientCertificates ? "ask" : "none" },
     accept(endpoint) {
       const one = new ServedRequest(endpoint, network, options, log);
-      for (const other of served) if (other.endpoint.closed) served.delete(other);
+      // Thousands of watches may be open, so closed connections are swept only when the set has doubled.
+      if (served.size >= sweepAtSize) {
+        for (const other of served) if (other.endpoint.closed) served.delete(other);
+        sweepAtSize = 2 * served.size;
+      }
       served.add({ endpoint, end: () => one.end() });
     },
   });

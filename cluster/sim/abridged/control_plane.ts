@@ -1,5 +1,5 @@
 /**
- * The API of an abridged simulation. One apiserver with a store in memory stands for all control
+ * The API of an abridged simulation (ADR 61). One apiserver with a store in memory stands for all control
  * planes, and the other components call it directly for as long as their links have no fault.
  */
 import { type ApiServer, createApiServer, type ObjectAccess } from "../../../apiserver/mod.ts";

@@ -2,6 +2,7 @@
 import { silentApiServerMs } from "../../../client/mod.ts";
 import { type FaultTable, namesIn } from "../../host/faults/mod.ts";
 import { type ClusterSpec, instancesOf, timersOf } from "../../model/mod.ts";
+import { maxWorkersForExactFailover } from "../limits.ts";
 
 /** Returns the faults of links between processes that have power. A loss of power cuts a machine's links too. */
 export function linkFaultsOf(table: FaultTable): FaultTable["links"] {
@@ -28,7 +29,8 @@ export function whyFaultsNeedFull(table: FaultTable, spec: ClusterSpec): string 
   const lost = new Set(outages.map(({ name }) => name));
   if (2 * lost.intersection(members).size >= members.size) return "the store loses its quorum";
   // The apiserver that each client happens to use would decide whether its node stays Ready.
-  if (timersOf(spec.timers, spec.timerOverrides).node.heartbeatMs < silentApiServerMs) {
+  const { heartbeatMs } = timersOf(spec.timers, spec.timerOverrides).node;
+  if (heartbeatMs < silentApiServerMs && spec.workers <= maxWorkersForExactFailover) {
     return "a control plane is lost, and a change of apiserver takes longer than a heartbeat";
   }
   return null;

@@ -13,7 +13,13 @@ import {
 } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/mod.ts";
 import { applyNodeSettings, type UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import { formatCpus, formatMemory, resolveVersionSettings, storedOptions } from "../../../cluster/options/mod.ts";
+import {
+  formatCpus,
+  formatMemory,
+  resolveVersionSettings,
+  storedOptions,
+  storeOptionNames,
+} from "../../../cluster/options/mod.ts";
 import { whyFaultsNeedFull } from "../../../cluster/sim/abridged/coverage.ts";
 import { simComponentStarters } from "../../../cluster/sim/components.ts";
 import { SimulationDriver } from "../../../cluster/sim/driver.ts";
@@ -88,9 +94,10 @@ export class NeedsFullSimulation extends Error {
 }
 
 /** Returns why a file needs the full simulation, as far as that shows before it runs, or null. */
-export function whyFileNeedsFull({ traffic, steps }: Pick<Variant, "traffic" | "steps">): string | null {
+export function whyFileNeedsFull({ cluster, traffic, steps }: Variant): string | null {
   const measured = traffic.find(({ kind }) => kind !== "service" && kind !== "ingress");
   if (measured !== undefined) return `the file has ${measured.kind} traffic`;
+  if (storeOptionNames.some((name) => cluster?.given.includes(name))) return "the file sets an option of the store";
   if (needsFaultyDisks(steps)) return "a fault may reach a disk";
   return null;
 }
