@@ -21,6 +21,9 @@ export const localProvisioner = "sauropod.dev/local";
 /** A class of local volumes with this parameter set to "true" keeps each volume in the zone of its first pod. */
 export const zonalParameter = "sauropod.dev/zonal";
 
+/** Marks the volumes of such a class, and a dump's disks. Simulated pods use such a volume on one node at a time. */
+export const diskAnnotation = "sauropod.dev/one-node-at-a-time";
+
 /**
  * Returns a local volume's directory name under the cluster's `volumes/`, or undefined for other PersistentVolumes. The
  * rest of `hostPath` is ignored, so that a copied or moved cluster finds the volume in its own directory.

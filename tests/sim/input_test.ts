@@ -66,6 +66,18 @@ Deno.test("a volume of a stand-in StorageClass keeps its pod in its zone", async
   assert.match(eventsOf(report, "unschedulable").join(), /node affinity/);
 });
 
+Deno.test("two pods on different nodes cannot share a volume of a stand-in StorageClass", async () => {
+  const spec = { storageClassName: "gp3", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+  const apart = { labelSelector: { matchLabels: { app: "db" } }, topologyKey: "kubernetes.io/hostname" };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } };
+  const { runs: [result] } = await runWith([
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec },
+    deployment("db", { volumes, affinity }, { replicas: 2 }),
+  ], (file) => ({ cluster: { ...small, zones: 1, manifests: [file] }, steps: [{ kill: "worker-1" }] }));
+  assert.match(result?.problems[0] ?? "", /deployment\/db cannot start: .*Multi-Attach error/);
+});
+
 function node(name: string, zone: string, spec: object = {}): object {
   const labels = { "topology.kubernetes.io/zone": zone, "kubernetes.io/arch": "arm64" };
   const allocatable = { cpu: "1900m", memory: "7Gi", pods: "29" };

@@ -7,7 +7,14 @@ import type {
   StorageClass,
   VolumeAttributesClass,
 } from "../../../api/gen/types.ts";
-import { bindingAnnotations, diskLabel, localProvisioner, storageClassNameOf } from "../../../api/volume_binding.ts";
+import {
+  bindingAnnotations,
+  diskAnnotation,
+  diskLabel,
+  localProvisioner,
+  storageClassNameOf,
+  zonalParameter,
+} from "../../../api/volume_binding.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 import { requestedBytes, type VolumeContentSource } from "./data_source.ts";
@@ -163,6 +170,7 @@ export function buildPersistentVolume(order: VolumeRequest, made: CreatedVolume)
     };
   const annotations = {
     [bindingAnnotations.provisionedBy]: driver,
+    ...driver === localProvisioner && order.parameters[zonalParameter] === "true" && { [diskAnnotation]: "true" },
     ...machine === "" ? {} : { [diskLabel]: machine },
     ...secretAnnotations(secretAnnotationPrefixes.volume, provisioner),
     ...secretAnnotations(secretAnnotationPrefixes.modify, modify),

@@ -91,7 +91,10 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
     modelled: "dataSource dataSourceRef resources selector storageClassName volumeAttributesClassName volumeMode " +
       "volumeName",
     irrelevant: "",
-    ignored: { accessModes: "A ReadWriteOnce volume can be used on two nodes at once, and moves without a delay." },
+    ignored: {
+      accessModes:
+        "A ReadWriteOnce volume moves without a delay, and one of the default class can be used on two nodes at once.",
+    },
   },
   "core.v1.PersistentVolumeSpec": {
     modelled: "accessModes capacity claimRef local nodeAffinity persistentVolumeReclaimPolicy storageClassName " +

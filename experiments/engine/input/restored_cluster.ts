@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { parseInteger } from "../../../api/quantity.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
-import { bindingAnnotations, claimKeysOf } from "../../../api/volume_binding.ts";
+import { bindingAnnotations, claimKeysOf, diskAnnotation } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { NodeSettings, Taint } from "../../../cluster/model/mod.ts";
@@ -13,6 +13,7 @@ import { ApiRules } from "./api_rules.ts";
 import { complete } from "./complete.ts";
 import { assumption, isBuiltIn, namespaceOf, ofKind } from "./objects.ts";
 import { placeholderPod, restorePods } from "./restored_pods.ts";
+import { sharedProvisioners } from "./storage.ts";
 import type { Assumption, Input } from "./types.ts";
 
 export interface RestoredCluster extends Input {
@@ -142,7 +143,10 @@ function clearServerFields(object: KubeObject): void {
   });
   delete asRecord(object)["status"];
   if (object.kind === "PersistentVolume") {
-    const { claimRef } = (object as PersistentVolume).spec ?? {};
+    const { claimRef, csi } = (object as PersistentVolume).spec ?? {};
+    if (csi !== undefined && !sharedProvisioners.test(csi.driver)) {
+      object.metadata.annotations = { ...annotations, [diskAnnotation]: "true" };
+    }
     delete claimRef?.uid;
     delete claimRef?.resourceVersion;
   }

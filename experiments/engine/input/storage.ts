@@ -16,7 +16,7 @@ type Claim = ReturnType<typeof claimsOf>[number];
 const noProvisioner = "kubernetes.io/no-provisioner";
 
 /** The file systems that clouds and clusters mount on many nodes, in any zone. */
-const sharedProvisioners = /efs|nfs|file|cephfs|smb|gluster|lustre/i;
+export const sharedProvisioners = /efs|nfs|file|cephfs|smb|gluster|lustre/i;
 
 export function completeStorage(draft: Draft): void {
   addClaims(draft);
@@ -61,7 +61,9 @@ function disksOf({ isShared }: { readonly isShared: boolean }): { fields: Storag
       volumeBindingMode: "WaitForFirstConsumer",
       parameters: isShared ? {} : { [zonalParameter]: "true" },
     },
-    text: isShared ? "Every node can use its volumes." : "Each volume stays in the zone of its first pod.",
+    text: isShared
+      ? "Every node can use its volumes."
+      : "Each volume stays in the zone of its first pod, and simulated pods use it on one node at a time.",
   };
 }
 
