@@ -59,10 +59,10 @@ export class RequestTree<T extends Request> {
     if (this.#root === null) this.#root = added;
     else attach(this.#root, added);
     let unbalanced: TreeNode<T> | null = null;
-    for (let node = added.parent; node !== null; node = node.parent) {
-      summarize(node);
-      const largerChild = Math.max(node.left?.size ?? 0, node.right?.size ?? 0);
-      if (node.size >= minRebuiltSize && largerChild > maxChildShare * node.size) unbalanced = node;
+    for (let child = added; child.parent !== null; child = child.parent) {
+      const node = child.parent;
+      include(node, added);
+      if (node.size >= minRebuiltSize && child.size > maxChildShare * node.size) unbalanced = node;
     }
     if (unbalanced !== null) this.#rebuild(unbalanced);
   }
@@ -72,7 +72,12 @@ export class RequestTree<T extends Request> {
     if (deleted === undefined) return;
     this.#nodes.delete(request);
     deleted.isDeleted = true;
-    for (let node: TreeNode<T> | null = deleted; node !== null; node = node.parent) summarize(node);
+    // Only the subtrees in which the request came first, or had a least amount, change.
+    let node: TreeNode<T> | null = deleted;
+    while (node !== null && (node.first === request || node.least.some((least, i) => least === request.amounts[i]))) {
+      summarize(node);
+      node = node.parent;
+    }
     if (this.#root !== null && this.#root.size > 2 * this.#nodes.size) this.#rebuild(this.#root);
   }
 
@@ -88,12 +93,12 @@ export class RequestTree<T extends Request> {
 
   /** Replaces a subtree with a balanced one, and drops its deleted nodes. */
   #rebuild(old: TreeNode<T>): void {
-    const { parent, axis } = old;
+    const { parent, axis, size } = old;
     const built = build(liveNodesOf(old, []), axis, parent);
     if (parent === null) this.#root = built;
     else if (parent.left === old) parent.left = built;
     else parent.right = built;
-    for (let node = parent; node !== null; node = node.parent) summarize(node);
+    for (let node = parent; node !== null; node = node.parent) node.size -= size - (built?.size ?? 0);
   }
 }
 

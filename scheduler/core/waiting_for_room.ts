@@ -127,8 +127,12 @@ export class WaitingForRoom {
       levels.push({ above: priority, slots: allocatable.pods - pods.size + levels.length, room });
     }
     return (amounts, priority) => {
-      const level = levels.findLast(({ above }) => priority > above);
-      return level !== undefined && level.slots > 0 && amounts.every((amount, i) => amount <= (level.room[i] ?? 0));
+      let at = levels.length - 1;
+      while (priority <= (levels[at]?.above ?? -Infinity)) at--;
+      const level = levels[at];
+      if (level === undefined || level.slots <= 0) return false;
+      for (let i = 0; i < amounts.length; i++) if ((amounts[i] ?? 0) > (level.room[i] ?? 0)) return false;
+      return true;
     };
   }
 
