@@ -6,7 +6,6 @@ import { poolOf, zoneOf } from "../input/nodes.ts";
 import { ownerText } from "../input/owners.ts";
 import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
 import { budgetsOf } from "./budgets.ts";
-import type { ClusterPod } from "./contents.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import type { Scenario, ScenarioResult } from "./scenario.ts";
 import type { PodState } from "./simulation.ts";
@@ -26,12 +25,11 @@ interface JudgedPod extends PodState {
   readonly outcome: Outcome;
 }
 
-function outcomeOf({ source, state, node, isEvicted }: PodState, excused: ReadonlySet<ClusterPod>): Outcome {
+function outcomeOf({ source, state, node, isEvicted }: PodState, { excused, nodeBefore }: Result): Outcome {
   if (state === "gone" || state === "lost") return state;
-  if (state === "bound") {
-    return source.from === null ? "placed" : source.from === node && !isEvicted ? "unchanged" : "moved";
-  }
-  return excused.has(source) ? "pending" : state === "unchecked" ? "unchecked" : "unfit";
+  if (state !== "bound") return excused.has(source) ? "pending" : state === "unchecked" ? "unchecked" : "unfit";
+  const from = nodeBefore(source);
+  return from === null ? "placed" : from === node && !isEvicted ? "unchanged" : "moved";
 }
 
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
@@ -43,11 +41,11 @@ function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
 
 export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const { contents } = scenario;
-  const { simulation, excused, fewestNodes = null } = result;
+  const { simulation, nodeBefore, fewestNodes = null } = result;
   const pods = simulation.pods.map((each) => ({
     ...each,
     reason: simulation.explain(each),
-    outcome: outcomeOf(each, excused),
+    outcome: outcomeOf(each, result),
   }));
   const counts = countOutcomes(pods);
   const nodes = nodeResultsOf(scenario, result);
@@ -55,12 +53,12 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     pods: { ...counts, finished: contents.finishedCount },
     removedNodes: [...scenario.removedNodes],
     fewestNodes,
-    workloads: workloadResultsOf(scenario, pods),
+    workloads: workloadResultsOf(scenario, result, pods),
     changes: pods.filter(({ outcome }) => outcome !== "unchanged").map(({ source, outcome, node, reason }) => ({
       pod: keyOf(source.pod),
       workload: ownerText(source.owner),
       outcome,
-      from: source.from,
+      from: nodeBefore(source),
       to: node,
       reason,
     })),
@@ -69,7 +67,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
       workload: ownerText(victim.source.owner),
       node,
       by: keyOf(by.source.pod),
-      outcome: outcomeOf(victim, excused),
+      outcome: outcomeOf(victim, result),
     })),
     budgets: budgetsOf(contents.objects, simulation.pods),
     pools: poolResultsOf(contents.nodes, nodes, result),
@@ -79,9 +77,13 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   return { verdict, summary: summaryOf(scenario, pods, details), ...details };
 }
 
-function workloadResultsOf({ contents }: Scenario, pods: readonly JudgedPod[]): WorkloadResult[] {
+function workloadResultsOf(
+  { contents }: Scenario,
+  { nodeBefore }: Result,
+  pods: readonly JudgedPod[],
+): WorkloadResult[] {
   const before = Map.groupBy(
-    [...contents.pods, ...contents.replaced].filter(({ from }) => from !== null),
+    [...contents.pods, ...contents.replaced].filter((pod) => nodeBefore(pod) !== null),
     ({ owner }) => owner,
   );
   const results = [...Map.groupBy(pods, ({ source }) => source.owner)].map(([owner, own]) => {
@@ -100,8 +102,8 @@ function workloadResultsOf({ contents }: Scenario, pods: readonly JudgedPod[]): 
   return results.sort((a, b) => `${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1);
 }
 
-function nodeResultsOf({ contents }: Scenario, { simulation, poolsByNode }: Result): NodeResult[] {
-  const before = Map.groupBy([...contents.pods, ...contents.replaced], ({ from }) => from);
+function nodeResultsOf({ contents }: Scenario, { simulation, nodeBefore, poolsByNode }: Result): NodeResult[] {
+  const before = Map.groupBy([...contents.pods, ...contents.replaced], nodeBefore);
   const after = Map.groupBy(simulation.pods, ({ node }) => node);
   const { compare } = new Intl.Collator("en", { numeric: true });
   return [...simulation.nodes].sort(([a], [b]) => compare(a, b)).map(([name, node]) => ({
@@ -133,7 +135,7 @@ function poolResultsOf(given: readonly Node[], nodes: readonly NodeResult[], { b
 
 /** Says what was done and what came of it, with every pod that has no node accounted for. */
 function summaryOf(
-  { added, removedNodes, hasQuestion }: Scenario,
+  { added, customResources, removedNodes, hasQuestion }: Scenario,
   pods: readonly JudgedPod[],
   { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary">,
 ): string {
@@ -155,8 +157,10 @@ function summaryOf(
     isScenario && (added.size > 0 || preemptions.length > 0) && `Pods that are preempted: ${preemptions.length}.`,
     isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,
+    hasQuestion && counts.unfit > 0 && `Pods that do not fit: ${counts.unfit}.`,
     counts.lost > 0 && `Pods without a controller, which are lost: ${counts.lost}.`,
     counts.unchecked > 0 && `Pods that need a node and were not checked: ${counts.unchecked}.`,
+    customResources > 0 && `Added custom resources, whose pods are not counted: ${customResources}.`,
     counts.pending > 0 && `Pods that were pending before, and still are: ${counts.pending}.`,
   ];
   return sentences.filter((each) => each !== false).join(" ");

@@ -29,7 +29,13 @@ export interface FewestNodesResult extends ScenarioResult {
 /** The number of nodes that each group has. */
 type Counts = ReadonlyMap<NodeGroup, number>;
 
-const randomOrders = 5;
+/** The orders in which the pods must fit. Each is tried with other choices among equal nodes. */
+type Orders = readonly (readonly ClusterPod[])[];
+
+/** Luck evens out over many pods, so a trial is repeated only until it has placed about this many. */
+const podsForTieBreaks = 2_000;
+const maxTieBreaks = 20;
+const minRandomOrders = 2;
 
 export async function findFewestNodes(
   { contents, removedNodes, added }: Scenario,
@@ -52,16 +58,20 @@ export async function findFewestNodes(
   const ephemeral = createClaims(movable.flatMap(({ pod }) => ephemeralClaimsOf(pod)), contents.objects);
   const objects = [...contents.objects, ...ephemeral.objects];
   const groups = nodeGroupsOf({ nodes, residents, movable, objects, shape });
-  const search = new Search(groups, largestFirst(movable, groups), () => Simulation.create(objects, deps));
+  const tieBreaks = Math.max(1, Math.min(maxTieBreaks, Math.floor(podsForTieBreaks / movable.length)));
+  const newSimulation = (tieBreak: number) =>
+    Simulation.create(objects, { ...deps, seed: deps.seed * maxTieBreaks + tieBreak });
+  const search = new Search(groups, largestFirst(movable, groups), newSimulation);
 
   const enough = await search.grow();
-  const counts = await search.shrink(enough);
+  // A count that one lucky choice among equal nodes has reached would not hold in a cluster.
+  const inOrder = Array.from({ length: tieBreaks }, () => search.pods);
+  const counts = await search.shrink(enough, inOrder);
   const simulation = await search.finalPlacement(counts);
   const random = prng(deps.seed);
-  const unfitInRandomOrders: number[] = [];
-  for (let i = 0; i < randomOrders; i++) {
-    unfitInRandomOrders.push(await search.countUnfit(counts, shuffled(search.pods, random)));
-  }
+  const atRandom = Array.from({ length: Math.max(minRandomOrders, tieBreaks) }, () => shuffled(search.pods, random));
+  const anyOrder = await search.growFor(atRandom, counts, enough);
+  const nodesInRandomOrder = anyOrder && membersOf(groups, anyOrder).length;
   const boundFor = (some: readonly NodeGroup[]) => boundOf(some, counts, enough, simulation.pods);
   const byPool = Map.groupBy(groups, ({ pool }) => pool);
   // The room on tainted nodes is of no use to most pods, so each set of taints has a bound of its own.
@@ -75,7 +85,8 @@ export async function findFewestNodes(
   return {
     simulation,
     excused: new Set(movable.filter((each) => each.from === null && !each.isNew && !added.has(each))),
-    fewestNodes: { nodes: simulation.nodes.size, nodesBefore: contents.nodes.length, lowerBound, unfitInRandomOrders },
+    nodeBefore: ({ from }) => from,
+    fewestNodes: { nodes: simulation.nodes.size, nodesBefore: contents.nodes.length, lowerBound, nodesInRandomOrder },
     boundsByPool: new Map([...byPool].map(([pool, own]) => [pool, boundFor(own)])),
     poolsByNode: new Map(
       groups.flatMap((group) => membersOf([group], counts).map(({ node }) => [keyOf(node), group.pool])),
@@ -142,13 +153,17 @@ class Search {
   /** The pods that must get a node, in the order in which they arrive. */
   pods: readonly ClusterPod[];
   readonly #groups: readonly NodeGroup[];
-  readonly #newSimulation: () => Promise<Simulation>;
+  readonly #newSimulation: (tieBreak: number) => Promise<Simulation>;
   /** The pods for which more nodes do not help, each with the reason. */
   readonly #hopeless = new Map<ClusterPod, PodState>();
   /** A spread constraint is met most easily by giving up a zone, so the zones of such workloads must not get fewer. */
   #zonesNeeded: ReadonlyMap<ClusterPod["owner"], number> = new Map();
 
-  constructor(groups: readonly NodeGroup[], pods: readonly ClusterPod[], newSimulation: () => Promise<Simulation>) {
+  constructor(
+    groups: readonly NodeGroup[],
+    pods: readonly ClusterPod[],
+    newSimulation: (tieBreak: number) => Promise<Simulation>,
+  ) {
     this.#groups = groups;
     this.pods = pods;
     this.#newSimulation = newSimulation;
@@ -197,17 +212,30 @@ class Search {
   }
 
   /** Takes back the added nodes, largest first, and then removes others, smallest first, which leaves the fewest. */
-  async shrink(enough: Counts): Promise<Counts> {
+  async shrink(enough: Counts, orders: Orders): Promise<Counts> {
     const cpuOf = (groups: readonly NodeGroup[]) => groups[0]?.take(1)[0]?.room["cpu"] ?? 0;
     const pools = [...Map.groupBy(this.#groups, ({ pool }) => pool).values()].sort((a, b) => cpuOf(a) - cpuOf(b));
     let counts = enough;
-    for (const pool of pools.toReversed()) counts = await this.#shrinkGroups(counts, pool, ({ present }) => present);
+    for (const pool of pools.toReversed()) {
+      counts = await this.#shrinkGroups(counts, pool, ({ present }) => present, orders);
+    }
     for (const pool of pools) {
-      counts = await this.#shrinkGroups(counts, pool, ({ minimum }) => minimum);
+      counts = await this.#shrinkGroups(counts, pool, ({ minimum }) => minimum, orders);
       // Volumes may hold the nodes of one zone while another has too many.
       for (const group of pool.length > 1 ? pool : []) {
-        counts = await this.#shrinkGroups(counts, [group], ({ minimum }) => minimum);
+        counts = await this.#shrinkGroups(counts, [group], ({ minimum }) => minimum, orders);
       }
+    }
+    return counts;
+  }
+
+  /** Returns the fewest nodes between two counts that suffice for other orders, or null if even the most do not. */
+  async growFor(orders: Orders, least: Counts, most: Counts): Promise<Counts | null> {
+    if (await this.#suffices(least, orders)) return least;
+    if (!await this.#suffices(most, orders)) return null;
+    let counts = most;
+    for (const pool of Map.groupBy(this.#groups, ({ pool }) => pool).values()) {
+      counts = await this.#shrinkGroups(counts, pool, (group) => least.get(group) ?? 0, orders);
     }
     return counts;
   }
@@ -217,6 +245,7 @@ class Search {
     counts: Counts,
     groups: readonly NodeGroup[],
     floorOf: (group: NodeGroup) => number,
+    orders: Orders,
   ): Promise<Counts> {
     const removals = this.#removalsOf(counts, groups, floorOf);
     const after = (count: number) => {
@@ -224,11 +253,11 @@ class Search {
       for (const group of removals.slice(0, count)) left.set(group, (left.get(group) ?? 0) - 1);
       return left;
     };
-    if (removals.length === 0 || !await this.#suffices(after(1))) return counts;
+    if (removals.length === 0 || !await this.#suffices(after(1), orders)) return counts;
     let possible = 1;
     for (let most = removals.length; possible < most;) {
       const middle = Math.ceil((possible + most) / 2);
-      if (await this.#suffices(after(middle))) possible = middle;
+      if (await this.#suffices(after(middle), orders)) possible = middle;
       else most = middle - 1;
     }
     return after(possible);
@@ -251,19 +280,17 @@ class Search {
     }
   }
 
-  async #suffices(counts: Counts): Promise<boolean> {
+  async #suffices(counts: Counts, orders: Orders): Promise<boolean> {
     const room = sumOf(membersOf(this.#groups, counts).map(({ room }) => room));
     const requested = sumOf(this.pods.map(({ pod }) => requestsOf(pod)));
     if (["cpu", "memory", "pods"].some((name) => (requested[name] ?? 0) > (room[name] ?? 0))) return false;
-    const { simulation, states } = await this.#place(counts, this.pods);
-    const zones = zonesOfSpreadWorkloads(simulation);
-    return simulation.victims.length === 0 && states.every(({ state }) => state === "bound") &&
-      [...this.#zonesNeeded].every(([owner, needed]) => (zones.get(owner) ?? 0) >= needed);
-  }
-
-  async countUnfit(counts: Counts, pods: readonly ClusterPod[]): Promise<number> {
-    const { simulation, states } = await this.#place(counts, pods);
-    return simulation.victims.length + states.filter(({ state }) => state !== "bound").length;
+    for (const [tieBreak, pods] of orders.entries()) {
+      const { simulation, states } = await this.#place(counts, pods, tieBreak);
+      if (simulation.victims.length > 0 || states.some(({ state }) => state !== "bound")) return false;
+      const zones = zonesOfSpreadWorkloads(simulation);
+      if ([...this.#zonesNeeded].some(([owner, needed]) => (zones.get(owner) ?? 0) < needed)) return false;
+    }
+    return true;
   }
 
   async finalPlacement(counts: Counts): Promise<Simulation> {
@@ -272,8 +299,12 @@ class Search {
     return simulation;
   }
 
-  async #place(counts: Counts, pods: readonly ClusterPod[]): Promise<{ simulation: Simulation; states: PodState[] }> {
-    const simulation = await this.#newSimulation();
+  async #place(
+    counts: Counts,
+    pods: readonly ClusterPod[],
+    tieBreak = 0,
+  ): Promise<{ simulation: Simulation; states: PodState[] }> {
+    const simulation = await this.#newSimulation(tieBreak);
     for (const member of membersOf(this.#groups, counts)) addMember(simulation, member);
     const states = pods.map((pod) => simulation.addWaiting(pod));
     await simulation.settle({ keepsOrdinals: false });

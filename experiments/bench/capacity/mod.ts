@@ -5,7 +5,7 @@ import { usageError } from "../../../cluster/system/mod.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
 import { type Assumption, complete, type Input, readObjects } from "../../engine/input/mod.ts";
-import { podPartOf } from "../../engine/input/objects.ts";
+import { isBuiltIn, podPartOf } from "../../engine/input/objects.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import type { Workload } from "../input/workload.ts";
@@ -45,9 +45,17 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const contents = add.length === 0 ? present : await withApplication(present, add, setup);
+  const { contents, customResources } = add.length === 0
+    ? { contents: present, customResources: 0 }
+    : await withApplication(present, add, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
-  const scenario = { contents, added, removedNodes, hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes };
+  const scenario = {
+    contents,
+    customResources,
+    added,
+    removedNodes,
+    hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes,
+  };
   if (fewestNodes && contents.pods.length === 0) throw usageError(`Cannot use ${name}: it has no pod and no workload`);
   const pods = { count: contents.pods.length, podAt: (i: number) => contents.pods[i]?.pod ?? {} };
   const workload: Workload = { name, mayLeavePods: true, operations: [{ opcode: "createPods", namespace: "", pods }] };
@@ -62,7 +70,7 @@ async function withApplication(
   contents: ClusterContents,
   paths: readonly string[],
   { version, schedulerNames }: QuestionSetup,
-): Promise<ClusterContents> {
+): Promise<Pick<Scenario, "contents" | "customResources">> {
   const read = await readObjects(paths.map((path) => ({ path })), version);
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
@@ -80,7 +88,10 @@ async function withApplication(
   const assumptions = completed.assumptions.filter(({ object }) =>
     !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
   );
-  return withObjects({ ...contents, assumptions: [...contents.assumptions, ...assumptions] }, objects);
+  const whole = withObjects({ ...contents, assumptions }, objects);
+  // The assumptions about the application come first, since the text shows only some.
+  const customResources = given.filter((object) => !isBuiltIn(object)).length;
+  return { contents: { ...whole, assumptions: [...whole.assumptions, ...contents.assumptions] }, customResources };
 }
 
 async function answerQuestion(

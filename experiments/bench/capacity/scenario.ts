@@ -7,6 +7,8 @@ export interface Scenario {
   readonly contents: ClusterContents;
   /** The pods that `--add` brings. */
   readonly added: ReadonlySet<ClusterPod>;
+  /** The number of objects of `--add` from which an operator may make further pods. */
+  readonly customResources: number;
   readonly removedNodes: ReadonlySet<string>;
   /** Whether anything but the replay is asked for. */
   readonly hasQuestion: boolean;
@@ -16,6 +18,8 @@ export interface ScenarioResult {
   readonly simulation: Simulation;
   /** The pods that have no node whatever the question is, and so do not count against it. */
   readonly excused: ReadonlySet<ClusterPod>;
+  /** Returns the node that a pod had before the question, or null. */
+  readonly nodeBefore: (pod: ClusterPod) => string | null;
 }
 
 export function shuffled<T>(items: readonly T[], random: Prng): T[] {
@@ -31,7 +35,14 @@ export async function playScenario(scenario: Scenario, deps: SimulationDeps): Pr
   const replaced = contents.replaced.map(load);
   endTerminating(simulation, present);
   await simulation.settle();
-  const excused = new Set(hasQuestion ? present.filter(({ state, isEvicted }) => state !== "bound" && !isEvicted) : []);
+  const stillPending = present.filter(({ source, state, isEvicted }) =>
+    state !== "bound" && !isEvicted && !source.isNew
+  );
+  const excused = new Set(hasQuestion ? stillPending.map(({ source }) => source) : []);
+  // The pods that stand in for those which the input lacks count as running where they have just been placed.
+  const firstNodes = new Map(
+    hasQuestion ? present.filter(({ source }) => source.isNew).map((each) => [each.source, each.node]) : [],
+  );
 
   // The controllers of several workloads create their pods at the same time, in no fixed order.
   const random = prng(deps.seed);
@@ -42,7 +53,7 @@ export async function playScenario(scenario: Scenario, deps: SimulationDeps): Pr
     simulation.removeNodes(removedNodes, (pods) => shuffled(pods, random));
     await simulation.settle();
   }
-  return { simulation, excused: new Set(excused.values().map(({ source }) => source)) };
+  return { simulation, excused, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };
 }
 
 /** Ends the terminating pods that have no node, and those that a pending pod has preempted and now waits for. */

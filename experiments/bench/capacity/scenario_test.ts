@@ -103,6 +103,12 @@ Deno.test("a pod that was pending before does not count against --add", async ()
   assert.deepEqual([verdict, pods.placed, pods.pending], ["fits", 2, 1]);
 });
 
+Deno.test("the verdict of --add says that the pods of custom resources are not counted", async () => {
+  const database = { apiVersion: "postgresql.cnpg.io/v1", kind: "Cluster", metadata: { name: "pg" } };
+  const outcome = await add([node("n0")], [database, workload("Deployment", "web", 1, requesting(1))]);
+  assert.match(answerIn(outcome).summary, /custom resources, whose pods are not counted: 1/);
+});
+
 Deno.test("--add applies a namespace's LimitRange and ResourceQuota to the new pods", async () => {
   const limits = [{ type: "Container", defaultRequest: { cpu: "3" } }];
   const range = { apiVersion: "v1", kind: "LimitRange", metadata: { name: "l" }, spec: { limits } };
@@ -168,6 +174,18 @@ Deno.test("--without-nodes moves replicas, ends DaemonSet pods, keeps volumes in
   });
   assert.deepEqual([removedNodes, pools[0]?.nodesByZone], [["n2", "n5"], { a: 2, b: 2, c: 0 }]);
   assert.equal(outcome.report.green, false);
+});
+
+Deno.test("workloads without pods are placed first, and then count as running or as not fitting", async () => {
+  const answerFor = async (replicas: number) =>
+    answerIn(
+      await benchOn([...zonedNodes(3), workload("Deployment", "web", replicas, requesting(4))], {
+        withoutNodes: ["n0"],
+      }),
+    );
+  const { verdict, workloads: [web] } = await answerFor(3);
+  assert.deepEqual([verdict, web?.before, web?.pods.moved], ["fits", 3, 1]);
+  assert.equal((await answerFor(7)).pods.unfit, 3);
 });
 
 Deno.test("a volume that the dump lacks stays in the zone of its pod, and the report says so", async () => {

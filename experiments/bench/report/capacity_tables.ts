@@ -145,8 +145,6 @@ export function poolTable({ pools, nodes, fewestNodes }: CapacityAnswer): Table 
 
 /** Returns the sentences that say how far an answer holds. */
 export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: CapacityAnswer): string[] {
-  const unfit = fewestNodes?.unfitInRandomOrders ?? [];
-  const failed = unfit.filter((count) => count > 0).length;
   const compete = workloads.filter(({ pods }) => pods.unfit + pods.moved + pods.placed > 0).length > 1;
   const lacksRoom = workloads.some(({ pods, reason }) =>
     pods.unfit > 0 && /Insufficient|Too many pods/.test(reason ?? "")
@@ -158,11 +156,9 @@ export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: 
     fewestNodes !== null &&
     "The pods were placed largest first, with no room to spare for a rollout or a lost node. Each zone keeps a node, and the control plane keeps all.",
     fewestNodes !== null &&
-    (failed === 0
-      ? `They also fit in each of ${unfit.length} random orders.`
-      : `In ${failed} of ${unfit.length} random orders they did not fit, and at worst ${
-        counted(Math.max(...unfit), "pod")
-      } had no node.`),
+    (fewestNodes.nodesInRandomOrder === null
+      ? "When the pods arrived in random orders, small ones took the room of large ones even with the present nodes."
+      : `When the pods arrived in random orders, they needed ${counted(fewestNodes.nodesInRandomOrder, "node")}.`),
     fewestNodes === null && (compete && lacksRoom || preemptions.length > 0) &&
     "Which pods go without depends on the order in which they arrive and on ties. --repeat tries other seeds.",
     overfull.length > 0 &&

@@ -1,3 +1,4 @@
+import type { Assumption } from "../../engine/input/mod.ts";
 import type { Table } from "../../engine/report/tables.ts";
 import { oneLine, tableText } from "../../engine/report/text.ts";
 import { labelOf } from "./labels.ts";
@@ -18,6 +19,13 @@ function shortTable(table: Table | null, isNumber: (column: number) => boolean =
   const more = table.length - 1 - maxRows;
   return tableText(table.slice(0, maxRows + 1), isNumber) +
     (more > 0 ? `\nand ${more} more, which --out and -o json list` : "");
+}
+
+/** Returns one row for all objects of which the same is assumed. */
+function merged(assumptions: readonly Assumption[]): Assumption[] {
+  return [...Map.groupBy(assumptions, ({ assumed }) => assumed).values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : others.length === 0 ? first : { ...first, field: `and ${others.length} more` }
+  );
 }
 
 function bar(share: number | null): string {
@@ -71,7 +79,7 @@ export function capacityText(report: BenchReport): string {
   const isSeveral = answers.length > 1;
   return [
     [provenanceText(report), tables.scopeNote, ...report.notes].map(oneLine).join("\n"),
-    shortTable(tables.assumptionTable(report.assumptions)),
+    shortTable(tables.assumptionTable(merged(report.assumptions))),
     ...tables.worstRuns(answers).flatMap((answer) => [
       isSeveral ? oneLine(`With ${answer.scheduler}, seed ${answer.seed}:`) : "",
       ...answerText(answer),

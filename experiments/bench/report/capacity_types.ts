@@ -94,8 +94,8 @@ export interface FewestNodes {
   readonly nodes: number;
   readonly nodesBefore: number;
   readonly lowerBound: LowerBound;
-  /** The pods are placed again on these nodes in random orders. Each number is how many then had no node. */
-  readonly unfitInRandomOrders: readonly number[];
+  /** The nodes that suffice if the pods arrive in random orders, or null if not even all that were considered do. */
+  readonly nodesInRandomOrder: number | null;
 }
 
 /** The answer for one scheduler and one seed. */
