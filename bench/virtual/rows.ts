@@ -2,6 +2,7 @@
 import { fileURLToPath } from "node:url";
 import { prng } from "../../base/prng.ts";
 import type { Cost, Measure } from "./command.ts";
+import { dumpLines } from "./dump.ts";
 
 export interface RowContext {
   readonly measure: Measure;
@@ -114,6 +115,12 @@ async function randomTrace({ measure, writeLines }: RowContext, pods: number): P
   return await measure("bench", file, "--virtual", "--nodes", "5000", "--node-shape", "cpu=96,memory=384Gi,gpu=8");
 }
 
+/** Each node has 30 pods, and the application has one for every two nodes. */
+async function addToDump({ measure, write, writeLines }: RowContext, nodes: number): Promise<Cost> {
+  const dump = await writeLines("cluster.yaml", dumpLines(nodes));
+  return await measure("bench", dump, "--add", await write("app.yaml", ...application("new", nodes / 2)));
+}
+
 /** Runs at a size and at a tenth of it, and notes the ratio of their costs. */
 async function withTenth(run: (size: number) => Promise<Cost>, size: number): Promise<RowResult> {
   const whole = await run(size);
@@ -160,6 +167,10 @@ export const rows = {
   "anti-affinity": {
     what: "15,000 pods with anti-affinity on 1,000 nodes",
     run: (context) => withTenth((nodes) => antiAffinity(context, nodes), 1_000),
+  },
+  dump: {
+    what: "--add to a dump of 1,000 nodes and 30,000 pods",
+    run: (context) => withTenth((nodes) => addToDump(context, nodes), 1_000),
   },
   million: {
     what: "a million pods on 5,000 nodes",
