@@ -15,6 +15,7 @@ export const tutorials: readonly string[] = [
 export const runOnTutorialCluster: readonly string[] = [
   "api.md",
   "bench.md",
+  "capacity.md",
   "commands.md",
   "configuration.md",
   "containers.md",
