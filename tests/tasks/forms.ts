@@ -36,6 +36,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:scheduler": { args: ["--filter", "floating-point shortcuts"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
   // CI runs the first seeds of this task's file with `test:long`.
   "soak:kube-scheduler": onlyLoaded,
+  // tests/long runs two of its seeds.
+  "soak:capacity": onlyLoaded,
   "soak:node-monitor": { args: ["--virtual", "most-of-a-small-zone"], prints: passed },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
   // Both of its files are in soak:long, and too slow for CI.

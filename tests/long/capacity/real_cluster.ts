@@ -1,100 +1,167 @@
 /** Kubernetes's own control plane with nodes and zonal disks, in which this process plays the kubelets and the CSI driver. */
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import type { Deployment, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import * as resources from "../../../api/resources.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
-import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+import { must } from "../../../base/assert.ts";
+import {
+  createInformer,
+  type Informer,
+  isAlreadyExists,
+  isConflict,
+  keyOf,
+  nullIfNotFound,
+  type RestClient,
+} from "../../../client/mod.ts";
+import { cliPlatform } from "../../../cluster/mod.ts";
+import { resourceOfKind } from "../../../experiments/bench/input/workload.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import { startUpstream, type Upstream } from "../upstream.ts";
 
 export const zoneLabel = "topology.kubernetes.io/zone";
 export const diskDriver = "disks.example.com";
 
-/** The kinds that the manual tells users to dump. */
-export const dumpedKinds = "nodes,namespaces,pods,deploy,rs,sts,ds,jobs,svc,pdb,pvc,pv,sc,csinodes,priorityclasses," +
-  "runtimeclasses,limitranges,resourcequotas";
+/** These are the kinds that the manual tells users to dump. */
+const dumpedKinds = "nodes,ns,pods,deploy,rs,sts,ds,jobs,svc,pdb,pvc,pv,sc,csinodes,pc,runtimeclasses,limits,quota";
+
+/** The kinds that `clear` deletes. Owners come first, so that they make nothing again. */
+const clearedResources = [
+  resources.deployments,
+  resources.statefulSets,
+  resources.daemonSets,
+  resources.replicaSets,
+  resources.podDisruptionBudgets,
+  resources.persistentVolumeClaims,
+  resources.persistentVolumes,
+  resources.nodes,
+];
 
 /** The scheduler's back-off and its poll for bound volumes each take a second, in which nothing is written. */
-const quietMs = 1_600;
+const defaultQuietMs = 1_400;
 
 export class RealCluster implements AsyncDisposable {
   readonly client: RestClient;
-  readonly kubeconfig: string;
   readonly #upstream: Upstream;
+  readonly #pods: Informer<Pod>;
+  readonly #claims: Informer<PersistentVolumeClaim>;
+  readonly #deployments: Informer<Deployment>;
 
   private constructor(upstream: Upstream) {
     this.#upstream = upstream;
     this.client = upstream.client;
-    this.kubeconfig = upstream.kubeconfig;
+    this.#pods = this.#watch(resources.pods);
+    this.#claims = this.#watch(resources.persistentVolumeClaims);
+    this.#deployments = this.#watch(resources.deployments);
   }
 
-  /** @param scheduler fields of the KubeSchedulerConfiguration */
-  static async start(scheduler: object = {}): Promise<RealCluster> {
-    const upstream = await startUpstream({ apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"] });
-    // No node sends heartbeats, and no driver attaches volumes.
-    upstream.startControllerManager(["--controllers=*,-nodelifecycle,-attachdetach"]);
-    await upstream.startScheduler({ podMaxBackoffSeconds: 1, percentageOfNodesToScore: 100, ...scheduler });
+  #watch<T extends KubeObject>(info: resources.ResourceInfo): Informer<T> {
+    const informer = createInformer<T>(this.client, info, {}, cliPlatform());
+    informer.start();
+    return informer;
+  }
+
+  static async start(): Promise<RealCluster> {
+    const disabled = "--disable-admission-plugins=TaintNodesByCondition,ServiceAccount";
+    const upstream = await startUpstream({ apiServerFlags: [disabled, "--enable-priority-and-fairness=false"] });
+    const controllers = "deployment,replicaset,statefulset,daemonset,disruption,persistentvolume-binder";
+    upstream.startControllerManager([`--controllers=${controllers},pvc-protection,pv-protection`]);
+    await upstream.startScheduler({ podMaxBackoffSeconds: 1 });
     return new RealCluster(upstream);
   }
 
-  async kubectl(args: readonly string[], input = ""): Promise<string> {
-    const cache = `--cache-dir=${this.kubeconfig}.cache`;
-    const child = new Deno.Command("kubectl", {
-      args: [`--kubeconfig=${this.kubeconfig}`, cache, ...args],
-      stdin: "piped",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
-    const [{ success, stdout, stderr }] = await Promise.all([
-      child.output(),
-      new Blob([input]).stream().pipeTo(child.stdin),
-    ]);
+  async kubectl(...args: string[]): Promise<string> {
+    const { kubeconfig } = this.#upstream;
+    const flags = [`--kubeconfig=${kubeconfig}`, `--cache-dir=${kubeconfig}.cache`];
+    const { success, stdout, stderr } = await new Deno.Command("kubectl", { args: [...flags, ...args] }).output();
     if (!success) throw new Error(`kubectl ${args.join(" ")}: ${new TextDecoder().decode(stderr)}`);
     return new TextDecoder().decode(stdout);
   }
 
-  async create(objects: readonly object[]): Promise<void> {
-    const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
-    await this.kubectl(["create", "--validate=false", "-f", "-"], list);
+  async create(objects: readonly KubeObject[]): Promise<void> {
+    await Promise.all(
+      objects.map((each) => this.client.create(must(resourceOfKind(each.kind), "it is built in"), each)),
+    );
   }
 
   dump(): Promise<string> {
-    return this.kubectl(["get", dumpedKinds, "-A", "-o", "yaml"]);
+    return this.kubectl("get", dumpedKinds, "-A", "-o", "yaml");
   }
 
   async pods(): Promise<readonly Pod[]> {
     return (await this.client.list<Pod>(resources.pods)).items;
   }
 
+  async scale(info: resources.ResourceInfo, { metadata }: KubeObject, replicas: number): Promise<void> {
+    const { name = "", namespace = "" } = metadata ?? {};
+    await this.client.patch(info, { name, namespace }, "merge", { spec: { replicas } });
+  }
+
+  /** Deletes nodes and then their pods, as the garbage collector of pods would after a minute. */
+  async removeNodes(labelSelector: string): Promise<void> {
+    const names = new Set((await this.client.list(resources.nodes, { labelSelector })).items.map(keyOf));
+    await this.client.deleteCollection(resources.nodes, { labelSelector });
+    const orphans = (await this.pods()).filter(({ spec }) => names.has(spec?.nodeName ?? ""));
+    await Promise.all(orphans.map((pod) => this.#end(pod)));
+  }
+
+  /** Deletes all nodes, workloads and volumes. */
+  async clear(): Promise<void> {
+    await until(async () => {
+      let found = 0;
+      for (const info of [...clearedResources, resources.pods]) {
+        const { items } = await this.client.list(info);
+        found += items.length;
+        await Promise.all(
+          items.map(({ metadata }) =>
+            this.client.delete(info, metadata?.name ?? "", metadata?.namespace, { gracePeriodSeconds: 0 }).catch(
+              nullIfNotFound,
+            )
+          ),
+        );
+      }
+      return found === 0;
+    }, { description: "the cluster is empty", timeoutMs: 120_000, intervalMs: 200 });
+  }
+
   /** Starts and ends pods and provisions volumes until nothing changes, and the scheduler has tried every pod. */
-  async settle(): Promise<readonly Pod[]> {
+  async settle({ quietMs = defaultQuietMs } = {}): Promise<readonly Pod[]> {
     let state = "";
     let changedAtMs = 0;
     return await until(async () => {
-      const pods = await this.pods();
-      const claims = (await this.client.list<PersistentVolumeClaim>(resources.persistentVolumeClaims)).items;
-      await Promise.all([...pods.map((pod) => this.#runPod(pod)), ...claims.map((claim) => this.#provision(claim))]);
+      const pods = this.#pods.list();
+      const claims = this.#claims.list();
       const next = [...pods, ...claims].map(({ metadata }) => metadata?.resourceVersion).join();
-      if (next !== state || pods.some(isUndecided)) changedAtMs = performance.now();
+      if (next !== state) {
+        await Promise.all([...pods.map((pod) => this.#runPod(pod)), ...claims.map((claim) => this.#provision(claim))]);
+      }
+      if (next !== state || pods.some(isUndecided) || this.#deployments.list().some(isScaling)) {
+        changedAtMs = performance.now();
+      }
       state = next;
       return performance.now() - changedAtMs > quietMs ? pods : undefined;
-    }, { description: "the cluster is quiet", timeoutMs: 180_000, intervalMs: 150 });
+    }, { description: "the cluster is quiet", timeoutMs: 180_000, intervalMs: 30 });
+  }
+
+  async #end({ metadata: { name = "", namespace = "", uid = "" } = {} }: Pod): Promise<void> {
+    const options = { gracePeriodSeconds: 0, preconditions: { uid } };
+    await this.client.delete(resources.pods, name, namespace, options).catch((error) => {
+      if (!isConflict(error)) nullIfNotFound(error);
+    });
   }
 
   async #runPod(pod: Pod): Promise<void> {
-    const { name = "", namespace = "", deletionTimestamp, ownerReferences } = pod.metadata ?? {};
-    if (deletionTimestamp !== undefined) {
-      await this.client.delete(resources.pods, name, namespace, { gracePeriodSeconds: 0 }).catch(nullIfNotFound);
-    } else if (pod.spec?.nodeName && pod.status?.phase === "Pending") {
-      const isJob = ownerReferences?.[0]?.kind === "Job";
-      const status = {
-        phase: isJob ? "Succeeded" : "Running",
-        startTime: new Date().toISOString().replace(/\.\d+/, ""),
-        conditions: [{ type: "Ready", status: isJob ? "False" : "True" }],
-      };
-      await this.client.patch(resources.pods, { name, namespace, subresource: "status" }, "strategic", { status })
-        .catch(nullIfNotFound);
-    }
+    const { name = "", namespace = "", deletionTimestamp, resourceVersion } = pod.metadata ?? {};
+    if (deletionTimestamp !== undefined) return await this.#end(pod);
+    if (!pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
+    const startTime = new Date().toISOString().replace(/\.\d+/, "");
+    const status = { phase: "Running", startTime, conditions: [{ type: "Ready", status: "True" }] };
+    const patch = { metadata: { resourceVersion }, status };
+    await this.client.patch(resources.pods, { name, namespace, subresource: "status" }, "strategic", patch).catch(
+      (error) => {
+        if (!isConflict(error)) nullIfNotFound(error);
+      },
+    );
   }
 
   async #provision({ metadata, spec }: PersistentVolumeClaim): Promise<void> {
@@ -120,8 +187,13 @@ export class RealCluster implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): PromiseLike<void> {
+    for (const informer of [this.#pods, this.#claims, this.#deployments]) informer.stop();
     return this.#upstream[Symbol.asyncDispose]();
   }
+}
+
+function isScaling({ metadata, spec, status }: Deployment): boolean {
+  return status?.observedGeneration !== metadata?.generation || (status?.replicas ?? 0) !== spec?.replicas;
 }
 
 function isUndecided(pod: Pod): boolean {
