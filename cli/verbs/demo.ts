@@ -1,4 +1,5 @@
 import { parseIntegerBetween } from "../../base/values/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
 import { path, port, waitFlag } from "../flags.ts";
 import { defineVerb } from "../verb.ts";
 
@@ -28,5 +29,10 @@ export const demo = defineVerb({
   },
   examples: ["deno task cluster demo", "deno task cluster demo -f app.yaml --terminal"],
   notes: "It creates a cluster of its own, which Ctrl-C removes.",
-  run: async ({ wait, ...given }) => (await import("../demo.ts")).demo({ ...given, waitMs: wait }),
+  async run({ wait, ...given }) {
+    if (given.terminal && given.file?.includes("-")) {
+      throw usageError("--terminal reads its keys from standard input, so the manifests must be in a file");
+    }
+    return await (await import("../demo.ts")).demo({ ...given, waitMs: wait });
+  },
 });

@@ -47,10 +47,10 @@ export async function readObjects(sources: readonly ManifestSource[], version: V
         problems.push(problemText(given, error));
       }
     }
+    if (!isEmpty || !("path" in source)) continue;
     // The program before a pipe has probably failed.
-    if (isEmpty && "path" in source && source.path === standardInput.path) {
-      throw usageError(`Cannot use ${standardInput.name}: it has no objects`);
-    }
+    if (source.path === standardInput.path) throw usageError(`Cannot use ${standardInput.name}: it has no objects`);
+    assumptions.push({ object: source.path, field: "", assumed: "It has no objects." });
   }
   refuseProblems(problems);
   return { objects: [...byName.values()], assumptions };
