@@ -88,11 +88,13 @@ class Comparison {
     await cluster.clear();
   }
 
-  /** Dumps the cluster, which is at rest, and returns its pods. */
+  /** Dumps the cluster, again if a late controller has changed a pod meanwhile, and returns its pods. */
   async #dump(): Promise<readonly Pod[]> {
-    const pods = await this.#cluster.pods();
-    await Deno.writeTextFile(this.#input, await this.#cluster.dump());
-    return pods.filter((pod) => !isPodTerminal(pod));
+    const versionsOf = (pods: readonly Pod[]) => pods.map(({ metadata }) => metadata?.resourceVersion).sort().join();
+    for (let pods = await this.#cluster.settle({ quietMs: 0 });; pods = await this.#cluster.settle()) {
+      await Deno.writeTextFile(this.#input, await this.#cluster.dump());
+      if (versionsOf(pods) === versionsOf(await this.#cluster.pods())) return pods.filter((pod) => !isPodTerminal(pod));
+    }
   }
 
   async #replay(): Promise<void> {

@@ -95,6 +95,27 @@ Deno.test("--add names the pods that it preempts, and fails only if they find no
   assert.deepEqual([full.report.green, answerIn(full).preemptions[0]?.outcome], [false, "unfit"]);
 });
 
+Deno.test("the seed chooses among victims that started in the same second, but never the older one", async () => {
+  const startedAt = (name: string, second: number) =>
+    podsOf("Deployment", name, ["n0"], requesting(2)).map((pod) => ({
+      ...pod,
+      status: { startTime: `2026-01-31T12:00:0${second}Z` },
+    }));
+  const cluster = [
+    node("n0", { cpu: 6 }),
+    priorityClass("high", 10),
+    ...startedAt("old", 1),
+    ...startedAt("a", 2),
+    ...startedAt("b", 2),
+  ];
+  const application = [workload("Deployment", "urgent", 1, requesting(2, { priorityClassName: "high" }))];
+  const { report } = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`], repeat: 12 }), {
+    "app.yaml": application,
+  });
+  const victims = report.capacity.flatMap(({ preemptions }) => preemptions.map(({ workload }) => workload));
+  assert.deepEqual(new Set(victims), new Set(["deployment/a", "deployment/b"]));
+});
+
 Deno.test("a pod that was pending before does not count against --add", async () => {
   const outcome = await add([node("n0"), ...podsOf("Pod", "huge", [""], requesting(99))], [
     workload("Deployment", "web", 2, requesting(1)),

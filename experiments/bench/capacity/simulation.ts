@@ -5,6 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { isAccessibleFromNode } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
+import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
@@ -65,6 +66,7 @@ export class Simulation {
   readonly victims: Victim[] = [];
   readonly nodes = new Map<string, Readonly<Node>>();
   readonly #deps: SimulationDeps;
+  readonly #random: Prng;
   readonly #objects: readonly KubeObject[];
   readonly #store: StaticListers;
   readonly #scheduler: InstantScheduler;
@@ -81,6 +83,7 @@ export class Simulation {
 
   private constructor(objects: readonly KubeObject[], evaluators: readonly Evaluator[], deps: SimulationDeps) {
     this.#deps = deps;
+    this.#random = prng(deps.seed);
     this.#objects = objects;
     this.#store = staticListers(objects, deps.features);
     this.#profiles = new Set(["default-scheduler", ...evaluators.map(({ profile }) => profile.name)]);
@@ -110,7 +113,14 @@ export class Simulation {
   addBound(source: ClusterPod, node: string): PodState {
     const state: PodState = { source, state: "bound", node, reason: null, isEvicted: false };
     this.pods.push(state);
-    const pod = this.#register(state, { ...source.pod, spec: { containers: [], ...source.pod.spec, nodeName: node } });
+    const spec = { containers: [], ...source.pod.spec, nodeName: node };
+    // Preemption spares the pods that started first. The API has whole seconds, and the seed breaks the ties.
+    const startTime = source.pod.status?.startTime?.replace(/(?<=:\d\d)Z$/, `.${100 + this.#random.int(900)}Z`);
+    const pod = this.#register(state, {
+      ...source.pod,
+      spec,
+      status: { ...source.pod.status, ...startTime && { startTime } },
+    });
     this.#scheduler.view.setPod(undefined, pod, this.#scheduler.now);
     return state;
   }

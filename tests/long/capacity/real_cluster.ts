@@ -126,6 +126,7 @@ export class RealCluster implements AsyncDisposable {
 
   /** Starts and ends pods and provisions volumes until nothing changes, and the scheduler has tried every pod. */
   async settle({ quietMs = defaultQuietMs } = {}): Promise<readonly Pod[]> {
+    await Promise.all([this.#pods, this.#claims, this.#deployments].map((informer) => informer.caughtUp()));
     let state = "";
     let changedAtMs = 0;
     return await until(async () => {
