@@ -14,7 +14,7 @@ export interface InstantObserver {
   attempted(pod: PodInfo, failure: string | null): void;
   bound(pod: PodInfo, node: string): void;
   /** The pod has already left its node. */
-  preempted(pod: PodInfo): void;
+  preempted(pod: PodInfo, by: PodInfo): void;
 }
 
 export interface InstantOptions {
@@ -24,6 +24,8 @@ export interface InstantOptions {
   /** The plug-ins whose verdict on a node depends only on that node, so that room elsewhere cannot change it. */
   readonly localPlugins: ReadonlySet<string>;
   readonly largestGrant?: LargestGrant;
+  /** Whether victims end only when every waiting pod was tried, as they do where a grace period outlasts many cycles. */
+  readonly defersVictims?: boolean;
 }
 
 /** An attempt takes no time, so a back-off would never delay a pod, and a periodic retry would find nothing new. */
@@ -54,6 +56,8 @@ export class InstantScheduler {
   readonly #waitingForRoom: WaitingForRoom;
   /** Whether a plug-in has ranked a pod by something other than its priority. */
   #hasCustomOrder = false;
+  /** The preemptions whose victims have not ended yet. */
+  readonly #deferred: { readonly pod: PodInfo; readonly victims: readonly PodInfo[] }[] = [];
   #turn = 0;
 
   constructor(evaluators: readonly Evaluator[], observer: InstantObserver, options: InstantOptions) {
@@ -114,7 +118,11 @@ export class InstantScheduler {
     for (let cycle = 0; cycle < maxCycles; cycle++) {
       this.#wakeFitting();
       const queued = this.#queue.pop(this.#turn);
-      if (queued === undefined) return true;
+      if (queued === undefined && this.#deferred.length === 0) return true;
+      if (queued === undefined) {
+        for (const { pod, victims } of this.#deferred.splice(0)) this.#endVictims(pod, victims);
+        continue;
+      }
       const { info } = queued;
       const evaluator = this.#evaluatorOf(info.pod);
       const place = (pod: PodInfo) => placePod(snapshot, pod, evaluator, 0, 0);
@@ -178,12 +186,17 @@ export class InstantScheduler {
     this.#queue.unschedulable(pod.uid, plugins, queued.timestamp);
     if (remedy?.kind !== "preempt") return;
     view.nominate({ pod, node: remedy.node, victims: remedy.victims.map(({ uid }) => uid) }, this.#turn);
-    for (const victim of remedy.victims) {
-      if (view.snapshot.pod(victim.uid) === undefined) continue;
+    if (this.#options.defersVictims) this.#deferred.push({ pod, victims: remedy.victims });
+    else this.#endVictims(pod, remedy.victims);
+  }
+
+  #endVictims(pod: PodInfo, victims: readonly PodInfo[]): void {
+    for (const victim of victims) {
+      if (this.view.snapshot.pod(victim.uid) === undefined) continue;
       this.remove(victim);
-      this.#observer.preempted(victim);
+      this.#observer.preempted(victim, pod);
     }
-    if (remedy.victims.length > 0) this.#queue.activate(pod.uid);
+    if (victims.length > 0) this.#queue.activate(pod.uid);
   }
 
   /** Takes a pod that has failed out of the queue if an equal one already waits there. */
