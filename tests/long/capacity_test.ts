@@ -17,7 +17,7 @@ import { upstreamMissing } from "./upstream.ts";
  * Kubernetes's own controllers and scheduler fill a random cluster. `bench` answers each question from kubectl's dump,
  * and then the same is done to the cluster. The same workloads must have pods without a node, and `--add` must
  * preempt the same ones. The real scheduler breaks ties at random and its controllers race, so an outcome that `bench` gives with
- * another seed counts as a tie. Its victims also take time to end, so several preemptors may choose other ones.
+ * another seed counts as a tie. With several preemptors, the victims also depend on when each one ends.
  */
 
 const seeds = Number(Deno.env.get("CAPACITY_SEEDS") ?? 2);

@@ -116,6 +116,14 @@ Deno.test("the seed chooses among victims that started in the same second, but n
   assert.deepEqual(new Set(victims), new Set(["deployment/a", "deployment/b"]));
 });
 
+Deno.test("pods that arrive together each preempt before any victim has ended, and may share one", async () => {
+  const cluster = [...zonedNodes(2), priorityClass("high", 10), ...podsOf("Pod", "big", ["n0", "n1"], requesting(8))];
+  const { preemptions, pods } = answerIn(
+    await add(cluster, [workload("Deployment", "urgent", 3, requesting(4, { priorityClassName: "high" }))]),
+  );
+  assert.deepEqual([preemptions.map(({ node }) => node).sort(), pods.placed, pods.lost], [["n0", "n1"], 3, 2]);
+});
+
 Deno.test("a pod that was pending before does not count against --add", async () => {
   const outcome = await add([node("n0"), ...podsOf("Pod", "huge", [""], requesting(99))], [
     workload("Deployment", "web", 2, requesting(1)),

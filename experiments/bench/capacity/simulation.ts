@@ -93,8 +93,8 @@ export class Simulation {
         this.#stateOf(pod).reason = failure;
       },
       bound: (pod, node) => this.#onBound(pod, node),
-      preempted: (pod) => this.#onPreempted(this.#stateOf(pod)),
-    }, { listers: this.#store.listers, localPlugins: noPlugins, trustsShapes: false });
+      preempted: (pod, by) => this.#onPreempted(this.#stateOf(pod), this.#stateOf(by)),
+    }, { listers: this.#store.listers, localPlugins: noPlugins, trustsShapes: false, defersVictims: true });
   }
 
   hasProfile(name: string): boolean {
@@ -259,8 +259,7 @@ export class Simulation {
     bindClaims(this.#lastTried ?? pod, must(this.nodes.get(node), "the scheduler chose it"), this.#store);
   }
 
-  #onPreempted(victim: PodState): void {
-    const by = this.#stateOf(must(this.#lastTried, "an attempt has preempted it"));
+  #onPreempted(victim: PodState, by: PodState): void {
     if (victim.source.pod.metadata?.deletionTimestamp === undefined) {
       this.victims.push({ victim, node: victim.node ?? "", by });
     }

@@ -22,8 +22,7 @@ const outcomeTitles: Readonly<Partial<Record<Outcome, string>>> = {
   gone: "ended",
 };
 
-export const scopeNote =
-  "Requests are counted, not use. No autoscaler, webhook or operator runs, and no pod takes time to start or stop.";
+export const scopeNote = "Requests are counted, not use. No autoscaler, webhook or operator runs.";
 
 export function verdictText({ verdict, summary }: CapacityAnswer): string {
   return `${verdict === "fits" ? "Fits" : verdict === "unknown" ? "Unknown" : "Does not fit"}. ${summary}`;

@@ -40,6 +40,8 @@ const clearedResources = [
 /** The scheduler's back-off and its poll for bound volumes each take a second, in which nothing is written. */
 const defaultQuietMs = 1_400;
 
+const graceMs = 300;
+
 export class RealCluster implements AsyncDisposable {
   readonly client: RestClient;
   readonly #upstream: Upstream;
@@ -129,17 +131,25 @@ export class RealCluster implements AsyncDisposable {
     await Promise.all([this.#pods, this.#claims, this.#deployments].map((informer) => informer.caughtUp()));
     let state = "";
     let changedAtMs = 0;
+    let lastWriteAtMs = 0;
     return await until(async () => {
       const pods = this.#pods.list();
       const claims = this.#claims.list();
       const next = [...pods, ...claims].map(({ metadata }) => metadata?.resourceVersion).join();
       if (next !== state) {
+        lastWriteAtMs = performance.now();
         await Promise.all([...pods.map((pod) => this.#runPod(pod)), ...claims.map((claim) => this.#provision(claim))]);
       }
       if (next !== state || pods.some(isUndecided) || this.#deployments.list().some(isScaling)) {
         changedAtMs = performance.now();
       }
       state = next;
+      const terminating = pods.filter(({ metadata }) => metadata?.deletionTimestamp !== undefined);
+      // A grace period outlasts the attempts of all pods that arrive together.
+      if (terminating.length > 0 && performance.now() - lastWriteAtMs > graceMs) {
+        await Promise.all(terminating.map((pod) => this.#end(pod)));
+      }
+      if (terminating.length > 0) changedAtMs = performance.now();
       return performance.now() - changedAtMs > quietMs ? pods : undefined;
     }, { description: "the cluster is quiet", timeoutMs: 180_000, intervalMs: 30 });
   }
@@ -153,8 +163,7 @@ export class RealCluster implements AsyncDisposable {
 
   async #runPod(pod: Pod): Promise<void> {
     const { name = "", namespace = "", deletionTimestamp, resourceVersion } = pod.metadata ?? {};
-    if (deletionTimestamp !== undefined) return await this.#end(pod);
-    if (!pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
+    if (deletionTimestamp !== undefined || !pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
     const startTime = new Date().toISOString().replace(/\.\d+/, "");
     const status = { phase: "Running", startTime, conditions: [{ type: "Ready", status: "True" }] };
     const patch = { metadata: { resourceVersion }, status };
