@@ -38,7 +38,6 @@ export const runOnTutorialCluster: readonly string[] = [
 export const runByTutorial: readonly string[] = [
   "experiments.md",
   "federation.md",
-  "input.md",
   "safety.md",
   "timers.md",
 ];
