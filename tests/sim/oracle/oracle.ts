@@ -23,7 +23,8 @@ export interface OracleResult {
   readonly differences: readonly string[];
 }
 
-const perturbedRuns = 8;
+/** The factors by which the further full runs change the delay of a message, on average. */
+const delayScales = [0.1, 3, 0.5, 6, 1, 0.25, 2, 10, 0.05, 4, 0.75, 1.5];
 /** The components have drawn the phases of their timers by then. */
 const startedMs = 5_000;
 
@@ -39,8 +40,8 @@ export async function askOracle(experiment: Experiment): Promise<OracleResult> {
   const differences = found.map(({ text }) => text);
   if (found.length === 0) return { outcome: "agrees", differences };
   const unexplained = new Set(found.map(({ kind }) => kind));
-  for (let seed = 1; seed <= perturbedRuns; seed++) {
-    const other = await simulatePerturbed(experiment, seed);
+  for (const [seed, scale] of delayScales.entries()) {
+    const other = await simulatePerturbed(experiment, seed, scale);
     if (differencesOf(abridged, other).length === 0) return { outcome: "race", differences };
     for (const { kind } of differencesOf(other, full)) if (kind !== "verdicts") unexplained.delete(kind);
     if (isDeepStrictEqual(verdictsOf(abridged), verdictsOf(other))) unexplained.delete("verdicts");
@@ -64,13 +65,13 @@ function deepFreeze<T>(value: T): T {
   return Object.freeze(value);
 }
 
-/** Runs the full simulation with each message up to four times as slow, and with other random back-offs. */
-async function simulatePerturbed(experiment: Experiment, seed: number): Promise<ExperimentReport> {
+/** Runs the full simulation with other delays of messages, and other random back-offs. */
+async function simulatePerturbed(experiment: Experiment, seed: number, scale: number): Promise<ExperimentReport> {
   const random = prng(seed);
   const { delay } = Links.prototype;
   const { schedule } = ProcessLifetime.prototype;
   using _delays = replace(Links.prototype, "delay", function (this: Links, from, to) {
-    return delay.call(this, from, to) + 0.15 * (seed % 4) * random.next();
+    return delay.call(this, from, to) * 2 * scale * random.next();
   });
   using _backOffs = replace(ProcessLifetime.prototype, "schedule", function (this: ProcessLifetime, ...task) {
     if (this.nowMs > startedMs && random.int(2) === 0) this.random.next();
