@@ -4,6 +4,8 @@ import type { ExperimentReport } from "../../../experiments/engine/analysis/repo
 import type { RunResult } from "../../../experiments/engine/analysis/run_result.ts";
 import type { TimelineEvent } from "../../../experiments/engine/recording/rows.ts";
 
+const flapMs = 10;
+
 export interface Difference {
   /** The kind of event, such as `NotReady`, or `verdicts` or `durations`. */
   readonly kind: string;
@@ -41,7 +43,8 @@ function runDifferences(abridged: RunResult, full: RunResult): Difference[] {
   function unmatched(run: RunResult, other: RunResult, name: string): Difference[] {
     const others = Map.groupBy(other.timeline, keyOf);
     return run.timeline.filter((event) =>
-      event.atMs <= endMs && !others.get(keyOf(event))?.some(({ atMs }) => Math.abs(atMs - event.atMs) <= heartbeatMs)
+      event.atMs <= endMs && !isFlap(event, run) &&
+      !others.get(keyOf(event))?.some(({ atMs }) => Math.abs(atMs - event.atMs) <= heartbeatMs)
     ).map((event) => ({ kind: event.event, text: `only the ${name} run has ${keyOf(event)} near ${event.atMs} ms` }));
   }
   return [
@@ -51,6 +54,12 @@ function runDifferences(abridged: RunResult, full: RunResult): Difference[] {
       ? unequal("durations", abridged.durationMs, full.durationMs)
       : [],
   ];
+}
+
+/** When a node returns, its pod may be marked unready once more, which its kubelet corrects before any proxy sees it. */
+function isFlap({ event, object, atMs }: TimelineEvent, { timeline }: RunResult): boolean {
+  return event === "unready" &&
+    timeline.some((each) => each.event === "Ready" && each.object === object && Math.abs(each.atMs - atMs) <= flapMs);
 }
 
 /** A pod must have the same name, and go to the same node. */
