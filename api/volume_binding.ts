@@ -24,6 +24,9 @@ export const zonalParameter = "sauropod.dev/zonal";
 /** Marks the volumes of such a class, and a dump's disks. Simulated pods use such a volume on one node at a time. */
 export const diskAnnotation = "sauropod.dev/one-node-at-a-time";
 
+/** Names the node that may use such a volume. A kubelet may not list the pods of other nodes, so a controller decides. */
+export const diskNodeAnnotation = "sauropod.dev/attached-to";
+
 /**
  * Returns a local volume's directory name under the cluster's `volumes/`, or undefined for other PersistentVolumes. The
  * rest of `hostPath` is ignored, so that a copied or moved cluster finds the volume in its own directory.

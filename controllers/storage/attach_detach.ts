@@ -10,6 +10,7 @@ import { makeDecision } from "../core/action.ts";
 import { isAttachManaged, reconcileAttachments, type VolumeOnNode } from "../core/storage/attach_detach.ts";
 import { attachedVolumeNames, storageIndexNames, uniqueVolumeNames } from "../core/storage/indexes.ts";
 import { areBound } from "../core/storage/objects.ts";
+import { attachSimulatedDisk, isSimulatedDisk } from "../core/storage/simulated_disk.ts";
 import { index } from "../informers.ts";
 import { getLiveObject } from "../look_up.ts";
 import { onAnyChange } from "../owned.ts";
@@ -18,21 +19,26 @@ import { createChangeEnqueuer, type StorageContext } from "./context.ts";
 
 /**
  * Maintains a VolumeAttachment for each CSI volume and node on which a pod needs it. A key is a volume's unique name,
- * which PersistentVolumes may share, or the name of a deleted PersistentVolume that still has attachments.
+ * which PersistentVolumes may share, or the name of a PersistentVolume that is a simulated disk, or that is deleted and
+ * still has attachments.
  */
 export function attachDetachController({ informers, client }: StorageContext): Controller {
   const { persistentVolumes: volumes, persistentVolumeClaims: claims, volumeAttachments: attachments } = informers;
   const { nodes, pods, csiDrivers } = informers;
   /** When each volume stopped being needed, by key and node. A new leader restarts the wait. */
   const unwantedSince = new Map<string, Map<string, number>>();
-  const keysOfClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueVolumeNames);
+  const keysOfVolume = (volume: Readonly<PersistentVolume>) => [
+    ...uniqueVolumeNames(volume),
+    ...isSimulatedDisk(volume) ? [keyOf(volume)] : [],
+  ];
+  const keysOfClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(keysOfVolume);
   const keysOfPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(keysOfClaim);
   const keysOfAttachment = ({ spec }: Readonly<VolumeAttachment>) => {
     const name = spec?.source?.persistentVolumeName ?? "";
     return volumes.get(name) === undefined ? [name] : uniqueVolumeNames(volumes.get(name));
   };
   const keys = () => [
-    ...volumes.list().flatMap(uniqueVolumeNames),
+    ...volumes.list().flatMap(keysOfVolume),
     ...nodes.list().flatMap(attachedVolumeNames),
     ...attachments.list().flatMap(keysOfAttachment),
   ];
@@ -94,7 +100,8 @@ export function attachDetachController({ informers, client }: StorageContext): C
       enqueueOn(claims, (claim) => keysOfClaim(keyOf(claim)));
       enqueueOn(
         volumes,
-        (volume) => volume.spec?.csi === undefined ? [] : [keyOf(volume), ...uniqueVolumeNames(volume)],
+        (volume) =>
+          volume.spec?.csi === undefined ? keysOfVolume(volume) : [keyOf(volume), ...uniqueVolumeNames(volume)],
       );
       enqueueOn(
         nodes,
@@ -111,6 +118,12 @@ export function attachDetachController({ informers, client }: StorageContext): C
       onAnyChange(attachments, (attachment) => keysOfAttachment(attachment).forEach((key) => enqueue(key)));
     },
     async sync(key, context) {
+      const disk = volumes.get(key);
+      if (disk !== undefined && isSimulatedDisk(disk)) {
+        const { namespace, name } = disk.spec?.claimRef ?? {};
+        const users = pods.byIndex(index.claim, `${namespace}/${name}`);
+        return await context.execute(makeDecision(attachSimulatedDisk(disk, users)));
+      }
       if (!key.startsWith(uniqueVolumePrefix)) return await removeStrays(key, context);
       const sharing = volumes.byIndex(storageIndexNames.unique, key);
       const volume = sharing.find((each) => usersOf(each).length > 0);

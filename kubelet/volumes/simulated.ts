@@ -1,9 +1,8 @@
 import type { ConfigMap, PersistentVolume, PersistentVolumeClaim, Pod, Secret, Volume } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { isPodTerminal } from "../../api/pods.ts";
-import { configMaps, persistentVolumeClaims, persistentVolumes, pods, secrets } from "../../api/resources.ts";
-import { claimKeysOf, claimNameOf, diskAnnotation } from "../../api/volume_binding.ts";
-import { keyOf, type RestClient } from "../../client/mod.ts";
+import { configMaps, persistentVolumeClaims, persistentVolumes, secrets } from "../../api/resources.ts";
+import { claimNameOf, diskAnnotation, diskNodeAnnotation } from "../../api/volume_binding.ts";
+import type { RestClient } from "../../client/mod.ts";
 import { emptyTree } from "../disk_meter.ts";
 import { getOrNull } from "./sources.ts";
 import { type ReadyVolume, VolumeError, type Volumes } from "./types.ts";
@@ -35,22 +34,20 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
       );
       if (found === null) throw new VolumeError(volume.name, `${kind} "${name}" not found`);
       // The cast is safe, because the kind has chosen the resource.
-      if (kind === "persistentvolumeclaim") await requireDetached(pod, volume, found as PersistentVolumeClaim);
+      if (kind === "persistentvolumeclaim") await requireAttached(pod, volume, found as PersistentVolumeClaim);
     }
   }
 
-  /** A pod holds a disk until it has ended, also on a lost node, where Kubernetes does not detach the disk either. */
-  async function requireDetached(pod: Readonly<Pod>, volume: Volume, claim: PersistentVolumeClaim): Promise<void> {
+  async function requireAttached(pod: Readonly<Pod>, volume: Volume, claim: PersistentVolumeClaim): Promise<void> {
     const { volumeName, accessModes = [] } = claim.spec ?? {};
     if (!volumeName || accessModes.some((mode) => mode.endsWith("Many"))) return;
     const disk = await getOrNull(() => client.get<PersistentVolume>(persistentVolumes, volumeName));
     if (disk?.metadata?.annotations?.[diskAnnotation] !== "true") return;
-    const { items } = await client.list<Pod>(pods, { namespace: pod.metadata?.namespace ?? "" });
-    const [holder] = items.filter((each) =>
-      each.spec?.nodeName && !isPodTerminal(each) && claimKeysOf(each).includes(keyOf(claim))
-    ).sort(byClaimToDisk);
-    if (holder === undefined || holder.spec?.nodeName === pod.spec?.nodeName) return;
-    const message = `Multi-Attach error for volume "${volumeName}": it is already used by pod ${holder.metadata?.name}`;
+    const node = disk.metadata.annotations[diskNodeAnnotation];
+    if (node === pod.spec?.nodeName) return;
+    const message = node === undefined
+      ? `the volume "${volumeName}" is not yet attached`
+      : `Multi-Attach error for volume "${volumeName}": it is already used on node ${node}`;
     throw new VolumeError(volume.name, message);
   }
 
@@ -76,13 +73,6 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
     unmount: async () => {},
     tearDown: async (podUid) => void checked.delete(podUid),
   };
-}
-
-/** Puts pods that have started first, and then the older ones, so that all kubelets agree on who gets a disk. */
-function byClaimToDisk(a: Readonly<Pod>, b: Readonly<Pod>): number {
-  const rank = ({ metadata, status }: Readonly<Pod>) =>
-    `${status?.podIP ? 0 : 1} ${metadata?.creationTimestamp} ${metadata?.name}`;
-  return rank(a) < rank(b) ? -1 : 1;
 }
 
 const infos = { configmap: configMaps, secret: secrets, persistentvolumeclaim: persistentVolumeClaims } as const;

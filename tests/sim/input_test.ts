@@ -78,6 +78,21 @@ Deno.test("two pods on different nodes cannot share a volume of a stand-in Stora
   assert.match(result?.problems[0] ?? "", /deployment\/db cannot start: .*Multi-Attach error/);
 });
 
+Deno.test("a volume of a stand-in StorageClass follows its pod in the full simulation, where kubelets have few rights", async () => {
+  const spec = { storageClassName: "gp3", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const report = await runWith([
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec },
+    deployment("db", { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }),
+  ], (file) => ({
+    cluster: { ...small, zones: 1, manifests: [file] },
+    steps: [{ drain: "node-of/deploy/db" }, { wait: "deploy/db", timeout: "10s" }, {
+      kill: "control-plane-0",
+      for: "1s",
+    }],
+  }));
+  assert.deepEqual([report.runs[0]?.problems, report.variants[0]?.setup.simulation], [[], "full"]);
+});
+
 function node(name: string, zone: string, spec: object = {}): object {
   const labels = { "topology.kubernetes.io/zone": zone, "kubernetes.io/arch": "arm64" };
   const allocatable = { cpu: "1900m", memory: "7Gi", pods: "29" };
