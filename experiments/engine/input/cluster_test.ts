@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { createRestClient } from "../../../client/mod.ts";
-import { dumpText, listCluster, nameOf, readCluster } from "./mod.ts";
+import { dumpText, listCluster, nameOf, readCluster, readObjects } from "./mod.ts";
 import { deployment, manifestText } from "./testing.ts";
 
 const password = "hunter2";
@@ -89,4 +89,40 @@ Deno.test("listCluster() only lists, follows pages, asks for no Secret, and name
   assert.deepEqual(objects.map(nameOf), ["pod/a", "pod/b"]);
   assert.deepEqual(assumptions.map(({ object }) => object), ["priorityclasses"]);
   assert.deepEqual(requests.filter((each) => !/^GET .*limit=500/.test(each) || /secrets|configmaps/.test(each)), []);
+});
+
+Deno.test("dumpText() keeps no password of a volume's mount options or a class's parameters", () => {
+  const mountOptions = [`password=${password}`];
+  const given = [
+    { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "v" }, spec: { mountOptions } },
+    {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name: "c" },
+      provisioner: "kubernetes.io/glusterfs",
+      parameters: { restuserkey: password },
+      mountOptions,
+    },
+  ];
+  assert.doesNotMatch(dumpText(given), RegExp(password));
+});
+
+Deno.test("dumpText() keeps a CRD's schema, and keeps the length of a sleep that has a unit", async () => {
+  const schema = { type: "object", properties: { options: { type: "string" } } };
+  const definition = {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: "routes.a.example" },
+    spec: {
+      group: "a.example",
+      scope: "Namespaced",
+      names: { kind: "Route", plural: "routes" },
+      versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: schema } }],
+    },
+  };
+  const lifecycle = { preStop: { exec: { command: ["sh", "-c", "sleep 30s"] } } };
+  const text = dumpText([definition, deployment("web", { containers: [{ name: "c", image: "a", lifecycle }] })]);
+  const { objects: [first] } = await readObjects([{ name: "piped.yaml", text }]);
+  assert.deepEqual(getPath(first?.object, "spec", "versions"), definition.spec.versions);
+  assert.match(text, /sleep 30\b/);
 });

@@ -2,12 +2,13 @@
 import { encodeYaml } from "../../../api/codec/yaml.ts";
 import { asRecord, clone, getPath, isRecord, type Json } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { localProvisioner } from "../../../api/volume_binding.ts";
 import { isBuiltIn } from "./objects.ts";
 
 /** The names of annotations in which deployment tools keep a copy of the whole object. */
 const repeatsObject = /last-applied|original|objectset\.rio\.cattle\.io\/applied/i;
-/** The lists of a container whose strings are the user's own. */
-const argumentFields: readonly string[] = ["command", "args"];
+/** The lists of a container or a volume whose strings are the user's own. */
+const argumentFields: readonly string[] = ["command", "args", "mountOptions"];
 /** The fields that hold a map of the user's own strings. */
 const mapFields: readonly string[] = ["volumeAttributes", "options"];
 
@@ -40,7 +41,14 @@ export class Redactor {
       // The API checks the values of some types, which are gone.
       delete fields["type"];
       delete metadata["annotations"];
-    } else this.#visit(fields);
+    } else if (object.kind === "CustomResourceDefinition") {
+      // A schema has properties with names such as `options`, which hold no values.
+      this.#visit(metadata);
+    } else {
+      const hasDriver = object.kind === "StorageClass" && fields["provisioner"] !== localProvisioner;
+      if (hasDriver) this.#replaceValues(asRecord(fields["parameters"]));
+      this.#visit(fields);
+    }
   }
 
   #visit(value: unknown): void {
@@ -71,7 +79,7 @@ export class Redactor {
   /** A simulated preStop hook lasts as long as its `sleep`, so that word and its number stay. */
   #argument(text: string): string {
     if (/^((\/usr)?\/bin\/)?sleep$|^\d{1,3}(\.\d{1,3})?s?$/.test(text)) return text;
-    const sleep = /\bsleep\s+\d{1,4}(\.\d{1,3})?\b/.exec(text)?.[0];
+    const sleep = /\bsleep\s+\d{1,4}(\.\d{1,3})?(?=s?\b)/.exec(text)?.[0];
     return sleep === undefined ? this.#placeholder(text) : `${sleep} # ${this.#placeholder(text)}`;
   }
 
