@@ -5,9 +5,10 @@ import { allContainers, podRequests } from "../../../api/pods.ts";
 import { maxPodsLimit } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { formatMemory } from "../../../cluster/options/mod.ts";
+import { notReadyError } from "../../../cluster/system/mod.ts";
 import { simulatedNodeSize } from "../limits.ts";
 import type { WithNodes } from "./node_pools.ts";
-import { podPartOf } from "./objects.ts";
+import { nameOf, ofKind, podPartOf } from "./objects.ts";
 import type { Assumption } from "./types.ts";
 
 const defaultPods = 110;
@@ -15,15 +16,25 @@ const defaultPods = 110;
 /** A rollout adds pods while a loss removes nodes, so the cluster gets this many times what its pods request. */
 const headroom = 2;
 
-export function withNodeSizes(request: UpRequest, objects: readonly KubeObject[]): WithNodes {
+/** Nodes grow no further than this, so that their sizes stay exact numbers. */
+const largestNode = { cpus: 1_000_000, amount: 2 ** 50 };
+
+/**
+ * @param poolSize the workers of one node pool, which may have to hold nearly all pods
+ * @throws CliError if a workload has more replicas than nodes of any size can hold
+ */
+export function withNodeSizes(request: UpRequest, objects: readonly KubeObject[], poolSize: number): WithNodes {
   const isSized = request.nodes?.some(({ options }) => options !== undefined) ?? false;
   if (request.workers === 0 || isSized) return { request, assumptions: [] };
-  const needed = neededPerNode(objects, request.workers);
+  if (request.hollowNodes === 0 && request.nodeResources === undefined) {
+    requireRoomForReplicas(objects, request.workers);
+  }
+  const needed = neededPerNode(objects, poolSize);
   const assumptions: Assumption[] = [];
   const assume = (field: string, amount: string) =>
     assumptions.push({ object: "cluster", field, assumed: `Each worker has ${amount}, so that the manifests fit.` });
   let sized = request;
-  const cpus = Math.ceil(needed.get("cpu") ?? 0);
+  const cpus = Math.min(largestNode.cpus, Math.ceil(needed.get("cpu") ?? 0));
   if (request.nodeCpus === undefined && cpus * 1_000 > simulatedNodeSize.cpuMillis) {
     sized = { ...sized, nodeCpus: cpus * 1_000 };
     assume("nodeCpus", `${cpus} CPUs`);
@@ -46,6 +57,19 @@ export function withNodeSizes(request: UpRequest, objects: readonly KubeObject[]
     assume("nodeResources", others.join(", "));
   }
   return { request: sized, assumptions };
+}
+
+/** The controllers would otherwise go on creating pods for as long as the run waits. */
+function requireRoomForReplicas(objects: readonly KubeObject[], nodes: number): void {
+  const room = nodes * maxPodsLimit;
+  // Both kinds have the field that is read.
+  for (const workload of ["Deployment", "StatefulSet"].flatMap((kind) => ofKind<Deployment>(objects, kind))) {
+    const { replicas = 1 } = workload.spec ?? {};
+    if (replicas <= room) continue;
+    throw notReadyError(
+      `${nameOf(workload)} cannot start: it has ${replicas} replicas, and the nodes hold at most ${room} pods`,
+    );
+  }
 }
 
 /** Returns for each resource, in its own unit, the DaemonSets' requests and a node's share of the others. */
@@ -71,7 +95,7 @@ function neededPerNode(objects: readonly KubeObject[], workers: number): Map<str
   return new Map(
     [...sums].map(([name, { daemons, others, largest }]) => [
       name,
-      daemons + headroom * Math.max(largest, others / workers),
+      Math.min(largestNode.amount, daemons + headroom * Math.max(largest, others / workers)),
     ]),
   );
 }

@@ -13,7 +13,7 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
   if (variant.cluster === null || variant.cluster.subject !== "cluster") return variant;
   const cluster = prepareCluster(variant.cluster, { isVirtual });
   const target = targetOf(cluster, isVirtual);
-  const present = objectsOf([...cluster.restored, ...cluster.objects]);
+  let present = objectsOf([...cluster.restored, ...cluster.objects]);
   const assumptions = [...cluster.assumptions];
   // With `rounds`, one step stands in several places.
   const prepared = new Map<Step, Step>();
@@ -21,6 +21,8 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
     if (step.kind !== "apply") continue;
     const input = withoutWhatCannotRun(step, present, target);
     assumptions.push(...input.assumptions);
+    // One step may bring the CRD of the next one's objects.
+    present = [...present, ...objectsOf(input.objects)];
     prepared.set(step, { ...step, objects: input.objects });
   }
   return {
@@ -41,7 +43,9 @@ export function prepareCluster(
   // The nodes of a dump are the real ones, so a workload that does not fit them is a result.
   const unchanged = { request: cluster.request, assumptions: [] };
   const pools = cluster.from === undefined ? withNodePools(cluster.request, own) : unchanged;
-  const sizes = cluster.from === undefined && isVirtual ? withNodeSizes(pools.request, own) : undefined;
+  const sizes = cluster.from === undefined && isVirtual
+    ? withNodeSizes(pools.request, own, cluster.request.workers)
+    : undefined;
   // The pods of a dump repeat what their workloads say.
   const described = [...own, ...restored.filter(({ kind }) => kind !== "Pod" && kind !== "ReplicaSet")];
   return {
