@@ -166,3 +166,95 @@ Deno.test("a run says so if its cluster does not begin as the dump does", async 
   }));
   assert.match(caveats.join(), /have appeared: pod\/agent-.*now have a node: pod\/web-abc-3/);
 });
+
+/** Returns the report of a run on one node and these objects, which must begin as they do. */
+async function runOnDump(
+  objects: readonly object[],
+  steps: object[] = [{ kill: "n1", for: "1m" }],
+): Promise<ExperimentReport> {
+  const report = await runWith([node("n1", "eu-1a"), ...objects], (from) => ({
+    cluster: { controlPlanes: 1, from },
+    steps,
+  }));
+  assert.deepEqual([report.runs[0]?.problems, report.caveats], [[], []]);
+  return report;
+}
+
+Deno.test("a dump is restored although its classes are missing or have changed, and each change is listed", async () => {
+  const { assumptions } = await runOnDump([
+    node("n2", "eu-1a", { taints: [{ key: "node.kubernetes.io/disk-pressure", effect: "NoSchedule" }] }),
+    pod("vm", "batch.example/v1 Job a", {}, { nodeName: "n1", runtimeClassName: "kata", overhead: { cpu: "250m" } }),
+    pod("early", "batch.example/v1 Job a", {}, { nodeName: "n1", priorityClassName: "high", priority: 5 }),
+    { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name: "high" }, value: 7 },
+    { apiVersion: "policy/v1beta1", kind: "PodDisruptionBudget", metadata: { name: "old", namespace: "default" } },
+  ]);
+  const listed = assumptions.map(({ object, field }) => `${object} ${field}`.trim());
+  for (const each of ["pod/early spec.priority", "policy/v1beta1 PodDisruptionBudget", "node/n2 spec.taints"]) {
+    assert.ok(listed.includes(each), each);
+  }
+  assert.ok(!listed.includes("pod/vm spec.overhead"));
+});
+
+const claimSpec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+
+Deno.test("a pod that replaces one of a dump gets a new ephemeral volume, in any zone", async () => {
+  const spec = { ...claimSpec, storageClassName: "gp3" };
+  const volumes = [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec } } }];
+  const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "db-0", uid: "1", controller: true }];
+  const report = await runOnDump([
+    node("n2", "eu-1b"),
+    { ...deployment("db", { volumes }), kind: "StatefulSet" },
+    pod("db-0", "apps/v1 StatefulSet db", { app: "db" }, { nodeName: "n1", volumes }),
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "db-0-tmp", ownerReferences }, spec },
+  ], [{ drain: "n1" }, { sleep: "30s" }]);
+  assert.deepEqual(eventsOf(report, "scheduled"), ["pod/db-0 to n2"]);
+});
+
+Deno.test("a cloud's StorageClass is zonal although it has the name of the cluster's default class", async () => {
+  const spec = { ...claimSpec, storageClassName: "standard" };
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+  const objects = [
+    {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name: "standard" },
+      provisioner: "a.example/pd",
+    },
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec },
+  ];
+  const steps = [{ drain: "node-of/deploy/db" }, { sleep: "5s" }];
+  const ofDump = await runOnDump([
+    ...objects,
+    node("n2", "eu-1b"),
+    pod("db-abc-1", "apps/v1 ReplicaSet db-abc", { app: "db" }, { nodeName: "n1", volumes }),
+  ], [{ drain: "n1" }, { sleep: "5s" }]);
+  const ofManifests = await runWith(
+    [...objects, deployment("db", { volumes })],
+    (file) => ({ cluster: { ...small, manifests: [file] }, steps }),
+  );
+  const isStuck = (report: ExperimentReport) => /node affinity/.test(eventsOf(report, "unschedulable").join());
+  assert.deepEqual([isStuck(ofDump), isStuck(ofManifests)], [true, true]);
+});
+
+Deno.test("a node pool has room for its workload, however many other pools there are", async () => {
+  const containers = [{ name: "c", image: "a", resources: { requests: { cpu: 8 } } }];
+  const { runs: [result] } = await runWith(
+    [
+      deployment("db", { nodeSelector: { pool: "db" }, containers }, { replicas: 6 }),
+      ...["web", "batch"].map((pool) => deployment(pool, { nodeSelector: { pool } })),
+    ],
+    (file) => ({ cluster: { ...small, manifests: [file] }, steps: [{ restart: "deploy/db" }, { wait: "deploy/db" }] }),
+  );
+  assert.deepEqual(result?.problems, []);
+});
+
+Deno.test("a workload that no simulated cluster can hold is refused, or named with what it lacks", async () => {
+  const fieldsOf = (file: string) => ({ cluster: { ...small, manifests: [file] }, steps: [{ kill: "worker-1" }] });
+  const containers = [{ name: "c", image: "a", resources: { requests: { cpu: "1e30", memory: "7Ei" } } }];
+  const { runs: [result] } = await runWith([deployment("huge", { containers })], fieldsOf);
+  assert.match(result?.problems[0] ?? "", /deployment\/huge cannot start: .*Insufficient cpu/);
+  await assert.rejects(
+    runWith([deployment("many", {}, { replicas: 2_000_000_000 })], fieldsOf),
+    /deployment\/many cannot start: it has 2000000000 replicas/,
+  );
+});

@@ -76,6 +76,12 @@ export class Draft {
     this.assume(object, "", `It is left out, because ${why}.`);
   }
 
+  rename(object: KubeObject, name: string): void {
+    this.#own.delete(keyOfObject(object));
+    object.metadata = { ...object.metadata, name };
+    this.#own.set(keyOfObject(object), object);
+  }
+
   /** @param user the object that needs the stand-in, whose file and line it gets */
   addStandIn<T extends KubeObject>(object: T, user: KubeObject, assumed: string): T {
     this.#standIns.push({ file: "", ...this.#given.get(user), object });

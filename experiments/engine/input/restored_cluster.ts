@@ -2,7 +2,7 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, Service } from "../../../api/gen/types.ts";
 import { asRecord, clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isPodTerminal } from "../../../api/pods.ts";
+import { controllerOf, isPodTerminal } from "../../../api/pods.ts";
 import { parseInteger } from "../../../api/quantity.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
 import { bindingAnnotations, claimKeysOf, diskAnnotation } from "../../../api/volume_binding.ts";
@@ -11,8 +11,8 @@ import { ValueError } from "../../../base/values/mod.ts";
 import type { NodeSettings, Taint } from "../../../cluster/model/mod.ts";
 import { ApiRules } from "./api_rules.ts";
 import { complete } from "./complete.ts";
-import { assumption, isBuiltIn, namespaceOf, ofKind } from "./objects.ts";
-import { placeholderPod, restorePods } from "./restored_pods.ts";
+import { assumption, isBuiltIn, nameOf, namespaceOf, objectText, ofKind } from "./objects.ts";
+import { clearAdmittedFields, placeholderPod, restorePods } from "./restored_pods.ts";
 import { sharedProvisioners } from "./storage.ts";
 import type { Assumption, Input } from "./types.ts";
 
@@ -49,24 +49,29 @@ export function restoredCluster(dump: Input): RestoredCluster {
   const file = dump.objects[0]?.file ?? "";
   const all = dump.objects.map(({ object }) => object);
   const assumptions = [...dump.assumptions];
-  const nodes = ofKind<Node>(all, "Node");
-  const isRestored = (object: KubeObject) => isBuiltIn(object) && restoredKinds.has(object.kind ?? "");
-  const omitted = new Set(all.filter((each) => !isRestored(each)).map(({ kind = "" }) => kind));
+  const rules = new ApiRules(defaultFeatures);
+  const nodes = ofKind<Node>(all, "Node").filter((node) => rules.serves(node));
+  const isRestored = (object: KubeObject) => rules.serves(object) && restoredKinds.has(object.kind ?? "");
+  // An older cluster has built-in kinds in versions that are no longer served.
+  const kindOf = (object: KubeObject) =>
+    isBuiltIn(object) && !rules.serves(object) ? `${object.apiVersion} ${object.kind}` : object.kind ?? "";
+  const omitted = new Set(all.filter((each) => !isRestored(each)).map(kindOf));
   omitted.delete("Node");
   for (const kind of omitted) {
     assumptions.push({ object: kind, field: "", assumed: "Objects of this kind are left out." });
   }
   const kept = all.filter((each) => isRestored(each) && !isOfEveryCluster(each) && !hasEnded(each)).map(clone);
-  const objects = restorePods(kept, nodes, assumptions);
+  const objects = restorePods(withoutEphemeralClaims(kept, assumptions), nodes, assumptions);
   selectNodesOfClaims(objects);
   for (const object of objects) clearServerFields(object);
   const completed = complete({ objects: objects.map((object) => ({ object, file })), assumptions }, [], {
     keepsPodFields: true,
   });
-  const valid = withValidObjects(completed);
+  const admitted = clearAdmittedFields(completed.objects.map(({ object }) => object));
+  const valid = withValidObjects(completed, rules);
   return {
     objects: [...nodes.map((node) => ({ object: nodePatchOf(node), file })), ...valid.objects],
-    assumptions: [...valid.assumptions, ...nodes.flatMap(nodeAssumptions)],
+    assumptions: [...valid.assumptions, ...admitted, ...nodes.flatMap(nodeAssumptions)],
     workerNames: nodes.map(({ metadata }) => metadata?.name ?? ""),
     nodes: nodes.map(settingsOf),
   };
@@ -81,6 +86,17 @@ function isOfEveryCluster(object: KubeObject): boolean {
 /** A pod that is being deleted has already been replaced. The cast follows a check of the kind. */
 function hasEnded(object: KubeObject): boolean {
   return object.kind === "Pod" && (isPodTerminal(object as Pod) || object.metadata?.deletionTimestamp !== undefined);
+}
+
+/** A restored claim could not have its pod as its owner, so it would outlive the pod and tie the next one to its zone. */
+function withoutEphemeralClaims(objects: readonly KubeObject[], assumptions: Assumption[]): KubeObject[] {
+  const names = new Set<string>();
+  for (const claim of ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")) {
+    if (controllerOf(claim.metadata)?.kind !== "Pod") continue;
+    names.add(nameOf(claim)).add(objectText("persistentvolume", { name: claim.spec?.volumeName ?? "" }));
+    assumptions.push(assumption(claim, "", "It is left out with its volume, and its pod gets a new ephemeral claim."));
+  }
+  return objects.filter((each) => !names.has(nameOf(each)));
 }
 
 function isReady({ status }: Node): boolean {
@@ -115,8 +131,13 @@ function capacityOf({ status }: Node): Record<string, string> {
 }
 
 function nodeAssumptions(node: Node): Assumption[] {
-  if (isReady(node)) return [];
-  return [assumption(node, "status.conditions", "The node is not Ready in the dump. Here it is Ready, but cordoned.")];
+  if (!isReady(node)) {
+    return [
+      assumption(node, "status.conditions", "The node is not Ready in the dump. Here it is Ready, but cordoned."),
+    ];
+  }
+  return (node.spec?.taints ?? []).filter(({ key }) => derivedTaints.test(key) && !key.endsWith("/unschedulable"))
+    .map(({ key }) => assumption(node, "spec.taints", `The node is healthy here, so it lacks the taint ${key}.`));
 }
 
 /** A claim whose volume is not in the dump gets a new one, which must be where its pod is. */
@@ -160,8 +181,7 @@ function clearServerFields(object: KubeObject): void {
 }
 
 /** A cluster of another version holds objects that this one refuses. Such a pod must still take its room. */
-function withValidObjects(input: Input): Input {
-  const rules = new ApiRules(defaultFeatures);
+function withValidObjects(input: Input, rules: ApiRules): Input {
   const assumptions = [...input.assumptions];
   const objects = input.objects.flatMap((each) => {
     try {

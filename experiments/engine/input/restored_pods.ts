@@ -5,12 +5,21 @@ import type {
   OwnerReference,
   Pod,
   PodTemplateSpec,
+  PriorityClass,
   ReplicaSet,
+  RuntimeClass,
   StatefulSet,
 } from "../../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { configSourceAnnotation, controllerOf, isMirrorPod, isPodReady, mirrorAnnotation } from "../../../api/pods.ts";
+import {
+  configSourceAnnotation,
+  controllerOf,
+  isMirrorPod,
+  isPodReady,
+  mirrorAnnotation,
+  sortedJson,
+} from "../../../api/pods.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { assumption, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "./objects.ts";
 import type { Assumption } from "./types.ts";
@@ -88,18 +97,48 @@ function restorePod(pod: Pod, owner: OwnerReference | undefined): void {
   if (spec?.nodeName && pod.status?.phase !== undefined && !isPodReady(pod)) {
     annotations["sauropod.dev/never-ready"] = "true";
   }
-  // A simulated container that need not be restarted would end at once. This is the longest time that it can run.
-  if (spec?.restartPolicy !== "Always") annotations["sauropod.dev/exit-after"] = "576h";
+  // A simulated container of a Job, or one that need not be restarted, would end at once. It can run no longer than this.
+  if (spec?.restartPolicy !== "Always" || owner?.kind === "Job") annotations["sauropod.dev/exit-after"] = "576h";
   // A static pod stays with its node, as a DaemonSet's does, and a kubelet would delete a mirror that it has not made.
   const kind = isMirrorPod(pod) ? "DaemonSet" : owner?.kind;
   if (isMirrorPod(pod) && spec !== undefined) spec.tolerations = [{ operator: "Exists" }];
   delete annotations[mirrorAnnotation];
   delete annotations[configSourceAnnotation];
   metadata.ownerReferences = owner && kind ? [{ ...owner, apiVersion: standInOwnerVersion, kind }] : [];
-  // A readiness gate has no controller here, and admission sets the other fields again.
+  // A readiness gate has no controller here, and a new pod may have no ephemeral containers.
   delete spec?.readinessGates;
   delete spec?.ephemeralContainers;
-  if (spec?.priorityClassName === undefined) delete spec?.priority;
+}
+
+/** Removes what admission copies from a pod's classes. It would refuse a pod that is older than a change of its class. */
+export function clearAdmittedFields(objects: readonly KubeObject[]): Assumption[] {
+  const priorities = ofKind<PriorityClass>(objects, "PriorityClass");
+  const values = new Map(priorities.map(({ metadata, value }) => [metadata?.name, value]));
+  const defaultValue = priorities.find(({ globalDefault }) => globalDefault)?.value ?? 0;
+  const overheads = new Map(
+    ofKind<RuntimeClass>(objects, "RuntimeClass").map(({ metadata, overhead }) => [metadata?.name, overhead?.podFixed]),
+  );
+  const assumptions: Assumption[] = [];
+  for (const object of objects) {
+    const part = podPartOf(object);
+    if (part === undefined) continue;
+    const { pod: { spec }, path } = part;
+    const value = spec.priorityClassName ? values.get(spec.priorityClassName) : defaultValue;
+    if (spec.priority !== undefined && value !== undefined && spec.priority !== value) {
+      const assumed = `Its priority is ${value} instead of ${spec.priority}, as a new pod's would be.`;
+      assumptions.push(assumption(object, `${path}.priority`, assumed));
+    }
+    if (
+      object.kind === "Pod" &&
+      sortedJson(spec.overhead ?? {}) !== sortedJson(overheads.get(spec.runtimeClassName) ?? {})
+    ) {
+      assumptions.push(assumption(object, `${path}.overhead`, "It has the overhead that a new pod would have."));
+    }
+    delete spec.priority;
+    delete spec.preemptionPolicy;
+    delete spec.overhead;
+  }
+  return assumptions;
 }
 
 /** Returns the ReplicaSet of these pods. If they are a Deployment's only pods, it has that Deployment's template. */

@@ -122,9 +122,21 @@ function addPriorityClass(draft: Draft, { object, pod: { spec } }: OwnPod, known
 function addRuntimeClass(draft: Draft, { object, pod: { spec } }: OwnPod): void {
   const name = spec.runtimeClassName;
   if (!name || draft.has("RuntimeClass", name)) return;
+  // Admission has copied the class's overhead into the pods of a dump.
+  const podFixed = draft.pods.find(({ pod }) => pod.spec.runtimeClassName === name && pod.spec.overhead)?.pod.spec
+    .overhead;
+  const overhead = podFixed && { podFixed };
   draft.addStandIn<RuntimeClass>(
-    { apiVersion: "node.k8s.io/v1", kind: "RuntimeClass", metadata: { name }, handler: "runc" },
+    {
+      apiVersion: "node.k8s.io/v1",
+      kind: "RuntimeClass",
+      metadata: { name },
+      handler: "runc",
+      ...overhead && { overhead },
+    },
     object,
-    "A stand-in with the ordinary runtime is created. It has no overhead and selects no nodes.",
+    `A stand-in with the ordinary runtime is created. It has ${
+      overhead ? "its pods'" : "no"
+    } overhead and selects no nodes.`,
   );
 }

@@ -19,6 +19,7 @@ const noProvisioner = "kubernetes.io/no-provisioner";
 export const sharedProvisioners = /efs|nfs|file|cephfs|smb|gluster|lustre/i;
 
 export function completeStorage(draft: Draft): void {
+  if (!draft.target.runsContainers) renameDefaultClass(draft);
   addClaims(draft);
   const volumes = ofKind<PersistentVolume>([...draft.objects, ...draft.cluster], "PersistentVolume");
   const classesWithVolumes = new Set(volumes.map((each) => storageClassNameOf(each) ?? ""));
@@ -47,6 +48,18 @@ export function completeStorage(draft: Draft): void {
     Object.assign(each, disks.fields);
     draft.assume(each, "provisioner", `A stand-in provisions for ${provisioner}. ${disks.text}`);
   }
+}
+
+/** GKE's class has the name of this cluster's default class, which exists already and whose driver cannot be changed. */
+function renameDefaultClass(draft: Draft): void {
+  const taken = defaultStorageClass.metadata?.name ?? "";
+  const own = draft.own<StorageClass>("StorageClass", taken);
+  if (own === undefined || own.provisioner === localProvisioner) return;
+  const name = `${taken}-stand-in`;
+  draft.assume(own, "metadata.name", `It is called ${name}, because the cluster has a class of its name.`);
+  draft.rename(own, name);
+  const users = [...draft.objects.flatMap(claimsOf), ...draft.ownOfKind<PersistentVolume>("PersistentVolume")];
+  for (const { spec } of users) if (spec?.storageClassName === taken) spec.storageClassName = name;
 }
 
 /** Whether a class's volumes were provisioned, so that further claims get new ones. */
