@@ -258,3 +258,21 @@ Deno.test("a workload that no simulated cluster can hold is refused, or named wi
     /deployment\/many cannot start: it has 2000000000 replicas/,
   );
 });
+
+Deno.test("a step that applies a new version gets the zone that stands in for the first version's", async () => {
+  const inZone = (name: string, zone: string, image: string) =>
+    deployment(name, { nodeSelector: { "topology.kubernetes.io/zone": zone }, containers: [{ name: "c", image }] });
+  const next = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(next, manifestText([inZone("b", "eu-1b", "x:2"), inZone("lost", "nowhere", "x:1")]));
+    const report = await runWith([inZone("a", "eu-1a", "x:1"), inZone("b", "eu-1b", "x:1")], (file) => ({
+      cluster: { ...small, manifests: [file] },
+      steps: [{ apply: next }, { wait: "deploy/b", timeout: "1m" }],
+    }));
+    assert.deepEqual(report.runs[0]?.problems, []);
+    assert.match(eventsOf(report, "scheduled").join(), /^pod\/b-\S+ to worker-2$/);
+    assert.match(eventsOf(report, "unschedulable").join(), /^pod\/lost-/);
+  } finally {
+    await Deno.remove(next);
+  }
+});

@@ -1,5 +1,6 @@
 /** Gives a cluster's workers the labels that the manifests select, since the real cluster's node pools are unknown. */
 import type { Node, NodeSelectorRequirement, PersistentVolume, PodSpec } from "../../../api/gen/types.ts";
+import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { compileAffinity, matchesRequiredAffinity } from "../../../api/node_selector.ts";
 import { type NodeSettings, zoneLabel } from "../../../cluster/model/mod.ts";
@@ -16,6 +17,9 @@ interface Selection {
   readonly path: string;
   readonly spec: Pick<PodSpec, "nodeName" | "nodeSelector" | "affinity">;
 }
+
+/** For each label, the values of this cluster that stand in for those of another. */
+type Replacements = Map<string, Map<string, string>>;
 
 const hostLabel = "kubernetes.io/hostname";
 const systemLabels = /^(beta\.)?kubernetes\.io\/(os|arch)$/;
@@ -66,6 +70,22 @@ export function withNodePools(request: UpRequest, objects: readonly KubeObject[]
   return { request: { ...request, workers: nodes.length, nodes }, assumptions };
 }
 
+/**
+ * Replaces, in place, those names in a later step's objects that {@linkcode withNodePools} replaces in the manifests.
+ * Any other name that the cluster lacks may be the point of the step.
+ */
+export function replaceNamesOfStep(
+  request: UpRequest,
+  manifests: readonly KubeObject[],
+  objects: readonly KubeObject[],
+): Assumption[] {
+  if (request.workers === 0 || request.hollowNodes > 0) return [];
+  const workers = nodesOf(request);
+  const known: Replacements = new Map();
+  replaceNames(manifests.map(clone).flatMap(selectionOf), workers, { known });
+  return replaceNames(objects.flatMap(selectionOf), workers, { known, onlyKnown: true });
+}
+
 /** The cast is safe, because it follows a check of the kind. */
 function selectionOf(object: KubeObject): Selection[] {
   const part = podPartOf(object);
@@ -104,15 +124,19 @@ function wantedLabels(selection: Selection): Labels[] {
 }
 
 /** Replaces, in place, the names of another cluster's nodes, zones and architectures by this one's. */
-function replaceNames(selections: readonly Selection[], workers: readonly Node[]): Assumption[] {
+function replaceNames(
+  selections: readonly Selection[],
+  workers: readonly Node[],
+  { known = new Map(), onlyKnown = false }: { readonly known?: Replacements; readonly onlyKnown?: boolean } = {},
+): Assumption[] {
   const assumptions: Assumption[] = [];
   for (const key of [hostLabel, zoneLabel, "kubernetes.io/arch"]) {
     const own = [...new Set(workers.flatMap(({ metadata }) => metadata?.labels?.[key] ?? []))];
-    const replacements = new Map<string, string>();
+    const replacements = known.getOrInsert(key, new Map());
     for (const selection of own.length === 0 ? [] : selections) {
       const { object, path, spec } = selection;
       const replace = (value: string) => {
-        if (own.includes(value)) return value;
+        if (own.includes(value) || onlyKnown && !replacements.has(value)) return value;
         const other = replacements.getOrInsert(value, own[replacements.size % own.length] ?? value);
         assumptions.push(assumption(object, path, `For ${key}, ${other} stands in for ${value}.`));
         return other;

@@ -4,7 +4,7 @@ import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { complete, withoutWhatCannotRun } from "../input/complete.ts";
 import type { Target } from "../input/draft.ts";
 import { ignoredFieldsOf } from "../input/field_classes.ts";
-import { withNodePools } from "../input/node_pools.ts";
+import { replaceNamesOfStep, withNodePools } from "../input/node_pools.ts";
 import { withNodeSizes } from "../input/node_sizes.ts";
 import type { Assumption } from "../input/types.ts";
 
@@ -21,6 +21,10 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
     if (step.kind !== "apply") continue;
     const input = withoutWhatCannotRun(step, present, target);
     assumptions.push(...input.assumptions);
+    if (cluster.from === undefined) {
+      const { request, objects } = variant.cluster;
+      assumptions.push(...replaceNamesOfStep(request, objectsOf(objects), objectsOf(input.objects)));
+    }
     // One step may bring the CRD of the next one's objects.
     present = [...present, ...objectsOf(input.objects)];
     prepared.set(step, { ...step, objects: input.objects });
