@@ -276,3 +276,10 @@ Deno.test("a step that applies a new version gets the zone that stands in for th
     await Deno.remove(next);
   }
 });
+
+Deno.test("a dump with a Node that no kubelet could register is refused", async () => {
+  await assert.rejects(
+    runOnDump([node("Bad_Name", "eu-1a")]),
+    /cluster\.from: node\/Bad_Name: metadata\.name: Invalid/,
+  );
+});

@@ -44,13 +44,17 @@ const restoredKinds: ReadonlySet<string> = new Set([
 /** The node controller sets these taints from the Node's conditions and from `unschedulable`. */
 const derivedTaints = /^node\.(cloudprovider\.)?kubernetes\.io\//;
 
-/** The objects have no owner references to each other, so that their controllers adopt them as they are created. */
+/**
+ * The objects have no owner references to each other, so that their controllers adopt them as they are created.
+ * @throws ValueError for an invalid Node
+ */
 export function restoredCluster(dump: Input): RestoredCluster {
   const file = dump.objects[0]?.file ?? "";
   const all = dump.objects.map(({ object }) => object);
   const assumptions = [...dump.assumptions];
   const rules = new ApiRules(defaultFeatures);
   const nodes = ofKind<Node>(all, "Node").filter((node) => rules.serves(node));
+  for (const node of nodes) requireValidNode(node, rules);
   const isRestored = (object: KubeObject) => rules.serves(object) && restoredKinds.has(object.kind ?? "");
   // An older cluster has built-in kinds in versions that are no longer served.
   const kindOf = (object: KubeObject) =>
@@ -75,6 +79,22 @@ export function restoredCluster(dump: Input): RestoredCluster {
     workerNames: nodes.map(({ metadata }) => metadata?.name ?? ""),
     nodes: nodes.map(settingsOf),
   };
+}
+
+/** Checks what a kubelet registers, since the cluster would wait in vain for a Node that the API refuses. */
+function requireValidNode(node: Node, rules: ApiRules): void {
+  const { name = "", labels = {} } = node.metadata ?? {};
+  const registered: Node = {
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name, labels },
+    spec: { taints: node.spec?.taints ?? [] },
+  };
+  try {
+    rules.validate(registered);
+  } catch (error) {
+    throw error instanceof ValueError ? new ValueError(`${nameOf(node)}: ${error.message}`) : error;
+  }
 }
 
 function isOfEveryCluster(object: KubeObject): boolean {
