@@ -17,7 +17,8 @@ import { upstreamMissing } from "./upstream.ts";
  * Kubernetes's own controllers and scheduler fill a random cluster. `bench` answers each question from kubectl's dump,
  * and then the same is done to the cluster. The same workloads must have pods without a node, and `--add` must
  * preempt the same ones. The real scheduler breaks ties at random and its controllers race, so an outcome that `bench` gives with
- * another seed counts as a tie. With several preemptors, the victims also depend on when each one ends.
+ * another seed counts as a tie. With several preemptors, the outcome also depends on when each victim ends, so
+ * it counts as a race if either the preempted workloads or those without a node are the same.
  */
 
 const seeds = Number(Deno.env.get("CAPACITY_SEEDS") ?? 2);
@@ -27,7 +28,7 @@ const firstSeed = Number(Deno.env.get("CAPACITY_SEED") ?? 12);
 const manifests = Deno.env.get("CAPACITY_MANIFESTS");
 const seedsForTies = [5, 15, 60, 220];
 
-type Agreement = "same" | "tie" | "other victims" | "different";
+type Agreement = "same" | "tie" | "race" | "different";
 
 async function ask(options: BenchOptions): Promise<readonly CapacityAnswer[]> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
@@ -141,8 +142,8 @@ class Comparison {
       real = realOutcome(staying, await this.#cluster.settle({ quietMs: 100 }));
     }
     const haveRaced = new Set(first.preemptions.map(({ by }) => by)).size > 1 &&
-      outcomes.values().some((each) => each.split(";")[0] === real.split(";")[0]);
-    await this.#record(question, ours, real, outcomes.has(real) ? "tie" : haveRaced ? "other victims" : "different");
+      outcomes.values().some((each) => each.split(";").some((half, i) => half === real.split(";")[i]));
+    await this.#record(question, ours, real, outcomes.has(real) ? "tie" : haveRaced ? "race" : "different");
   }
 
   /** Builds the cluster that `bench` proposes, and scales its workloads up again in the order that `bench` used. */
@@ -242,7 +243,7 @@ Deno.test(
       const telling = own.filter(({ isTrivial }) => !isTrivial).length;
       console.log(
         `${question}: ${count("same")} same, ${count("tie")} ties, ` +
-          `${count("other victims")} with other victims, ${count("different")} different; ` +
+          `${count("race")} races of several preemptors, ${count("different")} different; ` +
           `in ${telling}, some pod had no node or was preempted`,
       );
     }
