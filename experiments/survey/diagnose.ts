@@ -3,7 +3,13 @@ import type { Deployment, PersistentVolumeClaim, PodDisruptionBudget, StatefulSe
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { namespaceOf } from "../engine/input/mod.ts";
-import { type PodRow, requestErrors, type RunRecording, type TrafficRecording } from "../engine/recording/rows.ts";
+import {
+  type PodRow,
+  requestErrors,
+  type RequestRow,
+  type RunRecording,
+  type TrafficRecording,
+} from "../engine/recording/rows.ts";
 import { type Application, drainTimeoutOf, type Loss, type SurveyedService, type Workload } from "./losses.ts";
 
 /** The causes that traffic to a workload can show. */
@@ -18,7 +24,7 @@ const trafficCauses = [
   "no replica left",
 ] as const;
 
-export type Cause = typeof trafficCauses[number] | "budget blocks" | "step fails";
+export type Cause = typeof trafficCauses[number] | "unready pods published" | "budget blocks" | "step fails";
 
 /** A workload with one of these loses all its pods to a single loss, so a loss in a rollout shows nothing new. */
 export const simpleCauses: readonly Cause[] = [
@@ -29,6 +35,11 @@ export const simpleCauses: readonly Cause[] = [
 ];
 
 export type Check = Pick<Weakness, "object" | "cause">;
+
+/** Endpoints have followed a node's change by then. */
+const reactionMs = 5_000;
+/** So many requests do not fail in a row by chance while even one pod of ten serves. */
+const failuresOfNoPod = 200;
 
 const allManifests = "the manifests";
 
@@ -51,6 +62,8 @@ export function checksOf({ objects, workloads, services }: Application): Check[]
   const budgets = objects.filter(({ object }) => object.kind === "PodDisruptionBudget");
   return [
     ...served.flatMap(({ name }) => trafficCauses.map((cause) => ({ object: name, cause }))),
+    ...services.filter(({ publishesUnready }) => publishesUnready)
+      .map(({ name }): Check => ({ object: name, cause: "unready pods published" })),
     ...[...new Set(budgets.map(({ object }) => budgetName(object)))]
       .map((object): Check => ({ object, cause: "budget blocks" })),
     ...[...workloads.map(({ name }) => name), allManifests].map((object): Check => ({ object, cause: "step fails" })),
@@ -66,7 +79,7 @@ export function diagnose(application: Application, loss: Loss, run: RunRecording
     const traffic = run.traffic.find(({ name }) => name === service.name);
     return traffic === undefined ? [] : service.workloads.flatMap((workload) =>
       [
-        ...refusals({ application, loss, run, service, workload, traffic }),
+        ...service.publishesUnready ? [] : refusals({ application, loss, run, service, workload, traffic }),
         ...totalOutage({ application, loss, run, service, workload, traffic }),
       ]
         .map((each) => ({
@@ -78,7 +91,8 @@ export function diagnose(application: Application, loss: Loss, run: RunRecording
         }))
     );
   });
-  return [...ofServices, ...stuckStep(application, loss, run)];
+  const published = application.services.flatMap((service) => publishedUnready(service, run));
+  return [...ofServices, ...published, ...stuckStep(application, loss, run)];
 }
 
 type Diagnosis = Pick<Weakness, "cause" | "explanation" | "remedy">;
@@ -125,6 +139,34 @@ function refusals({ loss, run, service, workload, traffic: { requests } }: Evide
   return found;
 }
 
+/** Explains requests that a Service sent to a pod which was starting, or whose node was known to be lost. */
+function publishedUnready(service: SurveyedService, run: RunRecording): Weakness[] {
+  const requests = run.traffic.find(({ name }) => name === service.name)?.requests ?? [];
+  const knownLostAtMs = run.timeline.findLast(({ event }) => event === "NotReady")?.atMs ?? Infinity;
+  const reachedUnready = ({ error, pod, dueMs }: RequestRow) =>
+    error === requestErrors.starting || error !== "" && pod !== "" && dueMs > knownLostAtMs + reactionMs;
+  if (!service.publishesUnready || !requests.some(reachedUnready)) return [];
+  return [{
+    cause: "unready pods published",
+    object: service.name,
+    file: service.file,
+    explanation: "With publishNotReadyAddresses, a pod gets its share of the requests while it starts, and for as " +
+      "long as it exists on a lost node.",
+    remedy: "Remove that field, or give clients a Service without it.",
+    traffic: service.name,
+    workload: service.workloads[0]?.name ?? "",
+  }];
+}
+
+/** Whether the Service had no pod that served. One that publishes unready pods has endpoints even then. */
+function wasDown({ publishesUnready }: SurveyedService, { requests }: TrafficRecording): boolean {
+  let failuresInRow = 0;
+  return requests.some(({ error }) => {
+    failuresInRow = error === "" ? 0 : failuresInRow + 1;
+    return error === requestErrors.noEndpoints || publishesUnready && failuresInRow >= failuresOfNoPod;
+  });
+}
+
 interface Evidence {
   readonly application: Application;
   readonly loss: Loss;
@@ -137,7 +179,7 @@ interface Evidence {
 /** Explains a time in which the Service had no endpoint at all. */
 function totalOutage(evidence: Evidence): Diagnosis[] {
   const { loss, run, service, workload, traffic } = evidence;
-  if (!traffic.requests.some(({ error }) => error === requestErrors.noEndpoints)) return [];
+  if (!wasDown(service, traffic)) return [];
   const { replicas = 1, strategy } = (workload.object as Deployment).spec ?? {};
   if (loss.kind === "rollout" && (replicas > 1 || strategy !== undefined)) {
     const setting = strategy?.type === "Recreate" ? "strategy Recreate" : "maxUnavailable";

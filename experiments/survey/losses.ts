@@ -20,7 +20,10 @@ export interface SurveyedService {
   readonly name: string;
   /** The Service's item of `traffic`. */
   readonly traffic: Fields;
+  readonly file: string;
   readonly isHeadless: boolean;
+  /** Whether it has `publishNotReadyAddresses`, and so sends requests to pods whatever their state. */
+  readonly publishesUnready: boolean;
   readonly workloads: readonly Workload[];
 }
 
@@ -66,11 +69,11 @@ export function applicationOf(objects: readonly ManifestObject[]): Application {
     return [{ name, namespace: namespaceOf(object), file, object: workload, template: workload.spec?.template ?? {} }];
   });
   const services = objects.filter(({ object }) => object.apiVersion === "v1" && object.kind === "Service")
-    .flatMap(({ object }) => surveyedService(object as Service, workloads) ?? []);
+    .flatMap(({ object, file }) => surveyedService(object as Service, file, workloads) ?? []);
   return { objects, workloads, services };
 }
 
-function surveyedService(service: Service, all: readonly Workload[]): SurveyedService | undefined {
+function surveyedService(service: Service, file: string, all: readonly Workload[]): SurveyedService | undefined {
   const { selector, ports = [] } = service.spec ?? {};
   const namespace = namespaceOf(service);
   const port = ports.find(({ protocol = "TCP" }) => protocol === "TCP");
@@ -96,7 +99,15 @@ function surveyedService(service: Service, all: readonly Workload[]): SurveyedSe
     ...path !== undefined ? { path: path.replace(/^\/?/, "/") } : !isHttp && { protocol: "tcp" },
     rate: `${requestsPerSecond}rps`,
   };
-  return { name, traffic, isHeadless: service.spec?.clusterIP === "None", workloads };
+  const { clusterIP, publishNotReadyAddresses = false } = service.spec ?? {};
+  return {
+    name,
+    traffic,
+    file,
+    isHeadless: clusterIP === "None",
+    publishesUnready: publishNotReadyAddresses,
+    workloads,
+  };
 }
 
 /** Returns the words by which a step names the place of a loss. */

@@ -30,11 +30,15 @@ export async function readSurveyInput(paths: readonly string[], fields: object):
   const objects = cluster.objects.map(({ object }) => object);
   const assumptions = [...cluster.assumptions];
   for (const service of ofKind<Service>(objects, "Service")) {
-    if (!service.spec?.publishNotReadyAddresses) continue;
-    // Such a Service lets peers find each other.
+    if (!service.spec?.publishNotReadyAddresses || service.spec.clusterIP !== "None") continue;
+    // Such a Service lets peers find each other. One with a cluster IP keeps the field, since its clients cannot choose.
     service.spec.publishNotReadyAddresses = false;
     assumptions.push(
-      assumption(service, "spec.publishNotReadyAddresses", "Its clients still need a pod that is ready."),
+      assumption(
+        service,
+        "spec.publishNotReadyAddresses",
+        "The clients of this headless Service are taken to choose a ready pod, although it lists all.",
+      ),
     );
   }
   const appliedKinds = new Set(objects.map(({ kind }) => kind));

@@ -203,18 +203,20 @@ function repeatingFile(
     })),
     steps: lossSteps(loss, target, workloads.filter(({ name }) => name === weakness.workload)),
     seed: options.seed,
-    ...weakness.traffic !== "" &&
-      {
-        expect: isPartial(weakness) && loss.kind !== "node" && loss.kind !== "zone"
-          ? { failed: "0%" }
-          : { gap: "1500ms" },
-      },
+    ...weakness.traffic !== "" && { expect: brokenExpectation(weakness, loss) },
   };
   return `# ${weakness.object}: ${weakness.cause}. This file fails until that is mended.\n`.replace(/\n(?!$)/g, " ") +
     stringify(fields);
 }
 
+/** Returns the expectation that the weakness breaks, and that a sound application meets under the same loss. */
+function brokenExpectation(weakness: Weakness, { kind }: Loss): object {
+  if (kind !== "node" && kind !== "zone") return isPartial(weakness) ? { failed: "0%" } : { gap: "1500ms" };
+  // A sound Service drops a lost pod when its node is NotReady, which takes Kubernetes about a minute.
+  return weakness.cause === "unready pods published" ? { outage: "2m" } : { gap: "1500ms" };
+}
+
 /** Whether the weakness fails some requests while the Service still has pods. */
 function isPartial({ cause }: Pick<Weakness, "cause">): boolean {
-  return cause === "no readiness probe" || cause === "no preStop";
+  return cause === "no readiness probe" || cause === "no preStop" || cause === "unready pods published";
 }
