@@ -30,7 +30,7 @@ export interface RunningComponent {
 
 export interface SimSettings {
   readonly capacity: Readonly<Record<string, string>>;
-  /** The labels with which each worker's kubelet registers. They win over those of its architecture and host name. */
+  /** The labels of each worker. Those of the architecture, the operating system and the host name win over its kubelet's. */
   readonly workerLabels?: readonly Readonly<Record<string, string>>[] | undefined;
   /** Unset by default, so token requests fail, because asynchronous signing would break determinism. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
@@ -43,6 +43,9 @@ type Start = (context: InstanceContext, settings: SimSettings) => Promise<Runnin
 
 /** Segments are small, because the simulated disk keeps two copies of every byte in memory. */
 const segmentBytes = 256 * 1024;
+
+/** A kubelet sets these labels itself. The others are set through the API, since a kubelet may not set them all. */
+const kubeletsOwnLabel = /^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/;
 
 /** Simulated pods have no network, so there is nothing to route. */
 const noRoutes: PodRoutes = { open: async () => null, close: async () => {}, admit: async () => {} };
@@ -81,7 +84,8 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     );
     const deps = { client, ...context.platform, simulatedFaults: simulatedFaultsOf(context.faults) };
     const capacity = { ...common, ...quantitiesOf(config.size), ...config.capacity };
-    const labels = { ...config.labels, ...workerLabels?.[(context.instance.worker?.number ?? 0) - 1] };
+    const given = Object.entries(workerLabels?.[(context.instance.worker?.number ?? 0) - 1] ?? {});
+    const labels = { ...config.labels, ...Object.fromEntries(given.filter(([key]) => kubeletsOwnLabel.test(key))) };
     return { component: startKubelet({ ...config, runtime: "hollow", capacity, labels }, deps) };
   },
   machines(context) {

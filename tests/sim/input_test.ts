@@ -2,18 +2,7 @@
 import assert from "node:assert/strict";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import { deployment, manifestText } from "../../experiments/engine/input/testing.ts";
-import { run } from "./virtual_experiment.ts";
-
-/** Runs an experiment whose fields are made from the path of a file with these objects. */
-async function runWith(objects: readonly object[], fieldsOf: (file: string) => object): Promise<ExperimentReport> {
-  const file = await Deno.makeTempFile({ suffix: ".yaml" });
-  try {
-    await Deno.writeTextFile(file, manifestText(objects));
-    return await run(fieldsOf(file));
-  } finally {
-    await Deno.remove(file);
-  }
-}
+import { runWith } from "./virtual_experiment.ts";
 
 const small = { controlPlanes: 1, workers: 2, zones: 2 };
 
@@ -94,7 +83,9 @@ Deno.test("a volume of a stand-in StorageClass follows its pod in the full simul
 });
 
 function node(name: string, zone: string, spec: object = {}): object {
-  const labels = { "topology.kubernetes.io/zone": zone, "kubernetes.io/arch": "arm64" };
+  // A kubelet may not give its own Node a role.
+  const role = { "node-role.kubernetes.io/worker": "" };
+  const labels = { "topology.kubernetes.io/zone": zone, "kubernetes.io/arch": "arm64", ...role };
   const allocatable = { cpu: "1900m", memory: "7Gi", pods: "29" };
   return { apiVersion: "v1", kind: "Node", metadata: { name, labels }, spec, status: { allocatable } };
 }
@@ -282,4 +273,29 @@ Deno.test("a dump with a Node that no kubelet could register is refused", async 
     runOnDump([node("Bad_Name", "eu-1a")]),
     /cluster\.from: node\/Bad_Name: metadata\.name: Invalid/,
   );
+});
+
+Deno.test("a volume that a dump shows in use on two nodes is not taken for a disk", async () => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+  await runOnDump([
+    node("n2", "eu-1a"),
+    {
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: "pv" },
+      spec: {
+        accessModes: claimSpec.accessModes,
+        capacity: { storage: "1Gi" },
+        storageClassName: "other",
+        csi: { driver: "storage.example.com", volumeHandle: "1" },
+      },
+    },
+    {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name: "data" },
+      spec: { ...claimSpec, storageClassName: "other", volumeName: "pv" },
+    },
+    ...["n1", "n2"].map((nodeName) => pod(`on-${nodeName}`, "db.example/v1 Cluster pg", {}, { nodeName, volumes })),
+  ]);
 });

@@ -2,6 +2,7 @@ import { stringify } from "yaml";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { manifestText } from "../../experiments/engine/input/testing.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
 
 export const examples = new URL("../../examples/", import.meta.url).pathname;
@@ -10,4 +11,18 @@ export const examples = new URL("../../examples/", import.meta.url).pathname;
 export async function run(fields: object): Promise<ExperimentReport> {
   const experiment = await readExperiment(stringify({ ...experimentFormat, ...fields }), `${examples}a.yaml`);
   return await runPipeline(experiment, { virtual: true }, () => Promise.reject(new Error("no image is needed")));
+}
+
+/** Runs an experiment whose fields are made from the path of a file with these objects. */
+export async function runWith(
+  objects: readonly object[],
+  fieldsOf: (file: string) => object,
+): Promise<ExperimentReport> {
+  const file = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(file, manifestText(objects));
+    return await run(fieldsOf(file));
+  } finally {
+    await Deno.remove(file);
+  }
 }

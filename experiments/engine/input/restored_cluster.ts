@@ -67,6 +67,7 @@ export function restoredCluster(dump: Input): RestoredCluster {
   const kept = all.filter((each) => isRestored(each) && !isOfEveryCluster(each) && !hasEnded(each)).map(clone);
   const objects = restorePods(withoutEphemeralClaims(kept, assumptions), nodes, assumptions);
   selectNodesOfClaims(objects);
+  markDisks(objects);
   for (const object of objects) clearServerFields(object);
   const completed = complete({ objects: objects.map((object) => ({ object, file })), assumptions }, [], {
     keepsPodFields: true,
@@ -170,6 +171,24 @@ function selectNodesOfClaims(objects: readonly KubeObject[]): void {
   }
 }
 
+/** A CSI volume is used on one node at a time, unless its driver's name or its pods show that nodes can share it. */
+function markDisks(objects: readonly KubeObject[]): void {
+  const nodesOfClaims = new Map<string, Set<string>>();
+  for (const pod of ofKind<Pod>(objects, "Pod")) {
+    if (!pod.spec?.nodeName) continue;
+    for (const key of claimKeysOf(pod)) nodesOfClaims.getOrInsert(key, new Set()).add(pod.spec.nodeName);
+  }
+  const shared = new Set(
+    ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")
+      .filter(({ metadata = {} }) => (nodesOfClaims.get(`${metadata.namespace}/${metadata.name}`)?.size ?? 0) > 1)
+      .map(({ spec }) => spec?.volumeName),
+  );
+  for (const { metadata = {}, spec: { csi } = {} } of ofKind<PersistentVolume>(objects, "PersistentVolume")) {
+    if (csi === undefined || sharedProvisioners.test(csi.driver) || shared.has(metadata.name)) continue;
+    metadata.annotations = { ...metadata.annotations, [diskAnnotation]: "true" };
+  }
+}
+
 /** Removes what the other cluster has assigned, and this one assigns again. The casts follow a check of the kind. */
 function clearServerFields(object: KubeObject): void {
   const { name, namespace, labels, annotations, ownerReferences } = object.metadata ?? {};
@@ -184,10 +203,7 @@ function clearServerFields(object: KubeObject): void {
   });
   delete asRecord(object)["status"];
   if (object.kind === "PersistentVolume") {
-    const { claimRef, csi } = (object as PersistentVolume).spec ?? {};
-    if (csi !== undefined && !sharedProvisioners.test(csi.driver)) {
-      object.metadata.annotations = { ...annotations, [diskAnnotation]: "true" };
-    }
+    const { claimRef } = (object as PersistentVolume).spec ?? {};
     delete claimRef?.uid;
     delete claimRef?.resourceVersion;
   }
