@@ -287,13 +287,21 @@ class Run {
         if (!await this.#attempt(`line ${step.line}: ${step.text}`, () => this.#steps.run(step))) return;
       }
       if (this.#variant.steps.at(-1)?.kind === "settle") return;
-      const { monitorGraceMs, podEvictionMs } = this.#timers.node;
-      await this.#attempt("recovery", async () => {
-        await platform.timers.sleep(this.#quietMs, this.#signal);
-        await this.#awaitQuiet(this.#quietMs, monitorGraceMs + podEvictionMs + limits.recoveryMarginMs);
-      });
+      await this.#attempt("recovery", () => this.#awaitTrafficRecovery());
     } finally {
       guard.cancel();
+    }
+  }
+
+  /** Lost nodes are tainted one after another, so the wait goes on while the pods of the latest may yet be replaced. */
+  async #awaitTrafficRecovery(): Promise<void> {
+    const { monitorGraceMs, podEvictionMs } = this.#timers.node;
+    await this.#subject.platform.timers.sleep(this.#quietMs, this.#signal);
+    let waitMs = monitorGraceMs + podEvictionMs + limits.recoveryMarginMs;
+    while (await this.#awaitQuiet(this.#quietMs, waitMs) !== null) {
+      const taintedAtMs = this.#timeline.events.findLast(({ event }) => event === "tainted")?.atMs ?? -Infinity;
+      waitMs = taintedAtMs + podEvictionMs + limits.recoveryMarginMs - this.#nowMs;
+      if (waitMs < limits.recoveryMarginMs / 2) return;
     }
   }
 

@@ -45,6 +45,9 @@ const acknowledgeMs = 10_000;
 const steadyMs = 1_000;
 /** `settle` waits up to this much longer, so that faults do not synchronize with periodic activity. */
 const settleJitterMs = 250;
+const writingSteps: ReadonlySet<Step["kind"]> = new Set(
+  ["drain", "uncordon", "taint", "apply", "scale", "delete", "rollback", "restart"] as const,
+);
 
 export interface StepContext {
   readonly subject: Subject;
@@ -93,6 +96,8 @@ export class StepRunner {
     const { subject: { client, platform }, timeline, signal } = this.#context;
     this.rows.push({ atMs: platform.clock.monotonic(), kind: step.kind, line: step.line, text: step.text });
     const announce = (detail = "") => timeline.add("step", step.text, detail);
+    // A write to an apiserver that has just died is not repeated. A read is, and moves the client to one that responds.
+    if (writingSteps.has(step.kind) && this.#context.view.faults.faults.length > 0) await client.raw("/version");
     switch (step.kind) {
       case "fault":
         return await this.#inject(step);

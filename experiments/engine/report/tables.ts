@@ -86,7 +86,9 @@ export function windowText({ windowMs, runs }: ExperimentReport): string {
     return `The share is that of the failed requests in ${lengths.length > 1 ? "each" : "the"} whole run of ${window}.`;
   }
   const shorter = lengths.filter((ms) => ms < windowMs).length;
-  return `The share is that of the failed requests in the first ${window} of each run, which hold every failure.` +
+  const haveRecovered = runs.every(({ traffic }) => traffic.every(({ hasRecovered }) => hasRecovered));
+  return `The share is that of the failed requests in the first ${window} of each run` +
+    (haveRecovered ? ", which hold every failure." : ". Some traffic was still failing when its run ended.") +
     (shorter > 0 ? ` For ${counted(shorter, "run")} that ended sooner, the rest is taken to be as the end was.` : "");
 }
 
@@ -174,18 +176,27 @@ export function zeroOf(timeline: readonly TimelineEvent[]): number {
 
 /** Events of one kind that follow each other within this time share a row. */
 const burstMs = 1_000;
+/** If more nodes than this have an event of one kind, those within a minute share a row. */
+const separateNodesMax = 10;
+const nodeBurstMs = 60_000;
 
 /** Returns a timeline with times that count from the first fault or step. */
 export function timelineTable(timeline: readonly TimelineEvent[]): Table {
   const zeroMs = zeroOf(timeline);
   const bursts: [TimelineEvent, ...TimelineEvent[]][] = [];
   const open = new Map<string, TimelineEvent[]>();
+  const ofNodes = Map.groupBy(timeline.filter(({ object }) => object.startsWith("node/")), ({ event }) => event);
+  const frequent = new Set(
+    ofNodes.keys().filter((key) => new Set(ofNodes.get(key)?.map(({ object }) => object)).size > separateNodesMax),
+  );
   for (const each of timeline) {
+    const isOfManyNodes = each.object.startsWith("node/") && frequent.has(each.event);
     // Pods share a row only within a namespace and with one cause, so that a pod of the DNS does not hide among others.
     const podsKey = `${each.object.replace(/[^/]*$/, "")} ${each.event === "scheduled" ? "" : each.cause}`;
-    const key = `${each.event} ${each.object.startsWith("pod/") ? podsKey : each.object}`;
+    const key = `${each.event} ${each.object.startsWith("pod/") ? podsKey : isOfManyNodes ? "nodes" : each.object}`;
+    const spanMs = isOfManyNodes ? nodeBurstMs : burstMs;
     const burst = open.get(key);
-    if (burst?.[0] !== undefined && each.event !== "step" && each.atMs - burst[0].atMs < burstMs) burst.push(each);
+    if (burst?.[0] !== undefined && each.event !== "step" && each.atMs - burst[0].atMs < spanMs) burst.push(each);
     else open.set(key, bursts[bursts.push([each]) - 1] ?? []);
   }
   return [
@@ -198,11 +209,13 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
       const cause = more === 0
         ? (others.at(-1) ?? first).cause
         : causes.slice(0, 3).join(", ") + (causes.length > 3 ? ", ..." : "");
+      const lastAtMs = (others.at(-1) ?? first).atMs;
+      const until = lastAtMs - first.atMs < burstMs ? "" : `, until ${timeText(lastAtMs - zeroMs)}`;
       return [
         timeText(first.atMs - zeroMs),
         gapMs < 50 ? "" : `+${timeText(gapMs)}`,
         first.event,
-        more > 1 ? `${objects[0]} and ${more} more` : objects.join(", "),
+        (more > 1 ? `${objects[0]} and ${more} more` : objects.join(", ")) + until,
         cause,
       ];
     }),

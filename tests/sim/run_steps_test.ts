@@ -1,0 +1,33 @@
+/** Steps and ends of virtual runs that depend on what the earlier steps have left. */
+import assert from "node:assert/strict";
+import { deployment } from "../../experiments/engine/input/testing.ts";
+import { timelineTable } from "../../experiments/engine/report/tables.ts";
+import { runWith } from "./virtual_experiment.ts";
+
+Deno.test("a step that writes goes to another apiserver if its own has just been killed", async () => {
+  const { runs } = await runWith([deployment("web")], (file) => ({
+    cluster: { controlPlanes: 3, workers: 1, timers: "upstream", manifests: [file] },
+    // Killing the last apiserver selects the full simulation.
+    steps: [{ kill: "control-plane-0" }, { restart: "deploy/web" }, { wait: "deploy/web" }, {
+      kill: "control-plane-1,control-plane-2",
+    }],
+    repeat: 2,
+  }));
+  assert.deepEqual(runs.map(({ problems, setup }) => [setup.simulation, ...problems]), [["full"], ["full"]]);
+});
+
+Deno.test("a run lasts until the pods of the last of many lost nodes are evicted, and shows the nodes in few rows", async () => {
+  const apart = { labelSelector: { matchLabels: { app: "web" } }, topologyKey: "kubernetes.io/hostname" };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } };
+  const spec = { selector: { app: "web" }, ports: [{ port: 8080 }], publishNotReadyAddresses: true };
+  const service = { apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec };
+  const timers = { profile: "upstream", podEviction: "10s" };
+  const { runs: [result] } = await runWith([deployment("web", { affinity }, { replicas: 24 }), service], (file) => ({
+    cluster: { controlPlanes: 1, workers: 24, zones: 2, timers, manifests: [file] },
+    traffic: [{ service: "web", rate: "10rps" }],
+    steps: [{ kill: "zone=zone-b" }],
+  }));
+  const timeline = result?.timeline ?? [];
+  assert.equal(timeline.filter(({ event }) => event === "evicted").length, 12);
+  assert.equal(timelineTable(timeline).filter(([, , event]) => event === "last heartbeat").length, 1);
+});
