@@ -155,7 +155,7 @@ export function lossesOf({ controlPlanes, workers, zones }: Topology, { workload
 }
 
 /** A workload that is paused, partitioned or updated by hand does not finish a rollout by itself. */
-function hasRollout({ object }: Workload): boolean {
+export function hasRollout({ object }: Workload): boolean {
   const { type, rollingUpdate } = (object as StatefulSet).spec?.updateStrategy ?? {};
   return type !== "OnDelete" && !rollingUpdate?.partition && (object as Deployment).spec?.paused !== true;
 }

@@ -9,6 +9,7 @@ import { assumption, isBuiltIn, ofKind } from "../engine/input/objects.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
 import { requireSound } from "../engine/pipeline.ts";
+import { applicationOf, hasRollout } from "./losses.ts";
 
 export interface SurveyInput {
   /** The cluster with the completed manifests. */
@@ -40,6 +41,10 @@ export async function readSurveyInput(paths: readonly string[], fields: object):
         "The clients of this headless Service are taken to choose a ready pod, although it lists all.",
       ),
     );
+  }
+  for (const { object } of applicationOf(cluster.objects).workloads.filter((each) => !hasRollout(each))) {
+    const assumed = "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.";
+    assumptions.push(assumption(object, "", assumed));
   }
   const appliedKinds = new Set(objects.map(({ kind }) => kind));
   const skipped = input.objects.filter(({ object }) => !isBuiltIn(object) || !appliedKinds.has(object.kind));
