@@ -65,7 +65,8 @@ function admitPodSecurity(
   }
 }
 
-function enforce({ features }: Deps, policy: Policy, subject: Subject, name: string): void {
+/** @throws ApiError 403 if the pod violates the policy's `enforce` level */
+export function enforce({ features }: Pick<Deps, "features">, policy: Policy, subject: Subject, name: string): void {
   const found = violations(policy.enforce, subject, features);
   if (found.length === 0) return;
   throw forbidden(pods, name, `violates PodSecurity "${levelText(policy.enforce)}": ${detailText(found)}`);

@@ -1,4 +1,4 @@
-/** Runs the admission plug-ins that change what a new pod requests or where it may run, or that refuse it for its size. */
+/** Runs the admission plug-ins that change what a new pod requests or where it may run, or that refuse it. */
 import type { LimitRange, Pod, PriorityClass, ResourceQuota, RuntimeClass } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import { systemPriorities } from "../../../api/kinds/priority_class.ts";
@@ -7,8 +7,12 @@ import { formatQuantity, type Quantity } from "../../../api/quantity.ts";
 import { addAmounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
 import { pods } from "../../../api/resources.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
-import { ApiError } from "../../../api/status.ts";
+import { ApiError, forbidden } from "../../../api/status.ts";
+import type { Features } from "../../../api/versions/mod.ts";
 import { checkLimits, setDefaultLimits } from "../../../apiserver/admission/limit_ranger.ts";
+import { displayName } from "../../../apiserver/admission/plugin.ts";
+import { enforce } from "../../../apiserver/admission/pod_security/admit.ts";
+import { type Policy, policyOf } from "../../../apiserver/admission/pod_security/policy.ts";
 import { charged } from "../../../apiserver/admission/resource_quota.ts";
 import { applyRuntimeClass } from "../../../apiserver/admission/runtime_class.ts";
 import { namespaceOf } from "../../engine/input/mod.ts";
@@ -20,14 +24,28 @@ export interface AdmittedPod {
   readonly refusal?: string;
 }
 
+export interface AdmissionSettings {
+  readonly features: Features;
+  /** The kinds of which all the cluster's objects are known. */
+  readonly listedKinds: ReadonlySet<string>;
+}
+
 export class Admission {
+  readonly #settings: AdmissionSettings;
+  readonly #policies: ReadonlyMap<string, Policy>;
   readonly #ranges: ReadonlyMap<string, readonly LimitRange[]>;
   readonly #quotas: Map<string, readonly ResourceQuota[]>;
   readonly #priorityClasses: readonly PriorityClass[];
   readonly #runtimeClasses: readonly RuntimeClass[];
 
   /** @param existing the pods that already count towards the quotas */
-  constructor(objects: readonly KubeObject[], existing: readonly Readonly<Pod>[]) {
+  constructor(objects: readonly KubeObject[], existing: readonly Readonly<Pod>[], settings: AdmissionSettings) {
+    this.#settings = settings;
+    this.#policies = new Map(
+      ofKind(objects, "Namespace").map((
+        { metadata },
+      ) => [metadata?.name ?? "", policyOf(metadata?.labels ?? {}).policy]),
+    );
     const byNamespace = Map.groupBy(existing, namespaceOf);
     const quotas = ofKind<ResourceQuota>(objects, "ResourceQuota")
       .map((quota) => recounted(quota, byNamespace.get(namespaceOf(quota)) ?? []));
@@ -49,6 +67,10 @@ export class Admission {
       const runtimeClass = this.#runtimeClasses.find(({ metadata }) => metadata?.name === pod.spec?.runtimeClassName);
       applyRuntimeClass(pod, runtimeClass ?? null);
       checkLimits(ranges, pods, pod);
+      const policy = this.#policies.get(namespace);
+      if (policy !== undefined && pod.spec !== undefined) {
+        enforce(this.#settings, policy, { metadata: pod.metadata ?? {}, spec: pod.spec }, displayName(pod));
+      }
       const quotas = this.#quotas.get(namespace)?.map((quota) =>
         charged(quota, pods, pod, usageOf(pods, pod, 0)) ?? quota
       );
@@ -60,10 +82,14 @@ export class Admission {
     }
   }
 
-  #setPriority({ spec }: Pod): void {
+  #setPriority(pod: Pod): void {
+    const { spec } = pod;
     if (spec === undefined) return;
     const name = spec.priorityClassName;
     const found = this.#priorityClasses.find((each) => name ? each.metadata?.name === name : each.globalDefault);
+    if (name && !found && !Object.hasOwn(systemPriorities, name) && this.#settings.listedKinds.has("PriorityClass")) {
+      throw forbidden(pods, displayName(pod), `no PriorityClass with name ${name} was found`);
+    }
     spec.priority = found?.value ?? systemPriorities[name ?? ""] ?? spec.priority ?? 0;
     if (found?.preemptionPolicy !== undefined) spec.preemptionPolicy = found.preemptionPolicy;
   }

@@ -2,6 +2,7 @@
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import type { Features } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
@@ -34,7 +35,11 @@ const placementFields = [
  * Returns the contents with the given objects and the pods of their workloads, which have no nodes yet. An object
  * replaces one of the same name. @throws CliError if that makes too many pods
  */
-export function withObjects(contents: ClusterContents, given: readonly KubeObject[]): ClusterContents {
+export function withObjects(
+  contents: ClusterContents,
+  given: readonly KubeObject[],
+  features: Features,
+): ClusterContents {
   const byName = new Map(contents.objects.map((each) => [nameOf(each), each]));
   const podsByOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
   const assumptions: Assumption[] = [];
@@ -71,7 +76,10 @@ export function withObjects(contents: ClusterContents, given: readonly KubeObjec
     objects,
   );
   const staying = contents.pods.filter((each) => !replaced.has(each));
-  const admission = new Admission(objects, staying.map(({ pod }) => pod));
+  const admission = new Admission(objects, staying.map(({ pod }) => pod), {
+    features,
+    listedKinds: contents.listedKinds,
+  });
   const added = made.map(({ pod, owner }) => ({ ...admission.admit(pod), owner, from: null, isNew: true }));
   return {
     ...contents,
@@ -83,7 +91,7 @@ export function withObjects(contents: ClusterContents, given: readonly KubeObjec
 }
 
 /** Returns the contents with the pods of the workloads of which the input has only the templates. */
-export function withPodsOfTemplates(contents: ClusterContents): ClusterContents {
+export function withPodsOfTemplates(contents: ClusterContents, features: Features): ClusterContents {
   const hasPods = contents.pods.length + contents.finishedCount > 0;
   const withPods = new Set(contents.pods.map(({ owner }) => ownerText(owner)));
   const names = new Set(contents.objects.map(nameOf));
@@ -102,7 +110,7 @@ export function withPodsOfTemplates(contents: ClusterContents): ClusterContents 
       .map((each) => assumption(each, "", "The input has none of its pods, so it takes no room.")),
   ];
   const listed = { ...contents, assumptions: [...contents.assumptions, ...assumptions] };
-  return workloads.length === 0 ? listed : withObjects(listed, workloads);
+  return workloads.length === 0 ? listed : withObjects(listed, workloads, features);
 }
 
 function available(volume: KubeObject): PersistentVolume {

@@ -35,6 +35,8 @@ export interface ClusterContents {
   readonly finishedCount: number;
   /** All other objects, with the stand-ins for those that the input lacks. */
   readonly objects: readonly KubeObject[];
+  /** The kinds of which the input has an object. */
+  readonly listedKinds: ReadonlySet<string>;
   readonly assumptions: readonly Assumption[];
 }
 
@@ -65,6 +67,7 @@ export function contentsOf(input: Input): ClusterContents {
     replaced: [],
     finishedCount: allPods.length - active.length,
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
+    listedKinds: new Set(all.map(({ kind = "" }) => kind)),
     assumptions,
   };
 }

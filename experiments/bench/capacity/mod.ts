@@ -1,5 +1,5 @@
 /** Answers questions about a cluster as it is: whether an application fits, what a loss of nodes leaves, how few will do. */
-import type { VersionSettings } from "../../../api/versions/mod.ts";
+import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
@@ -19,6 +19,7 @@ import { findFewestNodes } from "./fewest_nodes.ts";
 import { selectNodes } from "./node_selection.ts";
 import { playScenario, type Scenario } from "./scenario.ts";
 import type { Simulation, SimulationDeps } from "./simulation.ts";
+import { standInClass } from "./volumes.ts";
 
 export interface Question {
   readonly assumptions: readonly Assumption[];
@@ -42,7 +43,7 @@ export async function readQuestion(
   setup: QuestionSetup,
 ): Promise<Question> {
   const { add = [], withoutNodes = [], fewestNodes = false } = options;
-  const present = withPodsOfTemplates(contentsOf(cluster));
+  const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
   const { contents, customResources } = add.length === 0
@@ -82,13 +83,17 @@ async function withApplication(
   if (given.some(({ kind }) => kind === "Node")) {
     throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
   }
-  const completed = complete(read, [...contents.objects, ...contents.nodes], { schedulerNames });
+  const completed = complete(read, [...contents.objects, ...contents.nodes], {
+    schedulerNames,
+    listedKinds: contents.listedKinds,
+    sharedClassName: standInClass.metadata?.name ?? "",
+  });
   const objects = completed.objects.map(({ object }) => object).filter(({ kind }) => kind !== "Node");
   // These kinds decide whether a container starts, which is not asked here, and a dump seldom has them.
   const assumptions = completed.assumptions.filter(({ object }) =>
     !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
   );
-  const whole = withObjects({ ...contents, assumptions }, objects);
+  const whole = withObjects({ ...contents, assumptions }, objects, featuresOf(version));
   // The assumptions about the application come first, since the text shows only some.
   const customResources = given.filter((object) => !isBuiltIn(object)).length;
   return { contents: { ...whole, assumptions: [...whole.assumptions, ...contents.assumptions] }, customResources };

@@ -278,3 +278,38 @@ Deno.test("the page shows names as text, and no file has the value of a variable
   assert.doesNotMatch(outcome.html, /<script>/);
   assert.doesNotMatch(JSON.stringify(outcome), /hunter2/);
 });
+
+Deno.test("--add refuses the pods that violate their namespace's Pod Security level", async () => {
+  const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
+  const cluster = [...zonedNodes(1), { apiVersion: "v1", kind: "Namespace", metadata: { name: "strict", labels } }];
+  const outcome = await add(cluster, [
+    workload("Deployment", "strict/host", 1, requesting(1, { hostNetwork: true })),
+    workload("Deployment", "strict/plain", 1, requesting(1)),
+  ]);
+  assert.deepEqual([outcome.report.green, answerIn(outcome).pods.placed], [false, 1]);
+  assert.match(benchText(outcome.report), /violates PodSecurity "baseline:latest"/);
+});
+
+Deno.test("--add gets a stand-in for what it lacks only if the cluster's input has no object of that kind", async () => {
+  const runtimeClass = { apiVersion: "node.k8s.io/v1", kind: "RuntimeClass", metadata: { name: "a" }, handler: "a" };
+  const claimOf = (storageClassName: string) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "data" },
+    spec: { ...volumeClaimTemplates[0]?.spec, storageClassName },
+  });
+  const cases: [present: object[], spec: Partial<PodSpec>, others: object[], reason: RegExp][] = [
+    [[priorityClass("low", 1)], { priorityClassName: "high" }, [], /no PriorityClass with name high/],
+    [[runtimeClass], { runtimeClassName: "kata" }, [], /RuntimeClass "kata" not found/],
+    [[storageClass], mounting("data"), [claimOf("gp2")], /unbound immediate/],
+    [[storageClass, ...zonalClaim("other", "a")], mounting("data"), [claimOf("")], /unbound immediate/],
+    [zonalClaim("other", "a"), mounting("data"), [], /"data" not found/],
+  ];
+  for (const [present, spec, others, reason] of cases) {
+    const application = [workload("Deployment", "web", 1, requesting(1, spec)), ...others];
+    assert.equal((await add(zonedNodes(1), application)).report.green, true, `${reason}`);
+    assert.match(answerIn(await add([...zonedNodes(1), ...present], application)).workloads[0]?.reason ?? "", reason);
+  }
+  const claimless = [workload("Deployment", "web", 1, requesting(1, mounting("data")))];
+  assert.equal((await add([...zonedNodes(1), storageClass], claimless)).report.green, true);
+});

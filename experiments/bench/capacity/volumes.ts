@@ -28,7 +28,7 @@ export interface StandIns {
 }
 
 /** The class of the claims whose own is unknown, or binds at once. Its volumes are made in the zone of their first pod. */
-const standInClass: StorageClass = {
+export const standInClass: StorageClass = {
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
   metadata: { name: "sauropod-stand-in" },

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../../api/meta.ts";
+import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { assumption, isBuiltIn, ofKind, type PodPart, podPartOf } from "./objects.ts";
 import type { Assumption, Input } from "./types.ts";
@@ -11,6 +12,10 @@ export interface Target {
   readonly schedulerNames: readonly string[];
   /** The pods are those of a dump, so one that waits for another scheduler or for a gate goes on waiting. */
   readonly keepsPodFields: boolean;
+  /** The kinds of which all the cluster's objects are known, so that a class or a claim that is absent gets no stand-in. */
+  readonly listedKinds: ReadonlySet<string>;
+  /** The name of one of the cluster's StorageClasses whose volumes every node can use. */
+  readonly sharedClassName: string;
 }
 
 export interface OwnPod extends PodPart {
@@ -28,7 +33,14 @@ export class Draft {
   readonly #assumptions: Assumption[];
 
   constructor({ objects, assumptions }: Input, cluster: readonly KubeObject[], target: Partial<Target>) {
-    this.target = { runsContainers: false, schedulerNames: [], keepsPodFields: false, ...target };
+    this.target = {
+      runsContainers: false,
+      schedulerNames: [],
+      keepsPodFields: false,
+      listedKinds: new Set(),
+      sharedClassName: defaultStorageClass.metadata?.name ?? "",
+      ...target,
+    };
     this.cluster = cluster;
     this.#given = new Map(objects.map((each) => [each.object, each]));
     this.#assumptions = [...assumptions];
@@ -60,6 +72,11 @@ export class Draft {
   has(kind: string, name: string, namespace = ""): boolean {
     const key = keyOf(kind, name, namespace);
     return this.#own.has(key) || this.#inCluster.has(key);
+  }
+
+  /** Whether an object is absent from the input, and the real cluster may have it all the same. */
+  needsStandIn(kind: string, name: string, namespace = ""): boolean {
+    return !this.has(kind, name, namespace) && !this.target.listedKinds.has(kind);
   }
 
   isStandIn(object: KubeObject): boolean {

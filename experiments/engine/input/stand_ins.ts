@@ -102,7 +102,7 @@ function prioritiesIn(objects: readonly KubeObject[]): Map<string, Priority> {
 
 function addPriorityClass(draft: Draft, { object, pod: { spec } }: OwnPod, known: ReadonlyMap<string, Priority>): void {
   const name = spec.priorityClassName;
-  if (!name || name.startsWith("system-") || draft.has("PriorityClass", name)) return;
+  if (!name || name.startsWith("system-") || !draft.needsStandIn("PriorityClass", name)) return;
   const { priority, preemptionPolicy = "PreemptLowerPriority" } = known.get(name) ?? {};
   draft.addStandIn<PriorityClass>(
     {
@@ -121,7 +121,7 @@ function addPriorityClass(draft: Draft, { object, pod: { spec } }: OwnPod, known
 
 function addRuntimeClass(draft: Draft, { object, pod: { spec } }: OwnPod): void {
   const name = spec.runtimeClassName;
-  if (!name || draft.has("RuntimeClass", name)) return;
+  if (!name || !draft.needsStandIn("RuntimeClass", name)) return;
   // Admission has copied the class's overhead into the pods of a dump.
   const podFixed = draft.pods.find(({ pod }) => pod.spec.runtimeClassName === name && pod.spec.overhead)?.pod.spec
     .overhead;

@@ -34,8 +34,8 @@ export function completeStorage(draft: Draft): void {
     if (!draft.target.runsContainers) omitClaimFields(draft, object, claim);
     const name = storageClassNameOf(claim);
     if (classesWithVolumes.has(name ?? "") && !volumeName && !hasDrivers(volumes, name)) continue;
-    provisionInstead(draft, object, claim);
-    if (!name || name === defaultStorageClass.metadata?.name || draft.has("StorageClass", name)) continue;
+    if (!draft.target.listedKinds.has("PersistentVolume")) provisionInstead(draft, object, claim);
+    if (!name || name === defaultStorageClass.metadata?.name || !draft.needsStandIn("StorageClass", name)) continue;
     const disks = disksOf({ isShared: sharedClasses.has(name) });
     const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...disks.fields };
     draft.addStandIn(storageClass, object, `A stand-in is created. ${disks.text}`);
@@ -88,14 +88,14 @@ function addClaims(draft: Draft): void {
     const templates = new Set(claimsOf(object).map(({ metadata }) => metadata?.name));
     for (const { name: volume, persistentVolumeClaim } of pod.spec.volumes ?? []) {
       const name = persistentVolumeClaim?.claimName;
-      if (!name || templates.has(volume) || draft.has("PersistentVolumeClaim", name, namespace)) continue;
+      if (!name || templates.has(volume) || !draft.needsStandIn("PersistentVolumeClaim", name, namespace)) continue;
       draft.addStandIn<PersistentVolumeClaim>(
         {
           apiVersion: "v1",
           kind: "PersistentVolumeClaim",
           metadata: { name, namespace },
           spec: {
-            storageClassName: defaultStorageClass.metadata?.name ?? "",
+            storageClassName: draft.target.sharedClassName,
             accessModes: ["ReadWriteMany"],
             resources: { requests: { storage: "1Gi" } },
           },
