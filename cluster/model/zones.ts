@@ -2,6 +2,8 @@
 import type { ClusterSpec } from "./spec.ts";
 
 export const zoneLabel = "topology.kubernetes.io/zone";
+/** The nodes of some clusters have only this label for their zone. */
+export const deprecatedZoneLabel = "failure-domain.beta.kubernetes.io/zone";
 /** Zones are named by a letter each. */
 export const maxZones = 26;
 

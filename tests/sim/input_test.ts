@@ -299,3 +299,13 @@ Deno.test("a volume that a dump shows in use on two nodes is not taken for a dis
     ...["n1", "n2"].map((nodeName) => pod(`on-${nodeName}`, "db.example/v1 Cluster pg", {}, { nodeName, volumes })),
   ]);
 });
+
+Deno.test("a step selects the zone of a node that has only the deprecated zone label", async () => {
+  const labels = { "failure-domain.beta.kubernetes.io/zone": "old-1" };
+  const report = await runOnDump([
+    { ...node("n2", ""), metadata: { name: "n2", labels } },
+    deployment("web"),
+    pod("web-abc-1", "apps/v1 ReplicaSet web-abc", webLabels, { nodeName: "n2" }),
+  ], [{ kill: "zone-of/deploy/web", for: "1m" }]);
+  assert.match(eventsOf(report, "NotReady").join(), /^node\/n2 /);
+});

@@ -7,6 +7,7 @@ import { type CliError, notReadyError, usageError } from "../../system/mod.ts";
 import {
   type ClusterSpec,
   components,
+  deprecatedZoneLabel,
   effectiveHollowShapes,
   hasOtherMachines,
   hollowPodCidr,
@@ -184,8 +185,11 @@ async function zoneTarget(zone: string, cluster: FaultableCluster, options: Targ
     ...workers.map(({ node, number }) => ({ node, number, own: spec.workerOptions?.[number]?.zone })),
     ...effectiveHollowShapes(spec).map(({ zone }, i) => ({ node: `hollow-${i + 1}`, number: i + 1, own: zone })),
   ];
+  const selectors = [`${zoneLabel}=${zone}`, `!${zoneLabel},${deprecatedZoneLabel}=${zone}`];
   const names = !knowsZones(spec)
-    ? (await cluster.nodes(`${zoneLabel}=${zone}`)).map(({ metadata }) => metadata?.name ?? "")
+    ? (await Promise.all(selectors.map((each) => cluster.nodes(each)))).flat().map(({ metadata }) =>
+      metadata?.name ?? ""
+    )
     : nodesWithZones.filter(({ number, own }) => (own ?? zoneAt(spec, number - 1)) === zone).map(({ node }) => node);
   if (names.length + instances.length === 0) {
     const known = Array.from({ length: spec.zones ?? 0 }, (_, i) => zoneAt(spec, i)).join(", ");

@@ -1,5 +1,6 @@
 /** Chooses, copies and generates the nodes of a benchmark, and tells their zones and pools. */
 import type { Node, Taint } from "../../../api/gen/types.ts";
+import { deprecatedZoneLabel } from "../../../cluster/model/mod.ts";
 import { allocatableOf, labelOf } from "../../../scheduler/core/node_info.ts";
 import { type Amounts, hostLabel, nodeWith, zoneLabel } from "./shapes.ts";
 
@@ -18,7 +19,7 @@ const instanceTypeLabel = "node.kubernetes.io/instance-type";
 const rolePrefix = "node-role.kubernetes.io/";
 
 export function zoneOf(node: Readonly<Node>): string {
-  return labelOf(node, zoneLabel) ?? labelOf(node, "failure-domain.beta.kubernetes.io/zone") ?? "";
+  return labelOf(node, zoneLabel) ?? labelOf(node, deprecatedZoneLabel) ?? "";
 }
 
 export function isControlPlane(node: Readonly<Node>): boolean {
@@ -35,7 +36,9 @@ export function lastingTaintsOf(node: Readonly<Node>): Taint[] {
 /** Returns the pool that a label names, or else a name from the node's roles, its type or size, and its taints. */
 export function poolOf(node: Readonly<Node>): string {
   const labels = Object.entries(node.metadata?.labels ?? {}).sort(([a], [b]) => a < b ? -1 : 1);
-  const named = labels.find(([key, value]) => value !== "" && poolLabel.test(key));
+  const names = labels.filter(([key, value]) => value !== "" && poolLabel.test(key));
+  // A provider's label has a prefix, and wins over one that a user has set.
+  const named = names.find(([key]) => key.includes("/")) ?? names[0];
   if (named !== undefined) return named[1];
   const roles = labels.flatMap(([key]) => key.startsWith(rolePrefix) ? key.slice(rolePrefix.length) : []);
   const taints = lastingTaintsOf(node).map(({ key, value }) => value || key.replace(/^.*\//, ""));

@@ -16,7 +16,7 @@ import * as resources from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../../client/mod.ts";
 import { type FaultTable, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
-import { zoneLabel } from "../../../cluster/model/mod.ts";
+import { deprecatedZoneLabel, zoneLabel } from "../../../cluster/model/mod.ts";
 import { labelKeysOf } from "../../../controllers/informers.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
 import type { ObjectName } from "../file/types.ts";
@@ -245,7 +245,8 @@ export class ClusterView implements Disposable {
   }
 
   zoneOf(node: string): string {
-    return this.nodes.get(node)?.metadata?.labels?.[zoneLabel] ?? "";
+    const labels = this.nodes.get(node)?.metadata?.labels;
+    return labels?.[zoneLabel] ?? labels?.[deprecatedZoneLabel] ?? "";
   }
 
   podRows(): PodRow[] {
