@@ -17,7 +17,11 @@ function withPassword(name: string, value: string): object {
     lifecycle: { preStop: { exec: { command: ["sh", "-c", `notify ${value}; sleep 15`] } } },
   };
   const object = deployment(name, { containers: [container] });
-  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(object), team: "shop" };
+  const annotations = {
+    "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(object),
+    team: "shop",
+    "kubernetes.io/change-cause": `kubectl set env PASSWORD=${value} --record`,
+  };
   return { ...object, metadata: { name, annotations } };
 }
 

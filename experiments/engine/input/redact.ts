@@ -5,8 +5,8 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner } from "../../../api/volume_binding.ts";
 import { isBuiltIn } from "./objects.ts";
 
-/** The names of annotations in which deployment tools keep a copy of the whole object. */
-const repeatsObject = /last-applied|original|objectset\.rio\.cattle\.io\/applied/i;
+/** The names of annotations in which deployment tools keep a copy of the whole object, or a command line. */
+const repeatsObject = /last-applied|change-cause|original|objectset\.rio\.cattle\.io\/applied/i;
 /** The lists of a container or a volume whose strings are the user's own. */
 const argumentFields: readonly string[] = ["command", "args", "mountOptions"];
 /** The fields that hold a map of the user's own strings. */
