@@ -1,6 +1,8 @@
 /** Derives the answer to a question from the state in which a simulation has ended. */
-import type { Node } from "../../../api/gen/types.ts";
+import type { Node, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
+import { ofKind } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { poolOf, zoneOf } from "../input/nodes.ts";
 import { ownerText } from "../input/owners.ts";
@@ -74,7 +76,11 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     nodes,
   };
   const verdict = counts.unfit + counts.lost > 0 ? "does not fit" : counts.unchecked > 0 ? "unknown" : "fits";
-  return { verdict, summary: summaryOf(scenario, pods, details), ...details };
+  return {
+    verdict,
+    summary: [summaryOf(scenario, pods, details), ...warningsOf(scenario, result, pods)].join(" "),
+    ...details,
+  };
 }
 
 function workloadResultsOf(
@@ -164,4 +170,29 @@ function summaryOf(
     counts.pending > 0 && `Pods that were pending before, and still are: ${counts.pending}.`,
   ];
   return sentences.filter((each) => each !== false).join(" ");
+}
+
+/** Says what may keep pods from running although the scheduler has given them nodes. */
+function warningsOf({ contents }: Scenario, { waitingForDeletion = [] }: Result, pods: readonly JudgedPod[]): string[] {
+  const users = new Map<string, JudgedPod[]>();
+  for (const each of pods) for (const key of claimKeysOf(each.source.pod)) users.getOrInsert(key, []).push(each);
+  const isOnSeveral = (nodes: readonly (string | null)[]) => new Set(nodes.filter((node) => node !== null)).size > 1;
+  const claims = ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim")
+    .filter(({ spec }) => spec?.accessModes?.every((mode) => mode === "ReadWriteOnce")).map(keyOf).filter((key) => {
+      const own = users.get(key) ?? [];
+      return isOnSeveral(own.map(({ node }) => node)) && !isOnSeveral(own.map(({ source }) => source.from));
+    });
+  const workloads = waitingForDeletion.map(({ owner }) => ownerText(owner));
+  return [
+    workloads.length > 0 &&
+    "That holds once the Node objects are deleted. While they are only unreachable, as in an outage, a required " +
+      `spread still counts them, and evicted pods stay Pending: ${workloads.length} (${namesText(workloads)}).`,
+    claims.length > 0 &&
+    `ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow: ${namesText(claims)}.`,
+  ].filter((each) => each !== false);
+}
+
+function namesText(names: readonly string[]): string {
+  const [first, ...others] = [...new Set(names)].sort();
+  return others.length === 0 ? `${first}` : `${first} and ${others.length} more`;
 }

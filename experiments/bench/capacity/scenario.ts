@@ -1,5 +1,6 @@
 /** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
 import { type Prng, prng } from "../../../base/prng.ts";
+import { keyOf } from "../../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
@@ -20,13 +21,36 @@ export interface ScenarioResult {
   readonly excused: ReadonlySet<ClusterPod>;
   /** Returns the node that a pod had before the question, or null. */
   readonly nodeBefore: (pod: ClusterPod) => string | null;
+  /** The evicted pods that get a node only once the removed Nodes are deleted, because their spread counts those. */
+  readonly waitingForDeletion?: readonly ClusterPod[];
 }
+
+const unreachableTaint = { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" };
 
 export function shuffled<T>(items: readonly T[], random: Prng): T[] {
   return items.map((item) => ({ item, key: random.next() })).sort((a, b) => a.key - b.key).map(({ item }) => item);
 }
 
 export async function playScenario(scenario: Scenario, deps: SimulationDeps): Promise<ScenarioResult> {
+  const result = await play(scenario, deps, "deleted");
+  const spreading = new Set(
+    result.simulation.pods.filter(({ source, state, isEvicted }) =>
+      isEvicted && state === "bound" &&
+      source.pod.spec?.topologySpreadConstraints?.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule")
+    ).map(({ source }) => source),
+  );
+  if (scenario.removedNodes.size === 0 || spreading.size === 0) return result;
+  const { simulation: { pods } } = await play(scenario, deps, "unreachable");
+  const waiting = pods.filter(({ source, state }) => state === "waiting" && spreading.has(source));
+  return { ...result, waitingForDeletion: waiting.map(({ source }) => source) };
+}
+
+/** @param fate what becomes of the Node objects of the removed nodes */
+async function play(
+  scenario: Scenario,
+  deps: SimulationDeps,
+  fate: "deleted" | "unreachable",
+): Promise<ScenarioResult> {
   const { contents, added, removedNodes, hasQuestion } = scenario;
   const simulation = await Simulation.create(contents.objects, deps);
   for (const node of contents.nodes) simulation.addNode(node);
@@ -51,6 +75,10 @@ export async function playScenario(scenario: Scenario, deps: SimulationDeps): Pr
   await simulation.settle();
   if (removedNodes.size > 0) {
     simulation.removeNodes(removedNodes, (pods) => shuffled(pods, random));
+    for (const node of fate === "unreachable" ? contents.nodes : []) {
+      if (!removedNodes.has(keyOf(node))) continue;
+      simulation.addNode({ ...node, spec: { ...node.spec, taints: [...node.spec?.taints ?? [], unreachableTaint] } });
+    }
     await simulation.settle();
   }
   return { simulation, excused, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };

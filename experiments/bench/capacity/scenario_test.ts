@@ -313,3 +313,38 @@ Deno.test("--add gets a stand-in for what it lacks only if the cluster's input h
   const claimless = [workload("Deployment", "web", 1, requesting(1, mounting("data")))];
   assert.equal((await add([...zonedNodes(1), storageClass], claimless)).report.green, true);
 });
+
+Deno.test("--without-nodes says which pods would stay Pending while the lost Nodes are only unreachable", async () => {
+  const summaryWith = async (more: object) => {
+    const labelSelector = { matchLabels: { app: "web" } };
+    const spread = { maxSkew: 1, topologyKey: zoneLabel, whenUnsatisfiable: "DoNotSchedule", labelSelector, ...more };
+    const pods = podsOf(
+      "Deployment",
+      "web",
+      ["n0", "n1", "n2"],
+      requesting(1, { topologySpreadConstraints: [spread] }),
+    );
+    return answerIn(await benchOn([...zonedNodes(3), ...pods], { withoutNodes: ["zone=c"] })).summary;
+  };
+  assert.match(await summaryWith({}), /1 of 1 evicted .* only unreachable, .* Pending: 1 \(deployment\/web\)/);
+  assert.doesNotMatch(await summaryWith({ nodeTaintsPolicy: "Honor" }), /unreachable/);
+});
+
+Deno.test("--add says if it has put the pods of a ReadWriteOnce claim on several nodes", async () => {
+  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", ...volumeClaimTemplates[0] };
+  const summaryOf = async (replicas: number) => {
+    const web = workload("Deployment", "web", replicas, requesting(5, mounting("data")));
+    return answerIn(await add([node("n0"), node("n1"), storageClass], [web, claim])).summary;
+  };
+  assert.match(await summaryOf(2), /ReadWriteOnce claims .* several nodes.*: default\/data/);
+  assert.doesNotMatch(await summaryOf(1), /ReadWriteOnce/);
+});
+
+Deno.test("a provider's label names a node's pool before a label of the user's own", async () => {
+  const labels = { NodeGroup: "mine", "eks.amazonaws.com/nodegroup": "apps" };
+  const outcome = await benchOn([
+    { ...node("n0"), metadata: { name: "n0", labels } },
+    ...podsOf("Pod", "a", ["n0"], requesting(1)),
+  ]);
+  assert.deepEqual(answerIn(outcome).pools.map(({ name }) => name), ["apps"]);
+});
