@@ -1,5 +1,6 @@
 /** Steps and ends of virtual runs that depend on what the earlier steps have left. */
 import assert from "node:assert/strict";
+import { asRecord } from "../../api/json_value.ts";
 import { deployment } from "../../experiments/engine/input/testing.ts";
 import { timelineTable } from "../../experiments/engine/report/tables.ts";
 import { runWith } from "./virtual_experiment.ts";
@@ -30,4 +31,14 @@ Deno.test("a run lasts until the pods of the last of many lost nodes are evicted
   const timeline = result?.timeline ?? [];
   assert.equal(timeline.filter(({ event }) => event === "evicted").length, 12);
   assert.equal(timelineTable(timeline).filter(([, , event]) => event === "last heartbeat").length, 1);
+});
+
+Deno.test("a wait for the rollout of an OnDelete StatefulSet says why it does not end", async () => {
+  const { spec, ...rest } = deployment("db");
+  const database = { ...rest, kind: "StatefulSet", spec: { ...asRecord(spec), updateStrategy: { type: "OnDelete" } } };
+  const { runs: [result] } = await runWith([database], (file) => ({
+    cluster: { controlPlanes: 1, workers: 1, manifests: [file] },
+    steps: [{ restart: "sts/db" }, { wait: "sts/db", timeout: "10s" }],
+  }));
+  assert.match(result?.problems[0] ?? "", /not ready after 10s: its update strategy is OnDelete/);
 });

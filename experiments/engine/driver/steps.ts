@@ -1,6 +1,7 @@
 /** Carries out the steps of a run, and undoes what they have left. */
 import { rolloutHistory } from "../../../addons/dashboard/core/rollout.ts";
 import type { Deployment, Pod } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
 import * as resources from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
@@ -268,6 +269,9 @@ export class StepRunner {
     const { view } = this.#context;
     if (view.get(name) === undefined) return ": it does not exist";
     const { metadata, status } = view.podsOf(name).find((pod) => !isReady(pod)) ?? {};
+    if (status === undefined && getPath(view.get(name), "spec", "updateStrategy", "type") === "OnDelete") {
+      return ": its update strategy is OnDelete, so a pod is updated only when a step deletes it";
+    }
     const waiting = [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []]
       .find(({ state }) => state?.waiting)?.state?.waiting;
     const why = waiting?.message ?? waiting?.reason ?? status?.conditions?.find((each) => each.message)?.message;
