@@ -1,4 +1,5 @@
 /** The survey's report as text and as files. */
+import { cliInvocation, withOwnCommand } from "../../cluster/system/mod.ts";
 import { modelNote, virtualNote } from "../engine/analysis/notes.ts";
 import { junitSuite, type TestCase } from "../engine/common/formats.ts";
 import { escapeHtml, htmlPage, htmlTable } from "../engine/common/page.ts";
@@ -29,9 +30,10 @@ function headOf({ files, losses, runs, seed, setup }: SurveyReport): string[] {
 
 function notesOf({ unmeasured, notTriedInRollouts, outages, notes }: SurveyReport): string[] {
   return [
-    ...outages.some(({ causes }) => causes.length === 0)
+    ...outages.some(({ loss, causes }) => causes.length === 0 || loss.startsWith("loss of"))
       ? [
-        "An outage without a cause is Kubernetes's own: a lost pod gets its share of the requests until its node is NotReady.",
+        "An outage without a cause is Kubernetes's own: a lost pod gets its share of the requests until its node is NotReady. " +
+        "That part of an outage remains when its cause is mended.",
       ]
       : [],
     ...unmeasured.length > 0
@@ -100,8 +102,8 @@ export function surveyFiles(report: SurveyReport, out: string): Record<string, s
   ];
   return {
     "report.json": JSON.stringify(report, null, 2) + "\n",
-    "report.html": htmlPage("Survey", html.join("\n")),
-    "junit.xml": surveyJunit(report, out),
+    "report.html": withOwnCommand(htmlPage("Survey", html.join("\n")), cliInvocation()),
+    "junit.xml": withOwnCommand(surveyJunit(report, out), cliInvocation()),
   };
 }
 
