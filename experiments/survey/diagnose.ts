@@ -79,7 +79,7 @@ export function diagnose(application: Application, loss: Loss, run: RunRecording
     const traffic = run.traffic.find(({ name }) => name === service.name);
     return traffic === undefined ? [] : service.workloads.flatMap((workload) =>
       [
-        ...service.publishesUnready ? [] : refusals({ application, loss, run, service, workload, traffic }),
+        ...refusals({ application, loss, run, service, workload, traffic }),
         ...totalOutage({ application, loss, run, service, workload, traffic }),
       ]
         .map((each) => ({
@@ -114,7 +114,8 @@ function refusals({ loss, run, service, workload, traffic: { requests } }: Evide
   const hasHook = containers.some(({ lifecycle }) => lifecycle?.preStop !== undefined);
   const wasTerminated = run.timeline.some(({ event }) => event === "terminating" || event === "evicted");
   const found: Diagnosis[] = [];
-  if (errors.has(requestErrors.starting)) {
+  // A Service that publishes unready pods defeats a probe or a hook that is there.
+  if (errors.has(requestErrors.starting) && !(service.publishesUnready && hasProbe(workload))) {
     found.push({
       cause: "no readiness probe",
       explanation: "A new pod gets requests before its container serves.",
@@ -125,7 +126,8 @@ function refusals({ loss, run, service, workload, traffic: { requests } }: Evide
   const wasLast = hasHook && requests.some(({ error }) => error === requestErrors.noEndpoints);
   // Endpoints do not change until a lost control plane has a successor, which takes longer than any usual hook.
   const wasUnattended = hasHook && (loss.kind === "control plane" || loss.kind === "zone");
-  if (errors.has(requestErrors.stopped) && wasTerminated && !wasLast && !wasUnattended) {
+  const wasPublished = hasHook && service.publishesUnready;
+  if (errors.has(requestErrors.stopped) && wasTerminated && !wasLast && !wasUnattended && !wasPublished) {
     found.push({
       cause: "no preStop",
       explanation: service.isHeadless
@@ -139,12 +141,18 @@ function refusals({ loss, run, service, workload, traffic: { requests } }: Evide
   return found;
 }
 
+function hasProbe({ template }: Workload): boolean {
+  return template.spec?.containers.some(({ readinessProbe, startupProbe }) => readinessProbe ?? startupProbe) ?? false;
+}
+
 /** Explains requests that a Service sent to a pod which was starting, or whose node was known to be lost. */
 function publishedUnready(service: SurveyedService, run: RunRecording): Weakness[] {
   const requests = run.traffic.find(({ name }) => name === service.name)?.requests ?? [];
   const knownLostAtMs = run.timeline.findLast(({ event }) => event === "NotReady")?.atMs ?? Infinity;
   const reachedUnready = ({ error, pod, dueMs }: RequestRow) =>
-    error === requestErrors.starting || error !== "" && pod !== "" && dueMs > knownLostAtMs + reactionMs;
+    error === requestErrors.starting
+      ? service.workloads.some(hasProbe)
+      : error !== "" && pod !== "" && dueMs > knownLostAtMs + reactionMs;
   if (!service.publishesUnready || !requests.some(reachedUnready)) return [];
   return [{
     cause: "unready pods published",

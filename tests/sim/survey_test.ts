@@ -1,18 +1,17 @@
 import assert from "node:assert/strict";
 import { deployment, manifestText } from "../../experiments/engine/input/testing.ts";
-import { survey } from "../../experiments/survey/survey.ts";
+import { survey, type SurveyReport } from "../../experiments/survey/survey.ts";
 
 function publishing(name: string): object {
   const spec = { selector: { app: name }, ports: [{ port: 8080 }], publishNotReadyAddresses: true };
   return { apiVersion: "v1", kind: "Service", metadata: { name }, spec };
 }
 
-Deno.test("a survey measures a Service that publishes unready pods as it is, and still finds its single replica", async () => {
+async function surveyOf(objects: readonly object[], only: string[]): Promise<SurveyReport> {
   const file = await Deno.makeTempFile({ suffix: ".yaml" });
   try {
-    const database = { ...deployment("db", {}, { replicas: 2 }), kind: "StatefulSet" };
-    await Deno.writeTextFile(file, manifestText([database, publishing("db"), deployment("one"), publishing("one")]));
-    const { findings, outages } = await survey({
+    await Deno.writeTextFile(file, manifestText(objects));
+    return await survey({
       paths: [file],
       controlPlanes: 1,
       workers: 2,
@@ -20,18 +19,37 @@ Deno.test("a survey measures a Service that publishes unready pods as it is, and
       timers: "upstream",
       seed: 1,
       out: "/",
-      only: ["loss of worker-1", "loss of worker-2"],
+      only,
       signal: new AbortController().signal,
       onProgress: () => {},
     });
-    assert.deepEqual(findings.map(({ object, cause }) => `${object}: ${cause}`).sort(), [
-      "deployment/one: single replica",
-      "service/db: unready pods published",
-      "service/one: unready pods published",
-    ]);
-    const ofDatabase = outages.filter(({ traffic }) => traffic === "service/db");
-    assert.deepEqual(ofDatabase.map(({ hasRecovered }) => hasRecovered), [false, false]);
   } finally {
     await Deno.remove(file);
   }
+}
+
+function findingsIn({ findings }: SurveyReport): string[] {
+  return findings.map(({ object, cause }) => `${object}: ${cause}`).sort();
+}
+
+const database = { ...deployment("db", {}, { replicas: 2 }), kind: "StatefulSet" };
+
+Deno.test("a survey measures a Service that publishes unready pods as it is, and still finds its single replica", async () => {
+  const objects = [database, publishing("db"), deployment("one"), publishing("one")];
+  const report = await surveyOf(objects, ["loss of worker-1", "loss of worker-2"]);
+  assert.deepEqual(findingsIn(report), [
+    "deployment/one: no readiness probe",
+    "deployment/one: single replica",
+    "service/db: unready pods published",
+    "service/one: unready pods published",
+  ]);
+  const ofDatabase = report.outages.filter(({ traffic }) => traffic === "service/db");
+  assert.deepEqual(ofDatabase.map(({ hasRecovered }) => hasRecovered), [false, false]);
+});
+
+Deno.test("a survey blames a missing probe or hook, and not the Service that publishes unready pods", async () => {
+  assert.deepEqual(findingsIn(await surveyOf([database, publishing("db")], ["rollout"])), [
+    "statefulset/db: no preStop",
+    "statefulset/db: no readiness probe",
+  ]);
 });

@@ -21,7 +21,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata: { name: sound, namespace: other }
-spec: { publishNotReadyAddresses: true, selector: { app: sound }, ports: [{ port: 8080 }] }
+spec: { selector: { app: sound }, ports: [{ port: 8080 }] }
 ---
 apiVersion: apps/v1
 kind: Deployment
