@@ -51,7 +51,8 @@ export function withObjects(
     if (podPartOf(object) === undefined) {
       const isKept = object.kind === "PersistentVolumeClaim" ||
         object.kind === "PersistentVolume" && before !== undefined;
-      if (!isKept) byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : object);
+      if (isKept) continue;
+      byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : withLabelsOf(before, object));
       continue;
     }
     const workload = withReplicasOf(before, object);
@@ -121,6 +122,13 @@ function ownerFor(workload: KubeObject): PodOwner {
   const { kind = "", metadata: { name = "" } = {} } = workload;
   const managedBy = kind === "Pod" ? "nobody" : "controller";
   return { kind, namespace: namespaceOf(workload), name, managedBy, object: workload };
+}
+
+/** `kubectl apply` keeps the labels that others have set, such as a Namespace's Pod Security level. */
+function withLabelsOf(before: KubeObject | undefined, object: KubeObject): KubeObject {
+  const labels = before?.metadata?.labels;
+  if (labels === undefined) return object;
+  return { ...object, metadata: { ...object.metadata, labels: { ...labels, ...object.metadata?.labels } } };
 }
 
 /** A manifest without `replicas` leaves the number that the cluster has. */

@@ -348,3 +348,17 @@ Deno.test("a provider's label names a node's pool before a label of the user's o
   ]);
   assert.deepEqual(answerIn(outcome).pools.map(({ name }) => name), ["apps"]);
 });
+
+Deno.test("--add keeps the labels of a Namespace that it lists again, and provisions nothing for an absent volume", async () => {
+  const namespace = (labels: object) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name: "strict", labels } });
+  const strict = await add([...zonedNodes(1), namespace({ "pod-security.kubernetes.io/enforce": "baseline" })], [
+    namespace({ team: "shop" }),
+    workload("Deployment", "strict/host", 1, requesting(1, { hostNetwork: true })),
+  ]);
+  const spec = { ...volumeClaimTemplates[0]?.spec, volumeName: "absent" };
+  const pinned = await add([...zonedNodes(1), ...zonalClaim("other", "a")], [
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec },
+    workload("Deployment", "web", 1, requesting(1, mounting("data"))),
+  ]);
+  assert.deepEqual([strict.report.green, pinned.report.green], [false, false]);
+});

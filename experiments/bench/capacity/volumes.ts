@@ -140,6 +140,8 @@ export function createClaims(claims: readonly Claim[], objects: readonly KubeObj
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));
+    } else if (claim.spec.volumeName) {
+      created.push(claim);
     } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
       const waiting = {
         ...storageClass,
