@@ -36,9 +36,13 @@ Deno.test("a run lasts until the pods of the last of many lost nodes are evicted
 Deno.test("a wait for the rollout of an OnDelete StatefulSet says why it does not end", async () => {
   const { spec, ...rest } = deployment("db");
   const database = { ...rest, kind: "StatefulSet", spec: { ...asRecord(spec), updateStrategy: { type: "OnDelete" } } };
-  const { runs: [result] } = await runWith([database], (file) => ({
-    cluster: { controlPlanes: 1, workers: 1, manifests: [file] },
-    steps: [{ restart: "sts/db" }, { wait: "sts/db", timeout: "10s" }],
-  }));
-  assert.match(result?.problems[0] ?? "", /not ready after 10s: its update strategy is OnDelete/);
+  const problemAfter = async (step: object) => {
+    const { runs: [result] } = await runWith([database], (file) => ({
+      cluster: { controlPlanes: 1, workers: 1, timers: "upstream", manifests: [file] },
+      steps: [step, { wait: "sts/db", timeout: "10s" }],
+    }));
+    return result?.problems[0] ?? "";
+  };
+  assert.match(await problemAfter({ restart: "sts/db" }), /not ready after 10s: its update strategy is OnDelete/);
+  assert.match(await problemAfter({ kill: "worker-1" }), /not ready after 10s$/);
 });

@@ -269,7 +269,7 @@ export class StepRunner {
     const { view } = this.#context;
     if (view.get(name) === undefined) return ": it does not exist";
     const { metadata, status } = view.podsOf(name).find((pod) => !isReady(pod)) ?? {};
-    if (status === undefined && getPath(view.get(name), "spec", "updateStrategy", "type") === "OnDelete") {
+    if (status === undefined && awaitsDeletions(view.get(name), view.podsOf(name).length)) {
       return ": its update strategy is OnDelete, so a pod is updated only when a step deletes it";
     }
     const waiting = [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []]
@@ -455,6 +455,13 @@ export class StepRunner {
   undo(): Promise<void> {
     return this.#nodeChanges.undo();
   }
+}
+
+/** Whether a workload has outdated pods that its controller does not replace. */
+function awaitsDeletions(workload: unknown, podCount: number): boolean {
+  const updated = getPath(workload, "status", "updatedReplicas") ??
+    getPath(workload, "status", "updatedNumberScheduled");
+  return getPath(workload, "spec", "updateStrategy", "type") === "OnDelete" && Number(updated ?? 0) < podCount;
 }
 
 function podMarksOf({ verb, podUids = [] }: Fault): string[] {
