@@ -18,7 +18,7 @@ import { upstreamMissing } from "./upstream.ts";
  * and then the same is done to the cluster. The same workloads must have pods without a node, and `--add` must
  * preempt the same ones. The real scheduler breaks ties at random and its controllers race, so an outcome that `bench` gives with
  * another seed counts as a tie. With several preemptors, the outcome also depends on when each victim ends, so
- * it counts as a race if either the preempted workloads or those without a node are the same.
+ * it counts as a race if the verdict is the same, and either the preempted workloads or those without a node are the same.
  */
 
 const seeds = Number(Deno.env.get("CAPACITY_SEEDS") ?? 2);
@@ -141,7 +141,8 @@ class Comparison {
       // On a busy machine the scheduler may retry a pod later than `settle` waits.
       real = realOutcome(staying, await this.#cluster.settle({ quietMs: 100 }));
     }
-    const haveRaced = new Set(first.preemptions.map(({ by }) => by)).size > 1 &&
+    const fits = (outcome: string) => outcome.startsWith("without a node: none;");
+    const haveRaced = new Set(first.preemptions.map(({ by }) => by)).size > 1 && fits(ours) === fits(real) &&
       outcomes.values().some((each) => each.split(";").some((half, i) => half === real.split(";")[i]));
     await this.#record(question, ours, real, outcomes.has(real) ? "tie" : haveRaced ? "race" : "different");
   }
