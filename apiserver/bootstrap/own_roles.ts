@@ -51,7 +51,7 @@ export function sauropodRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
     // One process simulates many kubelets, so it has a kubelet's permissions for all nodes.
     clusterRole("system:sauropod:hollow-nodes", [
       rule(readVerbs, "core", "nodes pods services"),
-      rule("get", "core", "configmaps persistentvolumeclaims secrets"),
+      rule("get", "core", "configmaps persistentvolumeclaims persistentvolumes secrets"),
       rule("create patch update", "core", "nodes"),
       rule("create get patch update", "coordination.k8s.io", "leases"),
       rule("patch update", "core", "nodes/status pods/status"),
