@@ -8,5 +8,12 @@ export type { CopyImage } from "./image_puller.ts";
 export type { ComponentState } from "./core/component_status.ts";
 export type { ComponentSource, MirroredComponent } from "./static_pods/component_pods.ts";
 export type { SimulatedFaults } from "./simulated_faults.ts";
-export { simulatedStartMs, unlessInvalid } from "./core/simulation.ts";
+export {
+  probeKillOf,
+  simulatedProbeKill,
+  simulatedStartMs,
+  simulatedStopMs,
+  unknownPortOf,
+  unlessInvalid,
+} from "./core/simulation.ts";
 export { quantitiesOf } from "./core/node_size.ts";

@@ -14,7 +14,7 @@ import {
   shouldEmitFailureEvent,
 } from "./core/probes.ts";
 import { ProbeCounts } from "./core/probe_metrics.ts";
-import { simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
+import { type ProbeKill, simulatedProbeKill, simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerResult, type HandlerTarget, runProbe } from "./handlers.ts";
 import type { ClockSteps } from "../platform/clock_steps.ts";
@@ -47,6 +47,8 @@ export class Prober {
   readonly #probed = new Map<string, ProbedContainer>();
   /** IDs of simulated containers that their annotations keep unready. */
   #unready: readonly string[] = [];
+  /** The simulated containers that a probe has failed before they served, by ID. */
+  #killed: readonly (readonly [string, Pick<ProbeKill, "kind">])[] = [];
   #readyTimer: Timer | undefined;
   #podIP = "";
   #isQuiet = false;
@@ -115,7 +117,13 @@ export class Prober {
     const unready = containers.filter((each) => each.state === "running" && afterMs(each) > 0 && remainingMs(each) > 0);
     this.#unready = unready.map(({ id }) => id);
     this.#readyTimer?.cancel();
-    const nextMs = Math.min(...unready.map(remainingMs));
+    const kills = unready.flatMap((each) => {
+      const kill = unlessInvalid(() => simulatedProbeKill(pod, each.name), undefined);
+      if (kill === undefined) return [];
+      return [{ id: each.id, kind: kill.kind, inMs: this.#startedAt(each) + kill.afterMs - clock.monotonic() }];
+    });
+    this.#killed = kills.filter(({ inMs }) => inMs <= 0).map(({ id, kind }) => [id, { kind }]);
+    const nextMs = Math.min(...unready.map(remainingMs), ...kills.map(({ inMs }) => inMs).filter((ms) => ms > 0));
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
   }
 
@@ -128,7 +136,7 @@ export class Prober {
   results(): ProbeResults {
     const ready = new Map(this.#unready.map((id): [string, boolean] => [id, false]));
     const started = new Map<string, boolean>();
-    const unhealthy = new Map<string, { kind: "liveness" | "startup"; graceSeconds?: number }>();
+    const unhealthy = new Map<string, { kind: "liveness" | "startup"; graceSeconds?: number }>(this.#killed);
     for (const [id, { probes }] of this.#probed) {
       for (const probe of probes) {
         if (probe.kind === "readiness") ready.set(id, probe.result);

@@ -51,8 +51,45 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number 
   const startMs = simulatedStartMs(pod);
   if (isOn(pod, "never-ready")) return Infinity;
   if (startMs === undefined) return afterMs;
-  const { startupProbe, readinessProbe } = containerNamed(pod, name) ?? {};
+  const container = containerNamed(pod, name);
+  const { startupProbe, readinessProbe } = container ?? {};
+  const hasUnknownPort = [startupProbe, readinessProbe].some((probe) => unknownPortOf(container, probe) !== undefined);
+  if (hasUnknownPort || simulatedProbeKill(pod, name) !== undefined) return Infinity;
   return Math.max(afterMs, passesAtMs(readinessProbe, passesAtMs(startupProbe, 0, startMs), startMs));
+}
+
+/** Returns the name of a probe's port if the container has no port of that name. Such a probe never has a result. */
+export function unknownPortOf(container: Container | undefined, probe: Probe | undefined): string | undefined {
+  const { port } = probe?.httpGet ?? probe?.tcpSocket ?? {};
+  const isName = typeof port === "string" && !/^\d+$/.test(port);
+  return isName && !container?.ports?.some(({ name }) => name === port) ? port : undefined;
+}
+
+export interface ProbeKill {
+  readonly kind: "liveness" | "startup";
+  /** The time from the container's start. */
+  readonly afterMs: number;
+}
+
+/** Returns the probe that restarts a container which does not serve, at the latest time that it can do so. */
+export function probeKillOf(container: Container | undefined): ProbeKill | undefined {
+  const kind = container?.startupProbe === undefined ? "liveness" : "startup";
+  const probe = container?.startupProbe ?? container?.livenessProbe;
+  if (probe === undefined || unknownPortOf(container, probe) !== undefined) return undefined;
+  // Kubernetes begins the probes at a random point of their period.
+  const { nextAtMs, periodMs, failureThreshold } = createProbe(kind, probe, 0);
+  return { kind, afterMs: nextAtMs + periodMs * failureThreshold };
+}
+
+/** Returns the probe that restarts a container before it serves. @throws Error for a bad annotation */
+export function simulatedProbeKill(pod: Readonly<Pod>, name: string): ProbeKill | undefined {
+  const startMs = simulatedStartMs(pod);
+  if (startMs === undefined) return undefined;
+  const container = containerNamed(pod, name);
+  const kill = probeKillOf(container);
+  // A command may check something other than whether the container serves, such as whether its process exists.
+  const isCommand = kill?.kind === "liveness" && container?.livenessProbe?.exec !== undefined;
+  return kill !== undefined && kill.afterMs < startMs && !isCommand ? kill : undefined;
 }
 
 function containerNamed({ spec }: Readonly<Pod>, name: string): Container | undefined {

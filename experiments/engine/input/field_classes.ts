@@ -38,10 +38,10 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
     ignored: { evictionResponders: "No responder runs, so an eviction is not delayed." },
   },
   "core.v1.Container": {
-    modelled: "envFrom lifecycle name ports readinessProbe resources restartPolicy restartPolicyRules startupProbe",
+    modelled: "envFrom lifecycle livenessProbe name ports readinessProbe resources restartPolicy restartPolicyRules " +
+      "startupProbe",
     irrelevant: "args command env image imagePullPolicy resizePolicy securityContext stdin stdinOnce " +
       "terminationMessagePath terminationMessagePolicy tty volumeDevices volumeMounts workingDir",
-    ignored: { livenessProbe: "The probe always passes, so it restarts no container." },
   },
   "core.v1.Lifecycle": {
     modelled: "preStop",

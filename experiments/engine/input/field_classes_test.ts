@@ -11,7 +11,7 @@ Deno.test("every field of the pod, Service, workload, budget and volume schemas 
 });
 
 Deno.test("ignoredFieldsOf() names the ignored fields that are set, and no default", async () => {
-  const container = { name: "c", image: "a", livenessProbe: { tcpSocket: { port: 1 } } };
+  const container = { name: "c", image: "a", lifecycle: { postStart: { sleep: { seconds: 1 } } } };
   const service = (name: string, spec: object) => ({
     apiVersion: "v1",
     kind: "Service",
@@ -20,13 +20,13 @@ Deno.test("ignoredFieldsOf() names the ignored fields that are set, and no defau
   });
   const { objects } = await inputOf([
     deployment("plain"),
-    deployment("probed", { containers: [container] }),
+    deployment("hooked", { containers: [container] }),
     service("plain", { type: "NodePort" }),
     service("local", { internalTrafficPolicy: "Local" }),
   ]);
   const found = objects.flatMap(({ object }) => ignoredFieldsOf(object));
   assert.deepEqual(found.map(({ object, field }) => `${object} ${field}`), [
-    "deployment/probed spec.template.spec.containers[0].livenessProbe",
+    "deployment/hooked spec.template.spec.containers[0].lifecycle.postStart",
     "service/local spec.internalTrafficPolicy",
   ]);
 });
