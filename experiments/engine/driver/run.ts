@@ -18,6 +18,7 @@ import { startApplicationTraffic } from "./application_traffic.ts";
 import { ClusterView } from "./cluster_view.ts";
 import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
+import { applyWithPlaces } from "./place.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { restore } from "./restore.ts";
@@ -27,6 +28,7 @@ import { StepRunner } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 import { startWindowedTraffic } from "./windowed_traffic.ts";
+import { startWorkloadTraffic } from "./workload_traffic.ts";
 
 export interface RunOptions {
   readonly seed: number;
@@ -115,7 +117,12 @@ class Run {
       signal: this.#signal,
     });
     const workloadGapMs = this.#subject.system === "virtual" ? virtualWorkloadGapMs : 0;
-    await this.#steps.apply(cluster?.objects ?? [], workloadGapMs).catch((error) => {
+    await applyWithPlaces(cluster?.objects ?? [], cluster?.places ?? [], {
+      subject: this.#subject,
+      view: this.#view,
+      signal: this.#signal,
+      apply: (objects) => this.#steps.apply(objects, workloadGapMs),
+    }).catch((error) => {
       throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
     });
     let traffic: TrafficRecording[] = [];
@@ -221,7 +228,12 @@ class Run {
     // A fault of someone else may keep a workload from ever being ready, and so may its state in a dump.
     const mayStayUnready = this.#view.faults.faults.length > 0 || this.#variant.cluster?.from !== undefined;
     const existing = mayStayUnready ? [] : this.#view.workloads();
-    return [...applied, ...existing.filter((each) => this.#view.podsOf(each).some((pod) => served.has(pod)))];
+    const placed = this.#variant.cluster?.places?.map(({ object }) => object) ?? [];
+    return [
+      ...applied,
+      ...placed,
+      ...existing.filter((each) => this.#view.podsOf(each).some((pod) => served.has(pod))),
+    ];
   }
 
   #startTraffic(traffic: Traffic, model: ServiceModel, index: number): TrafficSource | Promise<TrafficSource> {
@@ -234,6 +246,8 @@ class Run {
         return startApplicationTraffic(traffic, { subject, view, model, seed });
       case "lease":
         return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, events: this.#timeline.events });
+      case "workload":
+        return startWorkloadTraffic(traffic, { subject, view });
       case "api":
       case "store": {
         const { onOperation, onChecked = () => {} } = this.#options;

@@ -1,4 +1,5 @@
 /** Waits for the workloads before the first step, and names at once those that cannot start. */
+import { findCondition } from "../../../api/conditions.ts";
 import type { CoreV1Event, Pod } from "../../../api/gen/types.ts";
 import { isPodReady, podCondition } from "../../../api/pods.ts";
 import { events as eventResource } from "../../../api/resources.ts";
@@ -51,9 +52,10 @@ export async function awaitStart(
   }
 }
 
-async function obstaclesOf(
+/** Returns what keeps a pod of each workload from starting, by the workload's name. */
+export async function obstaclesOf(
   workloads: readonly ObjectName[],
-  { subject, view }: StartContext,
+  { subject, view }: Omit<StartContext, "steps">,
 ): Promise<Map<string, string>> {
   const { items: warnings } = await subject.client.list<CoreV1Event>(eventResource, { fieldSelector: "type=Warning" });
   const byReason = Map.groupBy(warnings, ({ reason, involvedObject }) => `${reason} ${involvedObject.namespace}`);
@@ -68,8 +70,11 @@ async function obstaclesOf(
       lastWarning("FailedMount", namespace, (each) => each === pod.metadata?.name);
     // A ReplicaSet's name is that of its Deployment and a hash.
     const isOwn = (each: string) => each === name || each.slice(0, each.lastIndexOf("-")) === name;
+    // A rollout that cannot create its first pod still has all the old ones.
+    const lacksPods = pods.length < view.replicasOf(workload) ||
+      findCondition(view.get(workload) ?? {}, "ReplicaFailure")?.status === "True";
     const why = unready.values().flatMap((pod) => obstacleOf(pod, mountFailure(pod))).next().value ??
-      (pods.length < view.replicasOf(workload) ? lastWarning("FailedCreate", namespace, isOwn) : undefined);
+      (lacksPods ? lastWarning("FailedCreate", namespace, isOwn) : undefined);
     // The API names the pod that it refuses, which is another one at each attempt.
     const text = why?.replace(/^.*?pods? "[^"]*" is forbidden: /, "its pods are forbidden: ");
     if (text !== undefined) obstacles.set(objectText(workload.resource.slice(0, -1), workload), text);

@@ -3,7 +3,13 @@ import { normalizeToAscii, trimSpaceAndQuotes, ValueError } from "../../../base/
 import type { ConfigReader, DocumentNode, FieldHandler } from "../../../cluster/compat/config/mod.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import { type Flag, type Flags, injectableStoreBugs, type ParsedValue } from "../../../cluster/model/mod.ts";
-import { duration, parseFlagValue, parseFraction, parseObjectName } from "../../../cluster/options/mod.ts";
+import {
+  duration,
+  parseFlagValue,
+  parseFraction,
+  parseObjectName,
+  parseWholeNumber,
+} from "../../../cluster/options/mod.ts";
 import { rateMax } from "../clients/limits.ts";
 
 export const experimentFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment" } as const;
@@ -130,6 +136,17 @@ export const trafficFields = {
   },
   ingress: { ingress: named("Ingress to send requests to"), ...requestFields },
   lease: { lease: named("Lease whose holder must be renewing it"), namespace: namespaceField, ...paceFields },
+  workload: {
+    workload: {
+      value: "<workload>",
+      help: "workload whose pods must be ready",
+      parse: trimSpaceAndQuotes,
+      required: true,
+    },
+    ready: { value: "<n>", help: "ready pods that it needs; by default all", parse: parseWholeNumber },
+    namespace: namespaceField,
+    ...paceFields,
+  },
   api: {
     api: rated("read, write and watch ConfigMaps, and check the history"),
     probe: {

@@ -35,6 +35,7 @@ import {
   readFields,
   subjectFields,
 } from "./fields.ts";
+import { readPlaces } from "./places.ts";
 import { readSteps } from "./steps.ts";
 import { readTraffic } from "./traffic.ts";
 import type { ClusterDescription, Experiment, Step, Traffic, Variant } from "./types.ts";
@@ -188,6 +189,9 @@ class FileReader {
     const entries = new Map(given.kind === "mapping" ? given.entries : []);
     const fromTree = entries.get("from");
     entries.delete("from");
+    const placeTree = entries.get("place");
+    entries.delete("place");
+    const places = placeTree && readPlaces(builder, placeTree);
     const tree = given.kind === "mapping" ? { ...given, entries } : given;
     const from = fromTree && builder.value(fromTree, (text) => builder.pathOf(text));
     readSauropodConfig(builder, tree, clusterFields);
@@ -226,6 +230,7 @@ class FileReader {
       images: builder.images,
       objects: input?.objects ?? [],
       ...from !== undefined && { from },
+      ...places !== undefined && { places },
       restored: dump?.objects ?? [],
       assumptions: [...dump?.assumptions ?? [], ...input?.assumptions ?? []],
     };

@@ -50,6 +50,11 @@ export function experimentJsonSchema(): Schema {
         properties: {
           ...asRecord(cluster["properties"]),
           from: { description: "a dump of a cluster, or a file of up, that gives the nodes and pods", type: "string" },
+          place: {
+            description: "workloads, each with the node or zone on which it starts",
+            type: "object",
+            additionalProperties: { type: "string" },
+          },
         },
       },
       subject: object(subjectFields),

@@ -1,7 +1,9 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import type { ConfigReader, DocumentNode } from "../../../cluster/compat/config/mod.ts";
+import { objectText } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { chooseKind, readFields, trafficFields } from "./fields.ts";
+import { parseObjectReference, workloadResources } from "./steps.ts";
 import type { Traffic } from "./types.ts";
 
 const kinds = Object.keys(trafficFields) as (keyof typeof trafficFields)[];
@@ -42,6 +44,17 @@ function readItem(reader: ConfigReader, tree: DocumentNode): Traffic | undefined
     case "lease": {
       const given = readFields(reader, tree, trafficFields.lease);
       return given && { ...given, ...common(given, `lease/${given.lease}`), kind, target: given.lease };
+    }
+    case "workload": {
+      const given = readFields(reader, tree, trafficFields.workload);
+      const value = tree.kind === "mapping" ? tree.entries.get(kind) : undefined;
+      if (given === undefined || value === undefined) return undefined;
+      const object = reader.value(
+        value,
+        () => parseObjectReference(given.workload, given.namespace, workloadResources),
+      );
+      const name = object && objectText(object.resource.slice(0, -1), object);
+      return object && { ...common(given, name ?? ""), kind, object, ready: given.ready };
     }
     case "api": {
       // `api: {rate: 100}` is as natural as `api: 100rps`.

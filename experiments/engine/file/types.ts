@@ -39,6 +39,13 @@ export interface ClusterDescription {
   readonly from?: string;
   readonly restored: readonly ManifestObject[];
   readonly assumptions: readonly Assumption[];
+  readonly places?: readonly Place[];
+}
+
+/** A workload that starts while only the target's nodes take new pods. */
+export interface Place {
+  readonly object: ObjectName;
+  readonly target: string;
 }
 
 /** How long simulated containers take to serve, and to stop after SIGTERM, unless their pods' annotations say it. */
@@ -73,6 +80,13 @@ export interface LeaseTraffic extends TrafficBase {
   readonly namespace: string;
 }
 
+export interface WorkloadTraffic extends TrafficBase {
+  readonly kind: "workload";
+  readonly object: ObjectName;
+  /** The number of ready pods that it needs. The default is all its replicas. */
+  readonly ready: number | undefined;
+}
+
 export interface RegisterTraffic extends TrafficBase {
   readonly kind: "api" | "store";
   /** The work that traffic to the API also gives the scheduler or the controller manager. */
@@ -81,7 +95,7 @@ export interface RegisterTraffic extends TrafficBase {
   readonly windowMs?: number | undefined;
 }
 
-export type Traffic = ApplicationTraffic | LeaseTraffic | RegisterTraffic;
+export type Traffic = ApplicationTraffic | LeaseTraffic | WorkloadTraffic | RegisterTraffic;
 
 /** An object that a step names, such as `deployment/shop`. */
 export interface ObjectName {

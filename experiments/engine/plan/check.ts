@@ -66,6 +66,9 @@ export async function problemsOf(
     }
   }
   for (const each of variant.traffic) await at(each.line, each.name, () => checkTraffic(each, variant, spec, system));
+  for (const { object: { resource, namespace, name } } of variant.cluster?.places ?? []) {
+    await at(variant.cluster?.line ?? 1, "cluster.place", () => requireObject(variant, resource, namespace, name));
+  }
   for (const step of new Set(variant.steps)) {
     await at(step.line, step.text, () => checkStep(step, variant, cluster, system));
   }
@@ -80,6 +83,9 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
   const subject = variant.cluster?.subject;
   if (subject === "etcd" && "windowMs" in traffic) throw usageError("etcd's history is not checked in windows");
   if (subject === "machines" && traffic.kind !== "api") throw usageError("machines take only traffic to the API");
+  if (traffic.kind === "workload") {
+    requireObject(variant, traffic.object.resource, traffic.object.namespace, traffic.object.name);
+  }
   if (traffic.kind !== "service" && traffic.kind !== "ingress") return;
   requireObject(variant, traffic.kind === "service" ? "services" : "ingresses", traffic.namespace, traffic.target);
   if (traffic.protocol === "tcp" && spec.proxyMode !== "nft" && runtimeOf(spec).images !== "none") {

@@ -117,7 +117,9 @@ export interface TrafficRecording {
   readonly isFailing: boolean;
   /** Whether any request was modelled rather than sent. */
   readonly isModelled?: boolean;
-  /** For a Lease, whether it belongs to the application rather than to the control plane. */
+  /** For a workload, its ready pods. */
+  readonly replicas?: Replicas;
+  /** For a Lease or a workload, whether it belongs to the application rather than to the control plane. */
   readonly isHeldByPod?: boolean;
   /** How the traffic treated its Service, and the settings of that Service which it did not test. */
   readonly notes?: readonly string[];
@@ -130,6 +132,22 @@ export interface TrafficRecording {
   readonly history?: History;
   /** For traffic with `window`, which keeps no history, what the checks found. */
   readonly windows?: WindowChecks;
+}
+
+/** The pods of a workload from some time on. */
+export interface ReplicaCount {
+  readonly atMs: number;
+  readonly ready: number;
+  readonly desired: number;
+}
+
+export interface Replicas {
+  /** There is an item for each change. The times are those of the monotonic clock. */
+  readonly counts: readonly ReplicaCount[];
+  /** Whether its controller reported all replicas updated and ready at the end. */
+  readonly isRolledOut: boolean;
+  /** What kept a pod from starting at the end, or "". */
+  readonly obstacle: string;
 }
 
 /** A history is what the clients of the API or the store saw. Its times are those of the monotonic clock. */
