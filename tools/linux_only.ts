@@ -2,7 +2,7 @@ import type { Edge } from "./import_rules.ts";
 
 /** These files make system calls that only Linux has. */
 export const linuxOnlyPathPattern =
-  /^(containers\/(launch|network|confinement|build)|kubelet\/runtime\/(container|cri))\/|^platform\/deno\/libc\.ts$/;
+  /^(containers\/(launch|network|confinement|build)|kubelet\/runtime\/(container|cri))\/|^platform\/deno\/(libc\.ts$|crash_test\/)/;
 
 /** These must start on any system: the library, the CLI, and the processes of clusters without real containers. */
 const portableEntries =

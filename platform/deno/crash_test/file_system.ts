@@ -1,0 +1,269 @@
+/**
+ * Carries out FUSE requests on the backing directory. The kernel checks permissions, keeps locks and caches pages. It
+ * also opens files by itself once OPEN and CREATE have been declined, and follows a write with O_SYNC or O_DSYNC, and
+ * an msync, with a request to sync.
+ */
+import { type Inode, InodeTable } from "./inodes.ts";
+import { type FuseRequest, type FuseResponse, opcodes } from "./protocol.ts";
+import {
+  AT,
+  callNumbers,
+  type CString,
+  cString,
+  emptyPath,
+  errnos,
+  fileTypes,
+  O,
+  pathOfDescriptor,
+  SystemCallError,
+  type SystemCalls,
+} from "./system_calls.ts";
+import { UndoLog } from "./undo_log.ts";
+
+const changed = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32, atimeToNow: 128, mtimeToNow: 256 } as const;
+const allocation = { keepSize: 1, punchHole: 2, zeroRange: 16 } as const;
+const renameExchange = 2;
+const unchangedId = 0xffff_ffff;
+const setGroupId = 0o2000;
+const setIds = 0o6000;
+
+export interface FileSystemConfig {
+  readonly backingDirectory: string;
+  /** The path at which the undo log's file is created. It is unlinked at once. */
+  readonly scratchFile: string;
+  readonly isFull: () => boolean;
+}
+
+export class CrashTestFileSystem {
+  readonly #calls: SystemCalls;
+  readonly #inodes: InodeTable;
+  readonly #undoLog: UndoLog<Inode>;
+  readonly #isFull: () => boolean;
+
+  constructor({ backingDirectory, scratchFile, isFull }: FileSystemConfig, calls: SystemCalls) {
+    this.#calls = calls;
+    this.#isFull = isFull;
+    this.#inodes = new InodeTable(backingDirectory, calls);
+    const scratch = calls.open(AT.FDCWD, cString(scratchFile), O.RDWR | O.CREAT | O.TRUNC);
+    calls.check(calls.libc.unlinkat(AT.FDCWD, cString(scratchFile), 0));
+    this.#undoLog = new UndoLog({ scratch, descriptorOf: (inode) => this.#inodes.descriptorOf(inode) }, calls);
+  }
+
+  /** Handles any request but a sync. @returns the length of the response's body, or null if the request has no response */
+  handle(request: FuseRequest, response: FuseResponse): number | null {
+    this.#inodes.closeExcess();
+    switch (request.opcode) {
+      case opcodes.init:
+        return response.init(request);
+      case opcodes.interrupt:
+        return null;
+      case opcodes.forget:
+        this.#forget(request.inodeId, request.number(0));
+        return null;
+      case opcodes.batchForget:
+        for (let i = 0; i < request.u32(0); i++) this.#forget(request.number(8 + 16 * i), request.number(16 + 16 * i));
+        return null;
+      case opcodes.statFileSystem:
+        return this.#statFileSystem(response);
+      default:
+        return this.#handleOn(this.#inodes.get(request.inodeId), request, response);
+    }
+  }
+
+  /** Makes a file or a directory durable, against a simulated loss of power and against a real one. */
+  async sync(inodeId: number, { isDataOnly }: { readonly isDataOnly: boolean }): Promise<void> {
+    const { libc } = this.#calls;
+    const inode = this.#inodes.get(inodeId);
+    // Other requests are handled meanwhile, and one of them may close the table's descriptor.
+    const descriptor = this.#calls.check(libc.dup(this.#inodes.descriptorOf(inode)));
+    this.#undoLog.commit(inode);
+    const result = await (isDataOnly ? libc.fdatasync(descriptor) : libc.fsync(descriptor));
+    libc.close(descriptor);
+    // The call ran on another thread, whose errno cannot be read here.
+    if (result < 0) throw new SystemCallError(errnos.EIO);
+  }
+
+  /** Takes back every write that was not synced. @returns the number of files that had such writes */
+  dropUnsyncedWrites(): number {
+    const unsynced = this.#undoLog.unsynced();
+    for (const inode of unsynced) {
+      this.#inodes.closeExcess();
+      try {
+        this.#undoLog.rollBack(inode);
+      } catch (error) {
+        // A file that was removed or replaced in the backing directory itself has nothing to take back.
+        const isGone = error instanceof SystemCallError &&
+          (error.errno === errnos.ENOENT || error.errno === errnos.ESTALE);
+        if (!isGone) throw error;
+      }
+    }
+    return unsynced.length;
+  }
+
+  #handleOn(inode: Inode, request: FuseRequest, response: FuseResponse): number {
+    const calls = this.#calls;
+    const { libc } = calls;
+    const descriptor = this.#inodes.descriptorOf(inode);
+    switch (request.opcode) {
+      case opcodes.lookUp:
+        return this.#entry(inode, request.name(0), response);
+      case opcodes.getAttributes:
+        return response.attributes(calls.status(descriptor));
+      case opcodes.setAttributes:
+        this.#setAttributes(inode, request);
+        return response.attributes(calls.status(descriptor));
+      case opcodes.read:
+        return calls.readAt(descriptor, response.body.subarray(0, request.u32(16)), request.number(8));
+      case opcodes.write:
+        return response.written(this.#write(inode, request.number(8), request.bytes(40, request.u32(16))));
+      case opcodes.allocate:
+        this.#allocate(inode, { start: request.number(8), length: request.number(16), mode: request.u32(24) });
+        return 0;
+      case opcodes.readLink:
+        return calls.check(libc.readlinkat(descriptor, emptyPath, response.body, 4096n));
+      case opcodes.makeNode:
+        this.#requireSpace();
+        calls.check(
+          libc.syscall(BigInt(callNumbers.mknodat), descriptor, request.name(16), request.u32(0), request.u32(4)),
+        );
+        return this.#newEntry(inode, request.name(16), request, response);
+      case opcodes.makeDirectory:
+        this.#requireSpace();
+        calls.check(libc.mkdirat(descriptor, request.name(8), request.u32(0)));
+        return this.#newEntry(inode, request.name(8), request, response);
+      case opcodes.symlink:
+        this.#requireSpace();
+        calls.check(libc.symlinkat(request.name(request.name(0).length), descriptor, request.name(0)));
+        return this.#newEntry(inode, request.name(0), request, response);
+      case opcodes.link: {
+        const source = pathOfDescriptor(this.#inodes.descriptorOf(this.#inodes.get(request.number(0))));
+        calls.check(libc.linkat(AT.FDCWD, source, descriptor, request.name(8), AT.SYMLINK_FOLLOW));
+        return this.#entry(inode, request.name(8), response);
+      }
+      case opcodes.unlink:
+      case opcodes.removeDirectory:
+        this.#inodes.detach(inode, request.name(0));
+        calls.check(libc.unlinkat(descriptor, request.name(0), request.opcode === opcodes.unlink ? 0 : AT.REMOVEDIR));
+        return 0;
+      case opcodes.rename:
+      case opcodes.renameWithFlags:
+        this.#rename(inode, request);
+        return 0;
+      case opcodes.openDirectory:
+        return response.zeros(16);
+      case opcodes.releaseDirectory:
+        return 0;
+      case opcodes.readDirectory: {
+        const records = new Uint8Array(request.u32(16));
+        calls.check(libc.lseek(descriptor, request.i64(8), 0) < 0n ? -1 : 0);
+        const count = calls.check(libc.syscall(BigInt(callNumbers.getdents64), descriptor, records, records.length, 0));
+        return response.directoryEntries(records.subarray(0, count), records.length);
+      }
+      default:
+        throw new SystemCallError(errnos.ENOSYS);
+    }
+  }
+
+  #forget(inodeId: number, count: number): void {
+    const gone = this.#inodes.forget(inodeId, count);
+    if (gone !== undefined) this.#undoLog.commit(gone);
+  }
+
+  #statFileSystem(response: FuseResponse): number {
+    const statfs = new Uint8Array(128);
+    this.#calls.check(this.#calls.libc.fstatfs(this.#inodes.descriptorOf(this.#inodes.get(1)), statfs));
+    return response.fileSystem(new DataView(statfs.buffer), { isFull: this.#isFull() });
+  }
+
+  #entry(parent: Inode, name: CString, response: FuseResponse): number {
+    const { inode, status } = this.#inodes.lookUp(parent, name);
+    return response.entry(inode.id, status);
+  }
+
+  /** Gives a file that this process has just created to the user who asked for it. */
+  #newEntry(parent: Inode, name: CString, { uid, gid }: FuseRequest, response: FuseResponse): number {
+    const calls = this.#calls;
+    const { inode, status } = this.#inodes.lookUp(parent, name);
+    const descriptor = this.#inodes.descriptorOf(inode);
+    const inheritsGroup = (calls.status(this.#inodes.descriptorOf(parent)).mode & setGroupId) !== 0;
+    calls.check(calls.libc.fchownat(descriptor, emptyPath, uid, inheritsGroup ? unchangedId : gid, AT.EMPTY_PATH));
+    // A change of owner clears these bits of a file.
+    if (status.mode & setIds) calls.check(calls.libc.chmod(pathOfDescriptor(descriptor), status.mode));
+    return response.entry(inode.id, calls.status(descriptor));
+  }
+
+  #rename(parent: Inode, request: FuseRequest): void {
+    const inodes = this.#inodes;
+    const hasFlags = request.opcode === opcodes.renameWithFlags;
+    const flags = hasFlags ? request.u32(8) : 0;
+    const namesAt = hasFlags ? 16 : 8;
+    const name = request.name(namesAt);
+    const newParent = inodes.get(request.number(0));
+    const newName = request.name(namesAt + name.length);
+    const moved = inodes.detach(parent, name);
+    const replaced = inodes.detach(newParent, newName);
+    this.#calls.check(
+      this.#calls.libc.renameat2(inodes.descriptorOf(parent), name, inodes.descriptorOf(newParent), newName, flags),
+    );
+    if (moved !== undefined) inodes.setName(moved, newParent, newName);
+    if (replaced !== undefined && flags & renameExchange) inodes.setName(replaced, parent, name);
+  }
+
+  #write(inode: Inode, offset: number, bytes: Uint8Array<ArrayBuffer>): number {
+    this.#requireSpaceUpTo(inode, offset + bytes.length);
+    this.#undoLog.preserve(inode, offset, offset + bytes.length);
+    this.#calls.writeAt(this.#inodes.descriptorOf(inode), bytes, offset);
+    return bytes.length;
+  }
+
+  #allocate(inode: Inode, { start, length, mode }: Readonly<Record<"start" | "length" | "mode", number>>): void {
+    const { keepSize, punchHole, zeroRange } = allocation;
+    if (mode & ~(keepSize | punchHole | zeroRange)) throw new SystemCallError(errnos.EOPNOTSUPP);
+    if (!(mode & punchHole)) this.#requireSpaceUpTo(inode, start + length);
+    this.#undoLog.preserve(inode, start, mode & (punchHole | zeroRange) ? start + length : start);
+    const descriptor = this.#inodes.descriptorOf(inode);
+    this.#calls.check(this.#calls.libc.fallocate(descriptor, mode, BigInt(start), BigInt(length)));
+  }
+
+  #setAttributes(inode: Inode, request: FuseRequest): void {
+    const calls = this.#calls;
+    const descriptor = this.#inodes.descriptorOf(inode);
+    const fields = request.u32(0);
+    if (fields & changed.size) {
+      const size = request.number(16);
+      this.#requireSpaceUpTo(inode, size);
+      this.#undoLog.preserve(inode, size, Infinity);
+      calls.truncate(descriptor, size);
+    }
+    if (fields & (changed.uid | changed.gid)) {
+      const uid = fields & changed.uid ? request.u32(76) : unchangedId;
+      const gid = fields & changed.gid ? request.u32(80) : unchangedId;
+      calls.check(calls.libc.fchownat(descriptor, emptyPath, uid, gid, AT.EMPTY_PATH));
+    }
+    if (fields & changed.mode) {
+      if (inode.type === fileTypes.symlink) throw new SystemCallError(errnos.EOPNOTSUPP);
+      calls.check(calls.libc.chmod(pathOfDescriptor(descriptor), request.u32(68)));
+    }
+    if (fields & (changed.atime | changed.mtime)) {
+      const now = (1n << 30n) - 1n;
+      const omit = (1n << 30n) - 2n;
+      const nanoseconds = (set: number, setToNow: number, offset: number) =>
+        fields & setToNow ? now : fields & set ? BigInt(request.u32(offset)) : omit;
+      const times = BigInt64Array.of(
+        request.i64(32),
+        nanoseconds(changed.atime, changed.atimeToNow, 56),
+        request.i64(40),
+        nanoseconds(changed.mtime, changed.mtimeToNow, 60),
+      );
+      calls.check(calls.libc.utimensat(AT.FDCWD, pathOfDescriptor(descriptor), times, 0));
+    }
+  }
+
+  #requireSpace(): void {
+    if (this.#isFull()) throw new SystemCallError(errnos.ENOSPC);
+  }
+
+  #requireSpaceUpTo(inode: Inode, size: number): void {
+    if (this.#isFull() && size > this.#calls.status(this.#inodes.descriptorOf(inode)).size) this.#requireSpace();
+  }
+}

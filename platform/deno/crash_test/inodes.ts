@@ -1,0 +1,137 @@
+/**
+ * The files of the backing directory that the kernel knows by number. Each is reached from its parent's descriptor
+ * without following a link, so no name that a pod makes can lead this process out of the directory.
+ */
+import {
+  AT,
+  type CString,
+  cString,
+  errnos,
+  type FileStatus,
+  fileTypes,
+  O,
+  pathOfDescriptor,
+  SystemCallError,
+  type SystemCalls,
+} from "./system_calls.ts";
+
+/** The number of descriptors that stay open for files with a name. It is well below the usual limit of 1,024. */
+const openFilesMax = 512;
+const rootId = 1;
+
+export interface Inode {
+  readonly id: number;
+  readonly identity: string;
+  readonly type: number;
+  /** One of the file's names. A file without a known name keeps its descriptor, which is then the only way to it. */
+  location: { readonly parent: Inode; readonly name: CString } | null;
+  descriptor: number | null;
+  /** The references that the kernel holds. */
+  lookups: number;
+}
+
+export class InodeTable {
+  readonly #calls: SystemCalls;
+  readonly #byId = new Map<number, Inode>();
+  readonly #byIdentity = new Map<string, Inode>();
+  /** The inodes whose descriptors may be closed, oldest first. */
+  readonly #closable = new Set<Inode>();
+  #lastId = rootId - 1;
+
+  constructor(directory: string, calls: SystemCalls) {
+    this.#calls = calls;
+    const descriptor = calls.open(AT.FDCWD, cString(`${directory}/.`), O.RDONLY);
+    this.#add(calls.status(descriptor)).descriptor = descriptor;
+  }
+
+  get(id: number): Inode {
+    const inode = this.#byId.get(id);
+    if (inode === undefined) throw new SystemCallError(errnos.ESTALE);
+    return inode;
+  }
+
+  /** Finds an entry of a directory, and counts a reference of the kernel to it. */
+  lookUp(parent: Inode, name: CString): { readonly inode: Inode; readonly status: FileStatus } {
+    const status = this.#calls.status(this.descriptorOf(parent), name);
+    const inode = this.#byIdentity.get(status.identity) ?? this.#add(status);
+    this.setName(inode, parent, name);
+    inode.lookups++;
+    return { inode, status };
+  }
+
+  setName(inode: Inode, parent: Inode, name: CString): void {
+    inode.location = { parent, name: name.slice() };
+    if (inode.descriptor !== null) this.#closable.add(inode);
+  }
+
+  /** Opens the file whose name is about to be removed or changed, so that it can be reached afterwards. */
+  detach(parent: Inode, name: CString): Inode | undefined {
+    let status: FileStatus;
+    try {
+      status = this.#calls.status(this.descriptorOf(parent), name);
+    } catch (error) {
+      if (error instanceof SystemCallError && error.errno === errnos.ENOENT) return undefined;
+      throw error;
+    }
+    const inode = this.#byIdentity.get(status.identity);
+    if (inode === undefined) return undefined;
+    this.setName(inode, parent, name);
+    this.descriptorOf(inode);
+    inode.location = null;
+    this.#closable.delete(inode);
+    return inode;
+  }
+
+  /** Drops references of the kernel. @returns the inode if it is gone for good, because it has no name either */
+  forget(id: number, count: number): Inode | undefined {
+    const inode = this.#byId.get(id);
+    if (inode === undefined) return undefined;
+    inode.lookups -= count;
+    if (inode.lookups > 0 || inode.location !== null || id === rootId) return undefined;
+    if (this.#calls.status(this.descriptorOf(inode)).links > 0) return undefined;
+    this.#close(inode);
+    this.#byId.delete(id);
+    this.#byIdentity.delete(inode.identity);
+    return inode;
+  }
+
+  /** Returns a descriptor that is valid until {@linkcode closeExcess}. That of a regular file can read and write. */
+  descriptorOf(inode: Inode): number {
+    if (inode.descriptor !== null) return inode.descriptor;
+    if (inode.location === null) throw new SystemCallError(errnos.ESTALE);
+    const calls = this.#calls;
+    const { parent, name } = inode.location;
+    const handle = calls.open(this.descriptorOf(parent), name, O.PATH | O.NOFOLLOW);
+    try {
+      if (calls.status(handle).identity !== inode.identity) throw new SystemCallError(errnos.ESTALE);
+      const flags = inode.type === fileTypes.regular ? O.RDWR : inode.type === fileTypes.directory ? O.RDONLY : null;
+      inode.descriptor = flags === null
+        ? calls.check(calls.libc.dup(handle))
+        : calls.open(AT.FDCWD, pathOfDescriptor(handle), flags);
+    } finally {
+      calls.libc.close(handle);
+    }
+    this.#closable.add(inode);
+    return inode.descriptor;
+  }
+
+  closeExcess(): void {
+    while (this.#closable.size > openFilesMax) {
+      const [oldest] = this.#closable;
+      if (oldest !== undefined) this.#close(oldest);
+    }
+  }
+
+  #close(inode: Inode): void {
+    if (inode.descriptor !== null) this.#calls.libc.close(inode.descriptor);
+    inode.descriptor = null;
+    this.#closable.delete(inode);
+  }
+
+  #add({ identity, type }: FileStatus): Inode {
+    const inode: Inode = { id: ++this.#lastId, identity, type, location: null, descriptor: null, lookups: 0 };
+    this.#byId.set(inode.id, inode);
+    this.#byIdentity.set(identity, inode);
+    return inode;
+  }
+}
