@@ -1,4 +1,5 @@
 /** Volume binding conventions shared by the binder, scheduler, provisioners and kubelets. */
+import { uniqueVolumeName } from "./csi.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass, Volume } from "./gen/types.ts";
 import { matchesLabelSelector } from "./labels.ts";
 import { matchesNodeSelector } from "./node_selector.ts";
@@ -21,11 +22,35 @@ export const localProvisioner = "sauropod.dev/local";
 /** A class of local volumes with this parameter set to "true" keeps each volume in the zone of its first pod. */
 export const zonalParameter = "sauropod.dev/zonal";
 
-/** Marks the volumes of such a class, and a dump's disks. Simulated pods use such a volume on one node at a time. */
+/**
+ * The volumes of a class with this parameter set to "true" suffer the faults of disks, and lose unsynced writes with
+ * their node's power. Each has it as an annotation.
+ */
+export const crashTestParameter = "sauropod.dev/crash-test";
+
+/** Marks the volumes that pods use on one node at a time: those of zonal and crash-test classes, and a dump's disks. */
 export const diskAnnotation = "sauropod.dev/one-node-at-a-time";
 
 /** Names the node that may use such a volume. A kubelet may not list the pods of other nodes, so a controller decides. */
 export const diskNodeAnnotation = "sauropod.dev/attached-to";
+
+export function isCrashTestVolume({ metadata }: Readonly<PersistentVolume>): boolean {
+  return metadata?.annotations?.[crashTestParameter] === "true";
+}
+
+/** Returns the name by which a Node's `status.volumesInUse` lists such a volume. */
+export function uniqueDiskName(volumeName: string): string {
+  return uniqueVolumeName({ driver: localProvisioner, volumeHandle: volumeName });
+}
+
+/** Returns why a node may not use such a volume now, or null if it may. */
+export function whyNotAttached({ metadata }: Readonly<PersistentVolume>, nodeName: string): string | null {
+  const holder = metadata?.annotations?.[diskNodeAnnotation];
+  if (holder === nodeName) return null;
+  return holder === undefined
+    ? `the volume "${metadata?.name}" is not yet attached`
+    : `Multi-Attach error for volume "${metadata?.name}": it is already used on node ${holder}`;
+}
 
 /**
  * Returns a local volume's directory name under the cluster's `volumes/`, or undefined for other PersistentVolumes. The

@@ -1,16 +1,16 @@
 import { uniqueVolumePrefix } from "../../api/csi.ts";
-import type { PersistentVolume, Pod, VolumeAttachment } from "../../api/gen/types.ts";
+import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../api/gen/types.ts";
 import { isBeingDeleted } from "../../api/meta.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
-import { claimKeysOf } from "../../api/volume_binding.ts";
+import { claimKeysOf, uniqueDiskName } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { attachmentName } from "../../platform/csi/mod.ts";
 import { makeDecision } from "../core/action.ts";
 import { isAttachManaged, reconcileAttachments, type VolumeOnNode } from "../core/storage/attach_detach.ts";
+import { attachDisk, holderOf, isDisk, needsDisk } from "../core/storage/attach_disk.ts";
 import { attachedVolumeNames, storageIndexNames, uniqueVolumeNames } from "../core/storage/indexes.ts";
 import { areBound } from "../core/storage/objects.ts";
-import { attachSimulatedDisk, isSimulatedDisk } from "../core/storage/simulated_disk.ts";
 import { index } from "../informers.ts";
 import { getLiveObject } from "../look_up.ts";
 import { onAnyChange } from "../owned.ts";
@@ -19,7 +19,7 @@ import { createChangeEnqueuer, type StorageContext } from "./context.ts";
 
 /**
  * Maintains a VolumeAttachment for each CSI volume and node on which a pod needs it. A key is a volume's unique name,
- * which PersistentVolumes may share, or the name of a PersistentVolume that is a simulated disk, or that is deleted and
+ * which PersistentVolumes may share, or the name of a PersistentVolume that is a local disk, or that is deleted and
  * still has attachments.
  */
 export function attachDetachController({ informers, client }: StorageContext): Controller {
@@ -29,7 +29,7 @@ export function attachDetachController({ informers, client }: StorageContext): C
   const unwantedSince = new Map<string, Map<string, number>>();
   const keysOfVolume = (volume: Readonly<PersistentVolume>) => [
     ...uniqueVolumeNames(volume),
-    ...isSimulatedDisk(volume) ? [keyOf(volume)] : [],
+    ...isDisk(volume) ? [keyOf(volume)] : [],
   ];
   const keysOfClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(keysOfVolume);
   const keysOfPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(keysOfClaim);
@@ -81,6 +81,19 @@ export function attachDetachController({ informers, client }: StorageContext): C
     });
   }
 
+  async function syncDisk(volume: Readonly<PersistentVolume>, context: ReconcileContext): Promise<void> {
+    const key = keyOf(volume);
+    const now = context.now - context.steppedMs;
+    const { namespace, name } = volume.spec?.claimRef ?? {};
+    const users = pods.byIndex(index.claim, `${namespace}/${name}`);
+    const holder = holderOf(volume) ?? "";
+    const isWanted = holder === "" || users.some((pod) => needsDisk(pod) && pod.spec?.nodeName === holder);
+    const since = unwantedSince.get(key)?.get(holder) ?? now;
+    if (isWanted) unwantedSince.delete(key);
+    else unwantedSince.set(key, new Map([[holder, since]]));
+    await context.execute(attachDisk({ volume, pods: users, node: nodes.get(holder), unwantedMs: now - since }));
+  }
+
   /** Deletes the unattached VolumeAttachments of a deleted volume. Those not named in our format belong to others. */
   async function removeStrays(volumeName: string, context: ReconcileContext): Promise<void> {
     const objects = attachments.byIndex(storageIndexNames.volume, volumeName)
@@ -114,17 +127,17 @@ export function attachDetachController({ informers, client }: StorageContext): C
             ]
             : [],
       );
+      enqueueOn(nodes, disksInUseOn);
       enqueueOn(csiDrivers, keys);
       onAnyChange(attachments, (attachment) => keysOfAttachment(attachment).forEach((key) => enqueue(key)));
     },
     async sync(key, context) {
       const disk = volumes.get(key);
-      if (disk !== undefined && isSimulatedDisk(disk)) {
-        const { namespace, name } = disk.spec?.claimRef ?? {};
-        const users = pods.byIndex(index.claim, `${namespace}/${name}`);
-        return await context.execute(makeDecision(attachSimulatedDisk(disk, users)));
+      if (disk !== undefined && isDisk(disk)) return await syncDisk(disk, context);
+      if (!key.startsWith(uniqueVolumePrefix)) {
+        unwantedSince.delete(key);
+        return await removeStrays(key, context);
       }
-      if (!key.startsWith(uniqueVolumePrefix)) return await removeStrays(key, context);
       const sharing = volumes.byIndex(storageIndexNames.unique, key);
       const volume = sharing.find((each) => usersOf(each).length > 0);
       await context.execute(
@@ -136,4 +149,10 @@ export function attachDetachController({ informers, client }: StorageContext): C
       );
     },
   };
+}
+
+/** Returns the names of the local disks that a Node lists as in use. */
+function disksInUseOn({ status }: Readonly<Node>): string[] {
+  const prefix = uniqueDiskName("");
+  return (status?.volumesInUse ?? []).flatMap((name) => name.startsWith(prefix) ? [name.slice(prefix.length)] : []);
 }

@@ -7,7 +7,6 @@ import {
   localProvisioner,
   storageClassNameOf,
   waitsForConsumer,
-  zonalParameter,
 } from "../../api/volume_binding.ts";
 import { isNotFound, keyOf, type RestClient } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
@@ -16,7 +15,8 @@ import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
 import { type Action, makeDecision, setFinalizer } from "../core/action.ts";
 import { cloneContentSource, snapshotContentSource, type VolumeContentSource } from "../core/storage/data_source.ts";
 import { storageIndexNames } from "../core/storage/indexes.ts";
-import { chooseMachine, machineParameter } from "../core/storage/machines.ts";
+import { placeLocalVolume } from "../core/storage/local_disks.ts";
+import { machineParameter } from "../core/storage/machines.ts";
 import { annotate, claimKeyOf, dataSourceOf, eventAction, finalizers, provisionerOf } from "../core/storage/objects.ts";
 import {
   buildPersistentVolume,
@@ -31,8 +31,6 @@ import { createChangeEnqueuer, runDriverOperation, type StorageContext } from ".
 import type { Driver } from "./drivers.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
-
-const zoneLabel = "topology.kubernetes.io/zone";
 
 /**
  * Provisions volumes for claims that the binder could not match. A finalizer holds the claim during the driver call,
@@ -139,12 +137,12 @@ async function provision(storage: StorageContext, claim: Claim): Promise<Action[
   ];
 }
 
-function placed({ informers, runsOnFirst }: StorageContext, { metadata }: Claim, order: VolumeRequest): VolumeRequest {
+function placed({ informers, runsOnFirst }: StorageContext, claim: Claim, order: VolumeRequest): VolumeRequest {
   if (order.driver !== localProvisioner) return order;
-  const selectedNode = metadata?.annotations?.[bindingAnnotations.selectedNode];
-  const machine = chooseMachine(metadata?.uid ?? "", selectedNode, { nodes: informers.nodes.list(), runsOnFirst });
-  const zone = informers.nodes.get(selectedNode ?? "")?.metadata?.labels?.[zoneLabel];
-  const places = order.parameters[zonalParameter] === "true" && zone !== undefined ? [{ [zoneLabel]: zone }] : [];
+  const storageClass = informers.storageClasses.get(storageClassNameOf(claim) ?? "");
+  const placement = placeLocalVolume(claim, storageClass, { nodes: informers.nodes.list(), runsOnFirst });
+  if (typeof placement === "string") throw new Error(`error generating accessibility requirements: ${placement}`);
+  const { machine, places } = placement;
   return { ...order, places, parameters: { ...order.parameters, [machineParameter]: machine } };
 }
 

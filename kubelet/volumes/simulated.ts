@@ -1,7 +1,7 @@
 import type { ConfigMap, PersistentVolume, PersistentVolumeClaim, Pod, Secret, Volume } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { configMaps, persistentVolumeClaims, persistentVolumes, secrets } from "../../api/resources.ts";
-import { claimNameOf, diskAnnotation, diskNodeAnnotation } from "../../api/volume_binding.ts";
+import { claimNameOf, diskAnnotation, whyNotAttached } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { emptyTree } from "../disk_meter.ts";
 import { getOrNull } from "./sources.ts";
@@ -43,12 +43,8 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
     if (!volumeName || accessModes.some((mode) => mode.endsWith("Many"))) return;
     const disk = await getOrNull(() => client.get<PersistentVolume>(persistentVolumes, volumeName));
     if (disk?.metadata?.annotations?.[diskAnnotation] !== "true") return;
-    const node = disk.metadata.annotations[diskNodeAnnotation];
-    if (node === pod.spec?.nodeName) return;
-    const message = node === undefined
-      ? `the volume "${volumeName}" is not yet attached`
-      : `Multi-Attach error for volume "${volumeName}": it is already used on node ${node}`;
-    throw new VolumeError(volume.name, message);
+    const problem = whyNotAttached(disk, pod.spec?.nodeName ?? "");
+    if (problem !== null) throw new VolumeError(volume.name, problem);
   }
 
   return {

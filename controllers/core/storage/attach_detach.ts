@@ -95,7 +95,10 @@ function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<Volum
 }
 
 /** A mounted volume is detached only if its node is out of service or has timed out while not ready. */
-function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: VolumeOnNode): number {
+export function waitBeforeDetach(
+  { uniqueName }: Pick<AttachView, "uniqueName">,
+  { node, unwantedMs }: Pick<VolumeOnNode, "node" | "unwantedMs">,
+): number {
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
   if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;
   const isReady = hasCondition(node, "Ready");

@@ -24,16 +24,24 @@ export function parseHandle(handle: string): LocalVolumeHandle {
   return at < 0 ? { name: handle, machine: "" } : { name: handle.slice(0, at), machine: handle.slice(at + 1) };
 }
 
-/** @param labels further labels that a node must have to use the volume */
-export function affinityToMachine(machine: string, labels: Readonly<Record<string, string>> = {}): VolumeNodeAffinity {
+/** @param places if there are any, a node must also have the labels of one of them to use the volume */
+export function affinityToMachine(
+  machine: string,
+  places: readonly Readonly<Record<string, string>>[] = [],
+): VolumeNodeAffinity {
   const requirement = machine === ""
     ? { key: otherMachineLabel, operator: "DoesNotExist" }
     : { key: diskLabel, operator: "In", values: [machine] };
-  const others = Object.entries(labels).map(([key, value]) => ({ key, operator: "In", values: [value] }));
-  return { required: { nodeSelectorTerms: [{ matchExpressions: [requirement, ...others] }] } };
+  const nodeSelectorTerms = (places.length === 0 ? [{}] : places).map((labels) => ({
+    matchExpressions: [
+      requirement,
+      ...Object.entries<string>(labels).map(([key, value]) => ({ key, operator: "In", values: [value] })),
+    ],
+  }));
+  return { required: { nodeSelectorTerms } };
 }
 
-function machineOf({ metadata }: Readonly<Node>): string {
+export function machineOf({ metadata }: Readonly<Node>): string {
   return metadata?.labels?.[otherMachineLabel] === undefined ? "" : metadata.name ?? "";
 }
 

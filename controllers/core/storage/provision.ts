@@ -7,16 +7,10 @@ import type {
   StorageClass,
   VolumeAttributesClass,
 } from "../../../api/gen/types.ts";
-import {
-  bindingAnnotations,
-  diskAnnotation,
-  diskLabel,
-  localProvisioner,
-  storageClassNameOf,
-  zonalParameter,
-} from "../../../api/volume_binding.ts";
+import { bindingAnnotations, diskLabel, localProvisioner, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
+import { diskAnnotationsOf, diskRejectionReason } from "./local_disks.ts";
 import { requestedBytes, type VolumeContentSource } from "./data_source.ts";
 import { affinityToMachine, parseHandle } from "./machines.ts";
 import { finalizers, formatSize, provisionerOf } from "./objects.ts";
@@ -78,6 +72,8 @@ export function buildVolumeRequest(view: ProvisionView): VolumeRequest | string 
   const refused = rejectionReason(view, origin);
   if (refused !== null) return refused;
   const { parameters = {}, reclaimPolicy = "Delete", mountOptions } = storageClass;
+  const unfit = provisionerOf(claim) === localProvisioner ? diskRejectionReason(claim, storageClass) : null;
+  if (unfit !== null) return unfit;
   const secrets = secretsFor(claim, parameters);
   if (typeof secrets === "string") return secrets;
   const topologies = view.places === undefined
@@ -162,7 +158,7 @@ export function buildPersistentVolume(order: VolumeRequest, made: CreatedVolume)
     ? {
       // Only kubelets of earlier releases obey the type. On a replaced machine they must not serve an empty volume.
       hostPath: { path: made.attributes["path"] ?? "", type: machine === "" ? "DirectoryOrCreate" : "Directory" },
-      nodeAffinity: affinityToMachine(machine, order.places[0]),
+      nodeAffinity: affinityToMachine(machine, order.places),
     }
     : {
       csi: { ...csi, ...references, driver, volumeHandle: made.handle, volumeAttributes: made.attributes },
@@ -170,7 +166,7 @@ export function buildPersistentVolume(order: VolumeRequest, made: CreatedVolume)
     };
   const annotations = {
     [bindingAnnotations.provisionedBy]: driver,
-    ...driver === localProvisioner && order.parameters[zonalParameter] === "true" && { [diskAnnotation]: "true" },
+    ...driver === localProvisioner && diskAnnotationsOf(order),
     ...machine === "" ? {} : { [diskLabel]: machine },
     ...secretAnnotations(secretAnnotationPrefixes.volume, provisioner),
     ...secretAnnotations(secretAnnotationPrefixes.modify, modify),
