@@ -30,8 +30,10 @@ export async function chaosInject(spec: ClusterSpec, request: FaultRequest): Pro
   const flag = spec.name === "default" ? "" : ` --name ${spec.name}`;
   for (const fault of faults) {
     const { name, role, pid } = seen.get(fault.targets[0] ?? "") ?? {};
-    if (fault.verb === "disk-full") fault.disks?.forEach(({ component }) => ok(`${component}: its disk is full`));
-    else if (name === undefined || fault.verb !== "kill" && fault.verb !== "pause") {
+    if (fault.verb === "disk-full") {
+      fault.disks?.forEach(({ component }) => ok(`${component}: its disk is full`));
+      if (fault.volumePodUids?.length) ok(`${fault.targets[0]}: its crash-test volumes are full`);
+    } else if (name === undefined || fault.verb !== "kill" && fault.verb !== "pause") {
       fault.lines.forEach((line) => ok(line));
     } else if (fault.verb === "kill") ok(`killed ${name}${role === "" ? "" : ` (${role})`}, pid ${pid}`);
     else ok(`paused ${name}, pid ${pid}; deno task cluster chaos resume ${name} resumes it`);

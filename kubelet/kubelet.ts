@@ -35,6 +35,7 @@ import { componentLogSource } from "./static_pods/component_log.ts";
 import type { ComponentSource } from "./static_pods/component_pods.ts";
 import { ManifestWatcher } from "./static_pods/manifests.ts";
 import { createUsageReporter } from "./usage.ts";
+import { type CrashTestServers, NodeDisks } from "./volumes/disks.ts";
 import { openNodeRoot } from "./volumes/node_root.ts";
 import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
@@ -109,6 +110,8 @@ export interface KubeletDeps extends Platform {
   readonly client: RestClient;
   /** Connects to a CSI driver's socket. If absent, the node does not support CSI. */
   readonly connectCsi?: ConnectCsi;
+  /** Serves crash-test volumes. If absent, their pods do not start. */
+  readonly crashTestServers?: CrashTestServers | undefined;
   /** Generates the keys of podCertificate volumes. */
   readonly certificates?: Certificates;
   /** The clients for probes and hooks. They are required if the runtime's pods are reachable. */
@@ -173,11 +176,19 @@ class Kubelet {
     const hasOwners = isolates && this.#config.hasOneUser !== true;
     const agents: NodeAgent[] = [];
     const { connectCsi, certificates } = this.#deps;
+    const disks: NodeDisks = new NodeDisks(dataDirectory, {
+      ...this.#deps,
+      nodeName: this.#config.nodeName,
+      mounts,
+      reportInUse: async () => await csi?.volumes.reportInUse(),
+    });
+    if (runtime.reachable) await disks.load();
     const csi = connectCsi === undefined || !runtime.reachable ? undefined : await openCsi(dataDirectory, {
       ...this.#deps,
       nodeName: this.#config.nodeName,
       hasOwners,
       connect: connectCsi,
+      othersInUse: () => disks.inUse(),
       warn: (reason, message) => agents[0]?.warn(reason, message),
       recordEvent: (...event) => agents[0]?.recordEvent(...event),
     });
@@ -201,6 +212,7 @@ class Kubelet {
         mounts,
         hasOwners,
         csi,
+        disks,
         podCertificates,
         warn,
         volumeMetrics,
@@ -300,6 +312,7 @@ class Kubelet {
     const credentialClock = new CredentialClock(clock, this.#deps.machineHandler === undefined ? null : client);
     this.#every(timingsOf(this.#config.timers).configRetryMs, async () => {
       agent.refreshVolumes(credentialClock.hasStepped());
+      await disks.releaseOrphans((uid) => agent.hasPod(uid));
       await csi?.volumes.maintain((uid) => agent.hasPod(uid), agent.node.status?.volumesInUse ?? []);
     });
   }

@@ -16,4 +16,5 @@ export {
   unknownPortOf,
   unlessInvalid,
 } from "./core/simulation.ts";
+export type { CrashTestServers } from "./volumes/disks.ts";
 export { quantitiesOf } from "./core/node_size.ts";

@@ -10,6 +10,7 @@ export const clusterPackages: readonly string[] = [
     .split(" ").map((name) => `host/${name}`),
   "host/images",
   "host/network",
+  "host/volumes",
   ..."control machines lifecycle reshape encryption certificates backup federation doctor".split(" ")
     .map((name) => `operations/${name}`),
   ..."config scheduler kind envtest".split(" ").map((name) => `compat/${name}`),

@@ -43,7 +43,9 @@ async function bundleComponents(program: Program, into: string): Promise<boolean
     return { name, text: `${imports} await runEntry(${exported});` };
   });
   // The bundler mirrors the directories of its inputs, so all of them must lie in one.
-  mains.push(...["supervisor", "up"].map((name) => ({ name, text: `export * from "../../${entryFile(name)}";` })));
+  mains.push(
+    ...["supervisor", "up", "crash_test"].map((name) => ({ name, text: `export * from "../../${entryFile(name)}";` })),
+  );
   for (const { name, text } of mains) await Deno.writeTextFile(`${into}/${name}.ts`, text);
   return await bundleFiles(program, mains.map(({ name }) => `${cache}/${basename(into)}/${name}.ts`), into);
 }

@@ -42,7 +42,12 @@ export function createFaultFeed(name: string, { links, disk, clock }: FaultTarge
 export function listenForFaults(
   name: string,
   feed: FaultFeed,
-  { platform, clock }: { readonly platform: Pick<Platform, "network" | "log">; readonly clock: ClockFaults },
+  { platform, clock, onLost }: {
+    readonly platform: Pick<Platform, "network" | "log">;
+    readonly clock: ClockFaults;
+    /** Called when the connection to the supervisor closes. */
+    readonly onLost?: () => void;
+  },
 ): (report: Extract<ControlRequest, { op: "report" }>) => void {
   let pinged: FrameConnection | null = null;
   // With a slow clock the heartbeats would be late, and the watchdog would restart the component.
@@ -74,6 +79,7 @@ export function listenForFaults(
     connection.onClose = () => {
       timer?.cancel();
       pinged = null;
+      onLost?.();
       scheduleRedial();
     };
     connection.send(encodeControlMessage({ op: "listen", name, pid: Deno.pid, answersPings: true }));

@@ -6,6 +6,7 @@ import { callHttps, certificates, http2, loadArchives } from "../../platform/den
 import { addOnPrograms } from "../host/addons/addons.ts";
 import { criSettingsOf } from "../host/runtime/cri.ts";
 import { mapsMultipleIds } from "../host/rootless/ids.ts";
+import { createCrashTestServers } from "../host/volumes/servers.ts";
 import { clusterPaths } from "../directory/home.ts";
 import {
   cgroupNameOf,
@@ -75,6 +76,8 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
     simulatedFaults: simulatedFaultsOf(entry.faults),
     certificates,
     connectCsi: csiConnector(entry),
+    crashTestServers: containers &&
+      createCrashTestServers({ clusterDirectory: dataDirectory, node: nodeName }, platform),
     components: mirrorPodSource(entry),
     probes: podAccess,
     beforeContainerStart: (pod) => admitPod(pod, entry.faults, platform),

@@ -13,6 +13,7 @@ import { clusterPaths } from "../directory/home.ts";
 import { instancesOf, instancesOfKind, processesOf } from "../model/topology.ts";
 import { ClusterLinks } from "../host/network/cluster_links.ts";
 import { clusterNetworkOf } from "../host/network/pod_network.ts";
+import { listServedVolumes } from "../host/volumes/records.ts";
 import { identifyProcess, onSignals, recordProcess, registerProcess } from "../system/processes.ts";
 import { lockCurrentBundle } from "../directory/own_bundle.ts";
 import { denoRunCommand, ownProgram } from "../directory/program.ts";
@@ -61,7 +62,11 @@ const supervisor = startSupervisor({
   faultTargets: {
     topology() {
       const current = readOwnSpec();
-      return { spec: current, instances: [...instancesOf(current), ...current.allInOne ? processesOf(current) : []] };
+      return {
+        spec: current,
+        instances: [...instancesOf(current), ...current.allInOne ? processesOf(current) : []],
+        crashTestVolumes: () => listServedVolumes(Deno.cwd(), platform.disk),
+      };
     },
     async watchObjects(onChange) {
       const { TargetObjectCache } = await import("../operations/control/fault_targets.ts");

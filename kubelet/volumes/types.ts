@@ -60,7 +60,7 @@ export interface Volumes {
   expireCredentials(): void;
   /** Measures the disk usage of one of the pod's local volumes. */
   used(podUid: string, volume: string): Promise<TreeSize>;
-  /** Unpublishes a stopped pod's CSI volumes. It is idempotent. @throws if a driver call fails */
+  /** Gives up a stopped pod's disks and CSI volumes. It is idempotent. @throws if a driver call fails */
   release(podUid: string): Promise<void>;
   /** Unmounts a pod's volumes after its containers have exited. It is idempotent. */
   unmount(podUid: string): Promise<void>;

@@ -1,7 +1,7 @@
 import type { HostPathVolumeSource, PersistentVolume, Pod, Volume } from "../../api/gen/types.ts";
 import { allContainers, podLimits } from "../../api/pods.ts";
 import { integerValue, parseInteger } from "../../api/quantity.ts";
-import { claimNameOf, localVolumeHandle } from "../../api/volume_binding.ts";
+import { claimNameOf, diskAnnotation, isCrashTestVolume, localVolumeHandle } from "../../api/volume_binding.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { RestClient } from "../../client/mod.ts";
@@ -17,6 +17,7 @@ import * as limits from "../limits.ts";
 import { varLogOf } from "../runtime/pod_logs.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
+import type { NodeDisks } from "./disks.ts";
 import { checkHostPath } from "./host_path.ts";
 import { findLocalVolume } from "./local_volume.ts";
 import { type NodeFile, type NodeRoot, resolveNodePath } from "./node_root.ts";
@@ -47,11 +48,12 @@ export interface VolumesDeps {
   readonly volumeMetrics?: VolumeMetrics;
   readonly podCertificates?: PodCertificates | undefined;
   readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
+  readonly disks?: Pick<NodeDisks, "setUp" | "release"> | undefined;
 }
 
 /** Creates the node's volume manager. Pod-scoped volumes are stored in `pods/UID/volumes/NAME`. */
 export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes {
-  const { client, disk, clock, mounts, hasOwners, csi, podCertificates } = deps;
+  const { client, disk, clock, mounts, hasOwners, csi, disks, podCertificates } = deps;
   /** The volumes that were last set up for each pod, and when. */
   const known = new Map<
     string,
@@ -214,7 +216,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
         const found = await inNodeMount(name, hostPath) ?? await onHost(name, hostPath);
         return { ...found, readOnly: readOnly || found.readOnly };
       }
-      return { kind: "path", path: await findLocalVolume(disk, name, hostPath, `${directory}/${handle}`), readOnly };
+      const path = await findLocalVolume(disk, name, hostPath, `${directory}/${handle}`);
+      const isExclusive = isCrashTestVolume(volume) ||
+        metadata?.annotations?.[diskAnnotation] === "true" && !spec.accessModes?.some((mode) => mode.endsWith("Many"));
+      return { kind: "path", path: isExclusive && disks ? await disks.setUp(pod, volume, path) : path, readOnly };
     }
     if (local === undefined) {
       throw new VolumeError(name, `persistentvolume "${metadata?.name}" is of a kind that this node cannot mount`);
@@ -270,6 +275,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   async function unmount(podUid: string): Promise<void> {
     deps.volumeMetrics?.forget(podUid);
+    await disks?.release(podUid);
     if (mounts === undefined) return;
     for (const path of await mounts.below(directoryOf(podUid))) await mounts.unmount(path);
   }
@@ -302,7 +308,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       for (const [uid, last] of known) known.set(uid, { ...last, at: -Infinity });
     },
     used: (podUid, volume) => meter.measure(`${directoryOf(podUid)}/volumes/${volume}`),
-    release: (podUid) => mutex.run(podUid, async () => await csi?.volumes.release(podUid)),
+    release: (podUid) =>
+      mutex.run(podUid, async () => {
+        await disks?.release(podUid);
+        await csi?.volumes.release(podUid);
+      }),
     async unmount(podUid) {
       known.delete(podUid);
       await unmount(podUid);

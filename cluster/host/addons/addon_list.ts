@@ -1,5 +1,6 @@
 import { featuresOf } from "../../../api/versions/mod.ts";
 import type { Manifest } from "../../../addons/common/mod.ts";
+import { diskClasses } from "../../../api/local_classes.ts";
 import { storageClasses } from "../../../api/resources.ts";
 import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import type { KeyPair } from "../../../platform/mod.ts";
@@ -62,7 +63,7 @@ export const addOnDefinitions: Readonly<Record<AddOn, AddOnDefinition>> = {
     },
   },
   storage: {
-    summary: "a default StorageClass for PVCs",
+    summary: "StorageClasses for PVCs: the default one, zonal-disk and crash-test",
     isUsual: true,
     objects: async ({ roster }) => [
       [
@@ -71,6 +72,7 @@ export const addOnDefinitions: Readonly<Record<AddOn, AddOnDefinition>> = {
           ? defaultStorageClass
           : { ...defaultStorageClass, volumeBindingMode: "WaitForFirstConsumer" },
       ],
+      ...diskClasses.map((each): Manifest => [storageClasses, each]),
     ],
   },
   snapshots: {

@@ -15,6 +15,7 @@ import {
   processesOfTarget,
   requireEffect,
 } from "./effects.ts";
+import { type DiskFaultContext, diskFaultOf } from "./disks.ts";
 import type { Fault, FaultIntent } from "./table.ts";
 import {
   type FaultableCluster,
@@ -105,6 +106,7 @@ function onTargets<const F extends Flags>(
       target: Target,
       values: Values<F & typeof commonOptions>,
       cluster: FaultableCluster,
+      context: DiskFaultContext,
     ): Omit<FaultDraft, "targets">;
   },
 ): FaultKind {
@@ -122,6 +124,7 @@ function onTargets<const F extends Flags>(
       if (remaining.length === 0) remaining.push(placeholderOf(targets.join(",")));
       // Each value was parsed with its option's definition.
       const values = given as Values<F & typeof commonOptions>;
+      const volumes = needsFaultyDisks ? await cluster.crashTestVolumes?.() ?? [] : [];
       return remaining.map((target) => ({
         // The words of a selector do not name their namespace.
         targets: [
@@ -130,7 +133,7 @@ function onTargets<const F extends Flags>(
         podUids: target.pods.map(({ uid }) => uid),
         ...target.kind === "absent"
           ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }
-          : effects(target, values, cluster),
+          : effects(target, values, cluster, { volumes, isStanding }),
         intent: { targets: [standingWordsOf([target])], options: given, ...healed.length > 0 && { healed } },
       }));
     },
@@ -168,11 +171,11 @@ function namespaceOf({ namespace }: FaultRequest["options"]): string {
   return typeof namespace === "string" ? namespace : "default";
 }
 
-/** Returns the components whose disk or clock is to be broken. Pods use the machine's own, which stay as they are. */
-function componentsOf(target: Target, what: "disk" | "clock", cluster: FaultableCluster): Instance[] {
+/** Returns the components whose clock is to be broken. Pods use the machine's own, which stays as it is. */
+function componentsOf(target: Target, cluster: FaultableCluster): Instance[] {
   const instances = processesOfTarget(target, cluster);
   if (instances.length > 0) return instances;
-  throw usageError(`${target.name} has no ${what} of its own`, {
+  throw usageError(`${target.name} has no clock of its own`, {
     hint: "name a component, a worker or a control plane",
   });
 }
@@ -181,8 +184,8 @@ function withoutPods({ name, nodes }: Target): string {
   return nodes.length === 0 ? name : `${name} (without its pods)`;
 }
 
-function unaffectedPodsOf({ name, nodes }: Target, what: "disks" | "clocks"): string[] {
-  return nodes.length === 0 ? [] : [`The ${what} of the pods on ${name} are not affected`];
+function unaffectedPodsOf({ name, nodes }: Target): string[] {
+  return nodes.length === 0 ? [] : [`The clocks of the pods on ${name} are not affected`];
 }
 
 export const faultKinds = {
@@ -248,31 +251,22 @@ export const faultKinds = {
     condition: ({ share }) => ({ lossRate: share }),
   }),
   "disk-full": onTargets({
-    summary: "simulate a full disk for a component",
+    summary: "fill the disk of a component, or the crash-test volumes of a node or a pod",
     needsFaultyDisks: true,
     options: {},
-    effects: (target, _, cluster) => ({
-      lines: [`${withoutPods(target)} disk full`],
-      unaffected: unaffectedPodsOf(target, "disks"),
-      disks: componentsOf(target, "disk", cluster).map(({ name }) => ({ component: name, full: true })),
-    }),
+    effects: (target, _, cluster, context) => diskFaultOf(target, { full: true }, cluster, context),
   }),
   "slow-disk": onTargets({
-    summary: "delay or stall each fsync of a component",
+    summary: "delay or stall each fsync of a component, or on the crash-test volumes of a node or a pod",
     needsFaultyDisks: true,
     options: {
       by: { value: "<duration>", help: "time to add to each fsync, e.g. 100ms", parse: parseFaultDuration },
       stall: { help: "let no fsync finish until the fault is healed" },
     },
-    examples: ["slow-disk leader --by 200ms --for 1m"],
-    effects(target, { by, stall }, cluster) {
+    examples: ["slow-disk leader --by 200ms --for 1m", "slow-disk pod/db-0 --stall"],
+    effects(target, { by, stall }, cluster, context) {
       if ((by === undefined) !== stall) throw usageError("A slow disk needs either a time (by) or a stall");
-      const condition = { full: false, stalled: stall, delayMs: by ?? 0 };
-      return {
-        lines: [`${withoutPods(target)} disk ${stall ? "stalled" : `+${by} ms`}`],
-        unaffected: unaffectedPodsOf(target, "disks"),
-        disks: componentsOf(target, "disk", cluster).map(({ name }) => ({ component: name, ...condition })),
-      };
+      return diskFaultOf(target, { full: false, stalled: stall, delayMs: by ?? 0 }, cluster, context);
     },
   }),
   clock: onTargets({
@@ -296,8 +290,8 @@ export const faultKinds = {
       ];
       return {
         lines: [`${withoutPods(target)} clock ${words.join(", ")}`],
-        unaffected: unaffectedPodsOf(target, "clocks"),
-        clocks: componentsOf(target, "clock", cluster).map(({ name }) => ({ component: name, offsetMs: by, drift })),
+        unaffected: unaffectedPodsOf(target),
+        clocks: componentsOf(target, cluster).map(({ name }) => ({ component: name, offsetMs: by, drift })),
       };
     },
   }),

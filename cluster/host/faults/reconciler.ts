@@ -16,7 +16,7 @@ export interface TargetObjects extends Pick<FaultableCluster, "nodes" | "pods">,
 
 /** The cluster as it is now. */
 export interface TargetSource {
-  topology(): Pick<FaultableCluster, "spec" | "instances">;
+  topology(): Pick<FaultableCluster, "spec" | "instances" | "crashTestVolumes">;
   /** Opens a cache, which calls `onChange` whenever a fault might select something else. */
   watchObjects(onChange: () => void): Promise<TargetObjects>;
 }

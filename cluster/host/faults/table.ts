@@ -30,6 +30,8 @@ export interface Fault extends Owned, Partial<FaultEffects> {
   readonly targets: readonly string[];
   /** The pods that it selects by name or by label now. */
   readonly podUids?: readonly string[];
+  /** The pods whose crash-test volumes a fault of disks reached when it was last planned. */
+  readonly volumePodUids?: readonly string[];
   /** The description that `status` and `events` print. */
   readonly lines: readonly string[];
   /** A sentence for each part of the targets that the fault does not reach, such as their pods. */
@@ -56,9 +58,16 @@ export interface FaultIntent {
 export interface FaultEffects {
   readonly links: readonly LinkRule[];
   readonly disks: readonly (DiskCondition & { readonly component: string })[];
+  readonly volumes: readonly VolumeFault[];
   readonly clocks: readonly (ClockCondition & { readonly component: string })[];
   readonly outages: readonly Outage[];
   readonly packets: readonly PacketFault[];
+}
+
+/** A fault of the crash-test volumes that a node has mounted, or of those that one pod on it uses. */
+export interface VolumeFault extends DiskCondition {
+  readonly node: string;
+  readonly podUid?: string;
 }
 
 /** A fault of the processes of a component, or of the containers of a node or a pod. */
@@ -283,11 +292,12 @@ function isAmount(value: unknown): boolean {
 function isFault(value: unknown): value is Fault {
   const { owner, verb, targets, lines, forMs = 0, links = [], disks = [], clocks = [], outages = [], packets = [] } =
     asRecord(value);
-  const { unaffected = [], podUids = [], problem = "", intent } = asRecord(value);
+  const { unaffected = [], podUids = [], problem = "", intent, volumes = [], volumePodUids = [] } = asRecord(value);
   return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
     isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
     isListOf(outages, isOutage) && isListOf(packets, isPacketFault) &&
     isListOf(unaffected, isText) && isListOf(podUids, isText) && isText(problem) &&
+    isListOf(volumes, isVolumeFault) && isListOf(volumePodUids, isText) &&
     (intent === undefined || isIntent(intent));
 }
 
@@ -313,6 +323,11 @@ function isLinkFault(value: unknown): value is LinkFault {
 function isDiskCondition(value: unknown): boolean {
   const { component, full, delayMs = 0 } = asRecord(value);
   return isText(component) && typeof full === "boolean" && isAmount(delayMs);
+}
+
+function isVolumeFault(value: unknown): boolean {
+  const { node, podUid = "", full, delayMs = 0 } = asRecord(value);
+  return isText(node) && isText(podUid) && typeof full === "boolean" && isAmount(delayMs);
 }
 
 function isDiskFault(value: unknown): value is DiskFault {

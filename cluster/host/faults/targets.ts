@@ -33,6 +33,13 @@ export interface FaultableCluster {
   states(options: { readonly withLeases: boolean }): Promise<readonly ComponentState[]>;
   nodes(labelSelector: string): Promise<readonly Node[]>;
   pods(namespace: string, selectors: { labelSelector?: string; fieldSelector?: string }): Promise<readonly Pod[]>;
+  /** Lists the crash-test volumes that are mounted now. Only a live cluster has any. */
+  crashTestVolumes?(): Promise<readonly MountedVolume[]>;
+}
+
+export interface MountedVolume {
+  readonly node: string;
+  readonly podUids: readonly string[];
 }
 
 export interface TargetNode {

@@ -11,6 +11,7 @@ import { readProcessTable } from "../control/mod.ts";
 const continueAtEnd = 'exec >/dev/null 2>&1; pids=$(cat); [ -z "$pids" ] || kill -CONT $pids';
 /** Matches a mountinfo line for a writable mount of a volume or of an isolated node's root. */
 const savedMount = /^(\S+ ){3}\S*\/(volumes\/[^/ ]+|data\/kubelet-[^/ ]+\/root)(\/\S*)? \S+ rw/;
+const crashTestMount = /^(\S+ ){5}rw.* - fuse\.crash-test /;
 /** Matches a mount of an emptyDir or ConfigMap, which is under the pod's own directory. */
 const podMount = /^(\S+ ){3}\S*\/data\/kubelet-[^/ ]+\/pods\//;
 const stopMs = 2_000;
@@ -61,5 +62,5 @@ function writersOf(name: string): number[] {
 
 function hasSavedMount(pid: number): boolean {
   const lines = tryRead(`/proc/${pid}/mountinfo`)?.split("\n") ?? [];
-  return lines.some((line) => savedMount.test(line) && !podMount.test(line));
+  return lines.some((line) => savedMount.test(line) && !podMount.test(line) || crashTestMount.test(line));
 }

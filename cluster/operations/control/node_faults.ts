@@ -6,6 +6,7 @@ import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import type { PacketFault } from "../../host/faults/mod.ts";
 import { clusterNetworkOf } from "../../host/network/mod.ts";
 import type { NodeControl } from "../../host/supervisor/mod.ts";
+import { dropUnsyncedWrites } from "../../host/volumes/mod.ts";
 import {
   type ClusterSpec,
   controlPlaneCidr,
@@ -65,8 +66,12 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
       for (const { pid } of all) signalProcess(pid, "SIGKILL");
       await waitForExit(all, exitTimeoutMs);
       await killUntilGone(() => findContained(node));
-      await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
-      await endProcessSandboxes(currentSpec(), node, platform);
+      try {
+        await dropUnsyncedWrites({ clusterDirectory: dataDirectory(currentSpec().name), node }, platform);
+      } finally {
+        await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
+        await endProcessSandboxes(currentSpec(), node, platform);
+      }
     },
     async dropPackets(faults) {
       const spec = currentSpec();

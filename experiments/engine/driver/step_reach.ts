@@ -1,6 +1,7 @@
 /** Finds what a step reaches: the pods behind the traffic, other pods, and what the application depends on. */
 import type { Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import type { Fault } from "../../../cluster/host/faults/mod.ts";
 import type { Traffic } from "../file/types.ts";
 import type { StepReach, TimelineEvent } from "../recording/rows.ts";
@@ -28,13 +29,37 @@ export function reachOf(sides: readonly (readonly Target[])[], faults: readonly 
   // Nearly every node has some pod of the system, which therefore counts only if the step names it.
   const mayMatter = ({ metadata }: Readonly<Pod>) =>
     metadata?.namespace !== "kube-system" || named.has(metadata.uid ?? "");
-  const hit = podsOfTargets(targets, scene.view);
+  const present = podsOfTargets(targets, scene.view);
+  const { hit, unaffected } =
+    reachOfVolumeFaults(present.filter((pod) => serving.has(pod) || mayMatter(pod)), faults) ??
+      {
+        hit: present,
+        unaffected: [...faults.flatMap(({ unaffected = [] }) => unaffected), ...unstarved(targets, faults)],
+      };
   return {
-    unaffected: [...new Set([...faults.flatMap(({ unaffected = [] }) => unaffected), ...unstarved(targets, faults)])],
+    unaffected: [...new Set(unaffected)],
     sides: sides.length,
     sidesWithPods: sides.filter((side) => side.some(({ nodes, pods }) => nodes.length + pods.length > 0)).length,
     servingPods: hit.filter((pod) => serving.has(pod)).length,
     otherPods: hit.filter((pod) => !serving.has(pod) && mayMatter(pod)).length,
+  };
+}
+
+/**
+ * A fault of disks hits only the pods with crash-test volumes, and misses those that keep their data on another class.
+ * @returns null if the faults reach no volume of these pods or others
+ */
+function reachOfVolumeFaults(
+  pods: readonly Readonly<Pod>[],
+  faults: readonly Fault[],
+): { readonly hit: readonly Readonly<Pod>[]; readonly unaffected: readonly string[] } | null {
+  const uids = new Set(faults.flatMap(({ volumePodUids = [] }) => volumePodUids));
+  if (uids.size === 0) return null;
+  const isHit = ({ metadata }: Readonly<Pod>) => uids.has(metadata?.uid ?? "");
+  return {
+    hit: pods.filter(isHit),
+    unaffected: pods.filter((pod) => !isHit(pod) && claimKeysOf(pod).length > 0)
+      .map(({ metadata }) => `${objectText("pod", metadata)} has no crash-test volume, so its disk is not affected`),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Gives every claim a volume, although the real cluster's storage drivers do not run. */
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
+import { diskClasses } from "../../../api/local_classes.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
   defaultStorageClass,
@@ -36,8 +37,13 @@ export function completeStorage(draft: Draft): void {
     if (classesWithVolumes.has(name ?? "") && !volumeName && !hasDrivers(volumes, name)) continue;
     if (!draft.target.listedKinds.has("PersistentVolume")) provisionInstead(draft, object, claim);
     if (!name || name === defaultStorageClass.metadata?.name || !draft.needsStandIn("StorageClass", name)) continue;
-    const disks = disksOf({ isShared: sharedClasses.has(name) });
-    const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...disks.fields };
+    const builtIn = diskClasses.find(({ metadata }) => metadata?.name === name);
+    // A cluster with containers has the class itself, and a simulated one has only the default class.
+    if (builtIn !== undefined && draft.target.runsContainers) continue;
+    const disks = builtIn === undefined
+      ? disksOf({ isShared: sharedClasses.has(name) })
+      : { fields: builtIn, text: "Simulated pods use each volume on one node at a time, and write nothing to it." };
+    const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", ...disks.fields, metadata: { name } };
     draft.addStandIn(storageClass, object, `A stand-in is created. ${disks.text}`);
   }
   if (draft.target.runsContainers) return;
@@ -76,7 +82,7 @@ function disksOf({ isShared }: { readonly isShared: boolean }): { fields: Storag
     },
     text: isShared
       ? "Every node can use its volumes."
-      : "Each volume stays in the zone of its first pod, and simulated pods use it on one node at a time.",
+      : "Each volume stays in the zone of its first pod, and is used on one node at a time.",
   };
 }
 

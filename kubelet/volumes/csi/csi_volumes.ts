@@ -31,6 +31,8 @@ export interface CsiVolumesDeps extends Pick<Platform, "disk" | "clock" | "timer
   readonly plugins: Pick<PluginRegistry, "named">;
   readonly records: PublishedVolumeStore;
   readonly recordEvent: (pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string) => void;
+  /** Returns the unique names of the node's other volumes that are in use, because the Node has one list for all. */
+  readonly othersInUse?: () => readonly string[];
   /** Aborts when the kubelet stops. */
   readonly signal: AbortSignal;
 }
@@ -103,7 +105,7 @@ export class CsiVolumes {
         )
         .finally(() => this.#refreshing.delete(id));
     }
-    if (inUse.join() !== this.#inUse().join()) await this.#reportInUse();
+    if (inUse.join() !== this.#inUse().join()) await this.reportInUse();
   }
 
   async #publish(wanted: DesiredVolume, planned: PublishedVolume): Promise<void> {
@@ -152,7 +154,7 @@ export class CsiVolumes {
     for (const pauseMs of limits.pendingPollDelaysMs) {
       if (isListedAsAttached(await client.get<Node>(nodes, nodeName))) {
         await records.add(publication);
-        if (!isListedAsAttached(await this.#reportInUse())) break;
+        if (!isListedAsAttached(await this.reportInUse())) break;
         const { metadata, status } = await client.get<VolumeAttachment>(
           volumeAttachments,
           attachmentName(publication, nodeName),
@@ -210,7 +212,7 @@ export class CsiVolumes {
       await this.#removeEmpty(staging, parentOf(staging));
     }
     await records.remove(publication);
-    if (publication.isAttached) await this.#reportInUse();
+    if (publication.isAttached) await this.reportInUse();
   }
 
   /** Removes directories non-recursively, so that no data is deleted if a driver left the volume mounted. */
@@ -230,11 +232,12 @@ export class CsiVolumes {
   }
 
   #inUse(): string[] {
-    return [...new Set(this.#deps.records.all().filter(({ isAttached }) => isAttached).map(uniqueVolumeName))].sort();
+    const own = this.#deps.records.all().filter(({ isAttached }) => isAttached).map(uniqueVolumeName);
+    return [...new Set([...own, ...this.#deps.othersInUse?.() ?? []])].sort();
   }
 
   /** Writes `status.volumesInUse`. Updates are serialized, so an older list never replaces a newer one. */
-  #reportInUse(): Promise<Node> {
+  reportInUse(): Promise<Node> {
     return this.#mutex.run("", () => {
       const inUse = this.#inUse();
       const status = { volumesInUse: inUse.length === 0 ? null : inUse };

@@ -1,0 +1,3 @@
+/** The processes that serve this machine's crash-test volumes. */
+export * from "./records.ts";
+export * from "./servers.ts";
