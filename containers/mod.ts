@@ -9,4 +9,3 @@ export * from "./launch/types.ts";
 export * from "./network/mod.ts";
 export * from "./registry/mod.ts";
 export * from "./trial.ts";
-export type { PacketLoss } from "./network/packet_loss.ts";

@@ -44,3 +44,6 @@ export const kernelRetryMs = 5_000;
 export const machineCheckMs = 1_000;
 /** The number of empty maps to keep, at one lookup each, since a rolling update alternates between a few sizes. */
 export const maxUnusedMaps = 8;
+
+/** The most datagrams that wait for an injected delay to pass. Further ones are dropped. */
+export const maxDelayedDatagrams = 4_096;

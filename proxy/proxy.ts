@@ -142,11 +142,25 @@ class ServiceProxy {
       const condition = conditionOf(client, endpoint);
       return condition?.cut ? 1 : condition?.lossRate ?? 0;
     }
+    function delayMsOf(client: string, endpoint: string): number {
+      const condition = conditionOf(client, endpoint);
+      return condition === null
+        ? 0
+        : condition.delayMs + (condition.jitterMs && condition.jitterMs * deps.random.next());
+    }
     const permitsDatagrams: ConnectionFilter = (flow) => lossOf(flow.from, flow.to) < 1 && permits(flow);
     const { streams, datagrams } = network;
     this.#dataplanes = [
       new UserspaceDataplane(own, { ...deps, node, permits, conditionOf, sourceFor, addressOf, streams }),
-      new DatagramDataplane(own, { ...deps, node, permits: permitsDatagrams, lossOf, exemptSourceFor, datagrams }),
+      new DatagramDataplane(own, {
+        ...deps,
+        node,
+        permits: permitsDatagrams,
+        lossOf,
+        delayMsOf,
+        exemptSourceFor,
+        datagrams,
+      }),
     ];
     this.#healthPorts = own === null ? null : new HealthCheckServer(own.address, deps);
     this.#ownPods = podClient === undefined || own === null

@@ -11,7 +11,6 @@ import {
   routeMessage,
 } from "./links.ts";
 import { linkIndexFromName, linkNamePrefix, networkName, tunnelLink, tunnelPort } from "./own_links.ts";
-import { type PacketLoss, type PacketLossExemptions, packetLossMessage } from "./packet_loss.ts";
 import {
   accept,
   address,
@@ -76,12 +75,6 @@ export interface ClusterNetwork {
    */
   addUnreachableRoutes(): Promise<void>;
   setUp(): Promise<NetworkCapabilities>;
-  /** Replaces the simulated losses of packets. */
-  dropPackets(
-    losses: readonly PacketLoss[],
-    exemptions: Omit<PacketLossExemptions, "relay">,
-    options: { readonly isHealing: boolean },
-  ): Promise<void>;
   /** Removes everything except the unreachable routes, including the leftover links of pods. */
   tearDown(): Promise<void>;
   removeUnreachableRoutes(): Promise<void>;
@@ -123,10 +116,6 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       });
       const made = await makeTable(forwarding);
       return { ...made, lacking: [...lacking, ...made.lacking] };
-    },
-    dropPackets(losses, exemptions, options) {
-      const message = packetLossMessage(tables.faults, losses, { ...exemptions, relay: config.relay }, options);
-      return launcher.changeNetwork([nftablesCall(`write table ${tables.faults}`, message)]);
     },
     async tearDown() {
       // If the sysctls are read-only, forwarding was never enabled.

@@ -3,8 +3,8 @@ import type { Ipv4Cidr } from "./addresses.ts";
 import { type Attribute, encodeMessage, flags, u32 } from "./netlink.ts";
 
 /**
- * Encodes nftables rules as netlink messages (linux/netfilter/nf_tables.h). A cluster's table is always replaced as a
- * whole. Rules match the cluster's own addresses, so other host traffic is unaffected.
+ * Encodes nftables rules as netlink messages (linux/netfilter/nf_tables.h). The rules of a cluster's table are always
+ * replaced as a whole. Rules match the cluster's own addresses, so other host traffic is unaffected.
  */
 
 const subsystem = 10;
@@ -41,16 +41,23 @@ export interface Rule {
   readonly expressions: readonly Attribute[];
 }
 
-/** Atomically replaces a table, or creates it. Established connections keep their NAT mappings. */
+/**
+ * Atomically replaces a table's rules, or creates the table. Established connections keep their NAT mappings. The chains
+ * stay, because the kernel drops the packets that wait in any queue, such as delayed ones, when a base chain is deleted.
+ */
 export function replaceTableMessage(table: string, rules: readonly Rule[]): Uint8Array<ArrayBuffer> {
+  const notDormant = 0;
+  const policyAccept = 1;
   const chains = new Set(rules.map((rule) => rule.hook));
   return encodeTransaction([
-    // dropTable adds the table before deleting it, because deleting a missing table fails.
-    ...dropTable(table),
-    [messageTypes.newTable, [[1, table]]],
+    [messageTypes.newTable, [[1, table], [2, notDormant]]],
+    [messageTypes.deleteRules, [[1, table]]],
     ...[...chains].map((hook): NftChange => {
       const { number, priority, type } = hooks[hook];
-      return [messageTypes.newChain, [[1, table], [3, hook], [4, [[1, number], [2, priority]]], [7, type]]];
+      return [messageTypes.newChain, [[1, table], [3, hook], [4, [[1, number], [2, priority]]], [5, policyAccept], [
+        7,
+        type,
+      ]]];
     }),
     ...rules.map(({ hook, expressions }): NftChange => [
       messageTypes.newRule,
@@ -66,6 +73,7 @@ export function deleteTableMessage(...tables: string[]): Uint8Array<ArrayBuffer>
 
 export type NftChange = readonly [type: number, attributes: readonly Attribute[]];
 
+/** Adds the table before it deletes it, because deleting a missing table fails. */
 export function dropTable(table: string): NftChange[] {
   return [[messageTypes.newTable, [[1, table]]], [messageTypes.deleteTable, [[1, table]]]];
 }

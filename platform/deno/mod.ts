@@ -4,7 +4,7 @@ import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
 import type { OpenDatabase } from "../database.ts";
 import type { DialHttp2 } from "../grpc/mod.ts";
-import type { NetfilterSocket } from "../netfilter.ts";
+import type { BlockingNetfilterSocket, NetfilterSocket } from "../netfilter.ts";
 import type { NetlinkMonitor, NetlinkTopic } from "../netlink_monitor.ts";
 import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, TlsStreams, UpgradeHttps } from "../mod.ts";
 import type { Pause } from "../pauses.ts";
@@ -167,6 +167,11 @@ export async function loadCiphers(): Promise<Ciphers> {
 /** Lazily loads the netfilter bindings and opens a socket, for pod networking. */
 export async function openNetfilter(): Promise<NetfilterSocket> {
   return (await import("./netfilter.ts")).openNetfilter();
+}
+
+/** Like {@linkcode openNetfilter}, for a process that may block. */
+export async function openBlockingNetfilter(): Promise<BlockingNetfilterSocket> {
+  return (await import("./netfilter.ts")).openBlockingNetfilter();
 }
 
 /** Lazily loads the netlink bindings and subscribes to the kernel's notifications. */

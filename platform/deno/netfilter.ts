@@ -1,6 +1,6 @@
 import { concatBytes } from "../../base/bytes.ts";
 import { NetworkError } from "../mod.ts";
-import type { NetfilterSocket } from "../netfilter.ts";
+import type { BlockingNetfilterSocket, NetfilterSocket } from "../netfilter.ts";
 
 const symbols = {
   socket: { parameters: ["i32", "i32", "i32"], result: "i32" },
@@ -9,6 +9,7 @@ const symbols = {
   getsockopt: { parameters: ["i32", "i32", "i32", "buffer", "buffer"], result: "i32" },
   send: { parameters: ["i32", "buffer", "usize", "i32"], result: "isize" },
   recv: { parameters: ["i32", "buffer", "usize", "i32"], result: "isize" },
+  ppoll: { parameters: ["buffer", "usize", "buffer", "pointer"], result: "i32" },
   close: { parameters: ["i32"], result: "i32" },
 } as const;
 
@@ -19,15 +20,23 @@ const socket = {
   closeOnExec: 0x80000,
   level: 1,
   sendBytes: 7,
+  receiveBytes: 8,
   forceSendBytes: 32,
+  forceReceiveBytes: 33,
 } as const;
-/** The send buffer limit. The kernel does not preallocate it. */
-const wantedSendBytes = 64 << 20;
+/** The limit of each of the socket's buffers. The kernel does not preallocate them. */
+const wantedBytes = 64 << 20;
 /** The kernel sends responses in parts of at most 32 KiB. */
 const responseBytes = 64 << 10;
+const longestWaitMs = 3_600_000;
 
 /** Opens a netlink socket through the C library, because Deno has none. @throws {NetworkError} */
 export function openNetfilter(): NetfilterSocket {
+  return openBlockingNetfilter();
+}
+
+/** Like {@linkcode openNetfilter}, for a process that may block. @throws {NetworkError} */
+export function openBlockingNetfilter(): BlockingNetfilterSocket {
   const library = Deno.dlopen("libc.so.6", symbols);
   const c = library.symbols;
   const fd = c.socket(netlink.family, socket.raw | socket.nonBlocking | socket.closeOnExec, netlink.netfilter);
@@ -40,7 +49,8 @@ export function openNetfilter(): NetfilterSocket {
   // Only the first error is needed, so ignore overflows and keep the kernel from echoing the request in errors.
   set(netlink.level, netlink.noOverflowErrors, 1);
   set(netlink.level, netlink.shortErrors, 1);
-  if (!set(socket.level, socket.forceSendBytes, wantedSendBytes)) set(socket.level, socket.sendBytes, wantedSendBytes);
+  if (!set(socket.level, socket.forceSendBytes, wantedBytes)) set(socket.level, socket.sendBytes, wantedBytes);
+  if (!set(socket.level, socket.forceReceiveBytes, wantedBytes)) set(socket.level, socket.receiveBytes, wantedBytes);
   const granted = new Int32Array(1);
   c.getsockopt(fd, socket.level, socket.sendBytes, granted, Uint32Array.of(4));
   const response = new Uint8Array(responseBytes);
@@ -48,7 +58,7 @@ export function openNetfilter(): NetfilterSocket {
     maxBytes: (granted[0] ?? 0) - 32, // Netlink reserves 32 bytes of the buffer.
     claim: (number) => c.bind(fd, Uint32Array.of(netlink.family, number, 0), 12) === 0, // struct sockaddr_nl
     exchange(messages) {
-      if (c.send(fd, messages, BigInt(messages.length), 0) < 0) {
+      if (messages.length > 0 && c.send(fd, messages, BigInt(messages.length), 0) < 0) {
         throw new NetworkError(`Cannot send ${messages.length} bytes to the kernel's packet filter`);
       }
       const parts: Uint8Array[] = [];
@@ -57,6 +67,14 @@ export function openNetfilter(): NetfilterSocket {
         if (count <= 0) return concatBytes(parts);
         parts.push(response.slice(0, count));
       }
+    },
+    wait(timeoutMs) {
+      const readable = 1;
+      const descriptors = Int32Array.of(0, readable, fd, readable); // two of struct pollfd
+      const nanoseconds = BigInt(Math.ceil(Math.min(Math.max(0, timeoutMs), longestWaitMs) * 1e6));
+      const timeout = BigInt64Array.of(nanoseconds / 1_000_000_000n, nanoseconds % 1_000_000_000n); // struct timespec
+      c.ppoll(descriptors, 2n, timeout, null);
+      return { hasInput: descriptors[1] !== readable };
     },
     close() {
       c.close(fd);

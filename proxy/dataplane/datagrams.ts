@@ -30,6 +30,8 @@ export interface DatagramDataplaneDeps extends Pick<Platform, "clock" | "timers"
   readonly permits: ConnectionFilter;
   /** Returns the share of the datagrams between a client and an endpoint that injected faults drop. */
   readonly lossOf?: (client: string, endpoint: string) => number;
+  /** Returns the time that injected faults add to a round trip between a client and an endpoint. */
+  readonly delayMsOf?: (client: string, endpoint: string) => number;
   /** Returns the address from which to send to an endpoint while a fault would drop this node's own packets. */
   readonly exemptSourceFor?: (endpoint: string) => string | undefined;
 }
@@ -67,6 +69,8 @@ export class DatagramDataplane {
   readonly #flowCount: Gauge;
   /** Recent DNS queries denied by policy. They are retried, since the client may be a newly started pod. */
   readonly #denied: { key: string; datagram: Uint8Array; client: DatagramAddress; cameAt: number }[] = [];
+  /** The timers of the datagrams that an injected fault delays. */
+  readonly #delayed = new Set<Timer>();
   #table: RouteTable = new Map();
   readonly #mutex = new Mutex();
   #retry: Timer | null = null;
@@ -118,6 +122,7 @@ export class DatagramDataplane {
     this.#stopped = true;
     this.#retry?.cancel();
     this.#sweep?.cancel();
+    for (const timer of this.#delayed) timer.cancel();
     await this.#mutex.idle();
     this.#drop(this.#flows.retain(() => false));
     for (const { socket } of this.#bound.values()) await socket.close();
@@ -199,6 +204,17 @@ export class DatagramDataplane {
     if (loss > 0 && this.#deps.random.next() < loss) return;
     this.#datagramsTotal.add(1, { outcome: "forwarded" });
     if (flow.questions !== null && flow.questions.push(datagram) > limits.maxRetainedDnsQueries) flow.questions = null;
+    const delayMs = this.#deps.delayMsOf?.(client.host, flow.endpoint.ip) ?? 0;
+    if (delayMs === 0) return this.#forward(flow, datagram);
+    if (this.#delayed.size >= limits.maxDelayedDatagrams) return;
+    const timer: Timer = this.#deps.timers.schedule(delayMs, () => {
+      this.#delayed.delete(timer);
+      if (!flow.dropped) this.#forward(flow, datagram);
+    });
+    this.#delayed.add(timer);
+  }
+
+  #forward(flow: ClientFlow, datagram: Uint8Array): void {
     if (flow.socket !== null) flow.socket.send(datagram, addressOf(flow.endpoint));
     else if (flow.early.length < limits.maxPendingDatagrams) flow.early.push(datagram);
   }

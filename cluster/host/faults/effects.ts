@@ -3,6 +3,7 @@ import type { LinkCondition } from "../../../platform/faults/mod.ts";
 import { usageError } from "../../system/mod.ts";
 import {
   apiServerHost,
+  type ClusterSpec,
   controlPlaneCidr,
   hasCniNetwork,
   hasOwnPodNetwork,
@@ -100,11 +101,13 @@ export function networkFaultOf(
   const endsOf = (names: readonly string[]) =>
     [...names, ...sides.length === 1 ? ["all others"] : []].join(oneWay ? " -> " : " <-> ");
   const ends = endsOf(sides.map(describeSide));
-  const sparesPods = condition.delayMs + condition.jitterMs > 0 && targets.some(({ nodes }) => nodes.some(isReal));
+  const sparesPods = !hasOwnPodNetwork(cluster.spec) && targets.some(({ nodes }) => nodes.some(isReal));
   const lines = targets.every(({ kind }) => kind === "component") && links.length > 0 ? describeLinks(links) : [
     `${ends} ${describeCondition(condition)}${sparesPods ? " (components only: pods' packets are not delayed)" : ""}`,
   ];
-  const unaffected = sparesPods ? [`The packets of pods are not delayed (${ends})`] : [];
+  const unaffected = sparesPods
+    ? [`The packets of pods are not delayed, because this cluster does not run their network (${ends})`]
+    : [];
   // The direction and the grouping are part of what makes two faults the same one, and the present members are not.
   const words = endsOf(sides.map(standingWordsOf));
   const identity = namespace === "default" || !words.includes("pod/") ? words : `${words} in ${namespace}`;
@@ -149,12 +152,10 @@ function effectsBetween(
   const apiServers = cluster.instances.filter(({ kind }) => kind === "apiserver");
   const outages = [[side, others], [other ?? [], own]] as const;
   const hasPods = targets.some(({ nodes, pods }) => nodes.length + pods.length > 0);
-  // A delay spares the pods of real nodes, so it cannot tell which of them are on an apiserver's side.
-  const apiRanges = (instances: readonly Instance[]) =>
-    isLoss(condition) || !hasPods ? apiRangesOf(instances, cluster) : [];
-  const podRanges = podRangesOf(side, condition);
+  const apiRanges = (instances: readonly Instance[]) => apiRangesOf(instances, cluster);
+  const podRanges = podRangesOf(side, spec);
   const ranges = [...podRanges, ...apiRanges(own)];
-  const otherRanges = other && [...podRangesOf(other, condition), ...apiRanges(others)];
+  const otherRanges = other && [...podRangesOf(other, spec), ...apiRanges(others)];
   const hasEnds = ranges.length > 0 && otherRanges?.length !== 0 && (hasPods || other === null);
   const packets = hasEnds ? packetsBetween(ranges, otherRanges, condition, oneWay) : [];
   // A proxy accepts a pod's connection to the API before it knows of the cut, unless the kernel drops it first.
@@ -199,23 +200,21 @@ function requireBreakableNetwork(
   if (nodes.length > 0 && spec.machineId !== undefined) {
     throw usageError(`${name} also reaches the API through other machines, whose links cannot be broken from here`);
   }
-  if (!isLoss(condition) && pods.some(({ node }) => isReal(node))) {
-    throw usageError(`The packets of ${name} can be dropped, but not delayed`, {
-      hint: "chaos drop adds retransmissions",
-    });
-  }
-  if (isLoss(condition) && !hasOwnPodNetwork(spec) && [...nodes, ...pods.map(({ node }) => node)].some(isReal)) {
-    throw usageError(`The packets of ${name} cannot be dropped, because this cluster does not run the pods' network`, {
+  // Without the pods' network, a delay of a node still reaches its kubelet and its proxy, and says so.
+  const needNetwork = [...isLoss(condition) ? nodes : [], ...pods.map(({ node }) => node)];
+  if (!hasOwnPodNetwork(spec) && needNetwork.some(isReal)) {
+    const what = isLoss(condition) ? "dropped" : "delayed";
+    throw usageError(`The packets of ${name} cannot be ${what}, because this cluster does not run the pods' network`, {
       hint:
         "--runtime container without CNI plug-ins does; a kubelet, such as kubelet-worker-1, can be cut off in any cluster",
     });
   }
 }
 
-/** Returns the ranges of the pods whose packets the fault reaches. Only simulated pods' packets can be delayed. */
-function podRangesOf(targets: Side, condition: LinkCondition): string[] {
+/** Returns the ranges of the pods whose packets the fault reaches. */
+function podRangesOf(targets: Side, spec: ClusterSpec): string[] {
   return targets.flatMap(({ nodes, pods }) => [
-    ...nodes.filter((node) => isLoss(condition) || node.isSimulated).map(({ podCidr }) => podCidr),
+    ...nodes.filter((node) => hasOwnPodNetwork(spec) || node.isSimulated).map(({ podCidr }) => podCidr),
     ...pods.map(({ address }) => `${address}/32`),
   ]);
 }

@@ -230,7 +230,7 @@ export const faultKinds = {
     condition: () => ({ cut: true }),
   }),
   delay: betweenSides({
-    summary: "add latency to the links between components or nodes",
+    summary: "add latency to the traffic between components, nodes or pods",
     options: {
       by: { value: "<duration>", help: "latency to add in each direction, e.g. 75ms", parse: duration, required: true },
       jitter: {

@@ -144,16 +144,17 @@ Deno.test("injecting a fault that the cluster's runtime cannot carry out, such a
   await refused(/share the process all-in-one/, usage, "partition store apiserver", {}, { allInOne: true });
   await refused(/shares its connections/, usage, "delay hollow-1", { by: 5 }, { hollowNodes: 1 });
   await refused(/simulated, and has no process/, usage, "pause pod/web", {}, { runtime: "hollow" });
-  await refused(/can be dropped, but not delayed/, usage, "delay pod/web", { by: 5 });
+  await refused(/cannot be delayed, because this cluster/, usage, "delay pod/web", { by: 5 }, { runtime: "process" });
   await refused(/has no disk of its own/, usage, "disk-full pod/web");
   await refused(/cannot stay down/, usage, "kill pod/web", { for: 1_000 });
 });
 
-Deno.test("a fault of a node's delay, disk or clock says that it does not reach the pods", async () => {
+Deno.test("a fault of a node says if it does not reach the pods", async () => {
   const unaffected = async (...args: Parameters<typeof plan>) =>
     (await plan(...args)).flatMap((fault) => fault.unaffected ?? []);
-  assert.deepEqual(await unaffected("delay worker-1", { by: 5 }), [
-    "The packets of pods are not delayed (worker-1 <-> all others)",
+  assert.deepEqual(await unaffected("delay worker-1", { by: 5 }), []);
+  assert.deepEqual(await unaffected("delay worker-1", { by: 5 }, { runtime: "process" }), [
+    "The packets of pods are not delayed, because this cluster does not run their network (worker-1 <-> all others)",
   ]);
   assert.deepEqual(await unaffected("disk-full worker-1"), ["The disks of the pods on worker-1 are not affected"]);
   assert.deepEqual(await unaffected("clock worker-1", { by: 5 }), [

@@ -9,6 +9,7 @@ import {
   applyReplanned,
   asFaultTable,
   describeFaults,
+  type Fault,
   type FaultChange,
   type FaultTable,
   intentKeyOf,
@@ -54,6 +55,8 @@ export interface FaultEnforcer {
   prepare(table: FaultTable): Promise<ReadonlySet<string>>;
   /** Called once they have, so that a proxy has handed over its work before it is stopped. */
   enforce(table: FaultTable): Promise<void>;
+  /** Says how the machine has failed to carry out a fault for a time, if it has. */
+  lapseOf?(fault: Fault): Promise<string | undefined>;
 }
 
 /**
@@ -74,7 +77,8 @@ export function createFaultPublisher(
   let table = noFaults;
   let carriedOut = table;
   const changeMutex = new Mutex();
-  const reconciler = config.targets && new FaultReconciler(config.targets, reconcileSoon);
+  const reconciler = config.targets &&
+    new FaultReconciler(config.targets, reconcileSoon, async (fault) => await config.enforcer.lapseOf?.(fault));
   /** The reconciliation that waits for its turn. It serves every change that comes before it begins. */
   let queued: Promise<void> | null = null;
 

@@ -19,6 +19,10 @@ export function packetFaultsOf({ faults }: FaultTable): PacketFault[] {
   return faults.flatMap(({ packets = [] }) => packets);
 }
 
+export function delaysPackets({ packets = [] }: Fault): boolean {
+  return packets.some(({ delayMs, jitterMs }) => delayMs + jitterMs > 0);
+}
+
 export function clockConditionOf({ faults }: FaultTable, component: string): ClockCondition | null {
   const own = faults.flatMap(({ clocks = [] }) => clocks.filter((each) => each.component === component));
   return own.length === 0 ? null : {

@@ -21,14 +21,18 @@ export interface TargetSource {
   watchObjects(onChange: () => void): Promise<TargetObjects>;
 }
 
+type LapseSource = (fault: Fault) => Promise<string | undefined>;
+
 export class FaultReconciler {
   readonly #source: TargetSource;
   readonly #onChange: () => void;
+  readonly #lapseOf: LapseSource;
   /** The cache is open only while a fault needs it, so that a cluster without such faults does no work for it. */
   #objects: Promise<TargetObjects> | null = null;
   #hasAnnouncements = false;
 
-  constructor(source: TargetSource, onChange: () => void) {
+  constructor(source: TargetSource, onChange: () => void, lapseOf: LapseSource) {
+    this.#lapseOf = lapseOf;
     this.#source = source;
     this.#onChange = onChange;
   }
@@ -44,7 +48,9 @@ export class FaultReconciler {
     const present = new Map(faults.map((fault) => [faultKeyOf(fault), fault]));
     const replanned: Fault[] = [];
     for (const group of Map.groupBy(faults, intentKeyOf).values()) {
-      for (const fault of await replanGroup(group, cluster)) {
+      for (const planned of await replanGroup(group, cluster)) {
+        const lapse = await this.#lapseOf(planned);
+        const fault = lapse === undefined ? planned : { ...planned, lapse };
         const before = present.get(faultKeyOf(fault));
         replanned.push(before !== undefined && JSON.stringify(before) === JSON.stringify(fault) ? before : fault);
       }

@@ -40,6 +40,8 @@ export interface Fault extends Owned, Partial<FaultEffects> {
   readonly intent?: FaultIntent;
   /** Why the effects could not be planned again, and so may miss some of the intent's targets. */
   readonly problem?: string;
+  /** How the machine has failed to carry out the effects for a time. */
+  readonly lapse?: string;
   /** How long it lasts, by default until it is healed. With 0, it acts once and does not stay in the table. */
   readonly forMs?: number;
   /** When it ends, on the wall clock. The supervisor sets this. */
@@ -246,12 +248,12 @@ export function isEmpty(table: FaultTable): boolean {
 
 /** Returns a line or more for each fault. @param nowMs adds when each fault ends */
 export function describeFaults({ faults }: Pick<FaultTable, "faults">, nowMs?: number): string[] {
-  return faults.flatMap(({ lines, endsAtMs, problem }) => {
+  return faults.flatMap(({ lines, endsAtMs, problem, lapse }) => {
     const remaining = endsAtMs === undefined || nowMs === undefined
       ? ""
       : `, for ${Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s more`;
     const warning = problem === undefined ? "" : `; it may miss targets that have changed: ${problem}`;
-    return lines.map((line) => line + remaining + warning);
+    return lines.map((line) => line + remaining + warning + (lapse === undefined ? "" : `; ${lapse}`));
   });
 }
 
@@ -292,11 +294,12 @@ function isAmount(value: unknown): boolean {
 function isFault(value: unknown): value is Fault {
   const { owner, verb, targets, lines, forMs = 0, links = [], disks = [], clocks = [], outages = [], packets = [] } =
     asRecord(value);
-  const { unaffected = [], podUids = [], problem = "", intent, volumes = [], volumePodUids = [] } = asRecord(value);
+  const { unaffected = [], podUids = [], problem = "", lapse = "", intent, volumes = [], volumePodUids = [] } =
+    asRecord(value);
   return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
     isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
     isListOf(outages, isOutage) && isListOf(packets, isPacketFault) &&
-    isListOf(unaffected, isText) && isListOf(podUids, isText) && isText(problem) &&
+    isListOf(unaffected, isText) && isListOf(podUids, isText) && isText(problem) && isText(lapse) &&
     isListOf(volumes, isVolumeFault) && isListOf(volumePodUids, isText) &&
     (intent === undefined || isIntent(intent));
 }

@@ -1,5 +1,13 @@
 /** A cluster's address ranges, pod network, port mappings and virtual IP. */
-export { clusterNetworkOf, disconnectPods, readRoutedCidrs, readUsedCidrs, workerNetworkOf } from "./pod_network.ts";
+export {
+  clusterNetworkOf,
+  createNetworkLauncher,
+  disconnectPods,
+  networkConfigOf,
+  readRoutedCidrs,
+  readUsedCidrs,
+  workerNetworkOf,
+} from "./pod_network.ts";
 export {
   allowPodTraffic,
   type FirewallProblem,

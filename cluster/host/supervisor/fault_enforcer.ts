@@ -1,6 +1,8 @@
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { Platform, ProcessId, Timer } from "../../../platform/mod.ts";
 import {
+  delaysPackets,
+  type Fault,
   type FaultEnforcer,
   faultKeyOf,
   type FaultTable,
@@ -22,7 +24,10 @@ export interface NodeControl {
   containerProcesses(node: string, podUid?: string): Promise<ProcessId[]>;
   /** Ends a node's containers and sandboxes, and removes what a loss of power would: their mounts and cgroups. */
   powerOff(node: string): Promise<void>;
-  dropPackets(faults: readonly PacketFault[]): Promise<void>;
+  /** Replaces the losses and delays of the pods' packets. */
+  breakPackets(faults: readonly PacketFault[]): Promise<void>;
+  /** Says how the present delays of packets have failed for a time, if they have. */
+  delayLapse(): string | undefined;
 }
 
 /** Each write of the rules starts a process, so only every fifth refresh writes them again. */
@@ -44,7 +49,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   readonly #suspensions = new Map<string, Suspension>();
   /** The outages that act once, and have done so. */
   readonly #done = new WeakSet<Outage>();
-  /** The faults whose packets the kernel drops. */
+  /** The faults whose packets the kernel drops or delays. */
   #withPackets: FaultTable = noFaults;
   readonly #packetMutex = new Mutex();
   #refreshCount = 0;
@@ -74,7 +79,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     await this.#suspend(({ scope, name }) => scope === "component" && kinds.get(name) !== "proxy");
     // The rules of a healed fault go now. Those of a fault that has changed stay until its new ones replace them.
     const standing = new Set(table.faults.map(faultKeyOf));
-    await this.#dropPackets({
+    await this.#breakPackets({
       ...noFaults,
       faults: this.#withPackets.faults.filter((fault) => standing.has(faultKeyOf(fault))),
     });
@@ -87,7 +92,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   async enforce(table: FaultTable): Promise<void> {
     if (this.#isClosed) return;
     // Packets vanish first, so that nobody sees a killed container's connections close.
-    await this.#dropPackets(table);
+    await this.#breakPackets(table);
     await this.#pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
     await this.#suspend(() => true);
     // The end of a hold has started processes, which another fault may pause.
@@ -106,8 +111,12 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     if (++this.#refreshCount % refreshesPerRewrite !== 0) return;
     await this.#packetMutex.run(async () => {
       const packets = packetFaultsOf(this.#withPackets);
-      if (packets.length > 0 && !this.#isClosed) await (await this.#loadNodeControl()).dropPackets(packets);
+      if (packets.length > 0 && !this.#isClosed) await (await this.#loadNodeControl()).breakPackets(packets);
     });
+  }
+
+  async lapseOf(fault: Fault): Promise<string | undefined> {
+    return delaysPackets(fault) ? (await this.#loadNodeControl()).delayLapse() : undefined;
   }
 
   async #suspendNewProcesses(): Promise<void> {
@@ -132,11 +141,11 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     return !this.#done.has(outage) && Boolean(this.#done.add(outage));
   }
 
-  #dropPackets(table: FaultTable): Promise<void> {
+  #breakPackets(table: FaultTable): Promise<void> {
     return this.#packetMutex.run(async () => {
       const packets = packetFaultsOf(table);
       const isChanged = JSON.stringify(packets) !== JSON.stringify(packetFaultsOf(this.#withPackets));
-      if (isChanged) await (await this.#loadNodeControl()).dropPackets(packets);
+      if (isChanged) await (await this.#loadNodeControl()).breakPackets(packets);
       this.#withPackets = table;
     });
   }

@@ -1,21 +1,9 @@
 /** The supervisor's means of breaking this machine's nodes and pods. It runs in a rootless cluster's namespaces. */
-import { parseIpv4Range } from "../../../base/ip.ts";
-import type { PacketLoss } from "../../../containers/mod.ts";
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
-import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import type { PacketFault } from "../../host/faults/mod.ts";
-import { clusterNetworkOf } from "../../host/network/mod.ts";
+import { dataDirectory } from "../../directory/mod.ts";
 import type { NodeControl } from "../../host/supervisor/mod.ts";
 import { dropUnsyncedWrites } from "../../host/volumes/mod.ts";
-import {
-  type ClusterSpec,
-  controlPlaneCidr,
-  hasOwnPodNetwork,
-  probeSourceAddress,
-  runtimeOf,
-  serviceCidr,
-  workersOf,
-} from "../../model/mod.ts";
+import { type ClusterSpec, runtimeOf, workersOf } from "../../model/mod.ts";
 import { identifyProcess, resolveSymlinks, signalProcess, waitForExit } from "../../system/mod.ts";
 import {
   endProcessSandboxes,
@@ -24,6 +12,7 @@ import {
   readMarkedProcesses,
   removeLimitsAndMounts,
 } from "./cleanup.ts";
+import { createPacketControl } from "./packet_faults.ts";
 
 const exitTimeoutMs = 5_000;
 
@@ -31,7 +20,6 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
   const directoryOf = (node: string) => `${dataDirectory(currentSpec().name)}/data/kubelet-${node}`;
   const hasProcesses = (node: string) =>
     runtimeOf(currentSpec()).images !== "none" && workersOf(currentSpec()).some((worker) => worker.node === node);
-  let writtenLosses = 0;
 
   function findContained(node: string, podUid?: string): Set<number> {
     if (!runtimeOf(currentSpec()).managesContainers) return new Set();
@@ -73,36 +61,6 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
         await endProcessSandboxes(currentSpec(), node, platform);
       }
     },
-    async dropPackets(faults) {
-      const spec = currentSpec();
-      const relayedRanges = [serviceCidr(spec), controlPlaneCidr(spec)];
-      const losses = hasOwnPodNetwork(spec) ? faults.flatMap((fault) => lossOf(fault, relayedRanges)) : [];
-      if (losses.length + writtenLosses === 0) return;
-      const network = await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${clusterPaths.network}`, platform);
-      await network?.dropPackets(losses, { kubeletAddress: probeSourceAddress(spec), relayedRanges }, {
-        isHealing: losses.length < writtenLosses,
-      });
-      writtenLosses = losses.length;
-    },
+    ...createPacketControl(currentSpec, platform),
   };
-}
-
-const simulatedPods = "100.64.0.0/10";
-
-/**
- * Returns the part of a fault that the kernel carries out. It leaves out simulated pods, whose addresses may be in use
- * elsewhere on the host, for example by a VPN. The proxies break the connections that they relay, so the kernel drops
- * packets for a relayed address only when a cut names it on one of two sides.
- */
-function lossOf({ cut, lossRate, ...ends }: PacketFault, relayedRanges: readonly string[]): PacketLoss[] {
-  const share = cut ? 1 : lossRate;
-  const keepsRelayed = share >= 1 && ends.from !== null && ends.to !== null;
-  const leftOut = [simulatedPods, ...keepsRelayed ? [] : relayedRanges].flatMap((cidr) => parseIpv4Range(cidr) ?? []);
-  function isForKernel(cidr: string): boolean {
-    const range = parseIpv4Range(cidr);
-    return range !== undefined && !leftOut.some(({ first, last }) => first <= range.first && range.first <= last);
-  }
-  const from = ends.from?.filter(isForKernel) ?? null;
-  const to = ends.to?.filter(isForKernel) ?? null;
-  return share === 0 || from?.length === 0 || to?.length === 0 ? [] : [{ from, to, share }];
 }

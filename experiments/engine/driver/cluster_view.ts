@@ -15,7 +15,7 @@ import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../../a
 import * as resources from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../../client/mod.ts";
-import { type FaultTable, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
+import { delaysPackets, type FaultTable, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
 import { deprecatedZoneLabel, zoneLabel } from "../../../cluster/model/mod.ts";
 import { labelKeysOf } from "../../../controllers/informers.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
@@ -91,18 +91,20 @@ export class ClusterView implements Disposable {
     return this.#faults;
   }
 
-  /** A fault that selects pods changes with them, so the table is read again for as long as it has one. */
+  /** A fault that selects pods changes with them, and a delay of packets may lapse, so such a table is read again. */
   set faults(table: FaultTable) {
     if (table.version !== this.#faults.version) {
       this.willChange();
       this.#faults = table;
     }
-    for (const { verb, targets, intent, problem } of table.faults) {
-      if (problem === undefined) continue;
-      const words = (intent?.targets ?? targets).join(" ");
-      this.faultProblems.add(`${verb} ${words}: It may have missed targets that changed while it lasted: ${problem}`);
+    for (const { verb, targets, intent, problem, lapse } of table.faults) {
+      const words = `${verb} ${(intent?.targets ?? targets).join(" ")}`;
+      if (problem !== undefined) {
+        this.faultProblems.add(`${words}: It may have missed targets that changed while it lasted: ${problem}`);
+      }
+      if (lapse !== undefined) this.faultProblems.add(`${words}: It did not hold throughout: ${lapse}.`);
     }
-    if (this.#isDisposed || !selectsPods(table)) return;
+    if (this.#isDisposed || !selectsPods(table) && !table.faults.some(delaysPackets)) return;
     this.#faultPoll ??= this.#subject.platform.timers.schedule(faultPollMs, async () => {
       const read = await this.#subject.changeFaults(null).catch(() => null);
       this.#faultPoll = null;

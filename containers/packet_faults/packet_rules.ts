@@ -1,7 +1,7 @@
-/** The nftables table that drops packets between ranges of a cluster's addresses, to simulate network faults. */
-import { parseRange } from "./addresses.ts";
-import type { Attribute } from "./netlink.ts";
-import { type Chain, emptyLayout, emptyTable, layoutChanges } from "./nftables/changes.ts";
+/** The nftables table that drops and delays packets between ranges of a cluster's addresses, to simulate network faults. */
+import { parseRange } from "../network/addresses.ts";
+import type { Attribute } from "../network/netlink.ts";
+import { type Chain, emptyLayout, layoutChanges } from "../network/nftables/changes.ts";
 import {
   addToSet,
   matchRange,
@@ -12,32 +12,37 @@ import {
   sourceAddress,
   sourcePort,
   tcpSequenceNumber,
-} from "./nftables/fields.ts";
+} from "../network/nftables/fields.ts";
 import {
   accept,
   address,
   drop,
-  dropTable,
   encodeTransaction,
   jump,
   leaveChain,
   matchDirection,
   matchDnatted,
   matchNewConnection,
+  matchOtherInputLinks,
+  matchOtherOutputLinks,
   matchProtocol,
   messageTypes,
-} from "./rules.ts";
+  type NftChange,
+} from "../network/rules.ts";
 import { parseIpv4Range } from "../../base/ip.ts";
 
-/** The loss of packets in one direction. At most one of the two ends is null, which stands for all other addresses. */
-export interface PacketLoss {
+/** The packets in one direction. At most one of the two ends is null, which stands for all other addresses. */
+export interface PacketPath {
   readonly from: readonly string[] | null;
   readonly to: readonly string[] | null;
+}
+
+export interface PacketLoss extends PacketPath {
   /** The share of the packets that is dropped. */
   readonly share: number;
 }
 
-export interface PacketLossExemptions {
+export interface PacketExemptions {
   /** The address from which kubelets and proxies reach pods when no network lies between them. */
   readonly kubeletAddress: string;
   /** The addresses at which proxies listen. Every node has them, so they are not among "all other addresses". */
@@ -48,8 +53,22 @@ export interface PacketLossExemptions {
 
 type Rule = readonly Attribute[];
 
+/** A path, and the end of the rules that match its packets. */
+interface PathRule extends PacketPath {
+  readonly action: Rule;
+}
+
+interface WantedFaults {
+  readonly losses: readonly PacketLoss[];
+  /** The action of each sends a packet to the queue of its delay. */
+  readonly delays: readonly PathRule[];
+  /** Whether a loss has ended, so that the connection attempts that were lost may succeed now. */
+  readonly isHealing: boolean;
+}
+
 /** The chains run after destinations are translated, and before NetworkPolicies and the cluster's own table reject. */
-const priority = -20;
+const lossPriority = -20;
+const delayPriority = -19;
 const hooks = ["input", "forward", "output"] as const;
 const original = matchDirection("original");
 const reply = matchDirection("reply");
@@ -64,18 +83,40 @@ const translatedSyn = [...matchDnatted(), ...matchNewConnection(), ...matchProto
 const cutChain = "cut";
 
 /**
- * Returns the message that replaces the table's rules, or deletes it if there are no losses.
- * @param options.isHealing a loss has ended, so the connection attempts that were lost may succeed now
+ * Returns the message that replaces the table's rules. Chains that are no longer needed stay, without rules, because
+ * the kernel drops all queued packets when a base chain is deleted.
  */
-export function packetLossMessage(
+export function packetFaultMessage(
   table: string,
-  losses: readonly PacketLoss[],
-  { kubeletAddress, relayedRanges, relay }: PacketLossExemptions,
-  { isHealing }: { readonly isHealing: boolean },
+  { losses, delays, isHealing }: WantedFaults,
+  exemptions: PacketExemptions,
 ): Uint8Array<ArrayBuffer> {
-  if (losses.length === 0) return encodeTransaction(dropTable(table));
-  const chains = new Map<string, Chain>();
-  chains.set(cutChain, { rules: [[...translatedSyn, ...addToSet(lostSyns.key, lostSyns.name)], drop()] });
+  const repeatedSyn = [...translatedSyn, ...matchSet(lostSyns.key, "in", lostSyns.name), ...drop()];
+  const lossRules = losses.map(({ share, ...path }) => ({ ...path, action: lossOf(share) }));
+  const chains = new Map<string, Chain>([
+    [cutChain, { rules: [[...translatedSyn, ...addToSet(lostSyns.key, lostSyns.name)], drop()] }],
+    ...pathChains(lossRules, { prefix: "loss", priority: lossPriority, firstRules: [repeatedSyn] }, exemptions),
+    // A packet that leaves a queue continues with the next base chain. Each delay has its own, so that delays add up.
+    ...delays.flatMap((delay, index) =>
+      pathChains([delay], { prefix: `delay-${index}`, priority: delayPriority, firstRules: [] }, exemptions)
+    ),
+  ]);
+  const forgetSyns: NftChange = [messageTypes.deleteElements, [[1, table], [2, lostSyns.name]]];
+  const layout = { sets: new Map([[lostSyns.name, lostSyns]]), chains };
+  return encodeTransaction([
+    [messageTypes.newTable, [[1, table]]],
+    [messageTypes.deleteRules, [[1, table]]],
+    ...layoutChanges(table, emptyLayout, layout, isHealing ? [forgetSyns] : []),
+  ]);
+}
+
+/** Returns a base chain for each hook, and the chains to which they jump. A packet meets each path's action once. */
+function pathChains(
+  paths: readonly PathRule[],
+  { prefix, priority, firstRules }: { prefix: string; priority: number; firstRules: readonly Rule[] },
+  { kubeletAddress, relayedRanges, relay }: PacketExemptions,
+): [string, Chain][] {
+  const chains: [string, Chain][] = [];
   const base: Record<typeof hooks[number], Rule[]> = { input: [], forward: [], output: [] };
   const beforeExemptions: Rule[] = [];
   const relayEnd = (side: "from" | "to") =>
@@ -84,15 +125,17 @@ export function packetLossMessage(
       ...matchProtocol("TCP"),
       ...matchRange(side === "to" ? port : sourcePort, "in", { first: relay.port, last: relay.port }),
     ]];
-  losses.forEach(({ from, to, share }, index) => {
-    const name = `loss-${index}`;
-    const lose = lossOf(share);
+  // A packet from the host to itself passes both the output hook and the input hook, and must count in only one.
+  const fromPod = matchOtherInputLinks("lo\0");
+  const toPod = matchOtherOutputLinks("lo\0");
+  paths.forEach(({ from, to, action }, index) => {
+    const name = `${prefix}-${index}`;
     const [side, ranges] = from === null ? ["to", to ?? []] as const : ["from", from] as const;
     if (from !== null && to !== null) {
-      const rules = to.flatMap((cidr) => [[...matches("to", cidr), ...lose], [...viaNodePort(cidr), ...lose]]);
-      chains.set(name, { rules });
+      const rules = to.flatMap((cidr) => [[...matches("to", cidr), ...action], [...viaNodePort(cidr), ...action]]);
+      chains.push([name, { rules }]);
     } else {
-      for (const entry of isolationChains(name, side, { ranges, relayedRanges }, lose)) chains.set(...entry);
+      chains.push(...isolationChains(name, side, { ranges, relayedRanges }, action));
     }
     for (const cidr of ranges) {
       const enter = [...matches(side, cidr), ...jump(name)];
@@ -100,49 +143,43 @@ export function packetLossMessage(
       // The host is outside every node, although it connects to a node's pods from that node's address. Its connections
       // begin in the output hook and are answered in the input hook, and those of pods to a node the other way round.
       if (from === null) {
-        base.input.push(enter);
-        base.output.push([...original, ...matches("to", cidr), ...lose], [...reply, ...enter]);
+        base.input.push([...fromPod, ...enter]);
+        base.output.push([...original, ...matches("to", cidr), ...action], [...reply, ...enter]);
       } else if (to === null) {
-        base.input.push(enter);
-        base.output.push(enter);
+        base.input.push([...fromPod, ...original, ...enter], [...reply, ...matches("from", cidr), ...action]);
+        base.output.push([...original, ...enter], [...reply, ...toPod, ...enter]);
       } else {
-        // Between two sides, the host's connection is lost only if it leads through a node port on one of them.
+        // Between two sides, the host's connection is hit only if it leads through a node port on one of them.
         base.input.push([...original, ...enter], [...reply, ...matchDnatted(), ...enter]);
         base.output.push([...reply, ...enter], [...original, ...matchDnatted(), ...enter]);
       }
       if (to === null) {
-        beforeExemptions.push(...relayEnd("to").map((end) => [...matches("from", cidr), ...end, ...lose]));
+        beforeExemptions.push(...relayEnd("to").map((end) => [...matches("from", cidr), ...end, ...action]));
       }
       if (from !== null) continue;
       base.forward.push([...viaNodePort(cidr), ...jump(name)]);
-      base.output.push([...original, ...viaNodePort(cidr), ...lose]);
+      base.output.push([...original, ...viaNodePort(cidr), ...action]);
     }
   });
   const exemptions = (["from", "to"] as const)
     .flatMap((side) => [matches(side, `${kubeletAddress}/32`), ...relayEnd(side)])
     .map((test) => [...test, ...accept()]);
-  const repeatedSyn = [...translatedSyn, ...matchSet(lostSyns.key, "in", lostSyns.name), ...drop()];
   for (const hook of hooks) {
-    chains.set(hook, {
-      at: { hook, type: "filter", priority },
-      rules: [...beforeExemptions, ...exemptions, repeatedSyn, ...base[hook]],
-    });
+    const rules = [...beforeExemptions, ...exemptions, ...firstRules, ...base[hook]];
+    chains.push([`${prefix}-${hook}`, { at: { hook, type: "filter", priority }, rules }]);
   }
-  return encodeTransaction([
-    ...isHealing ? emptyTable(table) : [[messageTypes.newTable, [[1, table]]] as const],
-    ...layoutChanges(table, emptyLayout, { sets: new Map([[lostSyns.name, lostSyns]]), chains }, []),
-  ]);
+  return chains;
 }
 
 /**
- * Returns the chains for a packet that has one end in `ranges`. They lose it unless its other end is there too, or is a
+ * Returns the chains for a packet that has one end in `ranges`. They act on it unless its other end is there too, or is a
  * proxy that was dialled. A translated connection must also have been dialled at such an address.
  */
 function isolationChains(
   name: string,
   side: "from" | "to",
   { ranges, relayedRanges }: { readonly ranges: readonly string[]; readonly relayedRanges: readonly string[] },
-  lose: Rule,
+  action: Rule,
 ): [string, Chain][] {
   const otherSide = side === "from" ? "to" : "from";
   // The host sends from a Service's address when it dials that Service, and is no proxy then.
@@ -152,9 +189,9 @@ function isolationChains(
     [...matchDnatted(), ...jump(`${name}-dialled`)],
     ...ranges.map((cidr) => [...matches(otherSide, cidr), ...leaveChain()]),
     ...relayedRanges.map((cidr) => [...withProxy, ...matches(otherSide, cidr), ...leaveChain()]),
-    lose,
+    action,
   ];
-  return [[`${name}-dialled`, { rules: [...dialledRules, lose] }], [name, { rules }]];
+  return [[`${name}-dialled`, { rules: [...dialledRules, action] }], [name, { rules }]];
 }
 
 function matchDialled(cidr: string): Attribute[] {
