@@ -153,14 +153,25 @@ export class CrashTestFileSystem {
         return response.zeros(16);
       case opcodes.releaseDirectory:
         return 0;
-      case opcodes.readDirectory: {
-        const records = new Uint8Array(request.u32(16));
-        calls.check(libc.lseek(descriptor, request.i64(8), 0) < 0n ? -1 : 0);
-        const count = calls.check(libc.syscall(BigInt(callNumbers.getdents64), descriptor, records, records.length, 0));
-        return response.directoryEntries(records.subarray(0, count), records.length);
-      }
+      case opcodes.readDirectory:
+        return this.#readDirectory(descriptor, request, response);
       default:
         throw new SystemCallError(errnos.ENOSYS);
+    }
+  }
+
+  /** Each request gets a descriptor of its own, because ext4 may list nothing after a seek back from the end. */
+  #readDirectory(directory: number, request: FuseRequest, response: FuseResponse): number {
+    const calls = this.#calls;
+    const { libc } = calls;
+    const records = new Uint8Array(request.u32(16));
+    const descriptor = calls.open(directory, cString("."), O.RDONLY);
+    try {
+      if (libc.lseek(descriptor, request.i64(8), 0) < 0n) throw new SystemCallError(calls.errno);
+      const count = calls.check(libc.syscall(BigInt(callNumbers.getdents64), descriptor, records, records.length, 0));
+      return response.directoryEntries(records.subarray(0, count), records.length);
+    } finally {
+      libc.close(descriptor);
     }
   }
 

@@ -231,3 +231,17 @@ test("a stalled sync ends when the disk is healed or its process is killed, and 
   await volume.losePower();
   assert.deepEqual([volume.stored("healed"), volume.stored("killed")], ["new", ""]);
 });
+
+test(
+  "a directory is listed whole after a listing of it was finished by a descriptor that was opened again",
+  async (volume) => {
+    const program = `
+import os
+os.makedirs("source/entry")
+for _ in os.scandir("source"):
+    for i in range(600): open(str(i), "w").close()
+print(os.listdir("source"))`;
+    assert.equal(await volume.sh(`python3 -c '${program}'`), "['entry']");
+  },
+  "python3",
+);
