@@ -10,14 +10,20 @@ const listedPodsMax = 5;
 /**
  * Drains nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does.
  * @param options.force also deletes pods without a controller, and ignores disruption budgets
+ * @param options.spares selects further pods that stay on the nodes
  */
 export async function drain(
   reshaping: Pick<ReconfigureContext, "client"> & Waiting,
   names: readonly string[],
-  { force, onRefused }: { readonly force: boolean; readonly onRefused?: ((reason: string) => void) | undefined },
+  { force, onRefused, spares }: {
+    readonly force: boolean;
+    readonly spares?: (pod: Pod) => boolean;
+    readonly onRefused?: ((reason: string) => void) | undefined;
+  },
 ): Promise<void> {
   const { client } = reshaping;
-  const evictablePods = async () => (await listPodsOnNodes(reshaping, names)).filter((pod) => !staysWithNode(pod));
+  const evictablePods = async () =>
+    (await listPodsOnNodes(reshaping, names)).filter((pod) => !staysWithNode(pod) && !spares?.(pod));
   const unowned = (await evictablePods()).filter((pod) => !controllerOf(pod.metadata) && !isPodTerminal(pod));
   if (unowned.length > 0 && !force) {
     throw failedError(`No controller would recreate these pods: ${podNamesText(unowned)}`, {
