@@ -113,6 +113,7 @@ const npmImporters: readonly string[] = [
 const storeCodec = { file: "store/wire.ts", npm: "npm:@msgpack/msgpack" };
 
 const nodeImporters: readonly string[] = [
+  "kubelet/images/", // These programs run in containers, where there is no platform.
   "platform/",
   "cluster/",
   "cli/",
@@ -133,7 +134,7 @@ function externalViolation({ from, to }: Edge): string | null {
       return "of the node: modules, the cluster's model and operations import only path and crypto";
     }
     if (isTest(from) || nodeImporters.some((prefix) => from.startsWith(prefix))) return null;
-    return "node: modules are imported only by platform, cluster, cli, tools and tests";
+    return "node: modules are imported only by platform, cluster, cli, tools, tests and the built-in images";
   }
   return "only npm packages and node: modules may come from outside the repository";
 }

@@ -71,6 +71,20 @@ export function builtInImage(image: string, host: ImageHost): BuiltInImage | nul
         env,
         hasHostPrograms: true,
       };
+    case "sauropod.dev/requests":
+      return {
+        id: "sauropod.dev/requests@builtin",
+        entrypoint: [
+          host.denoPath,
+          ...denoFlags,
+          "--allow-net",
+          "--allow-env",
+          "--allow-read",
+          "--allow-sys",
+          module("requests.ts"),
+        ],
+        env,
+      };
     case "sauropod.dev/pause":
     case "registry.k8s.io/pause":
       return { id: "sauropod.dev/pause@builtin", entrypoint: [host.denoPath, ...denoFlags, module("pause.ts")], env };
