@@ -116,8 +116,10 @@ function onProgress(progress: ExperimentProgress): void {
   } else if (progress.kind === "finished") {
     const { traffic, problems } = progress.result;
     const failed = traffic.reduce((sum, each) => sum + each.failed, 0);
+    const lost = traffic.reduce((sum, each) => sum + (each.lost ?? 0), 0);
+    const figures = `${failed} requests failed${lost === 0 ? "" : `, and ${lost} acknowledged writes are lost`}`;
     (problems.length === 0 ? ok : printFailure)(
-      oneLine(`${runTitle(progress.result)} of ${progress.runs}: ${problems[0] ?? `${failed} requests failed`}`),
+      oneLine(`${runTitle(progress.result)} of ${progress.runs}: ${problems[0] ?? figures}`),
     );
   }
 }

@@ -40,6 +40,8 @@ export function commandOf(step: Step): string | null {
       return `kubectl rollout undo ${reference(step.object)}`;
     case "delete":
       return `kubectl delete ${reference(step.object)}`;
+    case "run":
+    case "exec":
     case "settle":
     case "nemesis":
     case "sleep":

@@ -96,3 +96,11 @@ Deno.test("for the user's application, the tour leaves out the steps with manife
   assert.ok(steps.every(({ text }) => text.en === "" && text.zh === ""));
   assert.ok((await tourFor("deployment/shop")).every(({ text }) => text.en !== "" && text.en !== text.zh));
 });
+
+Deno.test("a tour refuses a file that would run a command", async () => {
+  const withCommand = (document: unknown) => ({ ...Object(document), steps: [{ run: ["id"] }] });
+  await assert.rejects(
+    readTour(programFile("examples/demo/tour"), withCommand),
+    /a tour runs no command.*the step run/,
+  );
+});

@@ -73,7 +73,9 @@ export class StoryTraffic {
 
   /** Starts traffic, which ends at disposal. */
   async send(traffic: Traffic): Promise<AsyncDisposable> {
-    if (traffic.kind === "lease" || traffic.kind === "workload") return { [Symbol.asyncDispose]: async () => {} };
+    if (traffic.kind === "lease" || traffic.kind === "workload" || traffic.kind === "pod") {
+      return { [Symbol.asyncDispose]: async () => {} };
+    }
     const { subject, view, closed } = this.#deps;
     const seed = this.#tallies.size + 1;
     const source = "protocol" in traffic

@@ -6,6 +6,7 @@ import { getPath, text } from "../../api/json_value.ts";
 import { readUserFile, usageError } from "../../cluster/system/mod.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { Variant } from "../engine/file/types.ts";
+import { firstProgramOf } from "../engine/plan/check_commands.ts";
 
 export interface TourStep extends TourStepView {
   readonly variant: Variant;
@@ -43,6 +44,13 @@ export async function readTour(
     const { variants: [variant, second] } = await readExperiment(source, file);
     if (variant === undefined || second !== undefined) {
       throw usageError(`Cannot use ${file}: a step of a tour has no vary`);
+    }
+    // Opening a tour must not be enough to run someone's code.
+    const program = firstProgramOf(variant);
+    if (program !== undefined) {
+      throw usageError(`Cannot use ${file}: a tour runs no command or client of its own, and it has ${program}`, {
+        hint: `read the file, and then run it with deno task cluster chaos run ${file}`,
+      });
     }
     const note = (key: string) => text(getPath(parseYaml(source).value, "metadata", "annotations", key));
     const title = note("title") || basename(file).replace(/\.ya?ml$/, "");

@@ -29,6 +29,21 @@ export const keptConnections = 16;
 /** The modelled clients of a Service with `sessionAffinity`, which take turns. */
 export const affinityClients = 256;
 
+export const maxRetries = 10;
+/** The files of a client pod travel in a ConfigMap, which holds no more. */
+export const maxClientFileBytes = 2 ** 20;
+/** The default time that a client pod has after SIGTERM. */
+export const clientGraceMs = 120_000;
+/** A client that has printed no operation for this long after its start is taken to be one that prints none. */
+export const firstOperationMs = 5_000;
+/** How long a client may take to work again after the run's last faults are healed, before it must read back. */
+export const readBackWaitMs = 120_000;
+/** A longer line of a log or of a command's output is cut. */
+export const maxLineLength = 4_096;
+/** A run keeps this many characters of the end of each log, and follows this many containers. */
+export const maxLogLength = 4 * 2 ** 20;
+export const maxFollowedContainers = 200;
+
 /** The largest file of manifests, or dump of a cluster. V8 holds no longer string. */
 export const maxInputBytes = 500 * 2 ** 20;
 /** The size of a simulated node whose file gives it none. */

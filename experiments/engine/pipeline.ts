@@ -18,7 +18,7 @@ import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
 import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
-import { appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
+import { appendEvidence, appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
 import { etcdSubject } from "./subjects/etcd.ts";
 import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
@@ -83,7 +83,8 @@ export async function runPipeline(
   await requireSound(experiment, groups.filter(({ variant }) => variant.cluster !== null));
   const planned = planRuns(groups, experiment);
   const loadAverage = Math.round((loadavg()[0] ?? 0) * 10) / 10;
-  if (out !== undefined) await beginDirectory(out);
+  const hasClients = variants.some(({ traffic }) => traffic.some(({ kind }) => kind === "pod"));
+  if (out !== undefined) await beginDirectory(out, { hasClients });
 
   const finished: FinishedRun[] = [];
   const writeMutex = new Mutex();
@@ -91,7 +92,12 @@ export async function runPipeline(
     const result = resultOf({ run, variant: group.name, seed }, recording);
     const latenciesMs = recording.traffic.map(({ requests }) => Float32Array.from(requests, (row) => row.latencyMs));
     finished.push({ result, latenciesMs });
-    if (out !== undefined) await writeMutex.run(() => appendRun(out, result, requestLines(run, recording.traffic)));
+    if (out !== undefined) {
+      await writeMutex.run(async () => {
+        await appendRun(out, result, requestLines(run, recording.traffic));
+        await appendEvidence(out, run, recording);
+      });
+    }
     onProgress({ kind: "finished", runs: planned.length, result });
   }
 
@@ -112,6 +118,7 @@ export async function runPipeline(
       await driveRun(subject, description, {
         seed,
         signal,
+        keepsLogs: out !== undefined && system === "live",
         onEvent: (event) => onProgress({ kind: "event", event }),
         onOperation: (record) => onProgress({ kind: "operation", record }),
         onChecked: (checks) => onProgress({ kind: "checked", checks }),

@@ -68,6 +68,7 @@ import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
 import { objectsIn } from "../../cluster/operations/lifecycle/mod.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
 import { compileTemplate } from "../../experiments/bench/input/perf/go_template.ts";
+import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
 import { readPodTrace } from "../../experiments/bench/input/trace.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
@@ -441,6 +442,11 @@ const texts: readonly Target[] = [
     (input) => void compileTemplate(input)(new Map([["Index", 1]])),
     [ValueError],
   ),
+  target("a line of a client pod", textOf(["ok ", "fail ", "unknown ", "has ", "1", ".", "ms", " ", "\t"]), (text) => {
+    const history = new ClientHistory();
+    history.add({ atMs: 0, text });
+    ok(history.rows(() => true).every(({ dueMs, latencyMs }) => Number.isFinite(dueMs) && latencyMs >= 0));
+  }),
   target("a Dockerfile", textOf(dockerfile), (input) => void parseDockerfile(`FROM a\n${input}`), [BuildError]),
   target(
     "a word of a Dockerfile",

@@ -15,7 +15,7 @@ const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", 
 export function caveatsOf({ steps, traffic, faultProblems, caveats = [] }: RunRecording): Caveat[] {
   const requested = traffic.filter(({ kind }) => kind === "service" || kind === "ingress");
   // The Lease of an operator is held by a pod, so it too depends on what reaches the pods.
-  const ofPods = traffic.filter((each) => requested.includes(each) || each.isHeldByPod);
+  const ofPods = traffic.filter((each) => requested.includes(each) || each.isHeldByPod || each.kind === "pod");
   const modelled = requested.filter(({ isModelled }) => isModelled);
   // Real pods may depend on any other pod, whereas the model knows only those behind the traffic.
   const hasRealPods = modelled.length < requested.length;
@@ -43,7 +43,10 @@ export function caveatsOf({ steps, traffic, faultProblems, caveats = [] }: RunRe
         "the other was not measured",
       sidesWithPods > 1 ? modelled : [],
     );
-    return [...servingPods === 0 ? [missed] : [], ...sides > 1 ? [uncrossed] : []];
+    return [
+      ...servingPods === 0 ? [missed] : [],
+      ...sides > 1 && !traffic.some(({ isInside, client }) => isInside || client) ? [uncrossed] : [],
+    ];
   }
 
   return [

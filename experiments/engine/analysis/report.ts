@@ -7,7 +7,7 @@ import {
   percentiles,
   supportedOnly,
 } from "../common/statistics.ts";
-import type { Expectations } from "../file/types.ts";
+import type { Expectations, Traffic } from "../file/types.ts";
 import type { Assumption } from "../input/types.ts";
 import type { Group } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
@@ -42,6 +42,8 @@ export interface TrafficSummary {
   readonly outageMs: { readonly mean: number; readonly max: number };
   readonly gapMs: { readonly mean: number; readonly max: number };
   readonly hasRecovered: boolean;
+  /** For a client pod, its lost writes in all runs together. It is null if those of some run are unknown. */
+  readonly lost?: number | null;
   /** The percentiles of the requests of all runs together. */
   readonly latencyMs: Percentiles;
 }
@@ -112,7 +114,7 @@ interface Runs {
   readonly windowMs: number;
 }
 
-const figures: Readonly<Record<keyof Expectations, (traffic: Measured) => number>> = {
+const figures: Readonly<Record<Exclude<keyof Expectations, "lost">, (traffic: Measured) => number>> = {
   outage: ({ outageMs }) => outageMs,
   outageSum: ({ outageSumMs }) => outageSumMs,
   gap: ({ gapMs }) => gapMs,
@@ -137,7 +139,7 @@ export function reportOf(
   return {
     ...provenance,
     green: isComplete && expectations.every(({ ok }) => ok),
-    verdict: isComplete ? worstVerdict(expectations) : "red",
+    verdict: isComplete ? worstVerdict(expectations, runs) : "red",
     caveats,
     notes: [...caveats, ...notesOf(runs)],
     windowMs,
@@ -152,9 +154,11 @@ export function reportOf(
   };
 }
 
-function worstVerdict(expectations: readonly ExpectationResult[]): ExperimentVerdict {
+function worstVerdict(expectations: readonly ExpectationResult[], runs: readonly RunResult[]): ExperimentVerdict {
   const worstFirst = ["red", "inconclusive", "green"] as const;
-  return worstFirst.find((each) => expectations.some(({ verdict }) => verdict === each)) ?? "no expectations";
+  // A check of the user's is an expectation too, and one that failed is among its run's problems.
+  const ofChecks = runs.some(({ checks }) => checks.length > 0) ? "green" : "no expectations";
+  return worstFirst.find((each) => expectations.some(({ verdict }) => verdict === each)) ?? ofChecks;
 }
 
 function caveatsOfGroup(group: Group, runs: readonly RunResult[]): RunResult["caveats"] {
@@ -192,6 +196,12 @@ function summaryOf(group: Group, finished: readonly FinishedRun[], all: Runs): V
       outageMs: spread(results.map(figures.outage)),
       gapMs: spread(results.map(figures.gap)),
       hasRecovered: results.every(({ hasRecovered }) => hasRecovered),
+      ...results.some(({ client }) => client) &&
+        {
+          lost: results.some(({ lost }) => lost === null)
+            ? null
+            : results.reduce((sum, { lost }) => sum + (lost ?? 0), 0),
+        },
       latencyMs: supportedOnly(percentiles(finished.values().flatMap(({ latenciesMs }) => latenciesMs[i] ?? []))),
     }];
   });
@@ -219,8 +229,23 @@ function comparisonsOf(baseline: Group, group: Group, all: Runs): Comparison[] {
 function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
   const limits = Object.entries(group.variant.expect) as [keyof Expectations, number][];
   const caveats = caveatTexts(group, all.runs);
-  return group.variant.traffic.flatMap(({ name }) => {
+  const clientsOf = (name: string) =>
+    all.runs.filter(({ variant }) => variant === group.name).flatMap(({ traffic }) =>
+      traffic.filter((each) => each.name === name && each.client)
+    );
+  // A client that prints no operations has no figures. A limit that is left without any traffic still fails.
+  const printing = group.variant.traffic.filter(({ name }) => {
+    const clients = clientsOf(name);
+    return clients.length === 0 || clients.some(({ client }) => client?.hasOperations);
+  });
+  const isJudged = (traffic: Traffic, figure: keyof Expectations) => {
+    const applies = ({ kind }: Traffic) => figure !== "lost" || kind === "pod";
+    return applies(traffic) && (printing.includes(traffic) || !printing.some(applies));
+  };
+  return group.variant.traffic.flatMap((traffic) => {
+    const { name } = traffic;
     const results = [...resultsOf(group, name, all).values()];
+    const losses = clientsOf(name).map(({ lost }) => lost ?? Infinity);
     const isUntested = caveatsOfGroup(group, all.runs).some(({ inconclusive }) => inconclusive.includes(name));
     const unmeasuredMs = Math.max(
       0,
@@ -228,11 +253,12 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
         unmeasured?.traffic === name ? unmeasured.durationMs : 0
       ),
     );
-    return limits.map(([figure, limit]) => {
+    return limits.filter(([figure]) => isJudged(traffic, figure)).map(([figure, limit]) => {
       // Clients behind a partition would have missed the limit, although the requests from outside met it.
-      const isMissedInside = figure !== "p99" &&
+      const isMissedInside = figure !== "p99" && figure !== "lost" &&
         (figure === "failed" ? unmeasuredMs / all.windowMs : unmeasuredMs) > limit;
-      const worst = results.length === 0 ? null : Math.max(...results.map(figures[figure]));
+      const values = figure === "lost" ? losses : results.map(figures[figure]);
+      const worst = values.length === 0 || values.includes(Infinity) ? null : Math.max(...values);
       // An outage that has not ended has no length to be judged by.
       const isKnown = figure !== "outage" && figure !== "outageSum" ||
         results.every(({ hasRecovered }) => hasRecovered);

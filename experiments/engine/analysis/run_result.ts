@@ -2,15 +2,25 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
-import type { RequestRow, RunRecording, Setup, StepRow, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import type {
+  ClientRecording,
+  RequestRow,
+  RunRecording,
+  Setup,
+  StepRow,
+  TimelineEvent,
+  TrafficRecording,
+} from "../recording/rows.ts";
 import { type Caveat, caveatsOf } from "./caveats.ts";
 import { type Failover, failoverOf } from "./failover.ts";
 import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } from "./history.ts";
+import { excerptsOf, type LogExcerpt, plainText } from "./log_excerpts.ts";
 import { type Outage, outagesOf } from "./outages.ts";
+import { type TwoWriters, twoWritersOf } from "./two_writers.ts";
 
 export interface TrafficResult {
   readonly name: string;
-  /** The requests a second that the file asks for. */
+  /** The requests a second that the file asks for, or that a client pod made on average. */
   readonly rate: number;
   readonly requests: number;
   readonly failed: number;
@@ -27,6 +37,9 @@ export interface TrafficResult {
   /** The latency of all requests. That of a failed one is the time until it failed. */
   readonly latencyMs: Percentiles;
   readonly errors: Readonly<Record<string, number>>;
+  /** The acknowledged writes that a client pod did not find again. It is null if that is unknown, as for other traffic. */
+  readonly lost: number | null;
+  readonly client?: ClientResult;
   /** The verdict on the history of the API or the store. */
   readonly history?: HistoryVerdict;
   /** For the same traffic, the time that each fault's failover took. */
@@ -34,7 +47,17 @@ export interface TrafficResult {
   /** For traffic with `window`, what the checks found. */
   readonly windows?: WindowChecks;
   /** The requests that succeeded and failed in each `bucketMs` of the run. */
-  readonly buckets: { readonly bucketMs: number; readonly ok: readonly number[]; readonly failed: readonly number[] };
+  readonly buckets: {
+    readonly bucketMs: number;
+    readonly ok: readonly number[];
+    readonly failed: readonly number[];
+    readonly lost?: readonly number[];
+  };
+}
+
+export interface ClientResult extends Omit<ClientRecording, "lost"> {
+  /** When the first and the last of its lost writes were acknowledged. */
+  readonly lostBetweenMs?: readonly [first: number, last: number];
 }
 
 export interface RunResult {
@@ -49,6 +72,11 @@ export interface RunResult {
   /** The caveats say what the run did not test, and the notes how its traffic treated the Services. */
   readonly caveats: readonly Caveat[];
   readonly notes: readonly string[];
+  /** The periods in which client pods had writes acknowledged by several servers, if they name their servers. */
+  readonly twoWriters?: readonly TwoWriters[];
+  /** A sentence for each command, Job or client of the user's whose exit code was a verdict, and was 0. */
+  readonly checks: readonly string[];
+  readonly logs: readonly LogExcerpt[];
   readonly problems: readonly string[];
   /** The problem that kept the run from doing what the file says, if there was one. */
   readonly stoppedBy?: string;
@@ -61,13 +89,34 @@ const bucketsMax = 150;
 export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, recording: RunRecording): RunResult {
   const { setup, durationMs } = recording;
   const traffic = recording.traffic.map((each) => trafficResult(each, recording));
-  const timeline = [...recording.timeline, ...recording.traffic.flatMap((each) => failureEvents(each, recording.steps))]
+  const namesServers = recording.traffic.some(({ client, requests }) =>
+    client && requests.some(({ pod }) => pod !== "")
+  );
+  const twoWriters = namesServers ? twoWritersOf(recording.traffic) : undefined;
+  const timeline = [
+    ...recording.timeline,
+    ...recording.traffic.flatMap((each) => failureEvents(each, recording.steps)),
+    ...traffic.flatMap(lostEvents),
+    ...(twoWriters ?? []).flatMap((each) => writerEvents(each, durationMs)),
+  ]
     .map((each) => ({ ...each, atMs: Math.round(each.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
-  const problems = [...recording.problems, ...traffic.flatMap(problemsOfChecks)];
+  const problems = [
+    ...recording.problems,
+    ...recording.traffic.flatMap(problemsOfSender),
+    ...traffic.flatMap(problemsOfChecks),
+  ].map(plainText);
+  const checks = [
+    ...recording.checks ?? [],
+    ...traffic.filter(({ client }) => client?.hasOperations === false && client.failure === null)
+      .map(({ name }) => `${name} printed no operations, and exited with 0`),
+  ];
   const hasReaction = timeline.some(({ event }) =>
     !["fault", "step", "affected", "healed", "recovered"].includes(event)
   );
-  if (problems.length === 0 && traffic.length === 0 && !hasReaction) {
+  if (
+    problems.length === 0 && traffic.length === 0 && checks.length === 0 && !hasReaction &&
+    !recording.steps.some(isWaitForJob)
+  ) {
     problems.push("nothing was measured: there is no traffic, and the run ended before the cluster reacted");
   }
   return {
@@ -78,19 +127,21 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     steps: recording.steps.map(({ atMs, kind, line, text }) => ({ atMs: Math.round(atMs), kind, line, text })),
     timeline,
     caveats: caveatsOf(recording),
-    notes: recording.traffic.flatMap(({ notes = [] }) => notes),
+    notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...traffic.flatMap(latencyNote)],
+    checks,
+    logs: excerptsOf(identity.run, recording.logs ?? []),
     problems,
-    ...omitUndefined({ stoppedBy: recording.problems[0], nemesis: recording.nemesis }),
+    ...omitUndefined({ stoppedBy: recording.problems[0], nemesis: recording.nemesis, twoWriters }),
   };
 }
 
 function trafficResult(
-  { name, rate, requests, isFailing, isModelled = false, history, windows }: TrafficRecording,
+  { name, rate, requests, isFailing, isModelled = false, history, windows, client, lostWrites = [] }: TrafficRecording,
   { durationMs, steps, faults = [] }: RunRecording,
 ): TrafficResult {
   const outages = outagesOf(requests, steps).map(({ outage }) => outage);
   const failures = requests.filter(hasFailed);
-  const bucketMs = 10 ** Math.ceil(Math.log10(Math.max(100, 2_000 / rate, durationMs / bucketsMax / 3)));
+  const bucketMs = 10 ** Math.ceil(Math.log10(Math.max(100, 2_000 / (rate || 1), durationMs / bucketsMax / 3)));
   const counts = (rows: readonly RequestRow[]) => {
     const buckets = new Array<number>(Math.ceil(durationMs / bucketMs)).fill(0);
     for (const { dueMs } of rows) {
@@ -113,10 +164,68 @@ function trafficResult(
     errors: Object.fromEntries(
       [...Map.groupBy(failures, ({ error }) => error)].map(([error, rows]) => [error, rows.length]),
     ),
+    lost: client?.lost ?? null,
+    ...client && { client: clientResult(client, lostWrites) },
     ...history && { history: checkHistory(history), failover: failoverOf(history, faults) },
     ...windows && { windows },
-    buckets: { bucketMs, ok: counts(requests.filter((row) => !hasFailed(row))), failed: counts(failures) },
+    buckets: {
+      bucketMs,
+      ok: counts(requests.filter((row) => !hasFailed(row))),
+      failed: counts(failures),
+      ...client && { lost: counts(requests.filter(({ lostId }) => lostId !== undefined)) },
+    },
   };
+}
+
+function clientResult({ lost: _, ...client }: ClientRecording, lostWrites: readonly RequestRow[]): ClientResult {
+  const endOf = ({ dueMs, latencyMs }: RequestRow) => Math.round(dueMs + latencyMs);
+  const first = lostWrites[0];
+  const last = lostWrites.at(-1);
+  return { ...client, ...first && last && { lostBetweenMs: [endOf(first), endOf(last)] } };
+}
+
+function lostEvents({ name, client, lost }: TrafficResult): TimelineEvent[] {
+  if (client?.lostBetweenMs === undefined) return [];
+  const [firstMs, lastMs] = client.lostBetweenMs;
+  return [
+    {
+      atMs: firstMs,
+      event: "first lost write",
+      object: name,
+      cause: "it was acknowledged, and is not there at the end",
+    },
+    { atMs: lastMs, event: "last lost write", object: name, cause: `${lost} of ${client.acknowledged} are lost` },
+  ];
+}
+
+/** Two servers that wrote in the last seconds of a run were not seen to stop. */
+const lastWritesMs = 2_000;
+
+function writerEvents({ startMs, endMs, servers }: TwoWriters, durationMs: number): TimelineEvent[] {
+  const object = servers.slice(0, 3).join(", ");
+  return [
+    { atMs: startMs, event: "two writers", object, cause: "each acknowledges writes" },
+    ...endMs < durationMs - lastWritesMs ? [{ atMs: endMs, event: "one writer", object, cause: "" } as const] : [],
+  ];
+}
+
+function latencyNote({ name, client }: TrafficResult): string[] {
+  if (!client?.hasOperations || client.timesItself) return [];
+  return [
+    `The latencies of ${name} are the times between its lines, which are stamped every 100 ms. A line that ends with ` +
+    'its own, as in "ok 7 db-0 3.2ms", is exact.',
+  ];
+}
+
+function problemsOfSender({ name, problem, client }: TrafficRecording): string[] {
+  if (problem !== undefined) return [`${name}: ${problem}`];
+  if (!client?.failure) return [];
+  return [`${name}: ${client.hasOperations ? "lost is unknown, because " : ""}${client.failure}`];
+}
+
+/** A simulated Job passes no check, but the run has seen it end, and a caveat says what that is worth. */
+function isWaitForJob({ kind, text }: StepRow): boolean {
+  return kind === "wait" && /^wait\s+job/i.test(text);
 }
 
 function hasFailed({ error }: RequestRow): boolean {

@@ -14,12 +14,13 @@ export function windowOf(runs: readonly RunResult[]): number {
  * window did is taken to go on as it ended: without failures if it had recovered, and else with its own share.
  */
 export function failedShareOf(
-  { rate, failed, requests, hasRecovered }: TrafficResult,
+  { rate, failed, requests, hasRecovered, client }: TrafficResult,
   { durationMs }: Pick<RunResult, "durationMs">,
   { runs, windowMs }: { readonly runs: readonly RunResult[]; readonly windowMs: number },
 ): number {
   const isWhole = runs.every((each) => each.durationMs === windowMs);
-  if (isWhole || !hasRecovered && durationMs < windowMs) return failed / requests;
+  // A client pod keeps no constant rate, so nothing can be said of the time after its run.
+  if (isWhole || client !== undefined || !hasRecovered && durationMs < windowMs) return failed / requests;
   // A run's count is off by the few requests of its last instant, which must not show as a difference between two runs.
   // Only some operations on the store count as requests, so there the count decides.
   const perMs = Math.abs(requests * 1_000 / rate - durationMs) <= 100 + 2_000 / rate

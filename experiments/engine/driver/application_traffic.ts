@@ -11,7 +11,7 @@ import { requestErrors, type TrafficRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { CutOffClients } from "./cut_off_clients.ts";
-import { type Destination, HttpClient } from "./http_client.ts";
+import { type Destination, HttpClient, isWorthRetrying } from "./http_client.ts";
 import { RequestLog } from "./request_log.ts";
 import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.ts";
 import { ignoredSettingsOf } from "./service_notes.ts";
@@ -82,7 +82,7 @@ export function startApplicationTraffic(
       const address = controllerOf(view, traffic)?.spec?.clusterIP;
       return address === undefined
         ? "the Ingress has no address; addons: [ingress] gives it one"
-        : { address, port: 80, host: host || address, path };
+        : { address, port: traffic.protocol === "https" ? 443 : 80, host: host || address, path };
     }
     if (frontend.clusterIP !== null) return { address: frontend.clusterIP, port: frontend.port, host, path };
     return backend === undefined ? requestErrors.noEndpoints : { address: backend.ip, port: backend.port, host, path };
@@ -121,9 +121,22 @@ export function startApplicationTraffic(
       : failure("not sent: too many in flight");
   }
 
+  /** The retries of a modelled request follow at once, so they meet the cluster as the first attempt did. */
+  function requestWithRetries(retries: number): ReturnType<typeof request> {
+    const outcome = request();
+    if (retries === 0) return outcome;
+    if (outcome instanceof Promise) {
+      return outcome.then((result) => isWorthRetrying(result.error) ? requestWithRetries(retries - 1) : result)
+        .then(({ pod, error }) => ({ pod, error }));
+    }
+    if (!isWorthRetrying(outcome.error)) return outcome;
+    const next = requestWithRetries(retries - 1);
+    return next instanceof Promise ? next : { ...next, latencyMs: outcome.latencyMs + next.latencyMs };
+  }
+
   function send(dueMs: number): void {
     atMs = client === null ? dueMs : platform.clock.monotonic();
-    const outcome = request();
+    const outcome = requestWithRetries(traffic.retries ?? 0);
     if (!(outcome instanceof Promise)) {
       return log.add({ dueMs, latencyMs: outcome.latencyMs, pod: outcome.pod, error: outcome.error });
     }
@@ -210,7 +223,7 @@ export function servicesBehind(traffic: Traffic, view: ClusterView): { backend?:
 }
 
 /** Returns the port of the Service that the traffic ends at, or why there is none. */
-function routeOf(traffic: ApplicationTraffic, view: ClusterView, model: ServiceModel): RequestRoute | string {
+export function routeOf(traffic: ApplicationTraffic, view: ClusterView, model: ServiceModel): RequestRoute | string {
   const { namespace, target } = traffic;
   if (traffic.kind === "service") {
     const frontend = model.frontend(namespace, target, traffic.port);

@@ -1,6 +1,9 @@
 /** Sends single requests over the connections that a subject dials. */
 import { Agent, request as httpRequest } from "node:http";
+import { isIP } from "node:net";
 import { Duplex } from "node:stream";
+import { connect as connectTls } from "node:tls";
+import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { abortAfter } from "../../../platform/async/mod.ts";
 import type { ByteConnection, Timers } from "../../../platform/mod.ts";
@@ -30,16 +33,28 @@ export class HttpClient {
     this.#timers = timers;
   }
 
-  #newAgent(): Agent {
+  /** @param serverName the name that the server's certificate must have, if the traffic verifies it */
+  #newAgent(serverName: string): Agent {
     const agent = new Agent({ keepAlive: this.#traffic.keepAlive, maxFreeSockets: 8 });
     agent.createConnection = ({ host, port }, done) => {
       this.#connect(host ?? "", Number(port)).then(
-        (connection) => done?.(null, socketOf(connection)),
+        (connection) => done?.(null, this.#secured(socketOf(connection), serverName)),
         (error) => done?.(error, new Duplex()),
       );
       return undefined;
     };
     return agent;
+  }
+
+  #secured(socket: Duplex, serverName: string): Duplex {
+    const { protocol, ca } = this.#traffic;
+    if (protocol !== "https") return socket;
+    return connectTls({
+      socket,
+      host: serverName,
+      ...isIP(serverName) === 0 && { servername: serverName },
+      ...ca === undefined ? { rejectUnauthorized: false } : { ca: ca.pem },
+    }).on("close", () => socket.destroy());
   }
 
   async #connect(address: string, port: number): Promise<ByteConnection> {
@@ -52,23 +67,24 @@ export class HttpClient {
   /** Never rejects. A status of 400 or more is a failure. */
   async send(to: Destination, connection: number): Promise<Result> {
     try {
-      if (this.#traffic.protocol === "http") {
-        return await this.#get(
+      if (this.#traffic.protocol !== "tcp") {
+        return await this.#request(
           to,
-          this.#agents.getOrInsertComputed(connection, () => this.#newAgent()),
+          this.#agents.getOrInsertComputed(connection, () => this.#newAgent(to.host.replace(/:\d+$/, ""))),
         );
       }
       (await this.#connect(to.address, to.port)).close();
       return { pod: "", error: "" };
     } catch (error) {
-      return { pod: "", error: describe(error) };
+      return { pod: "", error: describeFailure(error) };
     }
   }
 
-  #get({ address, port, host, path }: Destination, agent: Agent): Promise<Result> {
+  #request({ address, port, host, path }: Destination, agent: Agent): Promise<Result> {
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
-    const headers = { host, "user-agent": "sauropod-experiment", accept: "*/*" };
-    const request = httpRequest({ host: address, port, path, headers, agent }, (response) => {
+    const method = methodOf(this.#traffic);
+    const headers = headersOf(this.#traffic, host);
+    const request = httpRequest({ host: address, port, method, path, headers, agent }, (response) => {
       const { statusCode = 0, headers: { "x-pod": pod = "" } } = response;
       response.on("error", reject).on(
         "end",
@@ -76,7 +92,7 @@ export class HttpClient {
       );
       response.resume();
     });
-    request.on("error", reject).end();
+    request.on("error", reject).end(this.#traffic.body);
     const timer = this.#timers.schedule(this.#traffic.timeoutMs, () => {
       reject(new Error(requestErrors.timeout));
       request.destroy();
@@ -89,10 +105,24 @@ export class HttpClient {
   }
 }
 
+export function methodOf({ method, body }: ApplicationTraffic): string {
+  return method ?? (body === undefined ? "GET" : "POST");
+}
+
+export function headersOf({ headers, body }: ApplicationTraffic, host: string): Record<string, string> {
+  const length = body === undefined ? {} : { "content-length": `${utf8(body).length}` };
+  return { host, "user-agent": "sauropod-experiment", accept: "*/*", ...headers, ...length };
+}
+
+/** Whether `retries` applies to a request with this error. A client does not repeat one that the server has refused. */
+export function isWorthRetrying(error: string): boolean {
+  return error !== "" && !/^(status 4|not sent)/.test(error);
+}
+
 /** Returns one of a few short texts, so that equal failures are counted together. */
-function describe(error: unknown): string {
+export function describeFailure(error: unknown): string {
   const message = errorMessage(error) + (error instanceof Error && error.cause ? `: ${errorMessage(error.cause)}` : "");
-  if (/no route|unreachable/i.test(message)) return "no route to host";
+  if (/no route|unreach/i.test(message)) return "no route to host";
   if (/reset|hang up|aborted|broken pipe/i.test(message)) return "connection closed";
   if (/refused|Cannot dial/i.test(message)) return requestErrors.refused;
   return /^Parse Error/i.test(message) ? "not an HTTP response" : message;

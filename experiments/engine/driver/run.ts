@@ -9,24 +9,33 @@ import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
-import { workloadResources } from "../file/steps.ts";
+import { workloadResources } from "../file/references.ts";
 import type { ObjectName, Traffic, Variant } from "../file/types.ts";
 import * as limits from "../limits.ts";
-import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import { isSentByPod } from "../plan/check_commands.ts";
+import type { PodRow, RequestRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { startApplicationTraffic } from "./application_traffic.ts";
+import { clientPlacesOf } from "./client_places.ts";
+import type { ClientContext } from "./client_pod.ts";
 import { ClusterView } from "./cluster_view.ts";
 import { dnsTtlMsOf } from "./dns_ttl.ts";
+import { FoundTargets } from "./found_targets.ts";
+import { startInsideTraffic } from "./inside_traffic.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
 import { applyWithPlaces } from "./place.ts";
+import { startPodTraffic } from "./pod_traffic.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { restore } from "./restore.ts";
+import { RunLogs } from "./run_logs.ts";
 import { ServiceModel } from "./service_model.ts";
 import { awaitStart } from "./start.ts";
+import { StepTargets } from "./step_targets.ts";
 import { StepRunner } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
 import type { TrafficSource } from "./traffic_source.ts";
+import { UserCommands } from "./user_commands.ts";
 import { startWindowedTraffic } from "./windowed_traffic.ts";
 import { startWorkloadTraffic } from "./workload_traffic.ts";
 
@@ -34,6 +43,8 @@ export interface RunOptions {
   readonly seed: number;
   /** Ends the run early. It still heals, and returns what it has. */
   readonly signal: AbortSignal;
+  /** Follows the logs of the pods. The output of commands and client pods is always kept. */
+  readonly keepsLogs?: boolean;
   readonly onEvent?: ((event: TimelineEvent) => void) | undefined;
   /** Is called with each operation on the API or the store, unless its traffic is checked in windows. */
   readonly onOperation?: ((record: LoadRecord) => void) | undefined;
@@ -69,6 +80,11 @@ class Run {
   readonly #timers: ClusterTimers;
   readonly #timeline: Timeline;
   readonly #steps: StepRunner;
+  readonly #logs: RunLogs;
+  readonly #commands: UserCommands;
+  readonly #found: FoundTargets;
+  readonly #stepTimes = { beganAtMs: Infinity, endedAtMs: Infinity };
+  readonly #caveats: string[] = [];
   readonly #sources: TrafficSource[] = [];
   readonly #problems: string[] = [];
   readonly #tooLong = new AbortController();
@@ -76,6 +92,7 @@ class Run {
   /** The monotonic time from which the run is recorded. */
   #originMs = Infinity;
   #podsBefore: PodRow[] | undefined;
+  #serversAtStart = 0;
 
   constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions) {
     this.#subject = subject;
@@ -91,7 +108,10 @@ class Run {
     // Simulated pods look up no names and call no API.
     const systemObjects = needsSystemPods ? "all" : subject.dial === null ? "none" : "dependencies";
     const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, { systemObjects });
-    const { containers, traffic } = variant;
+    const { containers, traffic, finders = new Map() } = variant;
+    this.#logs = new RunLogs(subject, view);
+    this.#commands = new UserCommands({ subject, view, logs: this.#logs, signal: this.#signal });
+    this.#found = new FoundTargets(finders, this.#commands, view);
     this.#steps = new StepRunner({
       subject,
       view,
@@ -99,6 +119,7 @@ class Run {
       containers,
       traffic,
       seed: options.seed,
+      commands: this.#commands,
       signal: this.#signal,
     });
   }
@@ -127,11 +148,12 @@ class Run {
     });
     let traffic: TrafficRecording[] = [];
     let end = { atMs: this.#nowMs, pods: this.#view.podRows() };
+    if (this.#options.keepsLogs) this.#logs.followPods();
     try {
       if (await this.#attempt("nothing was measured", () => this.#begin())) await this.#takeSteps();
     } finally {
       end = { atMs: this.#nowMs, pods: this.#view.podRows() };
-      traffic = await this.#end(end.atMs);
+      traffic = await this.#end(end.atMs).finally(() => this.#logs.end({ readsRest: !this.#signal.aborted }));
     }
     const originMs = Math.min(this.#originMs, end.atMs);
     // The last heartbeat or renewal before a fault may precede the run.
@@ -144,7 +166,9 @@ class Run {
       steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
-      caveats,
+      caveats: [...caveats, ...this.#caveats, ...this.#commands.caveats, ...this.#logs.caveats()],
+      checks: this.#commands.passed,
+      logs: this.#logs.recordings(originMs),
       faultProblems: [...this.#view.faultProblems],
       timeline: this.#originMs === Infinity ? [] : timeline,
       podsBefore: this.#podsBefore ?? end.pods,
@@ -179,8 +203,9 @@ class Run {
       { subject: this.#subject, view: this.#view, steps: this.#steps },
     );
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
+    const clients = await this.#clientContext();
     for (const [i, each] of this.#variant.traffic.entries()) {
-      this.#sources.push(await this.#startTraffic(each, model, i));
+      this.#sources.push(await this.#startTraffic(each, i, { model, clients }));
     }
     await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
     const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
@@ -188,7 +213,8 @@ class Run {
     // The seed chooses the first step's place between two heartbeats of its node, so that a live run and a virtual one
     // agree, and consecutive seeds cover the period evenly.
     const periodMs = this.#timers.node.heartbeatMs;
-    const node = await this.#steps.firstNodeOf(this.#variant.steps[0]);
+    const [first] = this.#variant.steps;
+    const node = await this.#steps.firstNodeOf(first?.kind === "fault" ? await this.#found.inStep(first) : first);
     const beatAtMs = await poll(platform, {
       timeoutMs: node === undefined ? 0 : periodMs,
       intervalMs: pollMs,
@@ -236,14 +262,34 @@ class Run {
     ];
   }
 
-  #startTraffic(traffic: Traffic, model: ServiceModel, index: number): TrafficSource | Promise<TrafficSource> {
+  async #clientContext(): Promise<ClientContext> {
+    const { steps, traffic } = this.#variant;
+    const targets = new StepTargets(this.#view, this.#subject.cluster);
+    const places = await clientPlacesOf(traffic.some(isSentByPod) ? steps : [], targets, this.#found);
+    return { ...places, subject: this.#subject, view: this.#view, signal: this.#signal, stepTimes: this.#stepTimes };
+  }
+
+  #startTraffic(
+    traffic: Traffic,
+    index: number,
+    { model, clients }: { readonly model: ServiceModel; readonly clients: ClientContext },
+  ): TrafficSource | Promise<TrafficSource> {
     const subject = this.#subject;
     const view = this.#view;
     const seed = this.#options.seed * limits.trafficSeedStride + index;
     switch (traffic.kind) {
       case "service":
       case "ingress":
-        return startApplicationTraffic(traffic, { subject, view, model, seed });
+        return traffic.from === undefined
+          ? startApplicationTraffic(traffic, { subject, view, model, seed })
+          : startInsideTraffic(traffic, clients, { model, output: this.#logs.of("client", traffic.name) });
+      case "pod":
+        return startPodTraffic(traffic, clients, {
+          operations: this.#logs.of("operations", `${traffic.name} operations`),
+          output: this.#logs.of("client", traffic.name),
+          expectsWrites: this.#variant.expect.lost !== undefined &&
+            this.#variant.traffic.filter(({ kind }) => kind === "pod").length === 1,
+        });
       case "lease":
         return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, events: this.#timeline.events });
       case "workload":
@@ -278,9 +324,10 @@ class Run {
     // A file that ends with `settle` has said itself how long the cluster is watched after it has recovered.
     const last = this.#variant.steps.at(-1);
     if (last?.kind === "settle") return last.ms;
-    const needs = this.#variant.traffic.map(({ timeoutMs, rate }) =>
-      timeoutMs + Math.max(limits.quietMs, 50_000 / rate)
-    );
+    const needs = this.#variant.traffic.map((each) => {
+      const attempts = 1 + ("retries" in each ? each.retries ?? 0 : 0);
+      return attempts * each.timeoutMs + Math.max(limits.quietMs, 50_000 / each.rate);
+    });
     return Math.max(limits.quietMs, ...needs);
   }
 
@@ -295,13 +342,21 @@ class Run {
       );
     };
     countRequests();
+    this.#stepTimes.beganAtMs = this.#nowMs;
+    this.#serversAtStart = this.#servers().length;
     try {
       for (const step of this.#variant.steps) {
         if (step.kind === "fault" || step.kind === "drain") this.#podsBefore ??= this.#view.podRows();
-        if (!await this.#attempt(`line ${step.line}: ${step.text}`, () => this.#steps.run(step))) return;
+        const run = async () => await this.#steps.run(await this.#found.inStep(step));
+        const hasPassed = await this.#attempt(`line ${step.line}: ${step.text}`, run);
+        this.#stepTimes.endedAtMs = this.#nowMs;
+        if (!hasPassed) return;
       }
       if (this.#variant.steps.at(-1)?.kind === "settle") return;
-      await this.#attempt("recovery", () => this.#awaitTrafficRecovery());
+      await this.#attempt("recovery", async () => {
+        if (this.#view.faults.faults.length === 0) await this.#awaitOneWriter();
+        await this.#awaitTrafficRecovery();
+      });
     } finally {
       guard.cancel();
     }
@@ -326,23 +381,69 @@ class Run {
     await Promise.all(this.#sources.map((source) => source.stop()));
     const { isShared, platform, cluster } = this.#subject;
     const hasHistory = this.#variant.traffic.some(({ kind }) => kind === "api" || kind === "store");
-    if (isShared || hasHistory) {
+    const hasClients = this.#variant.traffic.some(isSentByPod);
+    const hadFaults = this.#view.faults.faults.length > 0;
+    if (isShared || hasHistory || hasClients) {
       await this.#attempt("cannot heal", () => this.#steps.healAll());
       const isServing = () => this.#subject.client.raw("/api/v1/namespaces/default").then(() => true, () => false);
       if (cluster.spec.storeOnly) await awaitRecovery(cluster, platform).catch(() => {});
       else await poll(platform, { timeoutMs: settleMs, intervalMs: pollMs }, isServing);
     }
+    if (hasClients) {
+      await this.#awaitReadBack(hadFaults).catch((error) => this.#signal.aborted || Promise.reject(error));
+    }
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
-    return finished.map(({ requests, ...rest }, i) => ({
-      ...rest,
-      kind: must(this.#variant.traffic[i], "an item for each source").kind,
-      name: this.#variant.traffic[i]?.name ?? "",
-      rate: this.#variant.traffic[i]?.rate ?? 0,
-      isFailing: failing[i] ?? false,
-      requests: requests.filter(({ dueMs }) => dueMs >= this.#originMs)
-        .map((row) => ({ ...row, dueMs: row.dueMs - this.#originMs })).sort((a, b) => a.dueMs - b.dueMs),
-    }));
+    const originMs = Math.min(this.#originMs, endMs);
+    const fromOrigin = (rows: readonly RequestRow[]) =>
+      rows.map((row) => ({ ...row, dueMs: row.dueMs - originMs })).sort((a, b) => a.dueMs - b.dueMs);
+    return finished.map(({ requests: all, ...rest }, i) => {
+      const item = must(this.#variant.traffic[i], "an item for each source");
+      const { kind, name, rate } = item;
+      if (!isSentByPod(item)) {
+        const requests = fromOrigin(all.filter(({ dueMs }) => dueMs >= this.#originMs));
+        return { ...rest, kind, name, rate, isFailing: failing[i] ?? false, requests };
+      }
+      // A pod has gone on sending after the end, and a fault may have held its last results back until now.
+      const own = all.filter(({ dueMs }) => dueMs >= this.#originMs && dueMs <= endMs);
+      const last = own.filter(({ dueMs, latencyMs }) => dueMs + latencyMs >= sinceMs);
+      return {
+        ...rest,
+        kind,
+        name,
+        rate: kind === "pod" ? Math.round(own.length * 10_000 / Math.max(1, endMs - originMs)) / 10 : rate,
+        isFailing: last.length === 0 || last.some(({ error }) => error !== ""),
+        requests: fromOrigin(own),
+        lostWrites: fromOrigin(all.filter(({ lostId }) => lostId !== undefined)),
+      };
+    });
+  }
+
+  /** A client that read back from a primary which has yet to learn that it was replaced would find every write. */
+  async #awaitReadBack(hadFaults: boolean): Promise<void> {
+    if (this.#stepTimes.beganAtMs === Infinity) return;
+    const { platform } = this.#subject;
+    if (hadFaults) {
+      await platform.timers.sleep(limits.quietMs, this.#signal);
+      await this.#awaitQuiet(limits.quietMs, limits.readBackWaitMs);
+    }
+    if (await this.#awaitOneWriter()) return;
+    this.#caveats.push(
+      `The clients were still writing to ${this.#servers().join(" and ")} when they read back, so lost leaves out ` +
+        "the writes that one of those servers may yet give up.",
+    );
+  }
+
+  /** Clients that wrote to several servers before the first step may go on so. @returns whether it came about in time */
+  async #awaitOneWriter(): Promise<boolean> {
+    const waiting = { timeoutMs: settleMs, intervalMs: pollMs, signal: this.#signal };
+    const isOne = () => this.#servers().length <= Math.max(1, this.#serversAtStart);
+    return await poll(this.#subject.platform, waiting, isOne) ?? false;
+  }
+
+  /** Returns the servers that last acknowledged a write of some client pod. */
+  #servers(): string[] {
+    return [...new Set(this.#sources.flatMap(({ server }) => server || []))];
   }
 
   async #restore(): Promise<void> {

@@ -29,6 +29,7 @@ import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts
 import { chooseComponents } from "../plan/component_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
+import { isClientPod } from "./client_pod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { FaultLog } from "./fault_log.ts";
 import { withNamespacesFirst, withTimes } from "./manifests.ts";
@@ -38,6 +39,7 @@ import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
 import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";
+import type { UserCommands } from "./user_commands.ts";
 import { objectText } from "../input/objects.ts";
 
 const pollMs = 250;
@@ -60,6 +62,8 @@ export interface StepContext {
   /** It decides the random choices of steps. The default is 1. */
   readonly seed?: number;
   readonly signal: AbortSignal;
+  /** Runs the user's commands and judges Jobs. A runner without it refuses those steps. */
+  readonly commands?: UserCommands;
   readonly onEvictionRefused?: (reason: string) => void;
 }
 
@@ -111,7 +115,12 @@ export class StepRunner {
         return await this.#settle(step.ms);
       case "nemesis":
         return await this.#runNemesis(step.ms, step.line);
+      case "run":
+      case "exec":
+        announce();
+        return await this.#commands.check(step);
       case "wait":
+        if (step.object.resource === "jobs") return await this.#commands.awaitJob(step);
         return await this.awaitReady([step.object], step.timeoutMs, steadyMs, step.replicas);
       case "drain": {
         const meanings = await this.#targets.meaningsOf(step.target);
@@ -124,6 +133,7 @@ export class StepRunner {
         }
         return await drain({ client, platform, waitMs: step.timeoutMs, intervalMs: 1_000, signal }, names, {
           force: false,
+          spares: isClientPod,
           onRefused: this.#context.onEvictionRefused,
         });
       }
@@ -161,6 +171,12 @@ export class StepRunner {
         return await this.#patch(step.object, { spec: { template: { metadata: { annotations } } } });
       }
     }
+  }
+
+  get #commands(): UserCommands {
+    const { commands } = this.#context;
+    if (commands === undefined) throw notReadyError("only chaos run takes commands and Jobs as steps");
+    return commands;
   }
 
   /** Returns the step with a name in the place of `node-of/`, `zone-of/` or `pod-of/`. @throws CliError if that selects nothing */

@@ -5,6 +5,8 @@ export interface TrafficSource {
   readonly name: string;
   /** The number of requests so far. */
   readonly count: number;
+  /** The server that last acknowledged a write of a client pod, or "" if it named none. */
+  readonly server?: string;
   /** Returns the requests that have ended since the last call, and forgets them. A run leaves them for `finish`. */
   takeRows(): RequestRow[];
   /** Returns why requests have failed since that time, or null if they all succeeded and at least one was sent. */

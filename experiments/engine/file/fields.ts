@@ -1,5 +1,5 @@
 /** The fields of experiment files, defined as flags are, so that the reader and the JSON schema share them. */
-import { normalizeToAscii, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
+import { normalizeToAscii, parseIntegerBetween, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import type { ConfigReader, DocumentNode, FieldHandler } from "../../../cluster/compat/config/mod.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import { type Flag, type Flags, injectableStoreBugs, type ParsedValue } from "../../../cluster/model/mod.ts";
@@ -11,6 +11,7 @@ import {
   parseWholeNumber,
 } from "../../../cluster/options/mod.ts";
 import { rateMax } from "../clients/limits.ts";
+import { maxRetries } from "../limits.ts";
 
 export const experimentFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment" } as const;
 
@@ -92,12 +93,34 @@ const paceFields = {
   timeout: { value: "<duration>", help: "a slower request fails", parse: parseFaultDuration, default: 1_000 },
 } as const satisfies Flags;
 
+function parseMethod(text: string): string {
+  const method = trimSpaceAndQuotes(text).toUpperCase();
+  if (/^[A-Z-]+$/.test(method) && method !== "CONNECT") return method;
+  throw new ValueError("Not a method such as GET or POST.");
+}
+
+const fromField = {
+  value: "<target>",
+  help: "node or zone in which the client runs",
+  parse: trimSpaceAndQuotes,
+} as const satisfies Flag;
+
 const requestFields = {
   ...paceFields,
   namespace: namespaceField,
-  path: { value: "<path>", help: "path of the GET request", parse: parseHeaderText(/^\//, "/healthz") },
+  path: { value: "<path>", help: "path of the request", parse: parseHeaderText(/^\//, "/healthz") },
   host: { value: "<host>", help: "Host header", parse: parseHeaderText(/^[\w.:-]+$/, "shop.example") },
   keepAlive: { help: "reuse connections" },
+  method: { value: "<method>", help: "by default GET, or POST with a body", parse: parseMethod },
+  body: { value: "<text>", help: "body of the request", parse: (text: string) => text },
+  ca: { value: "<file>", help: "verify the server's certificate against these", parse: (text: string) => text },
+  retries: {
+    value: "<n>",
+    help: "times that a failed request is sent again",
+    parse: (text: string) => parseIntegerBetween(text, 0, maxRetries),
+    default: 0,
+  },
+  from: fromField,
 } as const satisfies Flags;
 
 function named(help: string) {
@@ -131,10 +154,20 @@ export const trafficFields = {
   service: {
     service: named("Service to send requests to"),
     port: { value: "<port>", help: "number or name of its port; by default the first", parse: trimSpaceAndQuotes },
-    protocol: { value: "<protocol>", help: "tcp only opens a connection", choices: ["http", "tcp"], default: "http" },
+    protocol: {
+      value: "<protocol>",
+      help: "tcp only opens a connection",
+      choices: ["http", "https", "tcp"],
+      default: "http",
+    },
     ...requestFields,
   },
-  ingress: { ingress: named("Ingress to send requests to"), ...requestFields },
+  ingress: {
+    ingress: named("Ingress to send requests to"),
+    protocol: { value: "<protocol>", help: "https uses port 443", choices: ["http", "https"], default: "http" },
+    ...requestFields,
+  },
+  pod: { name: paceFields.name, namespace: namespaceField, from: fromField },
   lease: { lease: named("Lease whose holder must be renewing it"), namespace: namespaceField, ...paceFields },
   workload: {
     workload: {
@@ -173,6 +206,7 @@ export const expectFields = {
   gap: { value: "<duration>", help: "longest time without a successful request", parse: duration },
   failed: { value: "<share>", help: "largest share of failed requests", parse: parseLimitShare },
   p99: { value: "<duration>", help: "largest 99th percentile of the latency", parse: duration },
+  lost: { value: "<n>", help: "most acknowledged writes that a client pod may miss", parse: parseWholeNumber },
 } as const satisfies Flags;
 
 function parseContainerTime(text: string): number {

@@ -1,5 +1,5 @@
 import type { ConfigReader, DocumentNode } from "../../../cluster/compat/config/mod.ts";
-import { parseObjectReference } from "./steps.ts";
+import { parseObjectReference } from "./references.ts";
 import type { Place } from "./types.ts";
 
 /** Reads `cluster.place`, a mapping from workloads to the nodes or zones on which they start. */

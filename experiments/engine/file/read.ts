@@ -27,6 +27,7 @@ import { readCluster, readObjects } from "../input/mod.ts";
 import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
 import type { Input } from "../input/types.ts";
 import * as limits from "../limits.ts";
+import { readFinders } from "./commands.ts";
 import {
   containerFields,
   expectFields,
@@ -37,8 +38,8 @@ import {
 } from "./fields.ts";
 import { readPlaces } from "./places.ts";
 import { readSteps } from "./steps.ts";
-import { readTraffic } from "./traffic.ts";
-import type { ClusterDescription, Experiment, Step, Traffic, Variant } from "./types.ts";
+import { readTraffic, withFiles } from "./traffic.ts";
+import type { ClusterDescription, Experiment, Step, Traffic, UserCommand, Variant } from "./types.ts";
 import { expandVary, type VariedDocument } from "./vary.ts";
 
 /** The flags of `up` that describe the cluster, and not the command. The simulator takes more workers than `up`. */
@@ -130,6 +131,7 @@ class FileReader {
     let steps: Step[] = [];
     let subjectTree: DocumentNode | undefined;
     let rounds = 1;
+    let finders = new Map<string, UserCommand>();
     builder.fields(tree, {
       apiVersion: ignoreField,
       kind: ignoreField,
@@ -142,6 +144,7 @@ class FileReader {
       expect: (each) => expectTree = each,
       traffic: (each) => traffic = readTraffic(builder, each),
       steps: (each) => steps = readSteps(builder, each),
+      targets: (each) => finders = readFinders(builder, each),
       seed: (each) => this.seed = builder.value(each, parseWholeNumber) ?? 1,
       repeat: (each) => this.repeat = builder.value(each, (text) => parseIntegerBetween(text, 1, limits.maxRuns)) ?? 1,
     });
@@ -151,6 +154,12 @@ class FileReader {
     if (this.isSound && traffic.length === 0 && Object.keys(expect).length > 0) {
       builder.refuse(expectTree ?? tree, "there is no traffic to judge");
     }
+    if (this.isSound && expect.lost !== undefined && !traffic.some(({ kind }) => kind === "pod")) {
+      builder.refuse(expectTree ?? tree, "lost needs traffic with pod, whose client reads its writes back");
+    }
+    const withContents = await Promise.all(
+      traffic.map((each) => this.#at(each.line, each.name, () => withFiles(each))),
+    );
     const subject = subjectTree && readFields(builder, subjectTree, subjectFields);
     const cluster = (clusterTree ?? subjectTree) === undefined ? null : await this.cluster(clusterTree ?? empty);
     const round = await Promise.all(steps.map((step) => this.#withObjects(step, cluster)));
@@ -158,7 +167,8 @@ class FileReader {
       name,
       cluster: cluster !== null && subject !== undefined ? withSubject(cluster, subject) : cluster,
       containers: { startMs: start, stopMs: stop },
-      traffic,
+      traffic: withContents.filter((each) => each !== undefined),
+      ...finders.size > 0 && { finders },
       steps: Array.from({ length: rounds }, () => round).flat(),
       expect,
     };

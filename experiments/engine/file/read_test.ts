@@ -87,6 +87,39 @@ Deno.test("an invalid experiment file is rejected with the line number and the c
   }
 });
 
+Deno.test("commands, client pods and the fields of a request are refused where they are wrong or cannot run", async () => {
+  const file = (fields: string) => `cluster: { manifests: [../hello.yaml] }\n${fields}`;
+  const step = (text: string) => file(`steps: [${text}]`);
+  const traffic = (text: string) => file(`traffic: [${text}]\nsteps: [{ sleep: 1s }]`);
+  const cases: [string, RegExp, System?][] = [
+    [step("{ run: [./check.sh] }"), /run needs a live cluster.*leave out --virtual/, "virtual"],
+    [step("{ exec: deploy/hello, command: [id] }"), /exec needs a live cluster/, "virtual"],
+    [traffic("{ pod: { image: a } }"), /a client pod needs a live cluster/, "virtual"],
+    [traffic("{ service: hello, from: worker-1 }"), /from needs a live cluster/, "virtual"],
+    [step("{ run: [] }"), /needs a program/],
+    [step("{ exec: deploy/hello }"), /needs command/],
+    [step("{ kill: node-of/found/primary }"), /targets has no primary/],
+    [step("{ wait: job/check }"), /has no Job default\/check/],
+    [traffic("{ pod: { command: [id] } }"), /needs image/],
+    [traffic("{ pod: { image: a, files: [missing.sh] } }"), /Cannot read .*missing.sh/],
+    [traffic("{ pod: { image: a }, from: worker-9 }"), /No component or kind "worker-9"/],
+    [traffic('{ service: hello, headers: { a: "b\\r\\nc: d" } }'), /a must be one line/],
+    [traffic("{ service: hello, method: GET / }"), /Not a method/],
+    [traffic("{ service: hello, protocol: tcp, body: a }"), /protocol tcp sends no request/],
+    [`${traffic("{ service: hello }")}\nexpect: { lost: 0 }`, /lost needs traffic with pod/],
+  ];
+  for (const [body, message, system] of cases) await assert.rejects(checked(body, system), message, body);
+});
+
+Deno.test("every example of a database passes validation", async () => {
+  for (const name of ["sentinel/partition", "patroni/partition", "postgres/power-loss", "etcd/faults", "wrk/rollout"]) {
+    const file = `${examples}../databases/${name}.yaml`;
+    const experiment = await readExperiment(await Deno.readTextFile(file), file);
+    await requireSound(experiment, groupsOf(experiment, ["live"]));
+    assert.ok(experiment.variants.every(({ traffic }) => traffic[0]?.kind === "pod"));
+  }
+});
+
 Deno.test("the path and host of an HTTP request in an experiment file cannot inject a header", async () => {
   const { variants } = await checked(sound.replace("path: /,", 'path: "/é a\\r\\nx: y",'));
   assert.deepEqual(variants[0]?.traffic.map((each) => "path" in each && each.path), ["/%C3%A9%20a%0D%0Ax:%20y", false]);

@@ -3,6 +3,7 @@ import { configJsonSchema, schemaOfField } from "../../../cluster/compat/config/
 import { faultKinds } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import * as limits from "../limits.ts";
+import { clientPodFields, commandFields } from "./commands.ts";
 import { containerFields, expectFields, experimentFormat, subjectFields, trafficFields } from "./fields.ts";
 import { clusterFields } from "./read.ts";
 import { stepFields } from "./steps.ts";
@@ -37,6 +38,25 @@ export function experimentJsonSchema(): Schema {
   );
   const kindsOf = (all: Readonly<Record<string, Flags>>) =>
     Object.entries(all).map(([kind, each]) => object(each, {}, kind));
+  const words = { description: "a program and its arguments, or a script for sh -c", type: ["array", "string"] };
+  const commands = [
+    object(commandFields.run, { run: words }, "run"),
+    { ...object(commandFields.exec, { command: words }), required: ["exec", "command"] },
+  ];
+  const { service, ingress, pod, ...otherTraffic } = trafficFields;
+  const headers = { description: "headers of the request", type: "object" };
+  const client = object(clientPodFields, {
+    command: words,
+    files: { description: "files for the client's working directory", type: ["array", "string"] },
+    env: { description: "environment variables", type: "object" },
+    labels: { description: "labels of the pod", type: "object" },
+  });
+  const traffic = [
+    object(service, { headers }, "service"),
+    object(ingress, { headers }, "ingress"),
+    object(pod, { pod: client }, "pod"),
+    ...kindsOf(otherTraffic),
+  ];
   return {
     $schema,
     title: "A Sauropod experiment",
@@ -59,11 +79,16 @@ export function experimentJsonSchema(): Schema {
       },
       subject: object(subjectFields),
       containers: object(containerFields),
-      traffic: { type: "array", maxItems: limits.maxTraffic, items: { anyOf: kindsOf(trafficFields) } },
+      traffic: { type: "array", maxItems: limits.maxTraffic, items: { anyOf: traffic } },
+      targets: {
+        description: "for each NAME of found/NAME, a command that prints a pod or a node",
+        type: "object",
+        additionalProperties: { anyOf: commands },
+      },
       steps: {
         type: "array",
         maxItems: limits.maxSteps,
-        items: { anyOf: [...faults, ...kindsOf(stepFields), { enum: ["heal", "resume"] }] },
+        items: { anyOf: [...faults, ...kindsOf(stepFields), ...commands, { enum: ["heal", "resume"] }] },
       },
       rounds: {
         description: "times that one run takes the steps",

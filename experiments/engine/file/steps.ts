@@ -1,12 +1,13 @@
-import { resources } from "../../../api/resources.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
+import { trimSpaceAndQuotes } from "../../../base/values/mod.ts";
 import { type ConfigBuilder, type DocumentNode, ignoreField, taintOfText } from "../../../cluster/compat/config/mod.ts";
 import { faultKinds, type FaultVerb, faultVerbs, parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import { duration, parseWholeNumber } from "../../../cluster/options/mod.ts";
 import * as limits from "../limits.ts";
+import { readCommand } from "./commands.ts";
 import { chooseKind, namespaceField, readFields } from "./fields.ts";
+import { parseObjectReference, workloadResources } from "./references.ts";
 import type { Action, ObjectName, Step } from "./types.ts";
 
 const timeout = {
@@ -42,7 +43,7 @@ export const stepFields = {
     },
   },
   wait: {
-    wait: text("wait until a workload, Service, pod or node is ready"),
+    wait: text("wait until a workload, Service, pod or node is ready, or a Job has succeeded"),
     replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
     namespace: namespaceField,
     timeout,
@@ -67,29 +68,7 @@ export const stepFields = {
   },
 } as const satisfies Record<string, Flags>;
 
-const verbs = [...faultVerbs, ...Object.keys(stepFields) as (keyof typeof stepFields)[]];
-
-export const workloadResources = ["deployments", "statefulsets", "daemonsets"] as const;
-
-/** Matches a target such as `node-of/deployment/shop`, which stands for where the object's pods are. */
-export const hostTarget = /\b(node|zone|pod)-of\/([^,|\s]*)/g;
-export const placedResources = [...workloadResources, "services", "pods"] as const;
-
-/** Parses `deploy/web` or `deployment/NAMESPACE/web`. @throws ValueError */
-export function parseObjectReference(
-  reference: string,
-  namespace: string,
-  allowed: readonly ObjectName["resource"][],
-): ObjectName {
-  const [, word = "", own = namespace, name] =
-    /^([a-zA-Z]+)(?:\.apps)?\/(?:([a-z\d-]+)\/)?([a-z\d.-]+)$/.exec(reference) ?? [];
-  const infos = allowed.map((resource) => resources.find((each) => each.resource === resource));
-  const resource = allowed[
-    infos.findIndex((info) => [info?.resource, info?.singular, ...info?.shortNames ?? []].includes(word.toLowerCase()))
-  ];
-  if (resource !== undefined && name !== undefined) return { resource, namespace: own, name };
-  throw new ValueError(`Not one of ${infos.map((info) => `${info?.singular}/NAME`).join(", ")}.`);
-}
+const verbs = [...faultVerbs, ...Object.keys(stepFields) as (keyof typeof stepFields)[], "run", "exec"] as const;
 
 /** Reads the list of steps. The objects of `apply` are left empty, because reading them is asynchronous. */
 export function readSteps(reader: ConfigBuilder, tree: DocumentNode): Step[] {
@@ -103,8 +82,13 @@ export function readSteps(reader: ConfigBuilder, tree: DocumentNode): Step[] {
     const verb = chooseKind(reader, item, verbs);
     const value = item.kind === "mapping" ? item.entries.get(verb ?? "") : undefined;
     if (verb === undefined || value === undefined) return [];
-    const action = isFaultVerb(verb) ? readFault(reader, item, verb, value) : readAction(reader, item, verb, value);
+    const action = isFaultVerb(verb)
+      ? readFault(reader, item, verb, value)
+      : verb === "run" || verb === "exec"
+      ? readCommand(reader, item, verb)
+      : readAction(reader, item, verb, value);
     const words = reader.items(value).map((each) => each.kind === "scalar" ? each.text : "");
+    if (action?.kind === "exec") words.push("--", ...action.command);
     return action === undefined ? [] : [{ ...action, line: item.line, text: [verb, ...words].join(" ") }];
   });
 }
@@ -159,7 +143,10 @@ function readAction(
     }
     case "wait": {
       const given = readFields(reader, item, stepFields.wait);
-      const object = objectOf(given, ...workloadResources, "replicasets", "services", "pods", "nodes");
+      const object = objectOf(given, ...workloadResources, "replicasets", "services", "pods", "nodes", "jobs");
+      if (object?.resource === "jobs" && given?.replicas !== undefined) {
+        return void reader.refuse(item, "a Job is awaited until it has succeeded: leave out replicas");
+      }
       return given && object &&
         { kind, object, timeoutMs: given.timeout, ...omitUndefined({ replicas: given.replicas }) };
     }

@@ -1,15 +1,18 @@
 import { omitUndefined } from "../../../base/objects.ts";
-import type { ConfigReader, DocumentNode } from "../../../cluster/compat/config/mod.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
+import { readUserFile } from "../../../cluster/system/mod.ts";
 import { objectText } from "../input/objects.ts";
 import * as limits from "../limits.ts";
-import { chooseKind, readFields, trafficFields } from "./fields.ts";
-import { parseObjectReference, workloadResources } from "./steps.ts";
-import type { Traffic } from "./types.ts";
+import { readClientPod, readExactTexts, withFileContents } from "./commands.ts";
+import { chooseKind, type FieldValues, readFields, trafficFields } from "./fields.ts";
+import { parseObjectReference, workloadResources } from "./references.ts";
+import type { ApplicationTraffic, ClientPod, Traffic } from "./types.ts";
 
 const kinds = Object.keys(trafficFields) as (keyof typeof trafficFields)[];
 
 /** Reads the list of traffic. Items that would have the same name are numbered. */
-export function readTraffic(reader: ConfigReader, tree: DocumentNode): Traffic[] {
+export function readTraffic(reader: ConfigBuilder, tree: DocumentNode): Traffic[] {
   const items = reader.items(tree);
   if (items.length > limits.maxTraffic) reader.refuse(tree, `too many: the limit is ${limits.maxTraffic}`);
   const all = items.slice(0, limits.maxTraffic).flatMap((item) => readItem(reader, item) ?? []);
@@ -18,7 +21,7 @@ export function readTraffic(reader: ConfigReader, tree: DocumentNode): Traffic[]
   );
 }
 
-function readItem(reader: ConfigReader, tree: DocumentNode): Traffic | undefined {
+function readItem(reader: ConfigBuilder, tree: DocumentNode): Traffic | undefined {
   const kind = chooseKind(reader, tree, kinds);
   const common = (given: { name: string | undefined; rate: number; timeout: number }, name: string) => ({
     name: given.name || name,
@@ -26,20 +29,38 @@ function readItem(reader: ConfigReader, tree: DocumentNode): Traffic | undefined
     rate: given.rate,
     timeoutMs: given.timeout,
   });
+  let headers: Record<string, string> = {};
+  const headerField = { headers: (each: DocumentNode) => void (headers = readHeaders(reader, each)) };
   switch (kind) {
     case undefined:
       return undefined;
     case "service": {
-      const given = readFields(reader, tree, trafficFields.service);
+      const given = readFields(reader, tree, trafficFields.service, headerField);
       if (given?.protocol === "tcp" && (given.keepAlive || (given.path ?? given.host) !== undefined)) {
         return void reader.refuse(tree, "protocol tcp sends no request: leave out path, host and keepAlive");
       }
-      return given && { ...given, ...common(given, `service/${given.service}`), kind, target: given.service };
+      const request = given && requestOf(reader, tree, given, headers);
+      return request &&
+        { ...given, ...common(given, `service/${given.service}`), ...request, kind, target: given.service };
     }
     case "ingress": {
-      const given = readFields(reader, tree, trafficFields.ingress);
-      const fixed = { kind, port: undefined, protocol: "http" } as const;
-      return given && { ...given, ...common(given, `ingress/${given.ingress}`), ...fixed, target: given.ingress };
+      const given = readFields(reader, tree, trafficFields.ingress, headerField);
+      const request = given && requestOf(reader, tree, given, headers);
+      return request &&
+        {
+          ...given,
+          ...common(given, `ingress/${given.ingress}`),
+          ...request,
+          kind,
+          port: undefined,
+          target: given.ingress,
+        };
+    }
+    case "pod": {
+      let pod: ClientPod | undefined;
+      const given = readFields(reader, tree, trafficFields.pod, { pod: (each) => pod = readClientPod(reader, each) });
+      const pace = { rate: 50, timeout: 1_000 };
+      return given && pod && { ...given, ...common({ ...given, ...pace }, "client"), kind, pod };
     }
     case "lease": {
       const given = readFields(reader, tree, trafficFields.lease);
@@ -76,6 +97,47 @@ function readItem(reader: ConfigReader, tree: DocumentNode): Traffic | undefined
         };
     }
   }
+}
+
+function readHeaders(reader: ConfigBuilder, tree: DocumentNode): Record<string, string> {
+  const entries = Object.entries(readExactTexts(reader, tree)).map(([name, value]) =>
+    [name.toLowerCase(), value.trim()] as const
+  );
+  for (const [name, value] of entries) {
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) reader.refuse(tree, `"${name}" is not the name of a header`);
+    else if (/[^\t\x20-\x7e]/.test(value)) reader.refuse(tree, `${name} must be one line of ASCII`);
+    else if (["content-length", "transfer-encoding", "connection"].includes(name)) {
+      reader.refuse(tree, `${name} follows from body and keepAlive: leave it out`);
+    }
+  }
+  return Object.fromEntries(entries);
+}
+
+function requestOf(
+  reader: ConfigBuilder,
+  tree: DocumentNode,
+  given: Omit<FieldValues<typeof trafficFields.service>, "service" | "port">,
+  { host = given.host, ...headers }: Readonly<Record<string, string>>,
+): Required<Pick<ApplicationTraffic, "host" | "headers" | "ca">> | undefined {
+  if (
+    given.protocol === "tcp" && ((given.method ?? given.body ?? host) !== undefined || Object.keys(headers).length > 0)
+  ) {
+    return void reader.refuse(tree, "protocol tcp sends no request: leave out method, body and headers");
+  }
+  if (given.ca !== undefined && given.protocol !== "https") return void reader.refuse(tree, "ca needs protocol: https");
+  const caTree = tree.kind === "mapping" ? tree.entries.get("ca") : undefined;
+  const path = caTree && reader.value(caTree, (text) => reader.pathOf(text));
+  return { host, headers, ca: path === undefined ? undefined : { path, pem: "" } };
+}
+
+/** Returns the traffic with the contents of the files that it names. @throws CliError or ValueError */
+export async function withFiles(traffic: Traffic): Promise<Traffic> {
+  if (traffic.kind === "pod") return { ...traffic, pod: await withFileContents(traffic.pod) };
+  if (!("protocol" in traffic) || traffic.ca === undefined) return traffic;
+  const { path } = traffic.ca;
+  const pem = await readUserFile(path);
+  if (!pem.includes("-----BEGIN CERTIFICATE-----")) throw new ValueError(`${path} has no certificate in PEM format`);
+  return { ...traffic, ca: { path, pem } };
 }
 
 function flattened(tree: DocumentNode, kind: string): DocumentNode {

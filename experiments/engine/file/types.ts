@@ -22,6 +22,8 @@ export interface Variant {
   readonly containers: ContainerTimes;
   readonly traffic: readonly Traffic[];
   readonly steps: readonly Step[];
+  /** The command for each NAME of `found/NAME`. */
+  readonly finders?: ReadonlyMap<string, UserCommand>;
   readonly expect: Expectations;
 }
 
@@ -68,10 +70,41 @@ export interface ApplicationTraffic extends TrafficBase {
   readonly namespace: string;
   /** The number or name of a Service's port. The default is its first. */
   readonly port: string | undefined;
-  readonly protocol: "http" | "tcp";
+  readonly protocol: "http" | "https" | "tcp";
   readonly host: string | undefined;
   readonly path: string | undefined;
   readonly keepAlive: boolean;
+  /** The default is GET, or POST with a body. */
+  readonly method?: string | undefined;
+  readonly body?: string | undefined;
+  /** The names are in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The certificates that the server's must be signed by. Without them, it is not verified. */
+  readonly ca?: { readonly path: string; readonly pem: string } | undefined;
+  /** How many times a failed request is sent again. */
+  readonly retries?: number;
+  /** The target in which a pod sends the requests. Without it they come from outside the nodes. */
+  readonly from?: string | undefined;
+}
+
+/** A client that runs as a pod, and reports its operations in its output. */
+export interface ClientPod {
+  readonly image: string;
+  /** If it is empty, the image's own command runs. */
+  readonly command: readonly string[];
+  /** The files in the client's working directory. */
+  readonly files: readonly { readonly path: string; readonly name: string; readonly bytes: Uint8Array }[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly graceMs: number;
+}
+
+/** The client sets its own pace. `rate` and `timeoutMs` only decide how long a run waits for it to recover. */
+export interface PodTraffic extends TrafficBase {
+  readonly kind: "pod";
+  readonly namespace: string;
+  readonly pod: ClientPod;
+  readonly from: string | undefined;
 }
 
 export interface LeaseTraffic extends TrafficBase {
@@ -95,16 +128,33 @@ export interface RegisterTraffic extends TrafficBase {
   readonly windowMs?: number | undefined;
 }
 
-export type Traffic = ApplicationTraffic | LeaseTraffic | WorkloadTraffic | RegisterTraffic;
+export type Traffic = ApplicationTraffic | PodTraffic | LeaseTraffic | WorkloadTraffic | RegisterTraffic;
 
 /** An object that a step names, such as `deployment/shop`. */
 export interface ObjectName {
-  readonly resource: "deployments" | "statefulsets" | "daemonsets" | "replicasets" | "pods" | "nodes" | "services";
+  readonly resource:
+    | "deployments"
+    | "statefulsets"
+    | "daemonsets"
+    | "replicasets"
+    | "pods"
+    | "nodes"
+    | "services"
+    | "jobs";
   readonly namespace: string;
   readonly name: string;
 }
 
+/** A command of the user's, which runs on this machine or in a pod. */
+export type UserCommand =
+  & { readonly command: readonly string[]; readonly timeoutMs: number }
+  & (
+    | { readonly kind: "run"; readonly directory: string }
+    | { readonly kind: "exec"; readonly object: ObjectName; readonly container: string | undefined }
+  );
+
 export type Action =
+  | UserCommand
   | { readonly kind: "fault"; readonly request: FaultRequest }
   | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
   | { readonly kind: "sleep" | "settle" | "nemesis"; readonly ms: number }
@@ -136,4 +186,6 @@ export interface Expectations {
   readonly gap?: number;
   readonly failed?: number;
   readonly p99?: number;
+  /** The acknowledged writes that a client pod did not find again. */
+  readonly lost?: number;
 }

@@ -19,8 +19,8 @@ export function expandVary(reader: ConfigReader, tree: DocumentNode): VariedDocu
   for (const [path, list] of vary.entries) {
     const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
     const values = reader.items(list);
-    if (!["cluster", "traffic", "steps", "containers", "expect"].includes(keys[0] ?? "")) {
-      reader.refuse(list, "must begin with cluster, traffic, steps, containers or expect");
+    if (!["cluster", "traffic", "steps", "targets", "containers", "expect"].includes(keys[0] ?? "")) {
+      reader.refuse(list, "must begin with cluster, traffic, steps, targets, containers or expect");
     } else if (values.length === 0) reader.refuse(list, "needs a list of values");
     else if (new Set(values.map(flowText)).size < values.length) {
       reader.refuse(list, "has a value twice; repeat runs one again");

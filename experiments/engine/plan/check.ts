@@ -11,10 +11,11 @@ import { apiServerPort, type ClusterSpec, instancesOf, runtimeOf } from "../../.
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
-import { hostTarget, parseObjectReference, placedResources } from "../file/steps.ts";
+import { hostTarget, parseObjectReference, placedResources } from "../file/references.ts";
 import type { ClusterDescription, Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
+import { checkCommand, checkFoundTargets, checkSender, wordsOf } from "./check_commands.ts";
 import { chooseComponents } from "./component_targets.ts";
 import { withSimulatedPods } from "../subjects/virtual.ts";
 
@@ -65,7 +66,15 @@ export async function problemsOf(
       problems.push(`line ${line}: ${what}: ${error.message}${hint}`);
     }
   }
-  for (const each of variant.traffic) await at(each.line, each.name, () => checkTraffic(each, variant, spec, system));
+  for (const each of variant.traffic) {
+    await at(each.line, each.name, async () => {
+      checkTraffic(each, variant, spec, system);
+      if (!("from" in each) || each.from === undefined) return;
+      // `from` takes the targets that a drain takes.
+      const step = { kind: "drain", target: each.from, timeoutMs: 0, line: each.line, text: "" } as const;
+      await checkStep(step, variant, cluster, system);
+    });
+  }
   for (const { object: { resource, namespace, name } } of variant.cluster?.places ?? []) {
     await at(variant.cluster?.line ?? 1, "cluster.place", () => requireObject(variant, resource, namespace, name));
   }
@@ -86,6 +95,7 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
   if (traffic.kind === "workload") {
     requireObject(variant, traffic.object.resource, traffic.object.namespace, traffic.object.name);
   }
+  checkSender(traffic, spec, system);
   if (traffic.kind !== "service" && traffic.kind !== "ingress") return;
   requireObject(variant, traffic.kind === "service" ? "services" : "ingresses", traffic.namespace, traffic.target);
   if (traffic.protocol === "tcp" && spec.proxyMode !== "nft" && runtimeOf(spec).images !== "none") {
@@ -124,6 +134,8 @@ function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableClus
 async function checkStep(given: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
   const step = await withExampleTargets(given, cluster);
   requireSubjectCan(step, variant, cluster, system);
+  if (step.kind === "run" || step.kind === "exec") checkCommand(step, cluster.spec, system);
+  if (checkFoundTargets(wordsOf(step), variant, cluster.spec, system)) return;
   const targets = step.kind === "fault" ? step.request.targets : "target" in step && step.target ? [step.target] : [];
   const placed = [...targets.join(",").matchAll(hostTarget)]
     .map(([, , reference = ""]) => parseObjectReference(reference, "default", placedResources));
@@ -165,7 +177,7 @@ export function subjectProblems(
   return others.map((name) => `subject.kind: ${subject} takes no ${name}`);
 }
 
-/** Refuses an object that the manifests lack, unless an add-on or an operator among them could create it. */
+/** Refuses an object that the manifests lack, unless an add-on, an operator among them or a command could create it. */
 function requireObject({ cluster, steps }: Variant, resource: string, namespace: string, name: string): void {
   if (cluster === null || namespace === "kube-system" || name === "kubernetes") return;
   const applied = [cluster, ...steps].flatMap((each) => "objects" in each ? each.objects : []);
@@ -177,7 +189,7 @@ function requireObject({ cluster, steps }: Variant, resource: string, namespace:
   const mayCreate = objects.some((each) =>
     /^(CustomResourceDefinition|Job|(Cluster)?RoleBinding)$/.test(each.kind ?? "")
   );
-  if (mayCreate || names.includes(`${namespace}/${name}`)) return;
+  if (mayCreate || steps.some(({ kind }) => kind === "run") || names.includes(`${namespace}/${name}`)) return;
   throw usageError(
     `cluster.${cluster.from === undefined ? "manifests" : "from"} has no ${kind} ${namespace}/${name}${
       names.length > 0 ? `, but ${names.slice(0, 5).join(", ")}` : ""

@@ -19,6 +19,39 @@ export interface RequestRow {
   readonly error: string;
   /** Whether it is a read of the API or the store, which does not end a gap between writes. */
   readonly isRead?: true;
+  /** The ID of a write that was acknowledged to a client pod, which did not find it again. */
+  readonly lostId?: string;
+}
+
+export interface LogLine {
+  readonly atMs: number;
+  readonly text: string;
+}
+
+/** The log of a pod, the output of a command, the operations that a client pod printed, or its other lines. */
+export interface LogRecording {
+  readonly kind: "pod" | "command" | "operations" | "client";
+  readonly source: string;
+  readonly lines: readonly LogLine[];
+  /** The number of earlier lines, for which there was no room. */
+  readonly dropped: number;
+}
+
+/** The outcome of a client pod. */
+export interface ClientRecording {
+  readonly node: string;
+  /** Null if its exit was not observed. */
+  readonly exitCode: number | null;
+  /** Whether it printed operations. Otherwise its exit code alone is its verdict. */
+  readonly hasOperations: boolean;
+  /** The IDs that it printed with `ok`, in its whole life. */
+  readonly acknowledged: number;
+  /** The number of those that it did not read back, or null if that is unknown. */
+  readonly lost: number | null;
+  /** Why it has not passed, or null if it has. */
+  readonly failure: string | null;
+  /** Whether each of its operations came with a latency. */
+  readonly timesItself: boolean;
 }
 
 /** The errors of requests that the model tells apart. */
@@ -39,6 +72,10 @@ export type EventName =
   | "failures end"
   | "failures resume"
   | "last failure"
+  | "first lost write"
+  | "last lost write"
+  | "two writers"
+  | "one writer"
   | "last heartbeat"
   | "NotReady"
   | "tainted"
@@ -117,6 +154,13 @@ export interface TrafficRecording {
   readonly isFailing: boolean;
   /** Whether any request was modelled rather than sent. */
   readonly isModelled?: boolean;
+  /** Whether a pod sent the requests to the Service or Ingress. */
+  readonly isInside?: boolean;
+  /** Why the requests are not all that the file asks for. */
+  readonly problem?: string;
+  readonly client?: ClientRecording;
+  /** For a client pod, its lost writes, including those from before and after the time of the run. */
+  readonly lostWrites?: readonly RequestRow[];
   /** For a workload, its ready pods. */
   readonly replicas?: Replicas;
   /** For a Lease or a workload, whether it belongs to the application rather than to the control plane. */
@@ -208,6 +252,9 @@ export interface RunRecording {
   /** A sentence for each fault that at some time could not follow its targets. */
   readonly faultProblems: readonly string[];
   readonly timeline: readonly TimelineEvent[];
+  /** A sentence for each command or Job of the user's that has passed. */
+  readonly checks?: readonly string[];
+  readonly logs?: readonly LogRecording[];
   /** The pods just before the first fault or drain, and when the traffic ended. */
   readonly podsBefore: readonly PodRow[];
   readonly podsAfter: readonly PodRow[];

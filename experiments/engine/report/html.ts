@@ -6,11 +6,12 @@ import { escapeHtml, htmlPage, htmlTable } from "../common/page.ts";
 import { htmlPlot, type Mark } from "../common/plot.ts";
 import type { EventName } from "../recording/rows.ts";
 import { assumptionsHtml } from "./assumptions.ts";
+import { clientOutputs, logsHtml, lostWritesTable } from "./clients.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
 /** The reactions that a plot marks besides the steps, each at its first occurrence after a step. */
-const marked: readonly EventName[] = ["NotReady", "evicted", "leader elected", "healed"];
+const marked: readonly EventName[] = ["NotReady", "evicted", "leader elected", "healed", "two writers", "one writer"];
 
 const verdictClasses = { green: "good", red: "bad", inconclusive: "unsure", "no expectations": "" } as const;
 const findingClasses = { ok: "good", FAILED: "bad", unsure: "unsure", caveat: "unsure" } as const;
@@ -18,6 +19,7 @@ const findingClasses = { ok: "good", FAILED: "bad", unsure: "unsure", caveat: "u
 export function experimentHtml(report: ExperimentReport): string {
   const paragraph = (words: string, kind = "") => `<p class="${kind}">${escapeHtml(words)}</p>`;
   const traffic = tables.trafficTable(report.variants);
+  const lostWrites = lostWritesTable(report);
   const parts = [
     ...report.clock === "virtual"
       ? [paragraph([virtualNote, ...simulationNotes(report.runs.map(({ setup }) => setup))].join(" "))]
@@ -26,6 +28,7 @@ export function experimentHtml(report: ExperimentReport): string {
     paragraph(tables.verdictReason(report)),
     ...tables.findingsOf(report).map(([label, words]) => paragraph(`${label}: ${words}`, findingClasses[label])),
     ...traffic.length > 1 ? [htmlTable(traffic), paragraph(tables.windowText(report))] : [],
+    ...lostWrites === undefined ? [] : ["<h2>Acknowledged writes</h2>", htmlTable(lostWrites, "words")],
     ...historySections(report).flatMap((each) => [
       `<h2>${escapeHtml(each.title)}</h2>`,
       "table" in each ? htmlTable(each.table, "words") : `<pre>${escapeHtml(each.drawing)}</pre>`,
@@ -40,6 +43,10 @@ export function experimentHtml(report: ExperimentReport): string {
       ...run.traffic.filter(({ requests }) => requests > 0).map((each) => requestPlot(each, run)),
       ...run.traffic.some(({ failed }) => failed > 0) ? [htmlTable(tables.outageTable(run))] : [],
       htmlTable(tables.timelineTable(run.timeline), "words timeline"),
+      ...clientOutputs(run).map(({ title, lines }) =>
+        `<h2>${escapeHtml(title)}</h2><pre>${escapeHtml(lines.join("\n"))}</pre>`
+      ),
+      ...logsHtml(run),
     ]),
     ...assumptionsHtml(report.assumptions),
     "<h2>What was run</h2>",
@@ -49,7 +56,7 @@ export function experimentHtml(report: ExperimentReport): string {
   return htmlPage(report.file, parts.join("\n"));
 }
 
-function requestPlot({ name, buckets: { bucketMs, ok, failed } }: TrafficResult, run: RunResult): string {
+function requestPlot({ name, buckets: { bucketMs, ok, failed, lost = [] } }: TrafficResult, run: RunResult): string {
   const zeroMs = tables.zeroOf(run.timeline);
   const secondsAt = (atMs: number) => (atMs - zeroMs) / 1_000;
   const ratesOf = (counts: readonly number[]) => {
@@ -64,6 +71,7 @@ function requestPlot({ name, buckets: { bucketMs, ok, failed } }: TrafficResult,
     series: [
       { name: "all requests", area: "good", points: ratesOf(ok.map((count, i) => count + (failed[i] ?? 0))) },
       { name: "failed", area: "bad", points: ratesOf(failed) },
+      ...lost.some((count) => count > 0) ? [{ name: "acknowledged and lost", points: ratesOf(lost) }] : [],
     ],
     marks: marksOf(run, secondsAt),
   });

@@ -82,6 +82,8 @@ export function trafficTable(variants: readonly VariantSummary[]): Table {
 export function windowText({ windowMs, runs }: ExperimentReport): string {
   const lengths = runs.map(({ durationMs }) => durationMs).filter((ms) => ms > 0);
   const window = timeText(windowMs);
+  const hasOnlyClients = runs.every(({ traffic }) => traffic.every(({ client }) => client !== undefined));
+  if (hasOnlyClients) return "The share is that of a client's operations that failed, or whose outcome is unknown.";
   if (lengths.every((ms) => ms === windowMs)) {
     return `The share is that of the failed requests in ${lengths.length > 1 ? "each" : "the"} whole run of ${window}.`;
   }
@@ -134,7 +136,7 @@ export function verdictText(
   { variant, traffic, figure, limit, worst, verdict }: ExpectationResult,
   { windowMs, variants }: ExperimentReport,
 ): string {
-  const format = figure === "failed" ? shareText : timeText;
+  const format = figure === "failed" ? shareText : figure === "lost" ? String : timeText;
   const summary = variants.find(({ name }) => name === variant)?.traffic.find(({ name }) => name === traffic);
   const count = summary?.outageCount.max ?? 0;
   const isLowerBound = figure.startsWith("outage") && summary?.hasRecovered === false;
@@ -144,7 +146,7 @@ export function verdictText(
     ? ` from the first failure to the last, with the time between ${count} outages`
     : "";
   const found = worst === null
-    ? "was not measured"
+    ? figure === "lost" ? "is unknown" : "was not measured"
     : verdict !== "red" || worst > limit
     ? `is ${isLowerBound ? "over " : ""}${format(worst)}${scope}`
     : "had not ended";
@@ -222,14 +224,16 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
   ];
 }
 
-/** Returns each variant's run with a problem, or else with the longest outage. */
+/** Returns each variant's run with a problem, or else with most lost writes, or the longest outage. */
 export function worstRuns({ runs }: ExperimentReport): RunResult[] {
   const badness = ({ problems, traffic }: RunResult) =>
     problems.length > 0
       ? Number.MAX_VALUE
       : Math.max(0, ...traffic.map(({ outageSumMs, gapMs }) => outageSumMs + gapMs));
+  const lostIn = ({ problems, traffic }: RunResult) =>
+    problems.length > 0 ? Number.MAX_VALUE : traffic.reduce((sum, { lost }) => sum + (lost ?? 0), 0);
   return [...Map.groupBy(runs, ({ variant }) => variant).values()].flatMap((own) =>
-    own.toSorted((a, b) => badness(b) - badness(a))[0] ?? []
+    own.toSorted((a, b) => lostIn(b) - lostIn(a) || badness(b) - badness(a))[0] ?? []
   );
 }
 
@@ -241,6 +245,13 @@ export type FindingLabel = "ok" | "FAILED" | "unsure" | "caveat";
 
 const labels = { green: "ok", red: "FAILED", inconclusive: "unsure" } as const;
 
+function passedChecks({ runs }: ExperimentReport): string[] {
+  const checks = runs.flatMap(({ checks }) => [...new Set(checks)]);
+  return [...Map.groupBy(checks, (text) => text)].map(([text, { length }]) =>
+    runs.length === 1 ? text : `${text} in ${length} of ${runs.length} runs`
+  );
+}
+
 /** Returns a labelled line for each checked history, expectation, problem and caveat. */
 export function findingsOf(report: ExperimentReport): (readonly [label: FindingLabel, text: string])[] {
   const histories = report.runs.flatMap(({ traffic }) => traffic.flatMap(({ history }) => history ?? []));
@@ -250,6 +261,7 @@ export function findingsOf(report: ExperimentReport): (readonly [label: FindingL
     `${sound.length} of ${histories.length} histories are linearizable, with none of ${writes} acknowledged writes lost and no watch event missed`;
   return [
     ...histories.length > 0 ? [[sound.length === histories.length ? "ok" : "FAILED", checked] as const] : [],
+    ...passedChecks(report).map((text) => ["ok", text] as const),
     ...report.expectations.map((each) => [labels[each.verdict], verdictText(each, report)] as const),
     ...report.runs.flatMap((run) => run.problems.map((problem) => ["FAILED", `${runTitle(run)}: ${problem}`] as const)),
     ...report.interrupted ? [["FAILED", "The experiment was interrupted"] as const] : [],

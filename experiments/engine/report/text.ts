@@ -2,6 +2,7 @@ import { alignColumns } from "../../../base/text_table.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { assumptionLines } from "./assumptions.ts";
+import { clientOutputs, lostWritesTable } from "./clients.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
@@ -51,6 +52,7 @@ export function experimentText(report: ExperimentReport): string {
     ].join("\n");
   });
   const traffic = tables.trafficTable(report.variants);
+  const lostWrites = lostWritesTable(report);
   return [
     [
       ...report.clock === "virtual" ? [virtualNote, ...simulationNotes(report.runs.map(({ setup }) => setup))] : [],
@@ -64,6 +66,10 @@ export function experimentText(report: ExperimentReport): string {
       ? `--out writes the timelines of the other ${worst.length - timelinesMax} variants.`
       : "",
     traffic.length > 1 ? `${tableText(traffic)}\n${tables.windowText(report)}` : "",
+    lostWrites === undefined ? "" : shortTableText(lostWrites, timelineRowsMax, () => false),
+    ...tables.worstRuns(report).slice(0, timelinesMax).flatMap(clientOutputs).map(({ title, lines }) =>
+      [`${oneLine(title)}:`, ...lines.map((line) => `  ${line}`)].join("\n")
+    ),
     ...historySections(report).map((each) =>
       `${oneLine(each.title)}:\n${"table" in each ? tableText(each.table) : each.drawing}`
     ),

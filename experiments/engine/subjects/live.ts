@@ -3,7 +3,14 @@ import { closeSync, openSync } from "node:fs";
 import { clusterPaths, dataDirectory, denoRunCommand, ownProgram, readSpec } from "../../../cluster/directory/mod.ts";
 import { adminClient, adminTls, adminTransport } from "../../../cluster/host/access/mod.ts";
 import { dialPod } from "../../../cluster/host/rootless/mod.ts";
-import { type ClusterSpec, hasPodNetwork, isRootless, runtimeOf, simulatedRange } from "../../../cluster/model/mod.ts";
+import {
+  balancerUrl,
+  type ClusterSpec,
+  hasPodNetwork,
+  isRootless,
+  runtimeOf,
+  simulatedRange,
+} from "../../../cluster/model/mod.ts";
 import { liveFaultableCluster, requestFaultChange } from "../../../cluster/operations/control/mod.ts";
 import {
   createCluster,
@@ -19,7 +26,7 @@ import { connectMembers, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import { withOwnFaultTable } from "./earlier_release.ts";
 import { readMemberLogEvents } from "./member_log.ts";
-import type { Dial, Subject } from "./subject.ts";
+import type { CommandAccess, Dial, Subject } from "./subject.ts";
 
 export async function existingSubject(spec: ClusterSpec, platform: Platform): Promise<Subject> {
   const { isOfEarlierRelease } = await requestFaultChange(spec.name, null, platform);
@@ -40,6 +47,7 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
     transport: adminTransport(spec, platform),
     cluster: liveFaultableCluster(spec, platform),
     dial: isHollow ? null : dialOf(spec, directory, platform),
+    access: accessOf(spec, platform),
     isSimulated: isHollow ? () => true : cidrMatcher(simulatedCidr === undefined ? [] : [simulatedCidr]),
     changeFaults: (change) => requestFaultChange(spec.name, change, platform),
     registers: (kind) =>
@@ -50,6 +58,20 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
     memberLog: (sinceWallMs) => readMemberLogEvents(spec, sinceWallMs),
     drive: (work) => work(),
     [Symbol.asyncDispose]: async () => closeSync(directory),
+  };
+}
+
+function accessOf(spec: ClusterSpec, { network }: Platform): CommandAccess {
+  return {
+    kubeconfig: `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`,
+    connect() {
+      const http = network.http.client({ tls: adminTls(spec), http2: false, direct: true });
+      const server = balancerUrl(spec).replace(/^https/, "wss");
+      return {
+        webSocket: (path, protocols) => http.webSocket(server + path, { protocols }),
+        [Symbol.dispose]: () => http.close(),
+      };
+    },
   };
 }
 

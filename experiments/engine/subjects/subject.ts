@@ -9,12 +9,20 @@ import {
   type TargetSource,
 } from "../../../cluster/host/faults/mod.ts";
 import { TargetObjectCache } from "../../../cluster/operations/control/mod.ts";
-import type { ByteConnection, Platform } from "../../../platform/mod.ts";
+import type { ByteConnection, Platform, WebSocketChannel } from "../../../platform/mod.ts";
 import type { StoreConnections } from "../clients/store_users.ts";
 import type { RegisterUsers } from "../clients/users.ts";
 import type { MemberLogEvent, System } from "../recording/rows.ts";
 
 export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
+
+/** The user's own commands reach a cluster through these. */
+export interface CommandAccess {
+  /** The path of a kubeconfig with the rights of an administrator. */
+  readonly kubeconfig: string;
+  /** Returns a client for streams of the API, such as that of `exec`. Disposal closes them. */
+  connect(): Disposable & { webSocket(path: string, protocols: string[]): Promise<WebSocketChannel> };
+}
 
 /** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
 export interface Subject extends AsyncDisposable {
@@ -33,6 +41,8 @@ export interface Subject extends AsyncDisposable {
   readonly cluster: FaultableCluster;
   /** Connects to a Service or a real pod from outside the nodes. It is null if all pods are simulated. */
   readonly dial: Dial | null;
+  /** Only a live cluster of Sauropod's has it. */
+  readonly access?: CommandAccess;
   /** Whether an address may belong to a simulated pod, and so must never be dialled. */
   isSimulated(address: string): boolean;
   /** Resolves when the change is in effect. Null only reads the faults. */

@@ -1,0 +1,38 @@
+/** Finds the nodes for client pods: those that `from` selects, and those that the steps are going to hit. */
+import { CliError, notReadyError } from "../../../cluster/system/mod.ts";
+import type { Step } from "../file/types.ts";
+import type { ClientContext } from "./client_pod.ts";
+import type { FoundTargets } from "./found_targets.ts";
+import { nodeNamesOf, type StepTargets } from "./step_targets.ts";
+
+/** A client does not outlive these faults of its node, or prints nothing during them. */
+const stopping: readonly string[] = ["kill", "pause", "shutdown"];
+
+/** The risks are those of the targets as they are now, so a later step may still hit a node that seemed safe. */
+export async function clientPlacesOf(
+  steps: readonly Step[],
+  targets: StepTargets,
+  found: FoundTargets,
+): Promise<Pick<ClientContext, "nodesOf" | "riskOf">> {
+  const known = new Map<string, string>();
+  const resolve = async (words: string) => await targets.resolve(await found.inWords(words, known));
+  const risks = new Map<string, number>();
+  for (const step of new Set(steps)) {
+    if (step.kind !== "fault") continue;
+    // The first side is the one that a fault is aimed at, and the others are usually the rest of the cluster.
+    const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));
+    // The step itself reports a target that selects nothing.
+    const hit = await resolve(side).catch((error) => error instanceof CliError ? [] : Promise.reject(error));
+    const risk = stopping.includes(step.request.verb) ? 2 : 1;
+    for (const node of nodeNamesOf(hit)) risks.set(node, Math.max(risk, risks.get(node) ?? 0));
+  }
+  return {
+    riskOf: (node) => risks.get(node) ?? 0,
+    async nodesOf(words) {
+      const selected = await resolve(words);
+      const names = [...nodeNamesOf(selected), ...selected.flatMap(({ pods }) => pods.map(({ node }) => node.name))];
+      if (names.length === 0) throw notReadyError(`from: ${words} is not a node or a zone`);
+      return names;
+    },
+  };
+}

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { utf8 } from "../../../base/bytes.ts";
+import { prng } from "../../../base/prng.ts";
+import type { Transport } from "../../../client/mod.ts";
+import { cliPlatform } from "../../../cluster/host/access/mod.ts";
+import { LogFollower } from "./log_follower.ts";
+
+/** Three lines share each timestamp, and have the same text. */
+const lines = Array.from({ length: 60 }, (_, i) => ({ atMs: 1e12 + 300 * Math.floor(i / 3), text: `é ${i >> 2}` }));
+
+/** Returns what a follower reads if its first response breaks off after some bytes, and the log then lacks its first lines. */
+async function readBroken(bytesMax: number, rotated: number): Promise<{ texts: string[]; hasGap: boolean }> {
+  const broken = Promise.withResolvers<void>();
+  const transport: Transport = async (path) => {
+    const query = new URL(path, "https://api").searchParams;
+    const sinceMs = Date.parse(query.get("sinceTime") ?? "2000-01-01");
+    const isFirst = query.has("follow");
+    const bytes = utf8(
+      lines.slice(isFirst ? 0 : rotated).filter(({ atMs }) => atMs >= sinceMs)
+        .map(({ atMs, text }) => `${new Date(atMs).toISOString().replace("Z", "000000Z")} ${text}\n`).join(""),
+    );
+    async function* breakingOff(): AsyncGenerator<Uint8Array> {
+      yield bytes.subarray(0, bytesMax);
+      broken.resolve();
+      throw new Error("connection reset");
+    }
+    return new Response(isFirst ? ReadableStream.from(breakingOff()) : bytes);
+  };
+  const texts: string[] = [];
+  const follower = new LogFollower({ transport, platform: cliPlatform() }, {}, "main", ({ text }) => texts.push(text));
+  await broken.promise;
+  assert.ok(await follower.readRest());
+  return { texts, hasGap: follower.hasGap };
+}
+
+Deno.test("a LogFollower delivers each line once, wherever its connection breaks", async () => {
+  const random = prng(1);
+  for (let i = 0; i < 40; i++) {
+    assert.deepEqual(await readBroken(random.int(2_200), 0), { texts: lines.map(({ text }) => text), hasGap: false });
+  }
+});
+
+Deno.test("a LogFollower notices lines that were rotated away while it could not read", async () => {
+  assert.equal((await readBroken(500, 40)).hasGap, true);
+});

@@ -1,0 +1,34 @@
+/** The words by which an experiment file refers to objects, and to the targets that its commands find. */
+import { resources } from "../../../api/resources.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { ObjectName } from "./types.ts";
+
+export const workloadResources = ["deployments", "statefulsets", "daemonsets"] as const;
+
+/** Matches a target such as `node-of/deployment/shop`, which stands for where the object's pods are. */
+export const hostTarget = /\b(node|zone|pod)-of\/([^,|\s]*)/g;
+export const placedResources = [...workloadResources, "services", "pods"] as const;
+
+/** Matches `found/primary`, which stands for the pod or node that a command of `targets` names. */
+export const foundTarget = /(?<=^|[,|\s]|-of\/)found\/([^,|\s]*)/g;
+export const foundName = /^[a-z\d-]+$/;
+
+/** Parses `deploy/web` or `deployment/NAMESPACE/web`. @throws ValueError */
+export function parseObjectReference(
+  reference: string,
+  namespace: string,
+  allowed: readonly ObjectName["resource"][],
+): ObjectName {
+  // The pod's name is filled in when its step begins.
+  if (reference.startsWith("found/") && allowed.includes("pods")) {
+    return { resource: "pods", namespace, name: reference };
+  }
+  const [, word = "", own = namespace, name] =
+    /^([a-zA-Z]+)(?:\.apps|\.batch)?\/(?:([a-z\d-]+)\/)?([a-z\d.-]+)$/.exec(reference) ?? [];
+  const infos = allowed.map((resource) => resources.find((each) => each.resource === resource));
+  const resource = allowed[
+    infos.findIndex((info) => [info?.resource, info?.singular, ...info?.shortNames ?? []].includes(word.toLowerCase()))
+  ];
+  if (resource !== undefined && name !== undefined) return { resource, namespace: own, name };
+  throw new ValueError(`Not one of ${infos.map((info) => `${info?.singular}/NAME`).join(", ")}.`);
+}
