@@ -115,8 +115,9 @@ export class NodeDisks {
     if (mounts === undefined || servers === undefined) throw new Error("crash-test volumes need --runtime container");
     const directory = `${this.#root}/${name}`;
     const mountPoint = `${directory}/${diskPaths.mount}`;
-    if (await servers.isServing(directory)) return mountPoint;
-    // A server that was killed leaves a mount on which every call fails.
+    if (await servers.isServing(directory) && (await mounts.below(mountPoint)).length > 0) return mountPoint;
+    // A server may outlive its mount, and one that was killed leaves a mount on which every call fails.
+    await servers.stop(directory);
     await mounts.unmount(mountPoint);
     await disk.mkdir(mountPoint);
     await servers.start({ name, directory, backingDirectory });

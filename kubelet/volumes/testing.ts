@@ -30,6 +30,7 @@ export function fakeMounts(disk: Disk): HostMounts & { readonly mounted: Map<str
       [...mounted.keys()].filter((path) => path === directory || path.startsWith(`${directory}/`))
         .sort((a, b) => b.length - a.length),
     async unmount(path) {
+      if (!mounted.has(path)) return;
       for (const name of await disk.list(path)) await disk.remove(`${path}/${name}`, { recursive: true });
       mounted.delete(path);
     },

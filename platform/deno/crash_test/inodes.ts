@@ -41,6 +41,9 @@ export class InodeTable {
   constructor(directory: string, calls: SystemCalls) {
     this.#calls = calls;
     const descriptor = calls.open(AT.FDCWD, cString(`${directory}/.`), O.RDONLY);
+    // A second server would have an undo log and a page cache of its own. The lock lasts as long as this process.
+    const exclusiveAtOnce = 2 | 4;
+    if (calls.libc.flock(descriptor, exclusiveAtOnce) < 0) throw new Error("another process serves this volume");
     this.#add(calls.status(descriptor)).descriptor = descriptor;
   }
 
