@@ -52,11 +52,23 @@ export function caveatsOf({ steps, traffic, faultProblems, caveats = [] }: RunRe
   return [
     ...caveats.map((text) => ({ text, inconclusive: [] })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
+    ...steps.flatMap(keptWritesCaveat),
     ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
     ...steps.some(({ kind, reach }) => kind === "fault" && reach?.servingPods) ? traffic.flatMap(retryCaveat) : [],
     ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
   ];
+}
+
+function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {
+  const [first, ...others] = reach?.podsWithKeptWrites ?? [];
+  if (first === undefined) return [];
+  const pods = others.length === 0 ? first : `${first} and ${others.length} more`;
+  return [{
+    text: `${text}: The volumes of ${pods} kept what was not synced, which a real loss of power would not. ` +
+      "The StorageClass crash-test forgets it.",
+    inconclusive: [],
+  }];
 }
 
 function retryCaveat({ name, hidesLostPods }: TrafficRecording): Caveat[] {

@@ -2,7 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
-import type { Fault } from "../../../cluster/host/faults/mod.ts";
+import type { Fault, FaultableCluster } from "../../../cluster/host/faults/mod.ts";
 import type { Traffic } from "../file/types.ts";
 import type { StepReach, TimelineEvent } from "../recording/rows.ts";
 import { servicesBehind } from "./application_traffic.ts";
@@ -61,6 +61,23 @@ function reachOfVolumeFaults(
     unaffected: pods.filter((pod) => !isHit(pod) && claimKeysOf(pod).length > 0)
       .map(({ metadata }) => `${objectText("pod", metadata)} has no crash-test volume, so its disk is not affected`),
   };
+}
+
+/** Returns the real pods with claims that these faults cut the power of, and that have no crash-test volume. */
+export async function podsWithKeptWrites(
+  targets: readonly Target[],
+  faults: readonly Fault[],
+  { view, cluster }: { readonly view: ClusterView; readonly cluster: Pick<FaultableCluster, "crashTestVolumes"> },
+): Promise<string[]> {
+  if (cluster.crashTestVolumes === undefined || !faults.some(({ verb }) => verb === "kill")) return [];
+  const realNodes = new Set(targets.flatMap(({ nodes }) => nodes.flatMap((node) => node.isSimulated ? [] : node.name)));
+  const withClaims = podsOfTargets(targets, view).filter((pod) =>
+    realNodes.has(pod.spec?.nodeName ?? "") && pod.metadata?.namespace !== "kube-system" && claimKeysOf(pod).length > 0
+  );
+  if (withClaims.length === 0) return [];
+  const losing = new Set((await cluster.crashTestVolumes()).flatMap(({ podUids }) => podUids));
+  return withClaims.filter(({ metadata }) => !losing.has(metadata?.uid ?? ""))
+    .map(({ metadata }) => objectText("pod", metadata));
 }
 
 function podsOfTargets(targets: readonly Target[], view: ClusterView): Readonly<Pod>[] {

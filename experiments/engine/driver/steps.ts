@@ -36,7 +36,7 @@ import { withNamespacesFirst, withTimes } from "./manifests.ts";
 import { type NemesisKind, runNemesis } from "./nemesis.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
-import { controlPlanesOf, podDependenciesOf, reachOf } from "./step_reach.ts";
+import { controlPlanesOf, podDependenciesOf, podsWithKeptWrites, reachOf } from "./step_reach.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";
 import type { UserCommands } from "./user_commands.ts";
@@ -223,9 +223,13 @@ export class StepRunner {
   }
 
   /** Completes the row of the step that is about to act. */
-  #noteReach(sides: readonly (readonly Target[])[], faults: readonly Fault[] = []): StepReach {
+  #noteReach(
+    sides: readonly (readonly Target[])[],
+    faults: readonly Fault[] = [],
+    kept: readonly string[] = [],
+  ): StepReach {
     const { subject, view, traffic = [] } = this.#context;
-    const reach = reachOf(sides, faults, { view, traffic });
+    const reach = { ...reachOf(sides, faults, { view, traffic }), ...kept.length > 0 && { podsWithKeptWrites: kept } };
     this.rows.push({ ...must(this.rows.pop(), "a step has begun"), atMs: subject.platform.clock.monotonic(), reach });
     return reach;
   }
@@ -336,11 +340,13 @@ export class StepRunner {
     for (const fault of faults) this.#faulted.set(wordsKeyOf(fault), meanings.flat());
     const listed = meanings.map(([whole]) => whole.targets);
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
+    const kept = await podsWithKeptWrites(listed.flat(), faults, { view, cluster: subject.cluster });
     const coming = await this.faultLog.expect(request, faults, listed.flat());
     signal.throwIfAborted();
     const { unaffected } = this.#noteReach(
       faultKinds[request.verb].takes === "sides" ? listed : [listed.flat()],
       faults,
+      kept,
     );
     for (const { targets, lines, outages = [] } of faults) {
       timeline.add(

@@ -136,6 +136,8 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
 export interface StepReach {
   /** A sentence for each part of the targets that the fault leaves as it is. */
   readonly unaffected: readonly string[];
+  /** The pods with claims that lost power, but kept what they had not synced. */
+  readonly podsWithKeptWrites?: readonly string[];
   /** A fault of the network may lie between several sides. Every other step has one. */
   readonly sides: number;
   /** The sides that have nodes or pods, rather than components alone. */
