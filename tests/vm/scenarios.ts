@@ -7,6 +7,7 @@ import { step } from "./commands.ts";
 import { docker, firewalld, ufw } from "./firewalls.ts";
 import type { Guest } from "./guest.ts";
 import { image, kernelTests } from "./payload.ts";
+import { volumes } from "./volumes.ts";
 
 export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = {
   rootless,
@@ -14,6 +15,7 @@ export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>
   fix,
   cri,
   federation,
+  volumes,
   docker,
   ufw,
   firewalld,
