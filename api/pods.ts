@@ -218,7 +218,7 @@ export function isStaticPod(pod: Readonly<Pod>): boolean {
   return source !== undefined && source !== "api";
 }
 
-const systemCriticalPriority = 2_000_000_000;
+export const systemCriticalPriority = 2_000_000_000;
 
 /** Returns whether the pod is critical, so that a node keeps it even under resource pressure. */
 export function isCriticalPod(pod: Readonly<Pod>): boolean {

@@ -41,8 +41,9 @@ export async function chaosInject(spec: ClusterSpec, request: FaultRequest): Pro
   noteSilence(silent);
   const forMs = Math.max(...faults.map(({ forMs = Infinity }) => forMs));
   if (forMs === 0) return;
+  const lasts = faults.some(({ shutdown }) => shutdown) ? "it then stays off for" : "it lasts";
   printNote(
-    `${forMs === Infinity ? "" : `it lasts ${forMs / 1_000} s, unless `}deno task cluster chaos heal${flag} ends it`,
+    `${forMs === Infinity ? "" : `${lasts} ${forMs / 1_000} s, unless `}deno task cluster chaos heal${flag} ends it`,
   );
 }
 

@@ -46,13 +46,13 @@ export async function down(name: string | null): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-/** The grace period between SIGTERM and SIGKILL for containers, whose data must survive the stop. */
+/** The grace period between SIGTERM and SIGKILL for the containers that no kubelet has stopped. */
 const containerGraceMs = 3_000;
 
 /** Stops the cluster's processes and keeps its data, so that `start` can resume it. */
-export async function stop(spec: ClusterSpec): Promise<void> {
+export async function stop(spec: ClusterSpec, podGraceMs: number): Promise<void> {
   if (runningClustersOf(spec.name).original !== null) requireDirectoryInPlace(spec.name);
-  await stopCluster(spec.name, containerGraceMs, cliPlatform());
+  await stopCluster(spec.name, containerGraceMs, cliPlatform(), podGraceMs);
   ok(`stopped ${spec.name}; deno task cluster start --name ${spec.name} resumes it`);
 }
 

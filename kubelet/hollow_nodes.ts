@@ -216,8 +216,17 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       const byNode = Map.groupBy(returning.length === 0 ? [] : podInformer.list(), (pod) => pod.spec?.nodeName);
       for (const node of returning) void revive(node, byNode.get(node.name) ?? []);
     });
-    if (stopped) unfollow?.();
-    else closers.push(() => unfollow?.());
+    const unfollowShutdowns = deps.shutdownRequests?.follow((nodes) => {
+      for (const { name, shutdown } of agents.values()) {
+        shutdown.set(nodes.get(name), () => deps.shutdownRequests?.reportShutDown(name));
+      }
+    });
+    function unfollowAll(): void {
+      unfollow?.();
+      unfollowShutdowns?.();
+    }
+    if (stopped) unfollowAll();
+    else closers.push(unfollowAll);
   }
 
   async function startAgents(): Promise<void> {

@@ -21,6 +21,7 @@ import type { HandlerDeps } from "./handlers.ts";
 import { allocatableOf, type MachineFacts, nodeVersions, readHostFacts, userNamespaceInfo } from "./host_facts.ts";
 import * as limits from "./limits.ts";
 import { kubeletMetrics } from "./metrics.ts";
+import type { ShutdownRequests } from "./node_shutdown.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
 import type { NodeStatusTimers } from "./node_status_manager.ts";
 import { createPodFiles } from "./pod_files.ts";
@@ -125,6 +126,7 @@ export interface KubeletDeps extends Platform {
   /** Copies images between hosts. Absent in a single-host cluster. */
   readonly copyImage?: CopyImage | undefined;
   readonly simulatedFaults?: SimulatedFaults;
+  readonly shutdownRequests?: ShutdownRequests;
 }
 
 export const defaultAllowedPeers: readonly string[] = ["kube-apiserver"];
@@ -305,6 +307,7 @@ class Kubelet {
     const informer = this.#watchPods(agent);
     await informer.synced;
     if (this.#stopped) return;
+    this.#followShutdownRequests(agent);
     await agent.removeLeftovers();
     if (!runtime.reachable) return;
     if (runtime.isolates) this.#every(limits.hostDnsCheckMs, () => agent.followHostDns());
@@ -329,6 +332,17 @@ class Kubelet {
     this.#closers.push(
       simulatedFaults.follow(({ killedPods }) => killedPods.forEach((uid) => runtime.killContainers(uid))),
     );
+  }
+
+  /** Is called once the agent has all its pods, which a shutdown would otherwise miss. */
+  #followShutdownRequests({ name, runtime, shutdown }: NodeAgent): void {
+    const { shutdownRequests } = this.#deps;
+    if (shutdownRequests === undefined) return;
+    this.#closers.push(shutdownRequests.follow(async (nodes, podStop) => {
+      shutdown.set(nodes.get(name), () => shutdownRequests.reportShutDown(name));
+      // Simulated containers outlast a stop of the cluster.
+      if (runtime.reachable) await shutdown.stopPods(podStop);
+    }));
   }
 
   #eviction(): EvictionConfig {

@@ -155,3 +155,8 @@ export const hostDnsCheckMs = 10_000;
 
 /** For this long after its start, the first attach to a `stdinOnce` container also gets its earlier output. */
 export const attachReplayMs = 60_000;
+
+/** How often a node that is shutting down looks whether its pods have ended. */
+export const shutdownPollMs = 25;
+/** How long such a node then waits for the API to take their last statuses, and for their volumes to be released. */
+export const shutdownReportMs = 5_000;

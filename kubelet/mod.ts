@@ -18,3 +18,4 @@ export {
 } from "./core/simulation.ts";
 export type { CrashTestServers } from "./volumes/disks.ts";
 export { quantitiesOf } from "./core/node_size.ts";
+export type { ShutdownPeriods, ShutdownRequests } from "./node_shutdown.ts";

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Node, Pod, Service } from "../api/gen/types.ts";
 import { nodes, pods } from "../api/resources.ts";
-import { isMirrorPod, isPodTerminal } from "../api/pods.ts";
+import { isMirrorPod, isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { parseInteger } from "../api/quantity.ts";
 import type { Features } from "../api/versions/mod.ts";
 import { createEventRecorder, type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
@@ -24,6 +24,7 @@ import * as limits from "./limits.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
 import { NodeEvents } from "./node_events.ts";
+import { NodeShutdown } from "./node_shutdown.ts";
 import { NodeStatusManager, type NodeStatusTimers } from "./node_status_manager.ts";
 import { admitPod } from "./pod_admission.ts";
 import type { PodFiles } from "./pod_files.ts";
@@ -85,6 +86,7 @@ export class NodeAgent {
   readonly registered: Promise<void>;
   /** The components that this node shows as mirror pods, if any. */
   readonly components: ComponentPods | undefined;
+  readonly shutdown: NodeShutdown;
   readonly #context: NodeContext;
   readonly #statusManager: NodeStatusManager;
   readonly #workers = new Map<string, PodWorker>();
@@ -159,6 +161,15 @@ export class NodeAgent {
       log,
     });
     this.registered = this.#statusManager.registered;
+    this.shutdown = new NodeShutdown({
+      clock,
+      timers,
+      workers: () => this.#workers.values(),
+      onChange: (isShuttingDown) => {
+        this.#nodeEvents.shutdownChanged(this.node, isShuttingDown);
+        this.#statusManager.changed({ isShuttingDown });
+      },
+    });
     this.#static = new StaticPods({
       client,
       timers,
@@ -209,6 +220,7 @@ export class NodeAgent {
   /** Stops the agent, leaving containers running. */
   stop(): void {
     this.#statusManager.stop();
+    this.shutdown.stop();
     this.#images?.stop();
     this.#static.stop();
     this.components?.stop();
@@ -258,6 +270,7 @@ export class NodeAgent {
     else if (parseError !== null) {
       this.recordEvent(pod, "Warning", "FailedValidation", `cannot read the pod: ${parseError}`);
     }
+    this.shutdown.added(worker);
     worker.poke();
     return worker;
   }
@@ -324,6 +337,7 @@ export class NodeAgent {
       reason: "UnexpectedAdmissionError",
       message: `cannot read the pod: ${why}`,
     });
+    if (this.shutdown.rejection !== null && !isStaticPod(pod)) return this.shutdown.rejection;
     if (podParseError(pod) !== null) return unexpected(podParseError(pod));
     try {
       return admitPod(pod, {

@@ -55,6 +55,11 @@ export class NodeEvents {
     this.#recordState(node, isUnschedulable ? "NodeNotSchedulable" : "NodeSchedulable");
   }
 
+  shutdownChanged(node: Readonly<Node>, isShuttingDown: boolean): void {
+    const message = `Shutdown manager detected shutdown ${isShuttingDown ? "event" : "cancellation"}`;
+    this.#recorder.event(referenceTo(nodes, node), "Normal", "Shutdown", message);
+  }
+
   #recordState(node: Readonly<Node>, reason: string): void {
     const message = `Node ${node.metadata?.name} status is now: ${reason}`;
     this.#recorder.event(referenceTo(nodes, node), "Normal", reason, message);

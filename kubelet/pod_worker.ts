@@ -66,6 +66,7 @@ export class PodWorker {
   readonly #status: StatusWriter;
   #finished = false;
   #released: Promise<void> | null = null;
+  #isReleased = false;
   #observed: ObservedPod = { sandboxes: [], containers: [] };
   /** The reason for the next sync. */
   #syncType: SyncType = "create";
@@ -136,13 +137,45 @@ export class PodWorker {
    * @return false if the pod is already ending at least as quickly
    */
   evict(failure: PodFailure): boolean {
+    if (!this.fail(failure)) return false;
+    this.#node.events.event(referenceTo(pods, this.#pod), "Warning", failure.reason, failure.message);
+    return true;
+  }
+
+  /** Like {@linkcode evict}, without an Event. A pod that has ended keeps its status. */
+  fail(failure: PodFailure): boolean {
+    if (isPodTerminal(this.#pod) && failure.maySucceed) return false;
     const before = this.#state.failure;
     const { graceSeconds = Infinity } = failure;
     if (before !== null && (before.graceSeconds ?? Infinity) <= graceSeconds) return false;
     this.#state.failure = before === null ? failure : { ...before, graceSeconds };
-    this.#node.events.event(referenceTo(pods, this.#pod), "Warning", failure.reason, failure.message);
     this.poke();
     return true;
+  }
+
+  /** Stops the containers as a deletion would, and starts none. The pod lives on, and runs again after the next boot. */
+  suspend(graceSeconds: number): void {
+    this.#state.suspensionGraceSeconds = graceSeconds;
+    this.poke();
+  }
+
+  resume(): void {
+    if (this.#state.suspensionGraceSeconds === null) return;
+    this.#state.suspensionGraceSeconds = null;
+    if (this.#state.terminatingSinceMs < 0) this.#state.graceEndMs = Infinity;
+    this.poke();
+  }
+
+  /** Whether no container runs or is being started. */
+  get isAtRest(): boolean {
+    if (this.#stopped || this.#finished) return true;
+    const isStarting = this.#starting.size > 0;
+    return !this.#stepping && !isStarting && !this.#observed.containers.some(({ state }) => state === "running");
+  }
+
+  /** Whether nothing is left to do for a pod that was told to end: the API knows, and its volumes are released. */
+  get hasEnded(): boolean {
+    return this.isAtRest && (this.#stopped || this.#isReleased || this.#state.suspensionGraceSeconds !== null);
   }
 
   /** Frees the disk space of a terminated pod, including its logs. */
@@ -201,6 +234,10 @@ export class PodWorker {
     // A postStart hook that ends with the kubelet must not count as failed, which would kill its container.
     this.#abortStarts("the kubelet is stopping");
     this.#abort.abort(new Error("the kubelet is stopping"));
+  }
+
+  get #isStopping(): boolean {
+    return this.#state.terminatingSinceMs >= 0 || this.#state.suspensionGraceSeconds !== null;
   }
 
   #abortStarts(why: string): void {
@@ -271,7 +308,7 @@ export class PodWorker {
     this.#prober.sync(this.#pod, started, currentSandbox(this.#observed)?.ip ?? "");
     const { status, effects, wakeAtMs } = step(this.#input(), this.#state);
     this.#preStop.keepOnly(containers.filter(({ state }) => state === "running"));
-    if (this.#state.terminatingSinceMs >= 0) this.#abortStarts("the pod is terminating");
+    if (this.#isStopping) this.#abortStarts("the pod is terminating");
     if (status !== null) {
       this.#recordStartDuration(status);
       this.#status.report(status, status.phase === "Pending" && this.#state.inFlight.size > 0);
@@ -304,7 +341,7 @@ export class PodWorker {
         if (!this.#stopped) this.#node.events.event(referenceTo(pods, this.#pod), "Warning", "FailedUnmount", message);
         throw error;
       })
-    );
+    ).then(() => void (this.#isReleased = true));
   }
 
   #recordStartDuration({ phase }: PodStatus): void {
@@ -400,7 +437,7 @@ export class PodWorker {
         this.#killContainer({ kind: "killContainer", id, name, graceSeconds, message });
       const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal, onPostStart, kill };
       const result = await this.#node.starts.run(() => startContainer(this.#node, request));
-      if (!result.ok && this.#state.terminatingSinceMs >= 0) return;
+      if (!result.ok && this.#isStopping) return;
       const init = (pod.spec?.initContainers ?? []).includes(container);
       const code = result.ok ? null : result.failure?.reason ?? "RunContainerError";
       this.#node.metrics.containerStart(init ? "init_container" : "container", code);

@@ -1,3 +1,4 @@
+import { parseGracePeriod } from "../../cluster/host/faults/mod.ts";
 import { timeoutScalingWaitFlag } from "../flags.ts";
 import { defineClusterVerb } from "../verb.ts";
 
@@ -5,6 +6,15 @@ export const stop = defineClusterVerb({
   name: "stop",
   summary: "stop the cluster's processes and keep its data",
   onWorkers: true,
-  flags: { wait: timeoutScalingWaitFlag },
-  run: async (cluster) => (await import("../down.ts")).stop(cluster),
+  flags: {
+    gracePeriod: {
+      value: "<duration>",
+      help: "time for the pods' preStop hooks and exits, of which the last third is for critical pods",
+      parse: parseGracePeriod,
+      default: 15_000,
+      defaultText: "15s",
+    },
+    wait: timeoutScalingWaitFlag,
+  },
+  run: async (cluster, { gracePeriod }) => (await import("../down.ts")).stop(cluster, gracePeriod),
 });

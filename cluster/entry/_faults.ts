@@ -61,6 +61,9 @@ export function listenForFaults(
     } catch {
       return scheduleRedial();
     }
+    const send = (message: { readonly op: string; readonly version?: number }) =>
+      connection.send(utf8(JSON.stringify({ ...message, shutDownNodes: [...feed.shutDownNodes] })));
+    feed.onShutDown = () => send({ op: "shutDown" });
     connection.onFrame = (frame) => {
       const message = parseObjectOrEmpty(frame);
       if (message.op === "ping") {
@@ -71,7 +74,7 @@ export function listenForFaults(
       const table = asFaultTable(message.table);
       if (table === null) return connection.close();
       feed.publish(table).then(
-        () => connection.send(utf8(JSON.stringify({ op: "applied", version: table.version }))),
+        () => send({ op: "applied", version: table.version }),
         (error) => deps.log.error("cannot apply the injected faults", { error: String(error) }),
       );
     };
@@ -79,6 +82,7 @@ export function listenForFaults(
     connection.onClose = () => {
       timer?.cancel();
       pinged = null;
+      feed.onShutDown = () => {};
       onLost?.();
       scheduleRedial();
     };

@@ -9,7 +9,7 @@ import { hollowSlowdownFactor } from "../model/timers.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { zoneLabelsAt } from "../model/zones.ts";
-import { simulatedFaultsOf } from "../wiring/faults.ts";
+import { shutdownRequestsOf, simulatedFaultsOf } from "../wiring/faults.ts";
 import { type EntryContext, readIdentity, runEntry } from "./_entry.ts";
 
 const eventsPath = /^\/api\/v1\/namespaces\/[^/]+\/events\b/;
@@ -48,7 +48,12 @@ export function hollowNodes(entry: EntryContext): Component {
       heartbeatMs: timers.node.heartbeatMs * slowdownFactor,
       monitorGraceMs: timers.node.monitorGraceMs * slowdownFactor,
     },
-  }, { client, ...platform, simulatedFaults: simulatedFaultsOf(entry.faults) });
+  }, {
+    client,
+    ...platform,
+    simulatedFaults: simulatedFaultsOf(entry.faults),
+    shutdownRequests: shutdownRequestsOf(entry.faults),
+  });
 }
 
 if (import.meta.main) await runEntry(hollowNodes);

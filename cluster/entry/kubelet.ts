@@ -18,7 +18,7 @@ import {
 } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { packetFaultsOf } from "../host/faults/queries.ts";
-import { simulatedFaultsOf } from "../wiring/faults.ts";
+import { shutdownRequestsOf, simulatedFaultsOf } from "../wiring/faults.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { admitPod } from "./_faults.ts";
@@ -74,6 +74,7 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
     ...platform,
     network: { ...platform.network, streams: podAccess.streams },
     simulatedFaults: simulatedFaultsOf(entry.faults),
+    shutdownRequests: shutdownRequestsOf(entry.faults),
     certificates,
     connectCsi: csiConnector(entry),
     crashTestServers: containers &&

@@ -13,6 +13,7 @@ import {
   instanceClient,
   type InstanceContext,
   kubeletConfig,
+  shutdownRequestsOf,
   simulatedFaultsOf,
   startControllerManagerInstance,
   startFederationInstance,
@@ -82,7 +83,12 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
       { name: "kubelet", tls: config.tls },
       apiTransport(context, { tls: config.tls }),
     );
-    const deps = { client, ...context.platform, simulatedFaults: simulatedFaultsOf(context.faults) };
+    const deps = {
+      client,
+      ...context.platform,
+      simulatedFaults: simulatedFaultsOf(context.faults),
+      shutdownRequests: shutdownRequestsOf(context.faults),
+    };
     const capacity = { ...common, ...quantitiesOf(config.size), ...config.capacity };
     const given = Object.entries(workerLabels?.[(context.instance.worker?.number ?? 0) - 1] ?? {});
     const labels = { ...config.labels, ...Object.fromEntries(given.filter(([key]) => kubeletsOwnLabel.test(key))) };

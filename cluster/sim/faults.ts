@@ -31,6 +31,10 @@ export class SimFaultEnforcer implements FaultEnforcer {
     return new Set();
   }
 
+  shutDownNodes(): Iterable<string> {
+    return this.#supervisor.shutDownNodes();
+  }
+
   async enforce(table: FaultTable): Promise<void> {
     const processes = this.#supervisor.processesByInstance;
     const hostOf = (name: string) => name === "balancer" ? this.#admin : processes.get(name)?.host;

@@ -93,6 +93,11 @@ export class SimSupervisor {
     for (const feed of this.#feeds.values()) await feed.publish(table);
   }
 
+  /** Returns the nodes that have ended their pods for a shutdown. */
+  shutDownNodes(): Iterable<string> {
+    return this.#feeds.values().flatMap((feed) => feed.shutDownNodes);
+  }
+
   startAll(): void {
     this.pool.start(simulatedInstances(this.spec));
   }

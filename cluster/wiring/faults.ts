@@ -1,7 +1,15 @@
 /** Tells kubelets and proxies what the table of faults means for them. */
-import type { SimulatedFaults } from "../../kubelet/mod.ts";
+import type { ShutdownPeriods, ShutdownRequests, SimulatedFaults } from "../../kubelet/mod.ts";
 import type { ProxyFaults } from "../../proxy/mod.ts";
-import { connectionConditionOf, type FaultFeed, type FaultTable, namesIn, servingProxies } from "../host/faults/mod.ts";
+import {
+  connectionConditionOf,
+  type FaultFeed,
+  type FaultTable,
+  namesIn,
+  nodesOffAfterShutdown,
+  servingProxies,
+  shutdownsOf,
+} from "../host/faults/mod.ts";
 import {
   type ClusterSpec,
   hasOwnPodNetwork,
@@ -23,6 +31,18 @@ export function simulatedFaultsOf(feed: FaultFeed): SimulatedFaults {
           nodesWithoutPower: namesIn(table, "node", "off"),
         })
       ),
+  };
+}
+
+export function shutdownRequestsOf(feed: FaultFeed): ShutdownRequests {
+  // A kubelet sees the table that switches it off, and must not take that for a cancellation.
+  function periodsOf(table: FaultTable) {
+    const off = nodesOffAfterShutdown(table).map((node) => [node, { regularMs: 0, criticalMs: 0 }] as const);
+    return new Map<string, ShutdownPeriods>([...off, ...shutdownsOf(table)]);
+  }
+  return {
+    follow: (follower) => feed.follow((table) => follower(periodsOf(table), table.podStop)),
+    reportShutDown: (node) => feed.reportShutDown(node),
   };
 }
 

@@ -9,4 +9,4 @@ export { startMachinesInstance } from "./machines.ts";
 export { startSchedulerInstance } from "./scheduler.ts";
 export { explainScheduling, schedulerSettingsOf } from "./scheduling.ts";
 export { connectToStore, isMemberRemovedError, startStoreInstance } from "./store.ts";
-export { simulatedFaultsOf } from "./faults.ts";
+export { shutdownRequestsOf, simulatedFaultsOf } from "./faults.ts";

@@ -24,7 +24,7 @@ import type {
   StepResult,
 } from "./types.ts";
 
-const defaultGraceSeconds = 30;
+export const defaultGraceSeconds = 30;
 /** Every container gets this long between SIGTERM and SIGKILL, even when the pod is deleted by force. */
 export const minimumGraceSeconds = 2;
 
@@ -56,6 +56,11 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   const phase = input.pod.status?.phase;
   const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
   const isFinished = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
+  if (memory.suspensionGraceSeconds !== null && !deleted && !isFinished) {
+    // The status stays as it is, so that no controller replaces the pod. The exits are reported after the boot.
+    endContainers(stepState);
+    return { status: null, effects: stepState.effects, wakeAtMs: stepState.wakeAtMs };
+  }
   const isActive = !deleted && !isFinished && memory.terminatingSinceMs < 0;
   if (isActive) trackImageChanges(stepState.spec, input.observed, memory);
   const outdated = isActive ? trackRestartAll(stepState.spec, input.observed, memory) : [];
@@ -129,7 +134,7 @@ function gracePeriodOf({ input, memory, spec }: StepState): number {
   const asked = [input.pod.metadata?.deletionGracePeriodSeconds, memory.failure?.graceSeconds]
     .filter((seconds) => seconds !== undefined);
   const seconds = asked.length > 0 ? Math.min(...asked) : spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-  return Math.max(minimumGraceSeconds, seconds);
+  return Math.max(minimumGraceSeconds, Math.min(seconds, memory.suspensionGraceSeconds ?? Infinity));
 }
 
 function kill(draft: StepState, container: ObservedContainer, graceSeconds: number, message: string | null): void {

@@ -62,6 +62,7 @@ export interface NodeStatusInput {
   readonly images: readonly ContainerImage[];
   /** The active pressure conditions. */
   readonly pressures: readonly Pressure[];
+  readonly isShuttingDown?: boolean;
 }
 
 export const emptyStatusInput: NodeStatusInput = { images: [], pressures: [] };
@@ -85,12 +86,18 @@ const pressureConditions: Readonly<Record<Pressure, readonly [enough: ConditionT
 };
 
 /** Builds the node conditions with upstream's wording. A transition time changes only with the status. */
-function conditions(before: readonly NodeCondition[], pressures: readonly Pressure[], now: number): NodeCondition[] {
+function conditions(
+  before: readonly NodeCondition[],
+  { pressures, isShuttingDown }: NodeStatusInput,
+  now: number,
+): NodeCondition[] {
   const facts: readonly (readonly [type: string, ...ConditionTuple])[] = [
     ...(["MemoryPressure", "DiskPressure", "PIDPressure"] as const).map((type) => {
       return [type, ...pressureConditions[type][pressures.includes(type) ? 1 : 0]] as const;
     }),
-    ["Ready", "True", "KubeletReady", "kubelet is posting ready status"],
+    isShuttingDown
+      ? ["Ready", "False", "KubeletNotReady", "node is shutting down"]
+      : ["Ready", "True", "KubeletReady", "kubelet is posting ready status"],
   ];
   return facts.map(([type, status, reason, message]) => {
     const lastTransitionTime = transitionTime(before.find((each) => each.type === type), status, now);
@@ -105,9 +112,10 @@ function conditions(before: readonly NodeCondition[], pressures: readonly Pressu
 export function nodeStatus(
   node: NodeDescription,
   before: Readonly<NodeStatus> | undefined,
-  { images, pressures }: NodeStatusInput,
+  input: NodeStatusInput,
   now: number,
 ): NodeStatus {
+  const { images } = input;
   const others = Object.entries(before?.capacity ?? {})
     .filter(([name]) => name.includes("/") && node.capacity[name] === undefined);
   const boot = {
@@ -122,7 +130,7 @@ export function nodeStatus(
     }],
     capacity: { ...Object.fromEntries(others), ...node.capacity },
     allocatable: { ...Object.fromEntries(others), ...node.allocatable },
-    conditions: conditions(before?.conditions ?? [], pressures, now),
+    conditions: conditions(before?.conditions ?? [], input, now),
     daemonEndpoints: { kubeletEndpoint: { Port: node.port } },
     nodeInfo: { ...node.info, bootID: bootIdOf(boot, before?.nodeInfo?.bootID) },
     ...(images.length === 0 && (before?.images ?? []).length === 0 ? {} : { images: [...images] }),

@@ -368,8 +368,12 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   const sandbox = currentSandbox(observed);
   const ip = sandbox?.ip ?? pod.status?.podIP ?? "";
   // Report Failed only once nothing runs, because other components assume that a failed pod holds no resources.
-  const failure = isNothingRunning && pod.status?.phase !== "Succeeded" ? memory.failure : null;
-  let phase = failure !== null ? "Failed" : phaseOf(spec, init, containers, ending, isInitialized);
+  const ownPhase = phaseOf(spec, init, containers, ending, isInitialized);
+  const maySucceed = isNothingRunning && memory.failure?.maySucceed === true;
+  const hasSucceeded = pod.status?.phase === "Succeeded" || maySucceed && ownPhase === "Succeeded";
+  const failure = isNothingRunning && !hasSucceeded ? memory.failure : null;
+  const disruption = (maySucceed ? memory.failure : failure)?.disruption;
+  let phase = failure !== null ? "Failed" : ownPhase;
   if (!isNothingRunning && (phase === "Failed" || phase === "Succeeded")) phase = isInitialized ? "Running" : "Pending";
   // A phase never goes back, whatever is observed afterwards.
   if (terminal || (phase === "Pending" && pod.status?.phase === "Running")) phase = pod.status?.phase ?? phase;
@@ -397,7 +401,7 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
     { type: "PodScheduled", status: "True" },
     ...resizeConditions(observed, memory),
     ...(hasRestartAllRule(spec) ? [allRestarting(status, memory)] : []),
-    ...(failure?.disruption === undefined ? [] : [disrupted(failure.disruption)]),
+    ...(disruption === undefined ? [] : [disrupted(disruption)]),
   ]);
   if (init.length > 0) status.initContainerStatuses = init.map((each) => acceptableInitStatus(pod, spec, each));
   return status;

@@ -71,6 +71,8 @@ export interface PodFailure {
   readonly graceSeconds?: number;
   /** The DisruptionTarget message, set if the node is at fault. Controllers need not count that as a pod failure. */
   readonly disruption?: string;
+  /** Lets the pod end as Succeeded if all its containers exit with 0. */
+  readonly maySucceed?: boolean;
 }
 
 /** The kubelet's per-pod state between steps. `step` mutates it, and the pod worker records effect results in it. */
@@ -90,6 +92,8 @@ export interface PodWorkerState {
   readonly causesSaid: Set<string>;
   /** Set when the node fails the pod, for example at admission or its deadline. The pod then ends as Failed. */
   failure: PodFailure | null;
+  /** The grace period while the containers are stopped until the next boot, without an end of the pod. Otherwise null. */
+  suspensionGraceSeconds: number | null;
   /** When the kubelet first saw the pod. A `startTime` in the API takes precedence. */
   startTimeMs: number;
   /** The conditions that the kubelet last reported, by type. The API object may lag behind them. */
@@ -203,6 +207,7 @@ export function createPodWorkerState(nowMs: number): PodWorkerState {
     backoffReported: new Map(),
     causesSaid: new Set(),
     failure: null,
+    suspensionGraceSeconds: null,
     startTimeMs: nowMs,
     conditions: new Map(),
     terminatingSinceMs: -1,

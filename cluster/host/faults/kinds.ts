@@ -16,6 +16,7 @@ import {
   requireEffect,
 } from "./effects.ts";
 import { type DiskFaultContext, diskFaultOf } from "./disks.ts";
+import { parseGracePeriod, shutdownOf, shutdownPeriodsOf } from "./shutdown.ts";
 import type { Fault, FaultIntent } from "./table.ts";
 import {
   type FaultableCluster,
@@ -106,7 +107,7 @@ function onTargets<const F extends Flags>(
       target: Target,
       values: Values<F & typeof commonOptions>,
       cluster: FaultableCluster,
-      context: DiskFaultContext,
+      context: DiskFaultContext & { readonly isShutDown: boolean },
     ): Omit<FaultDraft, "targets">;
   },
 ): FaultKind {
@@ -116,7 +117,7 @@ function onTargets<const F extends Flags>(
     needsFaultyDisks,
     takes: "targets",
     options: { ...options, ...commonOptions },
-    async plan({ targets, options: given, healed = [] }, cluster, isStanding) {
+    async plan({ targets, options: given, healed = [], shutDown = [] }, cluster, isStanding) {
       const kindMeans = isStanding || !("leader" in options) ? "all" : given.leader === true ? "leader" : "one";
       const namespace = namespaceOf(given);
       const found = await resolveTargets(targets.join(","), cluster, { namespace, kindMeans, isStanding });
@@ -133,8 +134,13 @@ function onTargets<const F extends Flags>(
         podUids: target.pods.map(({ uid }) => uid),
         ...target.kind === "absent"
           ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }
-          : effects(target, values, cluster, { volumes, isStanding }),
-        intent: { targets: [standingWordsOf([target])], options: given, ...healed.length > 0 && { healed } },
+          : effects(target, values, cluster, { volumes, isStanding, isShutDown: shutDown.includes(target.name) }),
+        intent: {
+          targets: [standingWordsOf([target])],
+          options: given,
+          ...healed.length > 0 && { healed },
+          ...shutDown.length > 0 && { shutDown },
+        },
       }));
     },
   };
@@ -208,6 +214,29 @@ export const faultKinds = {
         });
       }
       return { lines: [`${target.name} is down`], outages: outagesOfTarget(target, { state: "down" }, cluster) };
+    },
+  }),
+  shutdown: onTargets({
+    summary: "shut a node or a zone down gracefully: its pods get their hooks and grace periods, then it is off",
+    options: {
+      gracePeriod: {
+        value: "<duration>",
+        help: "time in which all pods must end, as the kubelet's shutdownGracePeriod",
+        parse: parseGracePeriod,
+        default: 30_000,
+        defaultText: "30s",
+      },
+      criticalGracePeriod: {
+        value: "<duration>",
+        help: "last part of that time, which is kept for critical pods",
+        parse: parseGracePeriod,
+        defaultText: "a third of it",
+      },
+    },
+    examples: ["shutdown worker-2 --for 30s", "shutdown zone=zone-b --grace-period 2m"],
+    effects(target, { gracePeriod, criticalGracePeriod }, cluster, { isShutDown }) {
+      const periods = shutdownPeriodsOf(gracePeriod, criticalGracePeriod);
+      return shutdownOf(target, { periods, isOver: isShutDown }, cluster);
     },
   }),
   pause: onTargets({

@@ -4,6 +4,8 @@ import type { FrameConnection, Platform, Timer } from "../../../platform/mod.ts"
 import { parseObjectOrEmpty } from "../../system/mod.ts";
 import { selectsPods } from "./queries.ts";
 import { FaultReconciler, type TargetSource } from "./reconciler.ts";
+import { shutdownMarginMs, withShutdownsOver } from "./shutdown.ts";
+import { ShutdownWatch } from "./shutdown_watch.ts";
 import {
   applyFaultChange,
   applyReplanned,
@@ -15,6 +17,7 @@ import {
   intentKeyOf,
   isEmpty,
   noFaults,
+  type PodStop,
   withFaults,
 } from "./table.ts";
 
@@ -40,6 +43,8 @@ export interface FaultPublisher {
   reconcile(): Promise<void>;
   /** Resolves once the faults that select this pod reach its address, and those of the address's former pod do not. */
   admit(pod: Pod): Promise<void>;
+  /** Resolves once these processes' kubelets have stopped the containers of a group of pods, or have run out of time. */
+  stopPods(podStop: PodStop, kubelets: ReadonlySet<string>): Promise<void>;
 }
 
 export interface FaultPublisherConfig {
@@ -49,12 +54,21 @@ export interface FaultPublisherConfig {
   readonly targets?: TargetSource | undefined;
 }
 
+interface Listener {
+  readonly connection: FrameConnection;
+  /** The last version of the table that it has acknowledged. */
+  version: number;
+  shutDownNodes: readonly string[];
+}
+
 /** Carries out the faults that components cannot apply to themselves, such as signals and dropped packets. */
 export interface FaultEnforcer {
   /** Called before the components learn of the table. @returns those that are stopped, and so cannot acknowledge it */
   prepare(table: FaultTable): Promise<ReadonlySet<string>>;
   /** Called once they have, so that a proxy has handed over its work before it is stopped. */
   enforce(table: FaultTable): Promise<void>;
+  /** Returns the nodes that have ended their pods for a shutdown, if their kubelets do not subscribe. */
+  shutDownNodes?(): Iterable<string>;
   /** Says how the machine has failed to carry out a fault for a time, if it has. */
   lapseOf?(fault: Fault): Promise<string | undefined>;
 }
@@ -70,7 +84,7 @@ export function createFaultPublisher(
     readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array;
   },
 ): FaultPublisher {
-  const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
+  const listeners = new Map<string, Listener>();
   const ackWaiters = new Set<() => void>();
   /** The timers that end faults, by {@linkcode intentKeyOf}. */
   const expiries = new Map<string, Timer>();
@@ -81,14 +95,24 @@ export function createFaultPublisher(
     new FaultReconciler(config.targets, reconcileSoon, async (fault) => await config.enforcer.lapseOf?.(fault));
   /** The reconciliation that waits for its turn. It serves every change that comes before it begins. */
   let queued: Promise<void> | null = null;
+  const shutdowns = new ShutdownWatch({
+    ...deps,
+    shutDownNodes: () =>
+      new Set([
+        ...config.enforcer.shutDownNodes?.() ?? [],
+        ...listeners.values().flatMap((each) => each.shutDownNodes),
+      ]),
+    onOver: reconcileSoon,
+  });
 
   function subscribe(name: string, connection: FrameConnection): void {
-    const listener = { connection, version: -1 };
+    const listener: Listener = { connection, version: -1, shutDownNodes: [] };
     const previousOnClose = connection.onClose;
     listeners.set(name, listener);
     connection.onFrame = (frame) => {
-      const { op, version } = parseObjectOrEmpty(frame);
+      const { op, version, shutDownNodes } = parseObjectOrEmpty(frame);
       if (op === "applied" && typeof version === "number") listener.version = version;
+      if (Array.isArray(shutDownNodes)) listener.shutDownNodes = shutDownNodes.map(String);
       for (const wake of [...ackWaiters]) wake();
     };
     connection.onClose = (error) => {
@@ -100,7 +124,7 @@ export function createFaultPublisher(
   }
 
   /** @returns the components that have not acknowledged the table in time */
-  async function broadcast(stopped: ReadonlySet<string>): Promise<string[]> {
+  async function broadcast(stopped: ReadonlySet<string>, timeoutMs = ackTimeoutMs): Promise<string[]> {
     const unacknowledged = () =>
       [...listeners].flatMap(([name, each]) => each.version < table.version && !stopped.has(name) ? [name] : []);
     for (const { connection } of listeners.values()) connection.send(deps.encode({ op: "table", table }));
@@ -113,7 +137,7 @@ export function createFaultPublisher(
       const check = () => {
         if (unacknowledged().length === 0) done();
       };
-      const timer = deps.timers.schedule(ackTimeoutMs, done);
+      const timer = deps.timers.schedule(timeoutMs, done);
       ackWaiters.add(check);
       check();
     });
@@ -142,6 +166,7 @@ export function createFaultPublisher(
     }).finally(() => {
       carriedOut = table;
       scheduleExpiries();
+      shutdowns.follow(table);
     });
     const lines = describeFaults(table);
     // A healing that found nothing to heal is no event.
@@ -165,7 +190,8 @@ export function createFaultPublisher(
     return queued ??= changeMutex.run(async () => {
       queued = null;
       if (reconciler === undefined || isEmpty(table)) return;
-      const next = applyReplanned(table, await reconciler.replan(table.faults), deps.clock.now());
+      const intended = withShutdownsOver(table.faults, shutdowns.overIn(table), deps.clock.now());
+      const next = applyReplanned(table, await reconciler.replan(intended), deps.clock.now());
       if (next !== table) await replaceTable(next);
     });
   }
@@ -180,8 +206,18 @@ export function createFaultPublisher(
     await reconcile();
   }
 
+  function stopPods(podStop: PodStop, kubelets: ReadonlySet<string>): Promise<void> {
+    // The request is not saved, so that the pods run again if this process dies and another takes its place.
+    return changeMutex.run(async () => {
+      table = { ...table, version: table.version + 1, podStop };
+      await broadcast(new Set(listeners.keys()).difference(kubelets), podStop.periodMs + shutdownMarginMs);
+    });
+  }
+
   function scheduleExpiries(): void {
     const durations = new Map(table.faults.map((fault) => [intentKeyOf(fault), fault.forMs]));
+    // The time of a shutdown counts from when its machines are off.
+    for (const fault of table.faults) if (fault.shutdown !== undefined) durations.delete(intentKeyOf(fault));
     for (const [key, timer] of expiries) if (!durations.has(key) && expiries.delete(key)) timer.cancel();
     for (const [key, forMs] of durations) {
       if (!forMs || expiries.has(key)) continue;
@@ -203,6 +239,7 @@ export function createFaultPublisher(
       }),
     reconcile,
     admit,
+    stopPods,
   };
 }
 

@@ -1,6 +1,6 @@
 /** Reads from a table of faults the condition of one component or node. */
 import type { ClockCondition } from "../../../platform/faults/mod.ts";
-import type { Fault, FaultTable, Outage, PacketFault } from "./table.ts";
+import type { Fault, FaultTable, Outage, PacketFault, Shutdown } from "./table.ts";
 
 /** A starved process is stopped and continued once in this time. */
 export const starvationPeriodMs = 100;
@@ -17,6 +17,16 @@ export function namesIn(table: FaultTable, scope: Outage["scope"], ...states: Ou
 
 export function packetFaultsOf({ faults }: FaultTable): PacketFault[] {
   return faults.flatMap(({ packets = [] }) => packets);
+}
+
+/** Returns the nodes that are in the first stage of a shutdown, and their periods. */
+export function shutdownsOf({ faults }: FaultTable): Map<string, Shutdown> {
+  return new Map(faults.flatMap(({ shutdown }) => shutdown?.nodes.map((node) => [node, shutdown] as const) ?? []));
+}
+
+/** Returns the nodes that a shutdown has switched off. */
+export function nodesOffAfterShutdown(table: FaultTable): string[] {
+  return outagesOf(table, "node", "off").filter(({ hasSynced }) => hasSynced).map(({ name }) => name);
 }
 
 export function delaysPackets({ packets = [] }: Fault): boolean {

@@ -20,6 +20,22 @@ export interface FaultTable {
   readonly disks: readonly DiskFault[];
   /** When each node last lost power, on the wall clock. Simulated containers from before then are gone. */
   readonly powerLostAtMs: Readonly<Record<string, number>>;
+  /** The pods whose containers must stop because the cluster does. A kubelet acknowledges the table once they have. */
+  readonly podStop?: PodStop;
+}
+
+export interface PodStop {
+  readonly group: "regular" | "critical";
+  readonly periodMs: number;
+}
+
+/** The first stage of a planned shutdown, in which the kubelets end their regular pods and then their critical ones. */
+export interface Shutdown {
+  readonly nodes: readonly string[];
+  readonly regularMs: number;
+  readonly criticalMs: number;
+  /** Whether a control plane will be switched off with the nodes. */
+  readonly hasControlPlane: boolean;
 }
 
 /** One injected fault, which begins and ends as a whole. */
@@ -55,6 +71,8 @@ export interface FaultIntent {
   readonly options: Readonly<Record<string, unknown>>;
   /** The targets that the words select, but that were healed or given another fault by name. */
   readonly healed?: readonly string[];
+  /** The targets whose shutdown has reached its second stage, in which they are off. */
+  readonly shutDown?: readonly string[];
 }
 
 export interface FaultEffects {
@@ -64,6 +82,7 @@ export interface FaultEffects {
   readonly clocks: readonly (ClockCondition & { readonly component: string })[];
   readonly outages: readonly Outage[];
   readonly packets: readonly PacketFault[];
+  readonly shutdown: Shutdown;
 }
 
 /** A fault of the crash-test volumes that a node has mounted, or of those that one pod on it uses. */
@@ -83,6 +102,8 @@ export interface Outage {
   readonly state: typeof outageStates[number];
   /** The share of the time in which a `starved` process runs. */
   readonly share?: number;
+  /** Whether a machine that is `off` has written its caches to disk, as after a shutdown. */
+  readonly hasSynced?: boolean;
 }
 
 const outageStates = ["killed", "down", "off", "paused", "starved", "cut off"] as const;
@@ -154,6 +175,7 @@ export function applyFaultChange(table: FaultTable, change: FaultChange, nowMs: 
     );
   }
   const added = (change.faults ?? faultsOfEarlierRelease(change))
+    .map((fault) => fault.shutdown === undefined ? fault : stayingOff(fault, table))
     .map((fault) => fault.forMs === undefined ? fault : { ...fault, endsAtMs: nowMs + fault.forMs });
   const replaced = new Set(added.flatMap((fault) => [targetKeyOf(fault), wordsKeyOf(fault)]));
   const kept = faultsWithout(
@@ -161,6 +183,15 @@ export function applyFaultChange(table: FaultTable, change: FaultChange, nowMs: 
     (fault) => replaced.has(targetKeyOf(fault)) || replaced.has(wordsKeyOf(fault)),
   );
   return withFaults(withPowerLosses(table, nodesWithoutPower(added), nowMs), [...kept, ...added]);
+}
+
+/** A machine that has shut down does not boot for a second shutdown, which only sets how long it stays off. */
+function stayingOff(fault: Fault, { faults }: FaultTable): Fault {
+  const before = faults.find((each) => targetKeyOf(each) === targetKeyOf(fault) && each.outages !== undefined);
+  if (before === undefined || fault.intent === undefined) return fault;
+  const { shutdown: _, ...rest } = fault;
+  const { lines, outages = [], links = [], packets = [] } = before;
+  return { ...rest, lines, outages, links, packets, intent: { ...fault.intent, shutDown: fault.targets } };
 }
 
 /** Returns the table with the faults that the reconciler has planned, or the same table if they are the present ones. */
@@ -197,8 +228,8 @@ export function isHealedBy({ owner, verb, target }: FaultChange & { kind: "heal"
 }
 
 /** Returns the next version of the table, which holds these faults. */
-export function withFaults({ version, powerLostAtMs }: FaultTable, faults: readonly Fault[]): FaultTable {
-  return { version: version + 1, faults, ...combinedEffects(faults), powerLostAtMs };
+export function withFaults({ version, powerLostAtMs, podStop }: FaultTable, faults: readonly Fault[]): FaultTable {
+  return { version: version + 1, faults, ...combinedEffects(faults), powerLostAtMs, ...podStop && { podStop } };
 }
 
 function combinedEffects(faults: readonly Fault[]): Pick<FaultTable, "links" | "disks"> {
@@ -248,8 +279,8 @@ export function isEmpty(table: FaultTable): boolean {
 
 /** Returns a line or more for each fault. @param nowMs adds when each fault ends */
 export function describeFaults({ faults }: Pick<FaultTable, "faults">, nowMs?: number): string[] {
-  return faults.flatMap(({ lines, endsAtMs, problem, lapse }) => {
-    const remaining = endsAtMs === undefined || nowMs === undefined
+  return faults.flatMap(({ lines, endsAtMs, problem, lapse, shutdown }) => {
+    const remaining = endsAtMs === undefined || nowMs === undefined || shutdown !== undefined
       ? ""
       : `, for ${Math.max(0, Math.ceil((endsAtMs - nowMs) / 1_000))} s more`;
     const warning = problem === undefined ? "" : `; it may miss targets that have changed: ${problem}`;
@@ -259,12 +290,19 @@ export function describeFaults({ faults }: Pick<FaultTable, "faults">, nowMs?: n
 
 /** Reads a table of this release or an earlier one. */
 export function asFaultTable(value: unknown): FaultTable | null {
-  const { version, links, disks, faults, powerLostAtMs } = asRecord(value);
+  const { version, links, disks, faults, powerLostAtMs, podStop } = asRecord(value);
   if (typeof version !== "number" || !isListOf(links, isLinkFault) || !isListOf(disks, isDiskFault)) return null;
   if (faults !== undefined && !isListOf(faults, isFault)) return null;
   const times = Object.entries(asRecord(powerLostAtMs)).map(([node, atMs]) => [node, Number(atMs)]);
   const all = faults ?? faultsOfEarlierRelease({ links, disks });
-  return { version, faults: all, links, disks, powerLostAtMs: Object.fromEntries(times) };
+  return {
+    version,
+    faults: all,
+    links,
+    disks,
+    powerLostAtMs: Object.fromEntries(times),
+    ...isPodStop(podStop) && { podStop },
+  };
 }
 
 export function asFaultChange(value: unknown): FaultChange | null {
@@ -296,17 +334,29 @@ function isFault(value: unknown): value is Fault {
     asRecord(value);
   const { unaffected = [], podUids = [], problem = "", lapse = "", intent, volumes = [], volumePodUids = [] } =
     asRecord(value);
+  const { shutdown } = asRecord(value);
   return isText(owner) && isText(verb) && isListOf(targets, isText) && isListOf(lines, isText) && isAmount(forMs) &&
     isListOf(links, isLinkRule) && isListOf(disks, isDiskCondition) && isListOf(clocks, isClockCondition) &&
     isListOf(outages, isOutage) && isListOf(packets, isPacketFault) &&
     isListOf(unaffected, isText) && isListOf(podUids, isText) && isText(problem) && isText(lapse) &&
     isListOf(volumes, isVolumeFault) && isListOf(volumePodUids, isText) &&
-    (intent === undefined || isIntent(intent));
+    (intent === undefined || isIntent(intent)) && (shutdown === undefined || isShutdown(shutdown));
+}
+
+function isShutdown(value: unknown): boolean {
+  const { nodes, regularMs, criticalMs } = asRecord(value);
+  return isListOf(nodes, isText) && isAmount(regularMs) && isAmount(criticalMs);
+}
+
+function isPodStop(value: unknown): value is PodStop {
+  const { group, periodMs } = asRecord(value);
+  return (group === "regular" || group === "critical") && isAmount(periodMs);
 }
 
 function isIntent(value: unknown): boolean {
-  const { targets, options, healed = [] } = asRecord(value);
-  return isListOf(targets, isText) && typeof options === "object" && options !== null && isListOf(healed, isText);
+  const { targets, options, healed = [], shutDown = [] } = asRecord(value);
+  return isListOf(targets, isText) && typeof options === "object" && options !== null && isListOf(healed, isText) &&
+    isListOf(shutDown, isText);
 }
 
 function isLinkCondition(value: unknown): boolean {

@@ -59,8 +59,8 @@ export type ControlRequest =
   | { readonly op: "relink" }
   /** Restarts a component gracefully. Responds once the new process is running, even if it is not ready. */
   | { readonly op: "replace"; readonly name: string }
-  /** Stops every component, responds, and then exits. */
-  | { readonly op: "shutdown" };
+  /** Stops every component, responds, and then exits. With `podGraceMs`, the kubelets first stop their pods. */
+  | { readonly op: "shutdown"; readonly podGraceMs?: number };
 
 export type ControlResponse =
   | {
@@ -72,6 +72,8 @@ export type ControlResponse =
     readonly rosterFormat?: number;
     /** Absent up to commit 7c1ec835, which ignores the shapes of simulated nodes, and a worker's resources and zone. */
     readonly hasNodeShapes?: true;
+    /** Absent up to commit da20a67c, which can neither shut a node down nor delay the packets of pods. */
+    readonly hasShutdowns?: true;
     readonly components: readonly ComponentStatus[];
     readonly clockStep?: ClockStep | null;
   }
@@ -97,6 +99,9 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   const value = parseObjectOrEmpty(frame);
   if (value.op === "status" && typeof value.whileReady === "number") {
     return { op: "status", whileReady: value.whileReady };
+  }
+  if (value.op === "shutdown" && typeof value.podGraceMs === "number") {
+    return { op: "shutdown", podGraceMs: value.podGraceMs };
   }
   if (value.op === "status" || value.op === "reload" || value.op === "shutdown" || value.op === "heartbeat") {
     return { op: value.op };

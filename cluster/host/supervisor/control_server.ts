@@ -16,7 +16,7 @@ export interface ControlTarget {
   relink(): Promise<void>;
   replace(name: string): Promise<void>;
   /** Stops every component, calls `respond`, and then ends the supervisor. */
-  shutdown(respond: () => void): void;
+  shutdown(respond: () => void, podGraceMs: number): void;
 }
 
 export function controlHandler(
@@ -78,6 +78,7 @@ function handle(
           versions: ownVersions,
           rosterFormat,
           hasNodeShapes: true,
+          hasShutdowns: true,
           clockStep: target.steps.last(),
           components: host.statuses(),
         });
@@ -90,6 +91,6 @@ function handle(
     case "replace":
       return void target.replace(request.name).then(done, refuse);
     case "shutdown":
-      return target.shutdown(done);
+      return target.shutdown(done, request.podGraceMs ?? 0);
   }
 }

@@ -23,7 +23,7 @@ export interface NodeControl {
   /** Returns the processes in the containers of a node, or of one pod on it. */
   containerProcesses(node: string, podUid?: string): Promise<ProcessId[]>;
   /** Ends a node's containers and sandboxes, and removes what a loss of power would: their mounts and cgroups. */
-  powerOff(node: string): Promise<void>;
+  powerOff(node: string, options: Pick<Outage, "hasSynced">): Promise<void>;
   /** Replaces the losses and delays of the pods' packets. */
   breakPackets(faults: readonly PacketFault[]): Promise<void>;
   /** Says how the present delays of packets have failed for a time, if they have. */
@@ -98,7 +98,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     // The end of a hold has started processes, which another fault may pause.
     await this.#suspendNewProcesses();
     for (const outage of outagesOf(table, "node", "off")) {
-      if (this.#isFirstTime(outage)) await (await this.#loadNodeControl()).powerOff(outage.name);
+      if (this.#isFirstTime(outage)) await (await this.#loadNodeControl()).powerOff(outage.name, outage);
     }
     for (const outage of outagesOf(table, "pod", "killed")) {
       if (this.#isFirstTime(outage)) signalAll(await this.#processesOf(outage), "SIGKILL");

@@ -1,6 +1,13 @@
 import { Mutex, poll } from "../../../platform/async/mod.ts";
 import { ClockSteps, type Component, type Listener, type Platform } from "../../../platform/mod.ts";
-import { createFaultPublisher, encodeTable, type FaultTable, noFaults, type TargetSource } from "../faults/mod.ts";
+import {
+  createFaultPublisher,
+  encodeTable,
+  type FaultTable,
+  noFaults,
+  shutdownPeriodsOf,
+  type TargetSource,
+} from "../faults/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import { writeTextAtomic } from "../../system/mod.ts";
 import { type Instance, memoryCheckIntervalMs, type RestartMode } from "../../model/mod.ts";
@@ -66,6 +73,17 @@ export function startSupervisor(
     enforcer.close();
     return stopping ??= host.stopAll();
   }
+  /** The control plane and all critical pods, such as DNS, still run while the hooks of any regular pod do. */
+  async function stopPods(graceMs: number): Promise<void> {
+    enforcer.close();
+    const kubelets = host.statuses().filter(({ kind, state }) =>
+      ["kubelet", "all-in-one"].includes(kind) && state === "ready"
+    );
+    const names = new Set(kubelets.map(({ name }) => name));
+    const { regularMs, criticalMs } = shutdownPeriodsOf(graceMs);
+    await faults.stopPods({ group: "regular", periodMs: regularMs }, names);
+    await faults.stopPods({ group: "critical", periodMs: criticalMs }, names);
+  }
   const replace = (name: string) => pool.replace(name, () => stopping !== null);
 
   /** Runs changes one at a time, and none once the supervisor is stopping. */
@@ -118,7 +136,8 @@ export function startSupervisor(
       relink: () => serialized(async () => await config.relink?.()),
       // A process that hosts several nodes is replaced when one is added, and reads the faults as it starts.
       replace: (name) => serialized(() => faults.reconcile().then(() => replace(name))),
-      async shutdown(respond) {
+      async shutdown(respond, podGraceMs) {
+        if (podGraceMs > 0) await stopPods(podGraceMs);
         await stopAll();
         respond();
         timers.schedule(lastResponseMs, close);

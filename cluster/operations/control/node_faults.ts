@@ -47,7 +47,7 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
       // The marked processes of isolated containers are shims and sandboxes, which are not part of the application.
       return runtimeOf(currentSpec()).managesContainers ? descendants : [...marked, ...descendants];
     },
-    async powerOff(node) {
+    async powerOff(node, { hasSynced }) {
       if (!hasProcesses(node)) return;
       const { marked, descendants } = await find(node);
       const all = [...marked, ...descendants];
@@ -55,7 +55,9 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
       await waitForExit(all, exitTimeoutMs);
       await killUntilGone(() => findContained(node));
       try {
-        await dropUnsyncedWrites({ clusterDirectory: dataDirectory(currentSpec().name), node }, platform);
+        if (!hasSynced) {
+          await dropUnsyncedWrites({ clusterDirectory: dataDirectory(currentSpec().name), node }, platform);
+        }
       } finally {
         await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
         await endProcessSandboxes(currentSpec(), node, platform);

@@ -45,8 +45,22 @@ import {
 } from "../../system/mod.ts";
 import { issueMissingCertificates } from "../../host/pki/mod.ts";
 import { markRemoved, removeDirectory, removeTree } from "./claim.ts";
-import { type ClusterSpec, engineFlags, isRootless, processesOf, runtimeOf } from "../../model/mod.ts";
-import { asFaultTable, type FaultChange, noFaults, type PublishResult } from "../../host/faults/mod.ts";
+import {
+  type ClusterSpec,
+  engineFlags,
+  hasOwnPodNetwork,
+  isRootless,
+  processesOf,
+  runtimeOf,
+} from "../../model/mod.ts";
+import {
+  asFaultTable,
+  delaysPackets,
+  type Fault,
+  type FaultChange,
+  noFaults,
+  type PublishResult,
+} from "../../host/faults/mod.ts";
 import { cliPlatform } from "../../host/access/mod.ts";
 import {
   findIdMappings,
@@ -85,7 +99,8 @@ async function callSupervisor(
   request: ControlRequest,
   platform: Platform,
 ): Promise<ControlResponse | null> {
-  const ms = scaledTimeout(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
+  const ms = scaledTimeout(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs) +
+    (request.op === "shutdown" ? request.podGraceMs ?? 0 : 0);
   const expiry = new AbortController();
   const timer = platform.timers.schedule(ms, () => {
     const hint = `--wait gives more time; deno task cluster stop --name ${name} ends it, and start resumes the cluster`;
@@ -129,10 +144,26 @@ export async function requestFaultChange(
   change: FaultChange | null,
   platform: Platform,
 ): Promise<PublishResult & { readonly isOfEarlierRelease: boolean }> {
+  if (change?.kind === "add") await requireFaultsKnown(name, change.faults ?? [], platform);
   const response = await callSupervisor(name, { op: "faults", change }, platform);
   if (response?.op !== "faults") throw controlError(name, response);
   const { table, silent, appliedAtMs } = response;
   return { table: asFaultTable(table) ?? noFaults, silent, appliedAtMs, isOfEarlierRelease: !("faults" in table) };
+}
+
+/** An earlier release would accept these faults, and then not carry them out. */
+async function requireFaultsKnown(name: string, faults: readonly Fault[], platform: Platform): Promise<void> {
+  const hasShutdown = faults.some(({ verb }) => verb === "shutdown");
+  const needsRelay = faults.some(delaysPackets) && hasOwnPodNetwork(await requireSpec(name, platform.disk));
+  const status = hasShutdown || needsRelay ? await queryStatus(name, platform) : null;
+  if (status === null) return;
+  const hasEarlierKubelet = status.components.some(({ kind, inherited }) =>
+    inherited && ["kubelet", "hollow-nodes", "all-in-one"].includes(kind)
+  );
+  if (status.hasShutdowns && !(hasShutdown && hasEarlierKubelet)) return;
+  throw notReadyError(`Cluster "${name}" runs an earlier release, which does not have this fault`, {
+    hint: `deno task cluster upgrade --all --name ${name}`,
+  });
 }
 
 /** Returns the components' statuses. @throws CliError if no supervisor responds */
@@ -254,8 +285,17 @@ async function launch(
   return identifyProcess(child.pid);
 }
 
-/** Works even if the supervisor was killed, or the directory deleted or moved. Idempotent. */
-export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
+/**
+ * Works even if the supervisor was killed, or the directory deleted or moved. Idempotent.
+ * @param podGraceMs the time in which the kubelets stop their pods, with hooks and grace periods
+ * @param containerGraceMs the time between SIGTERM and SIGKILL for the containers that are left then
+ */
+export async function stopProcesses(
+  name: string,
+  platform: Platform,
+  containerGraceMs = 0,
+  podGraceMs = 0,
+): Promise<void> {
   const directory = dataDirectory(name);
   const { own, original } = runningClustersOf(name);
   // In a copied directory, the pid files, cgroups and addresses belong to the original cluster.
@@ -264,7 +304,7 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   const movedTo = own.flatMap((each) => currentDirectoryOf(each) ?? []);
   // Ask for the status first, because its shorter timeout detects a hung supervisor sooner.
   const answered = await queryStatus(name, platform)
-    .then((status) => status && callSupervisor(name, { op: "shutdown" }, platform))
+    .then((status) => status && callSupervisor(name, { op: "shutdown", podGraceMs }, platform))
     .catch(() => null);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${clusterPaths.supervisorPid}`, platform.disk));
   if (supervisor !== null) {

@@ -346,10 +346,15 @@ export function getsKubeconfigContext(spec: ClusterSpec): boolean {
   return !isWorkerOnly(spec) && spec.federation?.role !== "member";
 }
 
-/** Stops the processes and keeps the data. @param containerGraceMs the containers' time until SIGKILL */
-export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
+/** Stops the processes and keeps the data. The times are those of {@linkcode stopProcesses}. */
+export async function stopCluster(
+  name: string,
+  containerGraceMs: number,
+  platform: Platform,
+  podGraceMs = 0,
+): Promise<void> {
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
-  await stopProcesses(name, platform, containerGraceMs);
+  await stopProcesses(name, platform, containerGraceMs, podGraceMs);
 }
 
 /**

@@ -25,6 +25,7 @@ export function whyFaultsNeedFull(table: FaultTable, spec: ClusterSpec): string 
     linkFaultsOf(table).some(({ from, to }) => shared.has(from) && shared.has(to)) ||
     clocks.some(({ component }) => shared.has(component)) || outages.some(({ state }) => state !== "off")
   ) return "a fault reaches the store or an apiserver";
+  if (faults.some(({ shutdown }) => shutdown?.hasControlPlane)) return "a control plane is shut down";
   if (outages.length === 0) return null;
   const lost = new Set(outages.map(({ name }) => name));
   if (2 * lost.intersection(members).size >= members.size) return "the store loses its quorum";
