@@ -177,6 +177,8 @@ export function ofReadiness(old: Readonly<Pod>, pod: Readonly<Pod>): string {
 }
 
 export function ofUnreadiness(old: Readonly<Pod>, pod: Readonly<Pod>, isNodeLost: boolean): string {
+  const { reason, message } = podCondition(pod, "DisruptionTarget") ?? {};
+  if (reason === "TerminationByKubelet" && message !== undefined) return `its kubelet says: ${message}`;
   const failing = pod.status?.containerStatuses?.find(({ ready }) => !ready);
   if (failing === undefined) {
     const gate = closedGateOf(pod);

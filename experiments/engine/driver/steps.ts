@@ -37,6 +37,7 @@ import { type NemesisKind, runNemesis } from "./nemesis.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
 import { controlPlanesOf, podDependenciesOf, podsWithKeptWrites, reachOf } from "./step_reach.ts";
+import { awaitShutdowns } from "./shutdown_step.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import type { Timeline } from "./timeline.ts";
 import type { UserCommands } from "./user_commands.ts";
@@ -348,13 +349,14 @@ export class StepRunner {
       faults,
       kept,
     );
-    for (const { targets, lines, outages = [] } of faults) {
+    for (const { targets, lines, outages = [], shutdown } of faults) {
       timeline.add(
         "fault",
         targets[0] ?? "",
         lines.length > 3 ? `${request.verb} ${targets.at(-1)}` : lines.join("; "),
       );
       for (const { scope, name } of outages) if (scope === "node") this.hitNodes.add(name);
+      for (const name of shutdown?.nodes ?? []) this.hitNodes.add(name);
     }
     const dependencies = [
       ...unaffected.length > 0 ? [] : podDependenciesOf(listed.flat(), { view, traffic }),
@@ -366,6 +368,7 @@ export class StepRunner {
     coming.injected(appliedAtMs);
     const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
     if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
+    await awaitShutdowns(faults, { subject, view, timeline, signal });
     const forMs = request.options.for;
     if (typeof forMs !== "number") return;
     await subject.platform.timers.sleep(forMs, signal);
