@@ -217,4 +217,4 @@ export {
   withHollowNodes,
 } from "./hollow_shapes.ts";
 export { hostEndOf, maxMappings, PortConflictDetector } from "./mapped_ports.ts";
-export { deprecatedZoneLabel, maxZones, zoneAt, zoneLabel, zoneLabelsAt } from "./zones.ts";
+export { deprecatedZoneLabel, maxZones, zoneAt, zoneLabel, zoneLabelsAt, zoneOfLabels } from "./zones.ts";

@@ -17,3 +17,8 @@ export function zoneLabelsAt(spec: Pick<ClusterSpec, "zones">, index: number, ow
   const zone = own ?? zoneAt(spec, index);
   return zone === undefined ? {} : { [zoneLabel]: zone };
 }
+
+/** Returns the zone that a node's labels name, or "". */
+export function zoneOfLabels(labels: Readonly<Record<string, string>> | undefined): string {
+  return labels?.[zoneLabel] ?? labels?.[deprecatedZoneLabel] ?? "";
+}

@@ -1,6 +1,6 @@
 /** Chooses, copies and generates the nodes of a benchmark, and tells their zones and pools. */
 import type { Node, Taint } from "../../../api/gen/types.ts";
-import { deprecatedZoneLabel } from "../../../cluster/model/mod.ts";
+import { zoneOfLabels } from "../../../cluster/model/mod.ts";
 import { allocatableOf, labelOf } from "../../../scheduler/core/node_info.ts";
 import { type Amounts, hostLabel, nodeWith, zoneLabel } from "./shapes.ts";
 
@@ -19,7 +19,7 @@ const instanceTypeLabel = "node.kubernetes.io/instance-type";
 const rolePrefix = "node-role.kubernetes.io/";
 
 export function zoneOf(node: Readonly<Node>): string {
-  return labelOf(node, zoneLabel) ?? labelOf(node, deprecatedZoneLabel) ?? "";
+  return zoneOfLabels(node.metadata?.labels);
 }
 
 export function isControlPlane(node: Readonly<Node>): boolean {

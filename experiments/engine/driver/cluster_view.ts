@@ -16,7 +16,7 @@ import * as resources from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../../client/mod.ts";
 import { delaysPackets, type FaultTable, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
-import { deprecatedZoneLabel, zoneLabel } from "../../../cluster/model/mod.ts";
+import { zoneOfLabels } from "../../../cluster/model/mod.ts";
 import { labelKeysOf } from "../../../controllers/informers.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
 import type { ObjectName } from "../file/types.ts";
@@ -247,8 +247,7 @@ export class ClusterView implements Disposable {
   }
 
   zoneOf(node: string): string {
-    const labels = this.nodes.get(node)?.metadata?.labels;
-    return labels?.[zoneLabel] ?? labels?.[deprecatedZoneLabel] ?? "";
+    return zoneOfLabels(this.nodes.get(node)?.metadata?.labels);
   }
 
   podRows(): PodRow[] {
