@@ -53,17 +53,21 @@ export function useAlternateScreen(): Disposable {
   return { [Symbol.dispose]: () => send("\x1b[?1049l") };
 }
 
-/** Returns a status line that updates in place, at most ten times a second, and only if stderr is a terminal. */
-export function progressLine(): { show(text: string): void; clear(): void } {
+/** Returns a status line that a terminal updates in place, at most ten times a second. A log gets it every `logEveryMs`. */
+export function progressLine({ logEveryMs = Infinity } = {}): { show(text: string): void; clear(): void } {
   const isTerminal = Deno.stderr.isTerminal();
+  // A simulation in this thread replaces performance.now by a function that throws.
+  const nowMs = performance.now.bind(performance);
   let shownAtMs = 0;
   let isShown = false;
   const write = (text: string) => writeText(Deno.stderr, `\r\x1b[K${escapeForTerminal(text)}`);
   return {
     show(text) {
-      if (!isTerminal || performance.now() - shownAtMs < 100) return;
-      [shownAtMs, isShown] = [performance.now(), true];
-      write(`   ${text}`);
+      if (nowMs() - shownAtMs < (isTerminal ? 100 : logEveryMs)) return;
+      shownAtMs = nowMs();
+      isShown = isTerminal;
+      if (isTerminal) write(`   ${text}`);
+      else printNote(text);
     },
     clear: () => isShown ? write("") : undefined,
   };
