@@ -1,34 +1,71 @@
 /** Implements `chaos survey`. */
-import { exitCode } from "../cluster/system/mod.ts";
+import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
 import { writeFiles } from "../experiments/engine/common/output_files.ts";
-import { surveyFiles, surveyText } from "../experiments/survey/report.ts";
+import { parseAccepted } from "../experiments/survey/accepted.ts";
+import { surveyFiles } from "../experiments/survey/report/files.ts";
+import { surveyText } from "../experiments/survey/report/text.ts";
 import { survey, type SurveyOptions } from "../experiments/survey/survey.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
 
-export interface ChaosSurveyOptions extends Omit<SurveyOptions, "out" | "signal" | "onProgress"> {
+export interface ChaosSurveyOptions
+  extends Pick<SurveyOptions, "paths" | "timers" | "seed" | "fullSimulation" | "only" | "failOn"> {
+  readonly workers: number | undefined;
+  readonly zones: number | undefined;
+  readonly controlPlanes: number | undefined;
+  readonly cluster: string | undefined;
+  readonly kubeconfig: string | undefined;
+  readonly context: string | undefined;
+  readonly accept: string | undefined;
   readonly out: string | undefined;
   readonly output: "text" | "json";
 }
 
 /** The directory of the findings' files without `--out`. It is created only if there are findings. */
 const defaultDirectory = "sauropod-survey";
+/** A log, unlike a terminal, gets a line of progress only this often. */
+const logEveryMs = 10_000;
 
 /** @return the exit code */
-export function chaosSurvey(options: ChaosSurveyOptions): Promise<number> {
-  const { out = defaultDirectory } = options;
-  return runInterruptible(async (signal) => {
-    const line = progressLine();
+export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> {
+  const { out = defaultDirectory, workers = 6, zones = 3, controlPlanes = 3, accept } = options;
+  const cluster = clusterSourceOf(options);
+  const accepted = accept === undefined ? [] : parseAccepted(await readUserFile(accept), accept);
+  return await runInterruptible(async (signal) => {
+    const line = progressLine({ logEveryMs });
     printNote("trying every single loss in virtual time");
-    const onProgress = (done: number, all: number) => line.show(`${done} of ${all} losses`);
-    const { inputFiles, ...report } = await survey({ ...options, out, signal, onProgress }).finally(line.clear);
+    const onProgress = (done: number, all: number, what: string) => line.show(`${done} of ${all} ${what}`);
+    const resolved = { ...options, out, workers, zones, controlPlanes, cluster, accepted, signal, onProgress };
+    const { inputFiles, ...report } = await survey(resolved).finally(line.clear);
     print(options.output === "json" ? JSON.stringify(report, null, 2) : surveyText(report, out));
+    const ofFindings = report.findings.flatMap(({ experiment, patch }) =>
+      patch === null ? [experiment] : [experiment, patch]
+    );
     const files = {
       ...inputFiles,
-      ...Object.fromEntries(report.findings.map(({ experiment: { name, text } }) => [name, text])),
+      ...Object.fromEntries(ofFindings.map(({ name, text }) => [name, text])),
       ...options.out !== undefined && surveyFiles(report, out),
     };
     if (Object.keys(files).length > 0) await writeFiles(out, files);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   });
+}
+
+/** @throws CliError if the flags contradict each other */
+function clusterSourceOf(options: ChaosSurveyOptions): SurveyOptions["cluster"] {
+  const { paths, cluster, kubeconfig, context, workers, zones, controlPlanes } = options;
+  if (cluster !== undefined && kubeconfig !== undefined) throw usageError("Give either --cluster or --kubeconfig");
+  if (context !== undefined && kubeconfig === undefined) throw usageError("--context needs --kubeconfig");
+  const source = kubeconfig !== undefined
+    ? { kubeconfig, context }
+    : cluster !== undefined
+    ? { file: cluster }
+    : undefined;
+  if (source === undefined && paths.length === 0) {
+    throw usageError("A survey needs -f with manifests, or --cluster or --kubeconfig with a cluster");
+  }
+  if (source !== undefined && (workers ?? zones ?? controlPlanes) !== undefined) {
+    throw usageError("The cluster gives the nodes: leave out --workers, --zones and --control-planes");
+  }
+  return source;
 }

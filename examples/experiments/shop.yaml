@@ -25,6 +25,11 @@ kind: Service
 metadata: { name: web }
 spec: { selector: { app: web }, ports: [{ name: http, port: 8080 }] }
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: web }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: api }
@@ -50,6 +55,11 @@ apiVersion: v1
 kind: Service
 metadata: { name: api }
 spec: { selector: { app: api }, ports: [{ name: http, port: 8080 }] }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: api }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: api } } }
 ---
 apiVersion: apps/v1
 kind: StatefulSet

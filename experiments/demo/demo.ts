@@ -14,7 +14,7 @@ import { prepareCluster } from "../engine/plan/prepare.ts";
 import { readObjects } from "../engine/input/mod.ts";
 import { assumptionLines } from "../engine/report/assumptions.ts";
 import { liveSubject, temporaryCluster } from "../engine/subjects/live.ts";
-import { applicationOf } from "../survey/losses.ts";
+import { applicationOf } from "../survey/application.ts";
 import { adaptTourFile } from "./own_application.ts";
 import { Story } from "./story.ts";
 import type { StoryRecorder } from "./story_traffic.ts";
@@ -63,13 +63,14 @@ export async function startDemo(
   }
   const shown = options.file === undefined
     ? services.filter(({ name }) => name === "service/web")
-    : services.slice(0, maxServices);
+    : services.filter(({ port }) => (port.protocol ?? "TCP") === "TCP").slice(0, maxServices);
   if (shown.length === 0) onNote("no Service of the file selects its pods, so there is no traffic");
   const fields = {
     ...experimentFormat,
     // A laptop that also runs a browser and a video call delays some requests by a second.
     traffic: shown.map(({ traffic }) => ({
       ...traffic,
+      rate: "20rps",
       timeout: "2s",
       ...options.file === undefined && { path: "/" },
     })),

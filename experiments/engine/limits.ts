@@ -24,6 +24,8 @@ export const quietMs = 5_000;
 export const recoveryMarginMs = 60_000;
 /** How long a modelled proxy takes to follow an EndpointSlice. */
 export const endpointLagMs = 200;
+/** How long the health checks of a modelled load balancer take to notice that a node has gained or lost its pods. */
+export const healthCheckLagMs = 10_000;
 /** The connections that traffic with `keepAlive` uses in turn. A single one would meet only one pod. */
 export const keptConnections = 16;
 /** The modelled clients of a Service with `sessionAffinity`, which take turns. */

@@ -35,7 +35,7 @@ export function lossSignatures({ cluster, pods, leaders }: Placement): (loss: Lo
     sortedJson(getPath(object, "spec") ?? {}).includes(zoneLabel)
   );
   return ({ kind, place }) => {
-    if (kind === "control plane") return rolesOf(Number(/\d+$/.exec(place)));
+    if (kind === "control-plane") return rolesOf(Number(/\d+$/.exec(place)));
     if (kind === "zone") {
       const roles = controlPlanes.filter((i) => zoneAt({ zones: request.zones ?? 0 }, i) === place).map(rolesOf).sort();
       return JSON.stringify([roles, contentOf(place)]);

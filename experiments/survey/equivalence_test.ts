@@ -20,7 +20,7 @@ Deno.test("two losses are equivalent only if they take pods in the same state, a
     new Set(places.map((place) => signatureOf({ name: "", kind, place, isInRollout: true }))).size === 1;
   assert.ok(areEquivalent("node", "worker-1", "worker-2"));
   assert.ok(!areEquivalent("node", "worker-2", "worker-3"));
-  assert.ok(areEquivalent("control plane", "control-plane-1", "control-plane-2"));
-  assert.ok(!areEquivalent("control plane", "control-plane-0", "control-plane-1"));
+  assert.ok(areEquivalent("control-plane", "control-plane-1", "control-plane-2"));
+  assert.ok(!areEquivalent("control-plane", "control-plane-0", "control-plane-1"));
   assert.ok(!areEquivalent("zone", "zone-a", "zone-b"));
 });

@@ -1,167 +1,142 @@
-/** Turns an application's manifests into one experiment for each single loss. */
-import type { DaemonSet, Deployment, PodTemplateSpec, Service, StatefulSet } from "../../api/gen/types.ts";
-import { matchesSelector, selectorFromLabels } from "../../api/labels.ts";
-import { type ManifestObject, zoneAt } from "../../cluster/model/mod.ts";
-import { namespaceOf, objectText } from "../engine/input/mod.ts";
+/** The losses that a survey tries, and the steps of each. */
+import type { Deployment } from "../../api/gen/types.ts";
+import { zoneAt } from "../../cluster/model/mod.ts";
+import { simulatedStartMs, unlessInvalid } from "../../kubelet/mod.ts";
+import { type Fields, hasRollout, type Workload } from "./application.ts";
+import type { Subject } from "./input.ts";
+import { type SurveyNode, zonesOf } from "./nodes.ts";
 
-type Fields = Readonly<Record<string, unknown>>;
-
-export interface Workload {
-  /** The name by which steps call it, such as `deployment/shop`. */
-  readonly name: string;
-  readonly namespace: string;
-  readonly file: string;
-  readonly object: Deployment | StatefulSet | DaemonSet;
-  readonly template: PodTemplateSpec;
-}
-
-export interface SurveyedService {
-  /** The name of the traffic, such as `service/shop`. */
-  readonly name: string;
-  /** The Service's item of `traffic`. */
-  readonly traffic: Fields;
-  readonly file: string;
-  readonly isHeadless: boolean;
-  /** Whether it has `publishNotReadyAddresses`, and so sends requests to pods whatever their state. */
-  readonly publishesUnready: boolean;
-  readonly workloads: readonly Workload[];
-}
-
-export interface Application {
-  readonly objects: readonly ManifestObject[];
-  readonly workloads: readonly Workload[];
-  /** The Services that have a TCP port and select the pods of a workload. */
-  readonly services: readonly SurveyedService[];
-}
+export const lossKinds = [
+  "installation",
+  "rollout",
+  "node",
+  "zone",
+  "control-plane",
+  "drain",
+  "upgrade",
+  "scale",
+  "webhook",
+] as const;
 
 export interface Loss {
   readonly name: string;
-  readonly kind: "node" | "zone" | "control plane" | "drain" | "rollout";
-  /** The node, zone or control plane. */
+  readonly kind: typeof lossKinds[number];
+  /** The node, zone or control plane, or "". */
   readonly place: string;
-  readonly isInRollout: boolean;
+  readonly isInRollout?: boolean;
+  /** The names of the only workloads that it is tried on. */
+  readonly workloads?: readonly string[];
+  /** Whether those workloads first start on the place, as far as their constraints allow. */
+  readonly isWorstPlacement?: boolean;
+  /** For an upgrade, the nodes that each of its steps drains. */
+  readonly waves?: readonly (readonly string[])[];
 }
 
-export interface Topology {
-  readonly controlPlanes: number;
-  readonly workers: number;
-  readonly zones: number;
-}
+/** The findings that need no fault, because the installed application shows them, name this loss. */
+export const installation: Loss = { name: "installation", kind: "installation", place: "" };
 
-const requestsPerSecond = 20;
+/** An upgraded node stays away for this long. */
+const nodeUpgradeTime = "60s";
+/** A scaling is tried up to this many replicas. */
+export const scaleMax = 200;
 
-/** Returns the time after which a drain counts as blocked: twice what the slowest pod needs to stop and to start. */
-export function drainTimeoutOf(workloads: readonly Workload[]): string {
-  const seconds = workloads.map(({ template: { spec } }) => {
-    const probes =
-      spec?.containers.flatMap(({ startupProbe, readinessProbe }) => [startupProbe ?? {}, readinessProbe ?? {}]) ?? [];
-    const delays = probes.map(({ initialDelaySeconds = 0, periodSeconds = 10 }) => initialDelaySeconds + periodSeconds);
-    return (spec?.terminationGracePeriodSeconds ?? 30) + Math.max(0, ...delays);
-  });
-  return `${Math.min(3_600, 2 * Math.max(45, ...seconds))}s`;
-}
-
-export function applicationOf(objects: readonly ManifestObject[]): Application {
-  const workloads = objects.flatMap(({ object, file }): Workload[] => {
-    if (object.apiVersion !== "apps/v1" || !/^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind ?? "")) return [];
-    const workload = object as Deployment; // The three kinds share the fields that are read.
-    const name = objectText(`${object.kind}`.toLowerCase(), object.metadata);
-    return [{ name, namespace: namespaceOf(object), file, object: workload, template: workload.spec?.template ?? {} }];
-  });
-  const services = objects.filter(({ object }) => object.apiVersion === "v1" && object.kind === "Service")
-    .flatMap(({ object, file }) => surveyedService(object as Service, file, workloads) ?? []);
-  return { objects, workloads, services };
-}
-
-function surveyedService(service: Service, file: string, all: readonly Workload[]): SurveyedService | undefined {
-  const { selector, ports = [] } = service.spec ?? {};
-  const namespace = namespaceOf(service);
-  const port = ports.find(({ protocol = "TCP" }) => protocol === "TCP");
-  const workloads = all.filter(({ template, object, ...workload }) =>
-    selector !== undefined && workload.namespace === namespace && (object as Deployment).spec?.replicas !== 0 &&
-    matchesSelector(selectorFromLabels(selector), template.metadata?.labels)
+/** Returns the losses that do not depend on where the pods are. */
+export function singleLossesOf(subject: Subject, nodes: readonly SurveyNode[]): Loss[] {
+  const { application, cluster, hasRealNodes, isRunning } = subject;
+  const names = nodes.map(({ name }) => name);
+  const zones = zonesOf(nodes);
+  const controlPlanes = Array.from({ length: hasRealNodes ? 0 : cluster.request.controlPlanes }, (_, i) => i);
+  const places = [
+    ["node", names],
+    ["zone", zones.length > 1 ? zones : []],
+    ["control-plane", controlPlanes.map((i) => `control-plane-${i}`)],
+    ["drain", names],
+  ] as const;
+  const simple = places.flatMap(([kind, own]) =>
+    own.map((place): Loss => ({ name: `${kind === "drain" ? "drain" : "loss"} of ${place}`, kind, place }))
   );
-  if (port === undefined || workloads.length === 0) return undefined;
-  const name = objectText("service", service.metadata);
-  // A probe of the same port shows that it speaks HTTP, and has a path that must succeed.
-  const [path] = workloads.flatMap(({ template }) => template.spec?.containers ?? []).flatMap((container) => {
-    const numberOf = (given: unknown) => container.ports?.find((each) => each.name === given)?.containerPort ?? given;
-    const get = (container.readinessProbe ?? container.livenessProbe)?.httpGet;
-    return get && get.scheme !== "HTTPS" && numberOf(get.port) === numberOf(port.targetPort ?? port.port)
-      ? [get.path ?? "/"]
-      : [];
-  });
-  const isHttp = /^http($|-)/.test(port.appProtocol ?? port.name ?? "") || [80, 8080].includes(port.port);
-  const traffic = {
-    service: service.metadata?.name,
-    ...namespace !== "default" && { namespace, name },
-    port: port.port,
-    ...path !== undefined ? { path: path.replace(/^\/?/, "/") } : !isHttp && { protocol: "tcp" },
-    rate: `${requestsPerSecond}rps`,
-  };
-  const { clusterIP, publishNotReadyAddresses = false } = service.spec ?? {};
-  return {
-    name,
-    traffic,
-    file,
-    isHeadless: clusterIP === "None",
-    publishesUnready: publishNotReadyAddresses,
-    workloads,
-  };
+  if (isRunning || !application.workloads.some(hasRollout)) return simple;
+  return [
+    { name: "rollout", kind: "rollout", place: "" },
+    ...simple,
+    ...simple.map((loss) => ({ ...loss, name: `${loss.name} in a rollout`, isInRollout: true })),
+  ];
+}
+
+/** Returns a loss for each workload that an autoscaler can scale up. */
+export function scalingsOf(workloads: readonly Workload[]): Loss[] {
+  return workloads.filter((each) => (each.replicas ?? Infinity) < maximumOf(each)).map((each) => ({
+    name: `scaling of ${each.name} to ${maximumOf(each)}`,
+    kind: "scale",
+    place: "",
+    workloads: [each.name],
+  }));
+}
+
+export function maximumOf({ autoscaler }: Workload): number {
+  return Math.min(scaleMax, autoscaler?.object.spec?.maxReplicas ?? 0);
+}
+
+/** Returns the words by which a step names a node. A real node's name could be that of a component. */
+export function nodeTarget(name: string): string {
+  return /^worker-\d+$/.test(name) ? name : `node/${name}`;
 }
 
 /** Returns the words by which a step names the place of a loss. */
-export function targetOf({ kind, place }: Loss): string {
-  return kind === "zone" ? `zone=${place}` : place;
+export function targetOf({ kind, place }: Pick<Loss, "kind" | "place">): string {
+  return kind === "zone" ? `zone=${place}` : kind === "control-plane" ? place : nodeTarget(place);
 }
 
 /** Returns the steps of a loss, with `target` for its place. */
-export function lossSteps(
-  { kind, isInRollout }: Pick<Loss, "kind" | "isInRollout">,
-  target: string,
-  workloads: readonly Workload[],
-): Fields[] {
+export function lossSteps(loss: Loss, target: string, workloads: readonly Workload[]): Fields[] {
   const rolling = workloads.filter(hasRollout);
   const restarts = rolling.map(({ name }) => ({ restart: name }));
-  if (kind === "rollout") return [...restarts, ...rolling.map(({ name }) => ({ wait: name, timeout: "30m" }))];
-  const loss = kind === "drain" ? { drain: target, timeout: drainTimeoutOf(workloads) } : { kill: target };
+  const waitFor = (some: readonly Workload[]) =>
+    some.map(({ name }) => ({ wait: name, timeout: timeoutOf(workloads, Infinity) }));
+  const drain = (nodes: string) => ({ drain: nodes, timeout: timeoutOf(workloads, 2) });
+  switch (loss.kind) {
+    case "installation":
+      return [{ sleep: "10s" }];
+    case "rollout":
+      return [...restarts, ...waitFor(rolling)];
+    case "scale":
+      return [...workloads.map((each) => ({ scale: each.name, replicas: maximumOf(each) })), ...waitFor(workloads)];
+    case "webhook":
+      return [
+        ...workloads.map(({ name }) => ({ scale: name, replicas: 0 })),
+        { sleep: `${Math.max(0, ...workloads.map(replacementSecondsOf))}s` },
+        ...workloads.map(({ name, replicas }) => ({ scale: name, replicas })),
+        ...waitFor(workloads),
+      ];
+    case "upgrade":
+      return (loss.waves ?? []).map((wave) => wave.map(nodeTarget).join(","))
+        .flatMap((nodes) => [drain(nodes), { sleep: nodeUpgradeTime }, { uncordon: nodes }]);
+  }
+  const step = loss.kind === "drain" ? drain(target) : { kill: target };
   // After a second and a half the first new pods have started, and the last old ones have not left.
-  return isInRollout ? [...restarts, { sleep: "1500ms" }, loss, { sleep: "30s" }] : [loss];
+  return loss.isInRollout ? [...restarts, { sleep: "1500ms" }, step, { sleep: "30s" }] : [step];
 }
 
-export function lossesOf({ controlPlanes, workers, zones }: Topology, { workloads }: Application): Loss[] {
-  const numbered = (count: number, name: (index: number) => string) => Array.from({ length: count }, (_, i) => name(i));
-  const nodes = numbered(workers, (i) => `worker-${i + 1}`);
-  const places = [
-    ["node", nodes],
-    ["zone", numbered(zones > 1 ? zones : 0, (i) => zoneAt({ zones }, i) ?? "")],
-    ["control plane", numbered(controlPlanes, (i) => `control-plane-${i}`)],
-    ["drain", nodes],
-  ] as const;
-  const rollout = { name: "rollout", kind: "rollout", place: "", isInRollout: true } as const;
-  return [
-    rollout,
-    ...[false, true].flatMap((isInRollout) =>
-      places.flatMap(([kind, names]) =>
-        names.map((place) => ({
-          name: `${kind === "drain" ? "drain" : "loss"} of ${place}${isInRollout ? " in a rollout" : ""}`,
-          kind,
-          place,
-          isInRollout,
-        }))
-      )
-    ),
-  ].filter(({ isInRollout }) => !isInRollout || workloads.some(hasRollout));
+/** Returns the longest time that a pod can need to stop, and its replacement to become available. */
+function replacementSecondsOf({ template, object }: Workload): number {
+  const { containers = [], terminationGracePeriodSeconds = 30 } = template.spec ?? {};
+  const probes = containers.flatMap(({ startupProbe = {}, readinessProbe = {} }) => [startupProbe, readinessProbe]);
+  const delays = probes.map(({ initialDelaySeconds = 0, periodSeconds = 10 }) => initialDelaySeconds + periodSeconds);
+  const startMs = unlessInvalid(() => simulatedStartMs(template), 0) ?? 0;
+  // The cast is safe, because every kind of workload has the field.
+  const { minReadySeconds = 0 } = (object as Deployment).spec ?? {};
+  return Math.ceil(terminationGracePeriodSeconds + Math.max(0, ...delays) + startMs / 1_000 + minReadySeconds);
 }
 
-/** A workload that is paused, partitioned or updated by hand does not finish a rollout by itself. */
-export function hasRollout({ object }: Workload): boolean {
-  const { type, rollingUpdate } = (object as StatefulSet).spec?.updateStrategy ?? {};
-  return type !== "OnDelete" && !rollingUpdate?.partition && (object as Deployment).spec?.paused !== true;
+/** Returns the time after which a step counts as stuck: enough to replace that many pods of a workload one by one. */
+function timeoutOf(workloads: readonly Workload[], podsMax: number): string {
+  const seconds = workloads.map((each) => replacementSecondsOf(each) * (1 + Math.min(podsMax, each.replicas ?? 6)));
+  return `${Math.min(podsMax === Infinity ? 1_800 : 3_600, Math.max(90, ...seconds))}s`;
 }
 
 /** Whether a loss takes a majority of the control planes, so that nothing reacts to it. */
-export function losesQuorum({ kind, place }: Loss, { controlPlanes, zones }: Topology): boolean {
+export function losesControlPlane({ kind, place }: Loss, { cluster: { request } }: Subject): boolean {
+  const { controlPlanes, zones = 0 } = request;
   const inZone = Array.from({ length: controlPlanes }, (_, i) => zoneAt({ zones }, i)).filter((zone) => zone === place);
-  return 2 * (kind === "control plane" ? 1 : inZone.length) >= controlPlanes;
+  return 2 * (kind === "control-plane" ? 1 : kind === "zone" ? inZone.length : 0) >= controlPlanes;
 }

@@ -1,54 +1,61 @@
-/** Tries every single loss on an application in virtual time, ranks the outages and names their causes. */
-import { relative, resolve } from "node:path";
+/** Tries losses on an application or a cluster in virtual time, names the causes of its outages, and tries remedies. */
 import { stringify } from "yaml";
-import { must } from "../../base/assert.ts";
+import type { Service } from "../../api/gen/types.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
-import { type Assumption, objectText, standardInput } from "../engine/input/mod.ts";
+import { VirtualPool } from "../engine/driver/virtual_runs.ts";
+import type { Assumption } from "../engine/input/mod.ts";
 import type { Setup } from "../engine/recording/rows.ts";
-import { type Check, checksOf, simpleCauses, type Weakness } from "./diagnose.ts";
-import { readSurveyInput } from "./manifests.ts";
+import { type Accepted, accepts } from "./accepted.ts";
+import { namedOfKind } from "./application.ts";
+import { type Check, checksOf, type Coverage, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
+import { examine } from "./examination.ts";
+import { type ExperimentFile, experimentFileOf, fileNameOf } from "./experiment_file.ts";
 import {
-  type Application,
-  applicationOf,
-  losesQuorum,
-  type Loss,
-  lossesOf,
-  lossSteps,
-  type Topology,
-} from "./losses.ts";
-import { runTrials, type TrafficFigures, type Trial, type TrialOptions } from "./trials.ts";
+  type Case,
+  casesOf,
+  type Effect,
+  type Impact,
+  impactsOf,
+  type Outage,
+  outagesOf,
+  worseFirst,
+} from "./findings.ts";
+import { type InputOptions, readSurveyInput, type SurveyInput } from "./input.ts";
+import { installation } from "./losses.ts";
+import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
+import { selectionOf } from "./selection.ts";
+import type { TrialOptions } from "./trials.ts";
+import type { Severity, Weakness } from "./weakness.ts";
 
-export interface SurveyOptions extends Topology, TrialOptions {
-  /** Files, directories, kustomizations and charts, or `-` for standard input. */
-  readonly paths: readonly string[];
-  readonly timers: string;
-  /** The names of the losses to try. By default all are. */
+export interface SurveyOptions extends InputOptions, TrialOptions {
+  /** The losses, places, objects and causes to look at. By default all are. */
   readonly only?: readonly string[] | undefined;
-  /** The directory that the findings' files will be in, to which their paths are relative. */
-  readonly out: string;
+  readonly accepted?: readonly Accepted[] | undefined;
+  /** The lowest severity that makes the survey fail. The default is `error`. */
+  readonly failOn?: Severity | undefined;
+  readonly onProgress: (done: number, all: number, what: "losses" | "remedies") => void;
 }
 
-export interface Outage extends Omit<TrafficFigures, "name"> {
-  readonly loss: string;
-  readonly traffic: string;
-  /** The causes in the manifests. Without any, only the requests to a lost pod failed, until its node was NotReady. */
-  readonly causes: readonly string[];
-}
-
-export interface Finding extends Omit<Weakness, "workload"> {
-  /** The losses that show it, with the worst single one first. */
+export interface Finding extends Omit<Weakness, "remedy" | "needs">, Effect {
+  readonly remedy: string;
+  /** The losses that show it. `outage` and `impact` are those of the first. */
   readonly losses: readonly string[];
-  /** The outage of that first loss, or null if it has no traffic. */
-  readonly outage: Outage | null;
+  /** The patch that removed the finding when the survey tried it, with the worst effect of such a loss afterwards. */
+  readonly patch: { readonly name: string; readonly text: string; readonly after: Effect } | null;
+  /** Whether the survey tried a patch that did not remove the finding, and therefore offers none. */
+  readonly isPatchRejected: boolean;
+  /** The team's reason, which may be "", if the finding is accepted. Otherwise it is null. */
+  readonly accepted: string | null;
   /** The experiment that repeats it, and the name of its file. */
-  readonly experiment: { readonly name: string; readonly text: string };
+  readonly experiment: ExperimentFile;
 }
 
 export interface SurveyReport {
   readonly clock: "virtual";
   readonly files: readonly string[];
+  /** The dump or kubeconfig that gave the nodes, or null for stand-in nodes. */
+  readonly cluster: string | null;
   readonly version: string;
   readonly seed: number;
   readonly setup: Setup | null;
@@ -58,16 +65,22 @@ export interface SurveyReport {
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
   readonly notTriedInRollouts: readonly string[];
   readonly interrupted: boolean;
-  /** Whether every loss was tried, and none showed a weakness. */
+  /** Whether something was judged, and every loss could be begun. */
+  readonly isComplete: boolean;
+  readonly failOn: Severity;
+  /** Whether the survey is complete, and every finding is accepted or below `failOn`. */
   readonly green: boolean;
   readonly findings: readonly Finding[];
   /** Every weakness that the survey looks for, whether or not it found it. */
   readonly checks: readonly Check[];
-  /** How the traffic treated the Services, and which of their settings it did not test. */
+  readonly coverage: Coverage;
+  /** How the traffic treated the Services, and the entries of `--accept` that match no finding. */
   readonly notes: readonly string[];
   /** Every loss in which a request failed, for each Service, with the worst first. */
   readonly outages: readonly Outage[];
-  /** The workloads and Services that got no traffic, which needs a Service with a TCP port that selects a workload. */
+  /** Every loss that took a ready pod, for each workload, with the worst first. */
+  readonly impacts: readonly Impact[];
+  /** The workloads and Services that got no requests. */
   readonly unmeasured: readonly string[];
   /** The kinds of objects that were not applied, because they need an operator. */
   readonly skippedKinds: readonly string[];
@@ -80,143 +93,150 @@ export interface SurveyResult extends SurveyReport {
   readonly inputFiles: Readonly<Record<string, string>>;
 }
 
-/** The findings' experiments read a copy of standard input under this name. */
-const pipedCopy = "piped-manifests.yaml";
+/** A thread is worth its start-up, which compiles the simulator again, for this many pods. */
+const podsPerThread = 50;
 
-/** @throws CliError if the manifests are invalid, have no Service, or do not become ready */
+/** @throws CliError if the input is invalid, has no workload, or does not become ready */
 export async function survey(options: SurveyOptions): Promise<SurveyResult> {
-  const { paths, seed, signal } = options;
-  const { cluster, skippedKinds, piped } = await readSurveyInput(paths, clusterFieldsOf(options));
-  const { objects, assumptions } = cluster;
-  const application = applicationOf(objects);
-  const { services, workloads } = application;
-  if (services.length === 0) {
-    throw usageError(`A survey needs a Service that selects a workload's pods, and ${paths.join(", ")} has none`);
+  const { paths, seed, signal, only = [], accepted = [], failOn = "error" } = options;
+  const input = await readSurveyInput(options);
+  const { application, cluster } = input;
+  if (!application.workloads.some(({ replicas }) => replicas !== 0)) {
+    const source = paths.length > 0 ? paths.join(", ") : cluster.from;
+    throw usageError(`A survey needs a Deployment, StatefulSet or DaemonSet with pods, and ${source} has none`);
   }
-  // Node pools may have added workers.
-  const topology = { ...options, workers: cluster.request.workers };
-  const wanted = lossesOf(topology, application).filter(({ name }) => options.only?.includes(name) ?? true);
-  const { setup, trials, losses, runs, notTriedInRollouts } = await runTrials(application, cluster, wanted, options);
-  const findings = findingsOf(trials, application, options);
+  const selection = selectionOf(only, input);
+  const pods = application.workloads.reduce((sum, { replicas }) => sum + (replicas ?? 1), 0);
+  using pool = new VirtualPool(options.fullSimulation ? Infinity : Math.floor(pods / podsPerThread));
+  const optionsFor = (what: "losses" | "remedies") => (
+    { ...options, selection, pool, onProgress: (done: number, all: number) => options.onProgress(done, all, what) }
+  );
+  const examination = await examine(input, optionsFor("losses"));
+  const { trials = [], losses = [], notTriedInRollouts = [], setup = null } = examination ?? {};
+  const all = examination === null ? [] : casesOf(examination, input);
+  const cases = all.filter(({ weakness }) => selection.hasCause(weakness.cause));
+  const shownName = shownNames(input);
+  const entryOf = ({ weakness: { object, cause } }: Case) =>
+    accepted.find((each) => [object, shownName(object)].some((name) => accepts(each, { object: name, cause })));
+  const remedies = examination === null || signal.aborted ? undefined : await tryRemedies(
+    cases.filter((each) => entryOf(each) === undefined),
+    { subject: input, state: examination.state, all },
+    optionsFor("remedies"),
+  );
+  const findings = cases.map((each) => ({
+    ...findingOf(each, remedies?.trials.get(each)),
+    object: shownName(each.weakness.object),
+    accepted: entryOf(each)?.reason ?? null,
+    experiment: experimentFileOf(each, input, seed),
+  }));
+  const coverage = examination === null
+    ? { workloads: [], services: [], notCovered: [] }
+    : coverageOf(input, examination, only);
+  const isComplete = !signal.aborted &&
+    trials.every(({ loss, replicas, problem }) =>
+      problem === undefined || replicas.length > 0 || loss.isWorstPlacement
+    ) &&
+    (coverage.workloads.length > 0 || only.length > 0);
+  const unused = only.length > 0 || signal.aborted
+    ? []
+    : accepted.filter((each) => !cases.some((found) => entryOf(found) === each));
+  // The installation has shown what such a policy does, so its requests need not follow it.
+  const isJudgedOtherwise = (note: string) =>
+    findings.some(({ object, cause }) => cause === "local traffic policy" && note.startsWith(`${object} has `));
+  const checks = uniqueChecks([
+    ...checksOf(input, coverage, selection.hasLoss(installation)).map((each) => ({
+      ...each,
+      object: shownName(each.object),
+    })),
+    ...findings,
+  ]);
   return {
     clock: "virtual",
     files: paths,
+    cluster: cluster.from ?? null,
     version: ownVersion(),
     seed,
     setup,
-    losses,
-    runs,
+    losses: losses.length,
+    runs: (examination?.runs ?? 0) + (remedies?.runs ?? 0),
     notTriedInRollouts,
     interrupted: signal.aborted,
-    green: findings.length === 0 && !signal.aborted,
+    isComplete,
+    failOn,
+    green: isComplete && !findings.some((each) => isFailing(each, failOn)),
     findings,
-    checks: checksOf(application),
-    notes: [...new Set(trials.flatMap(({ notes }) => notes))],
-    outages: trials.flatMap((each) => outagesOf(each, options)).filter(({ failed }) => failed > 0).sort(worseFirst),
-    unmeasured: [
-      ...workloads.filter((each) => !services.some((service) => service.workloads.includes(each))).map(({ name }) =>
-        name
+    checks: checks.filter(({ cause }) => selection.hasCause(cause)),
+    coverage,
+    notes: [
+      ...mergedNotes(trials.flatMap(({ notes }) => notes)).filter((note) => !isJudgedOtherwise(note)),
+      ...unused.map(({ line }) =>
+        `The entry on line ${line} of the accepted findings matches none, and can be removed.`
       ),
-      ...objects.filter(({ object }) => object.kind === "Service").map(({ object }) =>
-        objectText("service", object.metadata)
-      )
-        .filter((name) => !services.some((service) => service.name === name)),
     ],
-    skippedKinds,
-    assumptions,
-    inputFiles: piped === null || findings.length === 0 ? {} : { [pipedCopy]: piped },
+    outages: trials.flatMap((each) => outagesOf(each, input)).filter(({ failed }) => failed > 0)
+      .sort((a, b) => worseFirst({ outage: a }, { outage: b })),
+    impacts: trials.flatMap(impactsOf).filter(({ lowest, before }) => lowest < before)
+      .sort((a, b) => worseFirst({ impact: a }, { impact: b })),
+    unmeasured: unmeasuredOf(input, coverage),
+    skippedKinds: input.skippedKinds,
+    assumptions: cluster.assumptions,
+    inputFiles: findings.length === 0 ? {} : input.files,
   };
 }
 
-function outagesOf({ loss, weaknesses, traffic }: Trial, topology: Topology): Outage[] {
-  return traffic.map(({ name, ...figures }) => {
-    const causes = [...new Set(weaknesses.filter((each) => each.traffic === name).map(({ cause }) => cause))];
-    const reasons = losesQuorum(loss, topology) ? [...causes, "the control plane is lost too"] : causes;
-    return { loss: loss.name, traffic: name, ...figures, causes: reasons };
-  });
+export function isFailing({ severity, accepted }: Finding, failOn: Severity): boolean {
+  return accepted === null && (severity === "error" || failOn === "warning");
 }
 
-function clusterFieldsOf({ controlPlanes, workers, zones, timers }: SurveyOptions): object {
-  return { controlPlanes, workers, zones, timers };
-}
-
-/** Whole seconds without any response count first, and then the number of failed requests. */
-function worseFirst(a: Outage | null, b: Outage | null): number {
-  const downS = (outage: Outage | null) => Math.floor((outage?.gapMs ?? 0) / 1_000);
-  return downS(b) - downS(a) || (b?.failed ?? 0) - (a?.failed ?? 0);
-}
-
-function findingsOf(trials: readonly Trial[], application: Application, options: SurveyOptions): Finding[] {
-  const all = trials.flatMap((trial) => {
-    const outages = outagesOf(trial, options);
-    return trial.weaknesses.map((weakness) => ({
-      loss: trial.loss,
-      weakness,
-      outage: outages.find(({ traffic }) => traffic === weakness.traffic) ?? null,
-    }));
-  });
-  // A loss in a rollout that leaves no pod only repeats a simpler finding, if there is one.
-  const explained = new Set(
-    all.filter(({ weakness }) => simpleCauses.includes(weakness.cause)).map(({ weakness }) => weakness.object),
-  );
-  const distinct = all.filter(({ weakness }) =>
-    weakness.cause !== "no replica left" || !explained.has(weakness.object)
-  );
-  const complexity = ({ kind, isInRollout }: Loss) =>
-    kind === "rollout" ? 0 : (isInRollout ? 2 : 0) + (kind === "zone" ? 1 : 0);
-  return [...Map.groupBy(distinct, ({ weakness }) => `${weakness.object} ${weakness.cause}`).values()].map((cases) => {
-    // A rollout shows a missing probe or hook by itself, whereas a lost node fails requests in any case.
-    const rank = ({ loss, weakness }: typeof cases[number]) =>
-      loss.kind === "rollout" && isPartial(weakness) ? -1 : complexity(loss);
-    const sorted = cases.toSorted((a, b) => rank(a) - rank(b) || worseFirst(a.outage, b.outage));
-    const { loss, weakness: { workload, ...weakness }, outage } = must(sorted[0], "a group has a member");
-    const name = `${weakness.object} ${weakness.cause}`.toLowerCase().replace(/[^a-z\d.]+/g, "-") + ".yaml";
-    const text = repeatingFile({ ...weakness, workload }, loss, application, options);
-    return {
-      ...weakness,
-      losses: [...new Set(sorted.map((each) => each.loss.name))],
-      outage,
-      experiment: { name, text },
-    };
-  }).sort((a, b) => worseFirst(a.outage, b.outage));
-}
-
-/** Returns the file that repeats a loss. A live cluster places its pods anew, so the target follows the workload. */
-function repeatingFile(
-  weakness: Weakness,
-  loss: Loss,
-  { services, workloads }: Application,
-  options: SurveyOptions,
-): string {
-  const follows = weakness.workload !== "" && loss.kind !== "control plane";
-  const target = follows ? `${loss.kind === "zone" ? "zone" : "node"}-of/${weakness.workload}` : loss.place;
-  // `chaos run` completes the manifests as the survey did, so the file needs no copy of them.
-  const manifests = [...new Set(options.paths)].map((path) =>
-    path === standardInput.path ? pipedCopy : relative(resolve(options.out), resolve(path)) || "."
-  );
-  const fields = {
-    ...experimentFormat,
-    cluster: { ...clusterFieldsOf(options), manifests },
-    traffic: services.filter(({ name }) => name === weakness.traffic).map(({ traffic }) => ({
-      ...traffic,
-      rate: "100rps",
-    })),
-    steps: lossSteps(loss, target, workloads.filter(({ name }) => name === weakness.workload)),
-    seed: options.seed,
-    ...weakness.traffic !== "" && { expect: brokenExpectation(weakness, loss) },
+function findingOf(
+  { weakness: { remedy, needs: _, ...weakness }, losses, outage, impact }: Case,
+  trial: RemedyTrial | undefined,
+): Omit<Finding, "accepted" | "experiment"> {
+  const patch = trial?.removesFinding
+    ? {
+      name: `remedies/${fileNameOf(weakness)}.yaml`,
+      text: remedy.patches.map((each) => stringify(each, { aliasDuplicateObjects: false })).join("---\n"),
+      after: { outage: trial.outage, impact: trial.impact },
+    }
+    : null;
+  return {
+    ...weakness,
+    remedy: remedy.advice,
+    losses,
+    outage,
+    impact,
+    patch,
+    isPatchRejected: trial?.removesFinding === false,
   };
-  return `# ${weakness.object}: ${weakness.cause}. This file fails until that is mended.\n`.replace(/\n(?!$)/g, " ") +
-    stringify(fields);
 }
 
-/** Returns the expectation that the weakness breaks, and that a sound application meets under the same loss. */
-function brokenExpectation(weakness: Weakness, { kind }: Loss): object {
-  if (kind !== "node" && kind !== "zone") return isPartial(weakness) ? { failed: "0%" } : { gap: "1500ms" };
-  // A sound Service drops a lost pod when its node is NotReady, which takes Kubernetes about a minute.
-  return weakness.cause === "unready pods published" ? { outage: "2m" } : { gap: "1500ms" };
+function unmeasuredOf({ application }: SurveyInput, { services }: Coverage): string[] {
+  const measured = new Set(services);
+  const served = new Set(
+    application.services.filter(({ name }) => measured.has(name)).flatMap(({ workloads }) => workloads),
+  );
+  return [
+    ...application.workloads.filter((each) => !served.has(each)),
+    ...namedOfKind<Service>(application.objects, "Service").filter(({ name }) => !measured.has(name)),
+  ].map(({ name }) => name);
 }
 
-/** Whether the weakness fails some requests while the Service still has pods. */
-function isPartial({ cause }: Pick<Weakness, "cause">): boolean {
-  return cause === "no readiness probe" || cause === "no preStop" || cause === "unready pods published";
+/** A budget of manifests is named without its namespace, unless another one has the same name. */
+function shownNames({ application: { budgets }, isRunning }: SurveyInput): (name: string) => string {
+  const byShortName = Map.groupBy(
+    isRunning ? [] : budgets,
+    ({ object }) => `poddisruptionbudget/${object.metadata?.name}`,
+  );
+  const names = new Map(
+    [...byShortName].flatMap(([short, [only, ...others]]) => others.length > 0 ? [] : [[only?.name, short]]),
+  );
+  return (name) => names.get(name) ?? name;
+}
+
+/** Gives the notes that differ only in their Service one line. */
+function mergedNotes(notes: readonly string[]): string[] {
+  const restOf = (note: string) => note.replace(/^service\/\S+(?= is headless)/, "");
+  return [...Map.groupBy(new Set(notes), restOf)].map(([rest, own]) =>
+    own.length === 1 ? own.join() : `Each of ${namesText(own.map((note) => note.slice(0, -rest.length)))}${rest}`
+  );
 }

@@ -1,44 +1,52 @@
-/** Runs the losses of a survey, each on the workloads that it can affect. */
-import { must } from "../../base/assert.ts";
-import { zoneLabel } from "../../cluster/model/mod.ts";
-import { usageError } from "../../cluster/system/mod.ts";
+/** Runs one loss on some of the workloads, and diagnoses the recording. */
 import { resultOf, type TrafficResult } from "../engine/analysis/run_result.ts";
-import { VirtualPool } from "../engine/driver/virtual_runs.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
-import { readExperiment } from "../engine/file/read.ts";
-import type { ClusterDescription, Variant } from "../engine/file/types.ts";
-import { nodesOf } from "../engine/input/configured_cluster.ts";
+import type { VirtualPool } from "../engine/driver/virtual_runs.ts";
+import { parseObjectReference } from "../engine/file/references.ts";
+import type { ClusterDescription, Step } from "../engine/file/types.ts";
 import { nameOf } from "../engine/input/mod.ts";
 import * as limits from "../engine/limits.ts";
-import type { PodRow, Setup } from "../engine/recording/rows.ts";
-import { diagnose, podsOf, simpleCauses, type Weakness } from "./diagnose.ts";
-import { lossSignatures } from "./equivalence.ts";
+import type { PodRow, RunRecording, Setup } from "../engine/recording/rows.ts";
+import { type Fields, hasRollout, type SurveyedService, type Workload } from "./application.ts";
+import { type Evidence, evidenceOf } from "./diagnose/evidence.ts";
+import { dependsOnOtherNodes, diagnoseObstacles, obstacleText } from "./diagnose/obstacles.ts";
+import { diagnoseReplicas } from "./diagnose/replicas.ts";
+import { diagnoseWebhook, podWebhookManifests } from "./diagnose/routes.ts";
+import { diagnoseTraffic } from "./diagnose/traffic.ts";
 import type { Group } from "./groups.ts";
-import { type Application, type Loss, lossSteps, targetOf } from "./losses.ts";
-import { requireStarted, type SavedState, saveState } from "./saved_state.ts";
+import type { Subject } from "./input.ts";
+import { type Loss, lossSteps, targetOf } from "./losses.ts";
+import { partialCluster, reinstalling } from "./partial_cluster.ts";
+import type { SavedState } from "./saved_state.ts";
+import { variantOf } from "./variant.ts";
+import type { Weakness } from "./weakness.ts";
 
 export type TrafficFigures = Pick<
   TrafficResult,
   "name" | "requests" | "failed" | "outageMs" | "gapMs" | "hasRecovered"
 >;
 
+/** The effect of a loss on the ready pods of a workload. */
+export interface ReplicaFigures extends Pick<Evidence, "before" | "lowest" | "after" | "downMs"> {
+  readonly workload: string;
+  readonly namespace: string;
+  /** The reason why a pod could not start at the end, or "". */
+  readonly obstacle: string;
+}
+
 /** The result of one run. A loss may have several runs, each with other workloads, or none if it takes no pod. */
 export interface Trial {
   readonly loss: Loss;
+  readonly setup: Setup;
   readonly weaknesses: readonly Weakness[];
   readonly traffic: readonly TrafficFigures[];
+  readonly replicas: readonly ReplicaFigures[];
   readonly notes: readonly string[];
-}
-
-export interface Trials {
-  readonly setup: Setup | null;
-  /** They are in the order of the losses, however the threads have finished. */
-  readonly trials: readonly Trial[];
-  /** How many losses were judged, and how many simulations that took. */
-  readonly losses: number;
-  readonly runs: number;
-  /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
-  readonly notTriedInRollouts: readonly string[];
+  /** Why the run says nothing about its workloads, or does not say all. */
+  readonly problem: string | undefined;
+  /** Whether a step did not finish, for whatever reason. */
+  readonly hasStalled: boolean;
+  readonly podsBefore: readonly PodRow[];
+  readonly podsAfter: readonly PodRow[];
 }
 
 export interface TrialOptions {
@@ -46,213 +54,216 @@ export interface TrialOptions {
   /** Installs the whole application anew for every loss, and runs the full simulation. */
   readonly fullSimulation?: boolean | undefined;
   readonly signal: AbortSignal;
-  readonly onProgress: (done: number, all: number) => void;
 }
 
-/** A run has at most this many Services and workloads, unless they depend on each other. */
-const batchSize = 100;
-/** A thread is worth its start-up, which compiles the simulator again, for this many pods. */
-const podsPerThread = 50;
-
-interface Observed extends Omit<Trial, "loss"> {
-  readonly setup: Setup;
-  readonly podsBefore: readonly PodRow[];
-  readonly podsAfter: readonly PodRow[];
+export interface TrialContext extends TrialOptions {
+  readonly subject: Subject;
+  readonly state: SavedState;
+  readonly pool: VirtualPool;
+  /** The workloads to judge. Others take part only as far as they share a group or the room. */
+  readonly judged: readonly Workload[];
 }
 
-/** @throws CliError if the application does not start, or is too large */
-export async function runTrials(
-  application: Application,
-  cluster: ClusterDescription,
-  losses: readonly Loss[],
-  options: TrialOptions,
-): Promise<Trials> {
-  if (options.fullSimulation) {
-    using runner = new TrialRunner(application, losses, options, Math.ceil(losses.length / 4));
-    await runner.runWhole(cluster);
-    return runner.result();
-  }
-  const state = await saveState({ ...await variantOf([], [{ sleep: "1s" }]), cluster }, options);
-  const pods = state?.groups.reduce((sum, group) => sum + group.pods.length, 0) ?? 0;
-  using runner = new TrialRunner(application, losses, options, Math.floor(pods / podsPerThread));
-  if (state !== null) await runner.runFrom(state, cluster);
-  return { ...runner.result(), setup: state?.setup ?? null };
-}
+/** The requests per second. A pod that stops too early fails requests only for a moment, so planned steps need many. */
+const rates = { planned: 60, other: 20, samples: 10 };
+/** All traffic of a run together stays under this rate, so that a long run keeps within the limit of requests. */
+const totalRate = 400;
 
-async function variantOf(traffic: readonly object[], steps: readonly object[]): Promise<Variant> {
-  const { variants } = await readExperiment(JSON.stringify({ ...experimentFormat, traffic, steps }), "the survey");
-  return must(variants[0], "a file has a variant");
-}
+export class TrialRunner {
+  readonly #context: TrialContext;
+  readonly #workloads: ReadonlyMap<Group | undefined, readonly Workload[]>;
+  readonly #services: ReadonlyMap<Group | undefined, readonly SurveyedService[]>;
+  /** The number of simulations so far. */
+  runs = 0;
 
-class TrialRunner implements Disposable {
-  readonly #application: Application;
-  readonly #losses: readonly Loss[];
-  readonly #options: TrialOptions;
-  readonly #pool: VirtualPool;
-  readonly #observed = new Map<Loss, readonly Observed[]>();
-  #notTriedInRollouts: readonly string[] = [];
-  #runs = 0;
-
-  constructor(application: Application, losses: readonly Loss[], options: TrialOptions, threads: number) {
-    this.#application = application;
-    this.#losses = losses;
-    this.#options = options;
-    this.#pool = new VirtualPool(threads);
+  constructor(context: TrialContext) {
+    const { subject, state, judged } = context;
+    this.#context = context;
+    const running = new Set(judged.filter((each) => state.readyPodsOf(each).length > 0));
+    this.#workloads = Map.groupBy(running, ({ name }) => state.groupOf(name));
+    const served = subject.application.services.filter(({ workloads }) => workloads.some((each) => running.has(each)));
+    // A dump's unready pod would fail its share of such a Service's requests before any loss.
+    const isQuiet = ({ publishesUnready, workloads }: SurveyedService) =>
+      !publishesUnready || workloads.every((each) => state.readyPodsOf(each).length === state.podsOf(each).length);
+    this.#services = Map.groupBy(served.filter(isQuiet), ({ name }) => state.groupOf(name));
   }
 
-  async runWhole(cluster: ClusterDescription): Promise<void> {
-    await Promise.all(
-      this.#losses.map(async (loss) => this.#finish(loss, [await this.#run(loss, this.#application, cluster)])),
-    );
+  /** Returns the workloads of a group that are judged and have a ready pod. */
+  workloadsOf(group: Group): readonly Workload[] {
+    return this.#workloads.get(group) ?? [];
   }
 
-  /** The losses in a rollout come second, because they need what the rollout and the simple losses have shown. */
-  async runFrom(state: SavedState, cluster: ClusterDescription): Promise<void> {
-    const zones = new Map(
-      nodesOf(cluster.request).map(({ metadata }) => [metadata?.name, metadata?.labels?.[zoneLabel]]),
-    );
-    const parts = new Map(state.groups.map((group) => [group, this.#partOf([group])]));
-    const isServed = (group: Group) => (parts.get(group)?.services.length ?? 0) > 0;
-    const isTaken = ({ kind, place }: Loss, node: string | undefined) =>
-      (kind === "zone" ? zones.get(node) : node) === place;
-    const hasPodIn = (group: Group, loss: Loss) => group.pods.some(({ spec }) => isTaken(loss, spec?.nodeName));
-    const isSimple = ({ kind, isInRollout }: Loss) => kind === "rollout" || !isInRollout;
-    // A drain and a rollout can fail by themselves, whereas any other loss shows only in traffic.
-    await this.#runEach(
-      state,
-      this.#losses.filter(isSimple),
-      (group, loss) => loss.kind === "rollout" || hasPodIn(group, loss) && (loss.kind === "drain" || isServed(group)),
-    );
-
-    const weaknesses = [...this.#observed.values()].flat().flatMap((each) => each.weaknesses);
-    const explained = new Set(
-      weaknesses.filter(({ cause }) => simpleCauses.includes(cause)).map(({ object }) => object),
-    );
-    const servedNames = (group: Group) =>
-      parts.get(group)?.services.flatMap(({ workloads }) => workloads.map(({ name }) => name)) ?? [];
-    const open = new Set(state.groups.filter((group) => servedNames(group).some((name) => !explained.has(name))));
-    const later = this.#losses.filter((loss) => !isSimple(loss));
-    if (later.length > 0) {
-      this.#notTriedInRollouts = [...new Set(state.groups.filter((group) => !open.has(group)).flatMap(servedNames))];
-    }
-    const rolledOut = [...this.#observed].filter(([{ kind }]) => kind === "rollout")
-      .flatMap(([, runs]) => runs.flatMap(({ podsAfter }) => podsAfter));
-    const getsPodIn = (group: Group, loss: Loss) =>
-      parts.get(group)?.workloads.some((workload) =>
-        podsOf(workload, rolledOut).some(({ node }) => isTaken(loss, node))
-      );
-    // A lost control plane takes no pod, but it can hold up every rollout.
-    await this.#runEach(
-      state,
-      later,
-      (group, loss) =>
-        open.has(group) && (loss.kind === "control plane" || hasPodIn(group, loss) || !!getsPodIn(group, loss)),
-    );
-  }
-
-  async #runEach(
-    state: SavedState,
-    losses: readonly Loss[],
-    isAffected: (group: Group, loss: Loss) => boolean,
-  ): Promise<void> {
-    // The first run of some groups shows where their pods are at the instant of each loss of its kind.
-    const firstRuns = new Map<string, { readonly loss: Loss; readonly observed: Promise<Observed | null> }>();
-    const equivalentRuns = new Map<string, Promise<Observed | null>>();
-    const runBatch = async (loss: Loss, groups: readonly Group[]): Promise<Observed | null> => {
-      const cluster = state.clusterWith(groups);
-      const run = () => this.#run(loss, this.#partOf(groups), cluster);
-      const key = [loss.kind, ...groups.map((group) => state.groups.indexOf(group))].join();
-      const first = firstRuns.getOrInsertComputed(key, () => ({ loss, observed: run() }));
-      const observed = await first.observed;
-      if (observed === null || first.loss === loss) return observed;
-      const signatureOf = lossSignatures({ cluster, pods: observed.podsBefore, leaders: state.leaders });
-      if (signatureOf(loss) === signatureOf(first.loss)) return observed;
-      return await equivalentRuns.getOrInsertComputed(`${key} ${signatureOf(loss)}`, run);
-    };
-    await Promise.all(losses.map(async (loss) => {
-      const batches = this.#batchesOf(state.groups.filter((group) => isAffected(group, loss)));
-      this.#finish(loss, await Promise.all(batches.map((groups) => runBatch(loss, groups))));
-    }));
-  }
-
-  #batchesOf(groups: readonly Group[]): Group[][] {
-    const batches: Group[][] = [];
-    let room = 0;
-    for (const group of groups) {
-      const size = group.objects.filter(({ kind }) => kind !== "Pod" && kind !== "ReplicaSet").length;
-      if (size > room) {
-        batches.push([]);
-        room = batchSize;
-      }
-      batches.at(-1)?.push(group);
-      room -= size;
-    }
-    return batches;
-  }
-
-  #partOf(groups: readonly Group[]): Application {
-    const names = new Set(groups.flatMap(({ objects }) => objects.map(nameOf)));
-    const { objects, workloads, services } = this.#application;
-    const isIncluded = ({ name }: { readonly name: string }) => names.has(name);
-    return { objects, workloads: workloads.filter(isIncluded), services: services.filter(isIncluded) };
+  servicesOf(group: Group): readonly SurveyedService[] {
+    return this.#services.get(group) ?? [];
   }
 
   /** @returns null if the signal ends the run */
-  async #run(loss: Loss, part: Application, cluster: ClusterDescription): Promise<Observed | null> {
-    const { seed, signal, fullSimulation } = this.#options;
-    const steps = lossSteps(loss, targetOf(loss), part.workloads);
-    if (part.services.length > limits.maxTraffic || steps.length > limits.maxSteps) {
-      throw usageError(
-        `A survey can run ${limits.maxTraffic} Services and ${
-          limits.maxSteps / 2
-        } workloads together. The ${loss.name} ` +
-          `needs ${part.services.length} and ${part.workloads.length}, which share Services, budgets, quotas or affinities`,
-      );
-    }
+  async run(loss: Loss, groups: readonly Group[]): Promise<Trial | null> {
+    const { subject, state } = this.#context;
+    const lost = state.nodes.filter(({ name, zone }) => (loss.kind === "zone" ? zone : name) === loss.place);
+    const nodes = subject.hasRealNodes ? [...lost.map(({ name }) => name), ...loss.waves?.flat() ?? []] : undefined;
+    const first = await this.#runOn(
+      loss,
+      groups,
+      partialCluster(state, { groups, keepsRoom: subject.hasRealNodes, nodes }),
+    );
+    const pending = first?.evidence.filter(({ obstacle, after, desired }) =>
+      after < desired && dependsOnOtherNodes(obstacle)
+    );
+    if (!subject.hasRealNodes || !pending?.length) return first?.trial ?? null;
+    // A pod that fits some of the nodes fits the cluster. One that does not needs all nodes, and the pods that it may preempt.
+    const priority = Math.max(...pending.map(({ workload }) => state.priorityOf(workload.template)));
+    const victims = state.groups.filter(({ pods }) => pods.some((pod) => state.priorityOf(pod) < priority));
+    const all = [...new Set([...groups, ...victims])];
+    if (all.length === groups.length && first?.trial.setup.workers === state.nodes.length) return first.trial;
+    return (await this.#runOn(loss, groups, partialCluster(state, { groups: all, keepsRoom: true })))?.trial ?? null;
+  }
+
+  async #runOn(
+    loss: Loss,
+    groups: readonly Group[],
+    saved: ClusterDescription,
+  ): Promise<{ readonly trial: Trial; readonly evidence: readonly Evidence[] } | null> {
+    const { subject, pool, seed, signal, fullSimulation } = this.#context;
+    const workloads = groups.flatMap((group) => this.workloadsOf(group))
+      .filter(({ name }) => loss.workloads?.includes(name) ?? true);
+    const followed = new Set(workloads);
+    const services = groups.flatMap((group) => this.servicesOf(group))
+      .filter((service) => loss.kind !== "webhook" && service.workloads.some((each) => followed.has(each)))
+      .slice(0, limits.maxTraffic);
     const variant = await variantOf(
-      part.services.map(({ traffic }) => traffic),
-      steps.length > 0 ? steps : [{ sleep: "1s" }],
+      this.#trafficOf(loss, workloads, services),
+      lossSteps(loss, targetOf(loss), workloads),
     );
+    const steps = loss.kind === "webhook" ? this.#withWebhooks(variant.steps, workloads) : variant.steps;
+    const placed = this.#placed(loss, workloads, fullSimulation ? subject.cluster : saved);
     // Further control planes cost time, and matter only if one is lost.
-    const controlPlanes = loss.kind === "zone" || loss.kind === "control plane" ? cluster.request.controlPlanes : 1;
-    const recording = await this.#pool.run(
-      { ...variant, cluster: { ...cluster, request: { ...cluster.request, controlPlanes } } },
-      { seed, signal, isFull: fullSimulation },
-    );
-    if (recording === null || signal.aborted) return null;
-    requireStarted(recording);
-    this.#runs++;
-    const { traffic, notes } = resultOf({ run: 0, variant: "", seed }, recording);
-    return {
-      setup: { ...recording.setup, controlPlanes: cluster.request.controlPlanes },
-      weaknesses: diagnose(part, loss, recording),
+    const { controlPlanes } = subject.cluster.request;
+    const request = {
+      ...placed.request,
+      controlPlanes: loss.kind === "zone" || loss.kind === "control-plane" ? controlPlanes : 1,
+    };
+    const run = await pool.run({ ...variant, steps, cluster: { ...placed, request } }, {
+      seed,
+      signal,
+      isFull: fullSimulation,
+    });
+    if (run === null || signal.aborted) return null;
+    this.runs++;
+    const evidence = run.durationMs === 0 ? [] : evidenceOf({ subject, loss, run, workloads, services });
+    const weaknesses = evidence.flatMap((each) => [
+      ...diagnoseReplicas(each, evidence),
+      ...diagnoseObstacles(each, evidence),
+      ...diagnoseTraffic(each),
+      ...diagnoseWebhook(each),
+    ]);
+    const ofServices = { ...run, traffic: run.traffic.filter(({ kind }) => kind === "service") };
+    const { traffic, notes } = resultOf({ run: 0, variant: "", seed }, ofServices);
+    const trial = {
+      loss,
+      setup: { ...run.setup, controlPlanes },
+      weaknesses,
       traffic: traffic.map(({ name, requests, failed, outageMs, gapMs, hasRecovered }) => (
         { name, requests, failed, outageMs, gapMs, hasRecovered }
       )),
-      notes: [...recording.caveats ?? [], ...notes],
-      podsBefore: recording.podsBefore,
-      podsAfter: recording.podsAfter,
+      replicas: evidence.map(({ workload: { name, namespace }, before, lowest, after, downMs, obstacle }) => (
+        { workload: name, namespace, before, lowest, after, downMs, obstacle: obstacle && obstacleText(obstacle) }
+      )),
+      notes: [...loss.isWorstPlacement ? [] : run.caveats ?? [], ...notes],
+      problem: unexplainedProblem(loss, run, evidence, weaknesses),
+      hasStalled: run.problems.length > 0,
+      podsBefore: run.podsBefore,
+      podsAfter: run.podsAfter,
     };
+    return { trial, evidence };
   }
 
-  #finish(loss: Loss, runs: readonly (Observed | null)[]): void {
-    if (this.#options.signal.aborted) return;
-    this.#observed.set(loss, runs.filter((each) => each !== null));
-    this.#options.onProgress(this.#observed.size, this.#losses.length);
+  #trafficOf(loss: Loss, workloads: readonly Workload[], services: readonly SurveyedService[]): Fields[] {
+    const { subject, state } = this.#context;
+    const rateFor = (wanted: number, count: number) => Math.max(1, Math.min(wanted, Math.floor(totalRate / count)));
+    const isPlanned = loss.kind === "rollout" || loss.kind === "drain" && !loss.isInRollout;
+    const rate = rateFor(isPlanned ? rates.planned : rates.other, services.length);
+    // A run lasts until its samples succeed, so only one that looks at the recovery asks for every pod.
+    const followsRecovery = !loss.isInRollout && !loss.isWorstPlacement;
+    const readyOf = (workload: Workload) =>
+      followsRecovery && workload.replicas !== null
+        ? state.readyPodsOf(workload).length
+        : subject.isRunning || workload.replicas === null
+        ? 0
+        : 1;
+    return [
+      ...services.map((service) => ({ ...service.traffic, ...this.#senderOf(service), rate })),
+      ...workloads.map((each) => ({
+        workload: each.name,
+        ready: readyOf(each),
+        rate: rateFor(rates.samples, workloads.length),
+      })),
+    ];
   }
 
-  result(): Trials {
-    const trials = this.#losses.flatMap((loss) => this.#observed.get(loss)?.map((each) => ({ ...each, loss })) ?? []);
-    return {
-      setup: trials[0]?.setup ?? null,
-      trials,
-      losses: this.#observed.size,
-      runs: this.#runs,
-      notTriedInRollouts: this.#notTriedInRollouts,
-    };
+  /** Returns the clients that a Service's routing tells apart. */
+  #senderOf({ object: { metadata, spec = {} }, workloads, isHeadless }: SurveyedService): Fields {
+    const { state } = this.#context;
+    if (isHeadless) return {};
+    if (spec.internalTrafficPolicy === "Local") {
+      // The clients of a node without a pod would fail before any loss, which the installation has shown.
+      const hosts = new Set(workloads.flatMap((each) => state.readyPodsOf(each)).map(({ spec }) => spec?.nodeName));
+      return hosts.size === state.nodes.length ? { via: "nodes" } : {};
+    }
+    if (spec.externalTrafficPolicy === "Local") return spec.type === "LoadBalancer" ? { via: "load-balancer" } : {};
+    const hasHints = Object.keys(metadata?.annotations ?? {}).some((key) =>
+      key.startsWith("service.kubernetes.io/topology")
+    );
+    return hasHints || spec.trafficDistribution ? { via: "nodes" } : {};
   }
 
-  [Symbol.dispose](): void {
-    this.#pool[Symbol.dispose]();
+  #withWebhooks(steps: readonly Step[], workloads: readonly Workload[]): Step[] {
+    const objects = workloads.flatMap((each) => podWebhookManifests(this.#context.subject, each));
+    const common = { line: 0, text: "apply the webhooks" };
+    const added: Step[] = [{ ...common, kind: "apply", path: "", objects, assumptions: [] }, {
+      ...common,
+      kind: "sleep",
+      ms: 2_000,
+    }];
+    return steps.toSpliced(steps.findIndex(({ kind }) => kind === "sleep") + 1, 0, ...added);
   }
+
+  /** Returns the cluster in which the workloads start anew in the place of the loss, if that is what the loss asks for. */
+  #placed(loss: Loss, workloads: readonly Workload[], cluster: ClusterDescription): ClusterDescription {
+    if (!loss.isWorstPlacement) return cluster;
+    const { subject, fullSimulation } = this.#context;
+    const resources = ["deployments", "statefulsets", "replicasets"] as const;
+    const places = workloads.map(({ name }) => ({
+      object: parseObjectReference(name, "default", resources),
+      target: targetOf(loss),
+    }));
+    if (subject.isRunning || fullSimulation) return { ...cluster, places };
+    const names = new Set(workloads.map(({ name }) => name));
+    const manifests = subject.cluster.objects.filter(({ object }) => names.has(nameOf(object)));
+    return { ...reinstalling(cluster, manifests, { keepsVolumes: false }), places };
+  }
+}
+
+/** Returns the problem that ended a run early, unless the run was looking for just that and has its cause. */
+function unexplainedProblem(
+  loss: Loss,
+  { problems: [problem], durationMs }: RunRecording,
+  evidence: readonly Evidence[],
+  weaknesses: readonly Weakness[],
+): string | undefined {
+  if (problem === undefined) return undefined;
+  const text = problem.replace(/^line \d+: /, "");
+  if (durationMs === 0) return text;
+  if (loss.kind === "rollout") {
+    const stuck = evidence.filter(({ workload, isRolledOut }) => hasRollout(workload) && !isRolledOut);
+    return stuck.length > 0 && stuck.every(({ obstacle }) => obstacle !== "") ? undefined : text;
+  }
+  if (loss.kind === "scale" || loss.kind === "webhook") {
+    return evidence.some(({ obstacle }) => obstacle) ? undefined : text;
+  }
+  if (!problem.includes("have not left")) return text;
+  // In a rollout, a sound budget may hold up a drain for as long as the rollout takes.
+  const isExplained = loss.isInRollout || evidence.some(({ obstacle }) => obstacle) ||
+    weaknesses.some(({ cause }) => cause === "budget blocks" || cause === "budgets overlap");
+  return isExplained ? undefined : text;
 }

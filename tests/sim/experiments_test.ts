@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
-import { surveyFiles } from "../../experiments/survey/report.ts";
+import { surveyFiles } from "../../experiments/survey/report/files.ts";
 import { survey } from "../../experiments/survey/survey.ts";
 import { examples, run } from "./virtual_experiment.ts";
 
@@ -80,8 +80,9 @@ async function findingsIn(path: string, fullSimulation: boolean): Promise<string
     onProgress: () => {},
   });
   const { findings } = report;
+  const errors = findings.filter(({ severity }) => severity === "error");
   const junit = surveyFiles(report, examples)["junit.xml"] ?? "";
-  assert.match(junit, RegExp(`<testsuite name="survey ${RegExp.escape(path)} .* failures="${findings.length}"`));
+  assert.match(junit, RegExp(`<testsuite name="survey ${RegExp.escape(path)} .* failures="${errors.length}"`));
   // A weakness that is absent, or has been mended, is a case that passes.
   assert.match(junit, /deployment\/no-hook" name="no readiness probe"\/>/);
   for (const { experiment } of findings) await readExperiment(experiment.text, examples + experiment.name);

@@ -9,6 +9,7 @@ export async function writeFiles(
   try {
     await Deno.mkdir(directory, { recursive: true });
     for (const [name, text] of Object.entries(files)) {
+      if (name.includes("/")) await Deno.mkdir(`${directory}/${name.replace(/\/[^/]*$/, "")}`, { recursive: true });
       await Deno.writeTextFile(`${directory}/${name}`, text, { append });
     }
   } catch (cause) {

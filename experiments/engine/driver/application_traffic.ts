@@ -12,6 +12,7 @@ import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { CutOffClients } from "./cut_off_clients.ts";
 import { type Destination, HttpClient, isWorthRetrying } from "./http_client.ts";
+import { backendsVia } from "./modelled_clients.ts";
 import { RequestLog } from "./request_log.ts";
 import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.ts";
 import { ignoredSettingsOf } from "./service_notes.ts";
@@ -72,7 +73,11 @@ export function startApplicationTraffic(
 
   /** The clients of a headless Service are many, and their cached DNS answers are of every age up to the TTL. */
   function asClientsSee(frontend: Frontend): Frontend {
-    if (traffic.kind === "ingress" || frontend.clusterIP !== null) return frontend;
+    if (traffic.kind === "ingress") return frontend;
+    if (frontend.clusterIP !== null) {
+      if (traffic.via === undefined) return frontend;
+      return { ...frontend, backends: backendsVia(traffic, frontend, { view, model, random, atMs }) };
+    }
     const lookedUpAtMs = atMs - random.next() * model.dnsTtlMs;
     return model.frontend(traffic.namespace, traffic.target, traffic.port, lookedUpAtMs) ?? frontend;
   }
@@ -84,6 +89,7 @@ export function startApplicationTraffic(
         ? "the Ingress has no address; addons: [ingress] gives it one"
         : { address, port: traffic.protocol === "https" ? 443 : 80, host: host || address, path };
     }
+    if (frontend.protocol !== "TCP") return `Service ${traffic.target} has no TCP port ${frontend.port}`;
     if (frontend.clusterIP !== null) return { address: frontend.clusterIP, port: frontend.port, host, path };
     return backend === undefined ? requestErrors.noEndpoints : { address: backend.ip, port: backend.port, host, path };
   }
@@ -108,6 +114,9 @@ export function startApplicationTraffic(
     cutOffClients.sample(route.frontend.backends);
     if (traffic.keepAlive) connection = (connection + 1) % limits.keptConnections;
     const backend = choose(asClientsSee(route.frontend));
+    if (backend === undefined && traffic.via !== undefined && route.frontend.backends.length > 0) {
+      return failure(requestErrors.noLocalEndpoints);
+    }
     if (client === null || backend !== undefined && isSimulated(backend)) {
       const outcome = controllerFailure() ?? modelled(backend);
       if (traffic.keepAlive && outcome.error !== "") kept.delete(connection);
@@ -161,7 +170,7 @@ export function startApplicationTraffic(
     // An Ingress controller chooses among the endpoints itself.
     if (service === undefined || traffic.kind === "ingress") return {};
     const shown = objectText("service", service.metadata);
-    const notes = ignoredSettingsOf(service);
+    const notes = ignoredSettingsOf(service, traffic);
     if (service.spec?.clusterIP === "None") {
       const ttl = timerText(model.dnsTtlMs);
       notes.push(

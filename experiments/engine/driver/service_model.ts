@@ -3,6 +3,7 @@ import type { Pod, Service } from "../../../api/gen/types.ts";
 import { allContainers } from "../../../api/pods.ts";
 import type { Prng } from "../../../base/prng.ts";
 import { type ConnectionCondition, connectionConditionOf, type FaultTable } from "../../../cluster/host/faults/mod.ts";
+import { zoneOfLabels } from "../../../cluster/model/mod.ts";
 import { simulatedStartMs, unlessInvalid } from "../../../kubelet/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { routesOf, serviceOf } from "../../../proxy/mod.ts";
@@ -10,6 +11,7 @@ import * as limits from "../limits.ts";
 import { requestErrors, type RequestRow } from "../recording/rows.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { defaultDnsTtlMs } from "./dns_ttl.ts";
+import { nodeSettingsOf } from "./service_notes.ts";
 
 export interface Backend {
   readonly ip: string;
@@ -18,7 +20,11 @@ export interface Backend {
   readonly namespace: string;
   readonly pod: string;
   readonly uid: string;
+  /** It is false for a terminating pod, which gets requests only while no ready one can. */
+  readonly isReady: boolean;
 }
+
+type BackendsByNode = ReadonlyMap<string, readonly Backend[]>;
 
 /** One port of a Service. */
 export interface Frontend {
@@ -28,7 +34,11 @@ export interface Frontend {
   readonly clusterIP: string | null;
   /** How long a client stays with its pod after its last request, or 0 without `sessionAffinity`. */
   readonly affinityMs: number;
+  readonly protocol: string;
   readonly backends: readonly Backend[];
+  /** The backends for the clients on each node, and for requests to its node port. Null means all backends. */
+  readonly internalByNode: BackendsByNode | null;
+  readonly externalByNode: BackendsByNode | null;
 }
 
 export type Outcome = Omit<RequestRow, "dueMs">;
@@ -58,7 +68,7 @@ export class ServiceModel {
   readonly #platform: Platform;
   /** How long a client keeps the addresses of a headless Service. */
   readonly dnsTtlMs: number;
-  /** The versions of each Service that has been asked for, as far back as a client's DNS cache may reach. */
+  /** The versions of each Service that has been asked for, as far back as a DNS cache or a health check may reach. */
   readonly #versions = new Map<string, readonly Version[]>();
   readonly #states = new WeakMap<Backend, BackendState>();
   #conditions: { readonly table: FaultTable; readonly of: ConnectionCondition } | undefined;
@@ -82,7 +92,8 @@ export class ServiceModel {
       this.#view.willChange();
       const sinceMs = this.#platform.clock.monotonic();
       const versions = [...this.#versions.get(key) ?? [], { sinceMs, frontends }];
-      const oldest = versions.findLastIndex((each) => each.sinceMs <= sinceMs - this.dnsTtlMs);
+      const reachMs = Math.max(this.dnsTtlMs, limits.healthCheckLagMs);
+      const oldest = versions.findLastIndex((each) => each.sinceMs <= sinceMs - reachMs);
       this.#versions.set(key, versions.slice(Math.max(0, oldest)));
     });
   }
@@ -95,7 +106,9 @@ export class ServiceModel {
     const isHeadless = service.spec?.clusterIP === "None";
     // The DNS records of a headless Service follow its endpoints, as the table of any other Service does.
     const proxied = isHeadless ? { ...service, spec: { ...service.spec, clusterIP: "192.0.2.1" } } : service;
-    const routes = routesOf(proxied, slices, { zones: new Map(), isSimulated: () => false, isGivenOut: () => false });
+    const nodes = nodeSettingsOf(service).length > 0 && !isHeadless ? this.#view.nodes.list() : [];
+    const zones = new Map(nodes.map(({ metadata }) => [metadata?.name ?? "", zoneOfLabels(metadata?.labels)]));
+    const routes = routesOf(proxied, slices, { zones, isSimulated: () => false, isGivenOut: () => false });
     const byAddress = new Map(this.#view.endpointsOf(key).map((each) => [each.addresses[0], each]));
     const backendOf = ({ ip, port, node }: Pick<Backend, "ip" | "port" | "node">): Backend[] => {
       const endpoint = byAddress.get(ip);
@@ -110,21 +123,27 @@ export class ServiceModel {
         namespace: metadata?.namespace ?? namespace,
         pod: endpoint?.targetRef?.name ?? metadata?.name ?? "",
         uid: endpoint?.targetRef?.uid ?? metadata?.uid ?? "",
+        isReady: endpoint?.conditions?.ready !== false,
       }];
     };
-    return routes.filter(({ protocol }) => protocol === "TCP").map((
-      { name, port, clusterIP, affinityMs, endpoints },
+    const backendsByNode = (byNode: typeof routes[number]["internalByNode"]): BackendsByNode | null =>
+      byNode && zones.size > 0 ? new Map([...byNode].map(([node, own]) => [node, own.flatMap(backendOf)])) : null;
+    return routes.toSorted((a, b) => Number(a.protocol !== "TCP") - Number(b.protocol !== "TCP")).map((
+      { name, port, protocol, clusterIP, affinityMs, endpoints, internalByNode, externalByNode },
     ) => ({
       name: name.slice(name.lastIndexOf(":") + 1),
       port,
       clusterIP: isHeadless ? null : clusterIP,
       affinityMs: isHeadless ? 0 : affinityMs,
+      protocol,
       backends: endpoints.flatMap(backendOf),
+      internalByNode: backendsByNode(internalByNode),
+      externalByNode: backendsByNode(externalByNode),
     }));
   }
 
   /**
-   * @param port a number or a name; by default the first TCP port
+   * @param port a number or a name; by default the first, with TCP ports before others
    * @param atMs when the client looked the Service up, at most the TTL before the last change. The default is now.
    */
   frontend(namespace: string, service: string, port: string | undefined, atMs = Infinity): Frontend | undefined {

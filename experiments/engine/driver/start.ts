@@ -1,6 +1,6 @@
 /** Waits for the workloads before the first step, and names at once those that cannot start. */
 import { findCondition } from "../../../api/conditions.ts";
-import type { CoreV1Event, Pod } from "../../../api/gen/types.ts";
+import type { CoreV1Event, Deployment, Pod } from "../../../api/gen/types.ts";
 import { isPodReady, podCondition } from "../../../api/pods.ts";
 import { events as eventResource } from "../../../api/resources.ts";
 import { CliError, notReadyError } from "../../../cluster/system/mod.ts";
@@ -70,9 +70,11 @@ export async function obstaclesOf(
       lastWarning("FailedMount", namespace, (each) => each === pod.metadata?.name);
     // A ReplicaSet's name is that of its Deployment and a hash.
     const isOwn = (each: string) => each === name || each.slice(0, each.lastIndexOf("-")) === name;
+    // The cast is safe, because every workload's conditions have a type and a status.
+    const failure = findCondition((view.get(workload) ?? {}) as Deployment, "ReplicaFailure");
     // A rollout that cannot create its first pod still has all the old ones.
     const lacksPods = pods.length < view.replicasOf(workload) ||
-      findCondition(view.get(workload) ?? {}, "ReplicaFailure")?.status === "True";
+      failure?.status === "True";
     const why = unready.values().flatMap((pod) => obstacleOf(pod, mountFailure(pod))).next().value ??
       (lacksPods ? lastWarning("FailedCreate", namespace, isOwn) : undefined);
     // The API names the pod that it refuses, which is another one at each attempt.

@@ -74,7 +74,7 @@ export function startWorkloadTraffic(
       // The API may be down at the end of a run, and then nothing is known about an obstacle.
       const obstacles = isRolledOut ? undefined : await obstaclesOf([object], { subject, view }).catch(() => undefined);
       const [obstacle = ""] = obstacles?.values() ?? [];
-      return { requests, isHeldByPod: true, replicas: { counts, isRolledOut, obstacle } };
+      return { requests, isHeldByPod: true, replicas: { counts, endMs: stoppedAtMs, isRolledOut, obstacle } };
     },
   };
 }

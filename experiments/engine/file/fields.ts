@@ -160,6 +160,11 @@ export const trafficFields = {
       choices: ["http", "https", "tcp"],
       default: "http",
     },
+    via: {
+      value: "<way>",
+      help: "model clients on every node, or a load balancer, which follow traffic policies and topology hints",
+      choices: ["nodes", "load-balancer"],
+    },
     ...requestFields,
   },
   ingress: {

@@ -10,7 +10,7 @@ export function readPlaces(reader: ConfigReader, tree: DocumentNode): Place[] {
   }
   return [...tree.entries].flatMap(([reference, value]) =>
     reader.value(value, (target) => ({
-      object: parseObjectReference(reference, "default", ["deployments", "statefulsets"]),
+      object: parseObjectReference(reference, "default", ["deployments", "statefulsets", "replicasets"]),
       target,
     })) ?? []
   );

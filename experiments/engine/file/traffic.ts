@@ -72,7 +72,7 @@ function readItem(reader: ConfigBuilder, tree: DocumentNode): Traffic | undefine
       if (given === undefined || value === undefined) return undefined;
       const object = reader.value(
         value,
-        () => parseObjectReference(given.workload, given.namespace, workloadResources),
+        () => parseObjectReference(given.workload, given.namespace, [...workloadResources, "replicasets"]),
       );
       const name = object && objectText(object.resource.slice(0, -1), object);
       return object && { ...common(given, name ?? ""), kind, object, ready: given.ready };
@@ -116,7 +116,7 @@ function readHeaders(reader: ConfigBuilder, tree: DocumentNode): Record<string, 
 function requestOf(
   reader: ConfigBuilder,
   tree: DocumentNode,
-  given: Omit<FieldValues<typeof trafficFields.service>, "service" | "port">,
+  given: Omit<FieldValues<typeof trafficFields.service>, "service" | "port" | "via">,
   { host = given.host, ...headers }: Readonly<Record<string, string>>,
 ): Required<Pick<ApplicationTraffic, "host" | "headers" | "ca">> | undefined {
   if (

@@ -74,6 +74,8 @@ export interface ApplicationTraffic extends TrafficBase {
   readonly host: string | undefined;
   readonly path: string | undefined;
   readonly keepAlive: boolean;
+  /** The way by which modelled requests arrive. Without it, they reach every endpoint. */
+  readonly via?: "nodes" | "load-balancer" | undefined;
   /** The default is GET, or POST with a body. */
   readonly method?: string | undefined;
   readonly body?: string | undefined;

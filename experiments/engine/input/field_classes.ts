@@ -22,7 +22,7 @@ const drivenSources = {
   ...sentenceFor(diskSources, "The disk is attached at once, and to any number of nodes."),
   ...sentenceFor(sharedSources, "The volume is mounted at once, although its driver does not run."),
 };
-const outsideTraffic = "The modelled requests go to the cluster IP, from no node and no zone.";
+const outsideTraffic = "Only requests that are modelled with via follow it, as those of a survey are.";
 
 /** The keys are types of `k8s.io/api`, and the lists are separated by spaces. A field of a listed type is looked into. */
 export const fieldClasses: Readonly<Record<string, FieldClasses>> = {

@@ -4,11 +4,16 @@ import { ofKind } from "./objects.ts";
 
 /** Whether the manifests give anyone the right to create such objects, so that one of their pods may do it. */
 export function mayCreate(objects: readonly KubeObject[], resource: string): boolean {
+  return grants(objects, "create", resource);
+}
+
+/** Whether the manifests give anyone a right. */
+export function grants(objects: readonly KubeObject[], verb: string, resource: string): boolean {
   const rules = ["Role", "ClusterRole"].flatMap((kind) => ofKind<Role>(objects, kind)).flatMap(({ rules = [] }) =>
     rules
   );
   const bindings = ["RoleBinding", "ClusterRoleBinding"].flatMap((kind) => ofKind<RoleBinding>(objects, kind));
   const lists = (list: readonly string[] = [], item: string) => list.includes(item) || list.includes("*");
-  return rules.some(({ verbs, resources }) => lists(verbs, "create") && lists(resources, resource)) ||
+  return rules.some(({ verbs, resources }) => lists(verbs, verb) && lists(resources, resource)) ||
     bindings.some(({ roleRef }) => /^(cluster-admin|admin|edit)$/.test(roleRef.name));
 }

@@ -98,6 +98,7 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
   checkSender(traffic, spec, system);
   if (traffic.kind !== "service" && traffic.kind !== "ingress") return;
   requireObject(variant, traffic.kind === "service" ? "services" : "ingresses", traffic.namespace, traffic.target);
+  if (traffic.via !== undefined && system !== "virtual") throw usageError("via is modelled, so it needs --virtual");
   if (traffic.protocol === "tcp" && spec.proxyMode !== "nft" && runtimeOf(spec).images !== "none") {
     throw usageError("a userspace proxy accepts every connection itself, so protocol tcp would never fail");
   }

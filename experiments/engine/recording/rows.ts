@@ -58,6 +58,7 @@ export interface ClientRecording {
 export const requestErrors = {
   timeout: "timeout",
   noEndpoints: "no endpoints",
+  noLocalEndpoints: "no endpoints on the node",
   refused: "connection refused",
   starting: "connection refused: the container does not serve yet",
   stopped: "connection refused: the container has stopped",
@@ -190,9 +191,10 @@ export interface ReplicaCount {
 export interface Replicas {
   /** There is an item for each change. The times are those of the monotonic clock. */
   readonly counts: readonly ReplicaCount[];
+  readonly endMs: number;
   /** Whether its controller reported all replicas updated and ready at the end. */
   readonly isRolledOut: boolean;
-  /** What kept a pod from starting at the end, or "". */
+  /** The reason why a pod could not start at the end, or "". */
   readonly obstacle: string;
 }
 

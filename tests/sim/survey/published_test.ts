@@ -1,32 +1,14 @@
 import assert from "node:assert/strict";
-import { deployment, manifestText } from "../../experiments/engine/input/testing.ts";
-import { survey, type SurveyReport } from "../../experiments/survey/survey.ts";
+import { deployment } from "../../../experiments/engine/input/testing.ts";
+import type { SurveyReport } from "../../../experiments/survey/survey.ts";
+import { surveyOf } from "./manifests.ts";
 
 function publishing(name: string): object {
   const spec = { selector: { app: name }, ports: [{ port: 8080 }], publishNotReadyAddresses: true };
   return { apiVersion: "v1", kind: "Service", metadata: { name }, spec };
 }
 
-async function surveyOf(objects: readonly object[], only: string[]): Promise<SurveyReport> {
-  const file = await Deno.makeTempFile({ suffix: ".yaml" });
-  try {
-    await Deno.writeTextFile(file, manifestText(objects));
-    return await survey({
-      paths: [file],
-      controlPlanes: 1,
-      workers: 2,
-      zones: 1,
-      timers: "upstream",
-      seed: 1,
-      out: "/",
-      only,
-      signal: new AbortController().signal,
-      onProgress: () => {},
-    });
-  } finally {
-    await Deno.remove(file);
-  }
-}
+const small = { controlPlanes: 1, workers: 2, zones: 1 };
 
 function findingsIn({ findings }: SurveyReport): string[] {
   return findings.map(({ object, cause }) => `${object}: ${cause}`).sort();
@@ -36,7 +18,7 @@ const database = { ...deployment("db", {}, { replicas: 2 }), kind: "StatefulSet"
 
 Deno.test("a survey measures a Service that publishes unready pods as it is, and still finds its single replica", async () => {
   const objects = [database, publishing("db"), deployment("one"), publishing("one")];
-  const report = await surveyOf(objects, ["loss of worker-1", "loss of worker-2"]);
+  const report = await surveyOf(objects, { ...small, only: ["loss of worker-1", "loss of worker-2"] });
   assert.deepEqual(findingsIn(report), [
     "deployment/one: no readiness probe",
     "deployment/one: single replica",
@@ -48,7 +30,7 @@ Deno.test("a survey measures a Service that publishes unready pods as it is, and
 });
 
 Deno.test("a survey blames a missing probe or hook, and not the Service that publishes unready pods", async () => {
-  assert.deepEqual(findingsIn(await surveyOf([database, publishing("db")], ["rollout"])), [
+  assert.deepEqual(findingsIn(await surveyOf([database, publishing("db")], { ...small, only: ["rollout"] })), [
     "statefulset/db: no preStop",
     "statefulset/db: no readiness probe",
   ]);

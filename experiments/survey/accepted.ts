@@ -1,0 +1,67 @@
+/** Reads `--accept`, the findings that a team has decided to live with. */
+import { ValueError } from "../../base/values/mod.ts";
+import {
+  ConfigBuilder,
+  configErrorOf,
+  DocumentError,
+  type DocumentNode,
+  readDocuments,
+} from "../../cluster/compat/config/mod.ts";
+import { canonical } from "./selection.ts";
+import { causes } from "./weakness.ts";
+
+/** An entry without an object accepts its cause everywhere, and one without a cause accepts all of its object. */
+export interface Accepted {
+  readonly object: string | undefined;
+  readonly cause: string | undefined;
+  readonly reason: string;
+  readonly line: number;
+}
+
+/** The file is a list, or has one under `findings`, as a report.json does. @throws CliError */
+export function parseAccepted(source: string, file: string): Accepted[] {
+  const reader = new ConfigBuilder({});
+  let trees: DocumentNode[] = [];
+  try {
+    trees = [...readDocuments(source)];
+  } catch (error) {
+    if (!(error instanceof DocumentError)) throw error;
+    reader.problems.push(error.message);
+  }
+  const listOf = (tree: DocumentNode) =>
+    (tree.kind === "mapping" && (tree.entries.get("findings") ?? tree.entries.get("accept"))) || tree;
+  const entries = trees.flatMap((tree) => reader.items(listOf(tree))).map((item): Accepted => {
+    const valueOf = (name: string, parse: (text: string) => string) => {
+      const tree = item.kind === "mapping" ? item.entries.get(name) : undefined;
+      return tree && reader.value(tree, parse);
+    };
+    const problems = reader.problems.length;
+    const object = valueOf("object", (text) => canonical(text.trim()));
+    const cause = valueOf("cause", parseCause);
+    // A misspelt field would otherwise accept more than was meant.
+    const isFinding = item.kind === "mapping" && item.entries.has("severity");
+    const stray = item.kind === "mapping" && !isFinding &&
+      [...item.entries.keys()].find((key) => !/^(object|cause|reason)$/.test(key));
+    if (stray) reader.refuse(item, `has ${stray}, but an entry takes object, cause and reason`);
+    else if ((object ?? cause) === undefined && reader.problems.length === problems) {
+      reader.refuse(item, "needs an object or a cause, as in { object: deployment/web, cause: single replica }");
+    }
+    return { object, cause, reason: valueOf("reason", (text) => text) ?? "", line: item.line };
+  });
+  if (reader.problems.length > 0) throw configErrorOf(file, { problems: reader.problems }, "docs/survey.md");
+  return entries;
+}
+
+function parseCause(text: string): string {
+  const plain = text.trim().toLowerCase().replaceAll("-", " ");
+  const cause = Object.keys(causes).find((each) => each.toLowerCase() === plain);
+  if (cause === undefined) throw new ValueError(`Not one of: ${Object.keys(causes).join(", ")}.`);
+  return cause;
+}
+
+export function accepts(
+  { object, cause }: Accepted,
+  finding: { readonly object: string; readonly cause: string },
+): boolean {
+  return (object ?? finding.object) === finding.object && (cause ?? finding.cause) === finding.cause;
+}

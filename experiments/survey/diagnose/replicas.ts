@@ -1,0 +1,180 @@
+/** Explains why a workload had too few ready pods: none, no majority, or fewer than its budget asks for. */
+import type { Deployment } from "../../../api/gen/types.ts";
+import { counted } from "../../engine/report/tables.ts";
+import {
+  type Budget,
+  keptBy,
+  majorityOf,
+  namedOfKind,
+  quorumAnnotation,
+  whyQuorum,
+  type Workload,
+} from "../application.ts";
+import * as remedies from "../remedies.ts";
+import { type Diagnosis, type Severity, type Weakness, weaknessOf } from "../weakness.ts";
+import { type Evidence, podRowsOf } from "./evidence.ts";
+
+/** @param all the evidence about every workload of the run */
+export function diagnoseReplicas(evidence: Evidence, all: readonly Evidence[]): Weakness[] {
+  const { loss, workload, own, lowest, before } = evidence;
+  if (loss.kind === "scale" || loss.kind === "webhook" || lowest >= before || hasStandby(evidence, all)) return [];
+  const context = { workload, traffic: own[0]?.name };
+  if (loss.kind === "upgrade") {
+    return budgetOfUpgrade(evidence).map(([each, blamed]) => weaknessOf(each, blamed, context));
+  }
+  const diagnoses = lowest === 0 ? noPodLeft(evidence) : loss.isInRollout ? [] : tooFewLeft(evidence);
+  return diagnoses.map((each) => weaknessOf(each, workload, context));
+}
+
+/** Whether another workload with the same programs served each of its Services throughout, as one for each zone does. */
+function hasStandby({ workload, own }: Evidence, all: readonly Evidence[]): boolean {
+  const programsOf = ({ template }: Workload) =>
+    template.spec?.containers.map(({ image = "" }) => image.replace(/(:[^/]*)?(@.*)?$/, "")).sort().join();
+  const wasUp = (other: Workload) => all.find((each) => each.workload === other)?.lowest !== 0;
+  return own.length > 0 &&
+    own.every(({ workloads }) =>
+      workloads.some((other) => other !== workload && programsOf(other) === programsOf(workload) && wasUp(other))
+    );
+}
+
+/** A running cluster's workload is judged by where its pods are. Where they could be is a warning. */
+function severityOf({ subject, loss }: Evidence): Severity {
+  return subject.isRunning && loss.isWorstPlacement ? "warning" : "error";
+}
+
+function noPodLeft(evidence: Evidence): Diagnosis[] {
+  const { loss, run, workload, before } = evidence;
+  const { replicas } = workload;
+  // A DaemonSet's pod belongs to its node, and one that is alone has no other node to run on.
+  if (replicas === null && before === 1) return [];
+  const common = { severity: severityOf(evidence), needs: 1 };
+  // The cast is safe, because the other kinds lack the field.
+  const { strategy } = (workload.object as Deployment).spec ?? {};
+  if (loss.kind === "rollout" && (replicas !== 1 || strategy !== undefined && !remedies.keepsData(workload))) {
+    const setting = strategy?.type === "Recreate" ? "strategy Recreate" : "maxUnavailable";
+    const explanation = `Its ${setting} lets a rollout stop every pod before a new one is ready.`;
+    return [{ ...common, cause: "rollout stops all replicas", explanation, remedy: remedies.rollOneByOne(workload) }];
+  }
+  if (replicas === 1) {
+    const explanation = "It has one pod, and none while that is replaced.";
+    return [
+      { ...common, cause: "single replica", explanation, remedy: remedies.addReplica(workload) },
+      ...heldDisk(evidence),
+    ];
+  }
+  if (loss.isInRollout) return [inRollout(evidence)];
+  if (before === 1) {
+    const explanation = `Only 1 of its ${replicas} replicas is ready now.`;
+    return [{
+      ...common,
+      cause: "no replica left",
+      explanation,
+      remedy: remedies.advice("Find out why the others are not."),
+    }];
+  }
+  const pods = podRowsOf(workload, run.podsBefore).filter(({ isReady, isTerminating }) => isReady && !isTerminating);
+  const isOnOneNode = new Set(pods.map(({ node }) => node)).size === 1;
+  const where = isOnOneNode ? `on ${pods[0]?.node}` : `in ${pods[0]?.zone}`;
+  const explanation = loss.isWorstPlacement
+    ? `Nothing keeps its replicas ${
+      isOnOneNode ? "on different nodes" : "in different zones"
+    }. While other nodes took ` +
+      `no pods, the scheduler put them all ${where}.`
+    : `Its ${pods.length} ready replicas are all ${where}.`;
+  const cause = isOnOneNode ? "replicas on one node" : "replicas in one zone";
+  return [{ ...common, cause, explanation, remedy: remedies.spread(workload) }];
+}
+
+/** A node that fails just during a rollout is a coincidence, whereas a budget can make a drain wait. */
+function inRollout({ loss, workload }: Evidence): Diagnosis {
+  const lacksBudget = loss.kind === "drain" && workload.budgets.length === 0 && workload.replicas !== null;
+  return {
+    cause: "no replica left",
+    severity: lacksBudget ? "error" : "warning",
+    needs: 1,
+    explanation: `A rollout takes some of its pods, and a ${
+      loss.kind === "drain" ? "drain" : "loss"
+    } at that time takes the rest.`,
+    remedy: lacksBudget
+      ? remedies.addBudget(workload)
+      : workload.object.kind === "Deployment" && !remedies.keepsData(workload)
+      ? { ...remedies.rollOneByOne(workload), advice: "Set maxUnavailable to 0, or add a replica." }
+      : remedies.advice("Add a replica."),
+  };
+}
+
+/** Explains why a single pod with a claim that only one node can mount was not replaced. */
+function heldDisk({ subject, loss, run, workload, after, obstacle }: Evidence): Diagnosis[] {
+  const [claim] = remedies.diskClaimsOf(workload, namedOfKind(subject.application.objects, "PersistentVolumeClaim"));
+  const isTerminating = podRowsOf(workload, run.podsAfter).some((pod) => pod.isTerminating);
+  if (claim === undefined || after > 0 || obstacle !== "" || !isTerminating || loss.isInRollout) return [];
+  return [{
+    cause: "volume blocks",
+    // A cloud deletes the Node of a machine that is gone, which releases the pod.
+    severity: "warning",
+    needs: 1,
+    explanation: `Its pod stays Terminating on the lost node, and holds the ReadWriteOnce claim ${claim}.`,
+    remedy: remedies.advice("Have lost nodes deleted, or tainted node.kubernetes.io/out-of-service."),
+  }];
+}
+
+function tooFewLeft(evidence: Evidence): Diagnosis[] {
+  const { loss, workload, lowest, before } = evidence;
+  const replicas = workload.replicas ?? 0;
+  const quorum = whyQuorum(workload);
+  const left = `${loss.isWorstPlacement ? "In a placement that its constraints allow, one" : "One"} ${
+    loss.kind === "rollout" || loss.kind === "drain" ? loss.kind : `lost ${loss.kind}`
+  } leaves ${lowest} of its ${replicas} replicas`;
+  const common = { severity: severityOf(evidence), needs: majorityOf(replicas) };
+  if (quorum !== undefined) {
+    if (lowest >= common.needs || before < common.needs) return [];
+    const explanation = `${left}, which is no majority. It counts as a quorum because of ${quorum}.`;
+    const remedy = loss.kind === "rollout" ? remedies.rollOneByOne(workload) : remedies.spreadQuorum(workload);
+    return [{ ...common, cause: "quorum lost", explanation, remedy }];
+  }
+  // No placement over a few zones keeps more than about half, whatever the budget asks for.
+  const neededBy = (budget: Budget) =>
+    budget.object.spec?.minAvailable === undefined ? 0 : Math.min(keptBy(budget, replicas), Math.ceil(replicas / 2));
+  const budget = workload.budgets.find((each) => lowest < neededBy(each) && before >= neededBy(each));
+  if (budget === undefined || loss.kind !== "node" && loss.kind !== "zone" || isShared(budget, evidence)) return [];
+  const explanation = `${left}, whereas ${budget.name} asks for ${keptBy(budget, replicas)}.`;
+  return [{
+    ...common,
+    needs: neededBy(budget),
+    cause: "below budget",
+    explanation,
+    remedy: remedies.spread(workload),
+  }];
+}
+
+function isShared({ name }: Budget, { subject }: Evidence): boolean {
+  return subject.application.workloads.filter(({ budgets }) => budgets.some((each) => each.name === name)).length > 1;
+}
+
+/** Explains an upgrade that evicted several pods at once. */
+function budgetOfUpgrade({ workload, before, lowest }: Evidence): [Diagnosis, Budget | Workload][] {
+  const replicas = workload.replicas ?? 0;
+  if (before - lowest < 2) return [];
+  const lostMajority = lowest < majorityOf(replicas);
+  const isOutage = lowest === 0 || lostMajority && whyQuorum(workload) !== undefined;
+  const seen = `Draining two nodes at a time leaves ${lowest} of ${
+    counted(replicas, "replica")
+  } of ${workload.name} ready.`;
+  const common = { severity: isOutage ? "error" : "warning", needs: lowest + 1 } as const;
+  const [budget] = workload.budgets;
+  if (budget === undefined) {
+    return [[{ ...common, cause: "no budget", explanation: seen, remedy: remedies.addBudget(workload) }, workload]];
+  }
+  const isDeclared =
+    { ...workload.object.metadata?.annotations, ...workload.template.metadata?.annotations }[quorumAnnotation];
+  const mayBeQuorum = workload.object.kind === "StatefulSet" && lostMajority && isDeclared === undefined;
+  if (!isOutage && !mayBeQuorum && keptBy(budget, replicas) > 0) return [];
+  const { minAvailable, maxUnavailable } = budget.object.spec ?? {};
+  const limit = minAvailable === undefined ? `maxUnavailable ${maxUnavailable}` : `minAvailable ${minAvailable}`;
+  const majority = lowest > 0 && lostMajority ? ", which is no majority if it is a quorum" : "";
+  const explanation = `${seen} Its ${limit} allows that${majority}.`;
+  return [[
+    { ...common, cause: "budget allows too much", explanation, remedy: remedies.allowOneEviction(budget) },
+    budget,
+  ]];
+}

@@ -1,0 +1,214 @@
+/** Reads what a survey judges, and the cluster on which it does so. */
+import { relative, resolve } from "node:path";
+import type { Service, StorageClass } from "../../api/gen/types.ts";
+import { localProvisioner, storageClassNameOf, zonalParameter } from "../../api/volume_binding.ts";
+import { must } from "../../base/assert.ts";
+import { ValueError } from "../../base/values/mod.ts";
+import type { ManifestObject } from "../../cluster/model/mod.ts";
+import { maxSimWorkers } from "../../cluster/sim/limits.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { experimentFormat } from "../engine/file/fields.ts";
+import { readExperiment } from "../engine/file/read.ts";
+import type { ClusterDescription } from "../engine/file/types.ts";
+import {
+  type Assumption,
+  type ClusterSource,
+  dumpText,
+  type Input,
+  nameOf,
+  readCluster,
+  readObjects,
+  standardInput,
+} from "../engine/input/mod.ts";
+import { assumption, claimsOf, isBuiltIn, ofKind } from "../engine/input/objects.ts";
+import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
+import { requireSound } from "../engine/pipeline.ts";
+import { prepareCluster } from "../engine/plan/prepare.ts";
+import { groupsOf } from "../engine/plan/runs.ts";
+import { type Application, applicationOf, type Fields, hasRollout } from "./application.ts";
+
+export interface InputOptions {
+  /** Files, directories, kustomizations and charts, or `-` for standard input. */
+  readonly paths: readonly string[];
+  /** The cluster whose nodes replace the stand-in ones. Without `paths`, its own workloads are judged. */
+  readonly cluster?: ClusterSource | undefined;
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly zones: number;
+  readonly timers: string;
+  /** The directory that the findings' files will be in, to which their paths are relative. */
+  readonly out: string;
+}
+
+/** The part of the input that the runs and the diagnosis need. */
+export interface Subject {
+  /** The cluster with the completed manifests. */
+  readonly cluster: ClusterDescription;
+  readonly application: Application;
+  /** The objects as they were read, with those that a simulation leaves out, such as webhooks and routes. */
+  readonly given: readonly ManifestObject[];
+  /** Whether the nodes are the user's own, so that their room and their number mean something. */
+  readonly hasRealNodes: boolean;
+  /** Whether the workloads are those that a cluster runs now, with their pods. */
+  readonly isRunning: boolean;
+}
+
+export interface SurveyInput extends Subject {
+  /** The kinds of objects that need an operator or a running pod. */
+  readonly skippedKinds: readonly string[];
+  /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
+  readonly clusterFields: Fields;
+  readonly files: Readonly<Record<string, string>>;
+  /** The workloads that were scaled down to their autoscalers' minimum. */
+  readonly scaledDown: ReadonlySet<string>;
+}
+
+/** The findings' experiments read copies under these names. */
+const pipedCopy = "piped-manifests.yaml";
+const clusterCopy = "input/cluster.yaml";
+const defaultClassFile = "input/default-class.yaml";
+
+/** The default class of nearly every real cluster makes disks, whereas this cluster's own makes shared directories. */
+const defaultDisks: StorageClass = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "default-disks", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+  provisioner: localProvisioner,
+  volumeBindingMode: "WaitForFirstConsumer",
+  parameters: { [zonalParameter]: "true" },
+};
+
+/** @throws CliError */
+export async function readSurveyInput(options: InputOptions): Promise<SurveyInput> {
+  const { controlPlanes, workers, zones, timers, cluster: source } = options;
+  const paths = [...new Set(options.paths)];
+  const isPiped = source !== undefined && "file" in source && source.file === standardInput.path;
+  if (isPiped && paths.includes(standardInput.path)) throw usageError("Only one of -f and --cluster can be -");
+  // A real cluster's control plane is not part of its dump, so none is lost.
+  const fields = source === undefined ? { controlPlanes, workers, zones, timers } : { controlPlanes: 1, timers };
+  const plain = await plainCluster(fields);
+  const dump = source && await readCluster(source);
+  const read = await readObjects(paths.map((path) => ({ path })));
+  const hasDefaultDisks = source === undefined && needsDefaultDisks(read);
+  const manifests = hasDefaultDisks ? withDefaultDisks(read) : read;
+  const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
+  const cluster = prepareCluster(described, { isVirtual: true });
+  const isRunning = paths.length === 0 && cluster.objects.length === 0;
+  const given = [...dump?.objects ?? [], ...read.objects];
+  const autoscalers = given.filter(({ object }) => object.kind === "HorizontalPodAutoscaler");
+  const judged = isRunning ? cluster.restored : cluster.objects;
+  const context = [...cluster.restored, ...autoscalers];
+  const scaled = isRunning ? [] : scaleToMinimum(applicationOf(judged, context));
+  const headless = letClientsChoose(judged);
+  const application = applicationOf(judged, context);
+  const unrolled = application.workloads.filter((each) => !isRunning && !hasRollout(each)).map(({ object }) =>
+    assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
+  );
+  const appliedKinds = new Set(cluster.objects.map(({ object }) => object.kind));
+  const skipped = read.objects.filter(({ object }) => !isBuiltIn(object) || !appliedKinds.has(object.kind));
+  const pathOf = (path: string) => relative(resolve(options.out), resolve(path)) || ".";
+  const from = source && ("kubeconfig" in source || isPiped ? clusterCopy : pathOf(source.file));
+  // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
+  const listed = [
+    ...hasDefaultDisks ? [defaultClassFile] : [],
+    ...paths.map((path) => path === standardInput.path ? pipedCopy : pathOf(path)),
+  ];
+  const piped = read.objects.filter(({ file }) => file === standardInput.name);
+  return {
+    cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
+    application,
+    given,
+    hasRealNodes: source !== undefined,
+    isRunning,
+    skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
+    clusterFields: { ...fields, ...from !== undefined && { from }, ...listed.length > 0 && { manifests: listed } },
+    files: {
+      ...paths.includes(standardInput.path) && { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
+      ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? []) },
+      ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
+    },
+    scaledDown: new Set(scaled.map(({ object }) => object)),
+  };
+}
+
+async function plainCluster(fields: object): Promise<ClusterDescription> {
+  const file = JSON.stringify({ ...experimentFormat, cluster: fields, steps: [{ sleep: "1s" }] });
+  const experiment = await readExperiment(file, "the survey");
+  await requireSound(experiment, groupsOf(experiment, ["virtual"]));
+  return must(experiment.variants[0]?.cluster, "the file has a cluster");
+}
+
+/** The objects of a dump without pods, or of a file of `up`, are installed like manifests. @throws CliError */
+function onCluster(
+  plain: ClusterDescription,
+  dump: Input,
+  manifests: Input,
+  source: ClusterSource,
+): ClusterDescription {
+  const from = "file" in source ? source.file : source.kubeconfig;
+  let restored: RestoredCluster;
+  try {
+    restored = restoredCluster(dump);
+  } catch (cause) {
+    throw cause instanceof ValueError ? usageError(`Cannot use ${from}: ${cause.message}`, { cause }) : cause;
+  }
+  const { nodes, workerNames } = restored;
+  if (nodes.length === 0) throw usageError(`${from} has no Node`, { hint: "kubectl get nodes,... prints them" });
+  if (nodes.length > maxSimWorkers) throw usageError(`A survey takes ${maxSimWorkers} nodes, and ${from} has more`);
+  const origins = new Map(dump.objects.map((each) => [nameOf(each.object), each]));
+  const objects = restored.objects.map((each) => ({
+    ...each,
+    ...origins.get(nameOf(each.object)),
+    object: each.object,
+  }));
+  const isInstalled = manifests.objects.length === 0 && !objects.some(({ object }) => object.kind === "Pod");
+  const isRestored = ({ object }: ManifestObject) => !isInstalled || object.kind === "Node";
+  return {
+    ...plain,
+    request: { ...plain.request, workers: nodes.length, workerNames, nodes },
+    from,
+    restored: objects.filter(isRestored),
+    objects: [...objects.filter((each) => !isRestored(each)), ...manifests.objects],
+    assumptions: [...restored.assumptions, ...manifests.assumptions],
+  };
+}
+
+/** A claim that many nodes use needs the shared directories of the cluster's own class. */
+function needsDefaultDisks({ objects }: Input): boolean {
+  const all = objects.map(({ object }) => object);
+  const claims = all.flatMap(claimsOf).filter((claim) => storageClassNameOf(claim) === undefined);
+  return claims.length > 0 && ofKind(all, "StorageClass").length === 0 &&
+    claims.every(({ spec }) => !spec?.accessModes?.some((mode) => mode.endsWith("Many")));
+}
+
+function withDefaultDisks({ objects, assumptions }: Input): Input {
+  const assumed = "Claims without a class get a stand-in for a cloud's disk, which stays in its zone and is used on " +
+    "one node at a time.";
+  return {
+    objects: [{ object: defaultDisks, file: defaultClassFile }, ...objects],
+    assumptions: [...assumptions, assumption(defaultDisks, "", assumed)],
+  };
+}
+
+/** An autoscaler goes down to its minimum whenever the load allows. This changes the workloads in place. */
+function scaleToMinimum({ workloads }: Application): Assumption[] {
+  return workloads.flatMap(({ object, replicas, autoscaler }) => {
+    const minimum = Math.max(1, autoscaler?.object.spec?.minReplicas ?? 1);
+    if (autoscaler === undefined || replicas === null || replicas <= minimum) return [];
+    Object.assign(object.spec ?? {}, { replicas: minimum });
+    return [assumption(object, "spec.replicas", `It is judged with ${minimum}, the minimum of ${autoscaler.name}.`)];
+  });
+}
+
+/**
+ * A headless Service that publishes unready pods lets peers find each other, so this clears the field in place. A Service
+ * with a cluster IP keeps it, since its clients cannot choose.
+ */
+function letClientsChoose(objects: readonly ManifestObject[]): Assumption[] {
+  const assumed = "The clients of this headless Service are taken to choose a ready pod, although it lists all.";
+  return ofKind<Service>(objects.map(({ object }) => object), "Service").flatMap((service) => {
+    if (!service.spec?.publishNotReadyAddresses || service.spec.clusterIP !== "None") return [];
+    service.spec.publishNotReadyAddresses = false;
+    return [assumption(service, "spec.publishNotReadyAddresses", assumed)];
+  });
+}

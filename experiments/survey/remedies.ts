@@ -1,0 +1,276 @@
+/** The advice and the patch for each cause. A report offers a patch only after the survey has tried it. */
+import type { Container, Deployment, Service, ServicePort, StatefulSet } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { zoneLabel } from "../../cluster/model/mod.ts";
+import {
+  type Budget,
+  type Fields,
+  type Named,
+  quorumAnnotation,
+  type SurveyedService,
+  targetOfPort,
+  type Workload,
+} from "./application.ts";
+import type { Suggestion } from "./weakness.ts";
+
+const hostLabel = "kubernetes.io/hostname";
+
+/** A second replica of these programs would be a second database with other data. */
+const databaseImages =
+  /(^|[/-])(postgres|postgis|timescale|mysql|mariadb|percona|mongo|redis|valkey|etcd|zookeeper|kafka|rabbitmq|nats|cassandra|elasticsearch|opensearch|clickhouse|influx|minio|couch|neo4j|mssql|prometheus:|jaeger|grafana:|db\b)[^/]*$/i;
+
+export function advice(text: string): Suggestion {
+  return { advice: text, patches: [] };
+}
+
+export function patchOf({ object: { apiVersion, kind, metadata } }: Named, fields: Fields): KubeObject {
+  const { name = "", namespace = "default" } = metadata ?? {};
+  return {
+    apiVersion: apiVersion ?? "",
+    kind: kind ?? "",
+    metadata: { name, ...namespace !== "default" && { namespace } },
+    ...fields,
+  };
+}
+
+function podPatch(workload: Workload, pod: Fields, spec: Fields = {}): KubeObject {
+  return patchOf(workload, { spec: { ...spec, template: { spec: pod } } });
+}
+
+function containerPatch(workload: Workload, { name }: Container, fields: Fields, pod: Fields = {}): KubeObject {
+  const list = workload.template.spec?.containers.some((each) => each.name === name) ? "containers" : "initContainers";
+  return podPatch(workload, { ...pod, [list]: [{ name, ...fields }] });
+}
+
+/** Whether a workload keeps data, so that more replicas are no remedy by themselves. */
+export function keepsData({ object, template }: Workload): boolean {
+  const { volumes = [], containers = [] } = template.spec ?? {};
+  return object.kind === "StatefulSet" || volumes.some((each) => each.persistentVolumeClaim) ||
+    containers.some(({ image = "" }) => databaseImages.test(image) && !/exporter|operator|client/i.test(image));
+}
+
+function spreadFields({ object, template }: Workload): Fields {
+  const { nodeSelector = {}, nodeName, topologySpreadConstraints: present = [] } = template.spec ?? {};
+  const pins = [zoneLabel, hostLabel].filter((key) => key in nodeSelector);
+  const topologySpreadConstraints = [zoneLabel, hostLabel].map((topologyKey) => ({
+    topologyKey,
+    maxSkew: 1,
+    whenUnsatisfiable: present.find((each) => each.topologyKey === topologyKey)?.whenUnsatisfiable ?? "ScheduleAnyway",
+    labelSelector: object.spec?.selector,
+  }));
+  return {
+    ...nodeName && { nodeName: null },
+    ...pins.length > 0 && { nodeSelector: Object.fromEntries(pins.map((key) => [key, null])) },
+    topologySpreadConstraints,
+  };
+}
+
+/** Returns the words that name the fields which restrict where a workload runs, if it has any. */
+function restrictionsText(workload: Workload): string {
+  const { nodeName, nodeSelector = {}, affinity } = workload.template.spec ?? {};
+  const limits = [
+    ...nodeName ? ["nodeName"] : [],
+    ...zoneLabel in nodeSelector || hostLabel in nodeSelector ? ["nodeSelector"] : [],
+    ...(["nodeAffinity", "podAffinity"] as const)
+      .filter((name) => affinity?.[name]?.requiredDuringSchedulingIgnoredDuringExecution),
+  ];
+  return limits.length > 0 ? `, and let its ${limits.join(" and ")} allow several` : "";
+}
+
+export function spread(workload: Workload): Suggestion {
+  return {
+    advice: `Add topologySpreadConstraints over zones and nodes${restrictionsText(workload)}.`,
+    patches: [podPatch(workload, spreadFields(workload))],
+  };
+}
+
+export function spreadQuorum(workload: Workload): Suggestion {
+  return {
+    advice: `Spread it over three zones with topologySpreadConstraints${restrictionsText(workload)}. If it needs no ` +
+      `majority, annotate it with ${quorumAnnotation}: "false".`,
+    patches: spread(workload).patches,
+  };
+}
+
+function newBudget(workload: Workload): KubeObject {
+  const spec = { maxUnavailable: 1, selector: workload.object.spec?.selector };
+  return { ...patchOf(workload, { spec }), apiVersion: "policy/v1", kind: "PodDisruptionBudget" };
+}
+
+export function addBudget(workload: Workload): Suggestion {
+  return { advice: "Give it a PodDisruptionBudget with maxUnavailable 1.", patches: [newBudget(workload)] };
+}
+
+export function allowOneEviction(budget: Budget): Suggestion {
+  const spec = { ...budget.object.spec?.minAvailable !== undefined && { minAvailable: null }, maxUnavailable: 1 };
+  return { advice: "Set its maxUnavailable to 1.", patches: [patchOf(budget, { spec })] };
+}
+
+export function deleteBudget(budget: Budget): Suggestion {
+  return {
+    advice: "Delete it, or narrow the selectors until each pod has one budget.",
+    patches: [patchOf(budget, { $patch: "delete" })],
+  };
+}
+
+export function addReplica(workload: Workload): Suggestion {
+  const { autoscaler, budgets, object } = workload;
+  if (keepsData(workload)) {
+    return advice(
+      "It keeps data, so a second replica would not share it. Use the program's own replication or a managed " +
+        "service, or list it in --accept if this outage is tolerable.",
+    );
+  }
+  // The cast is safe, because the other kinds lack the field.
+  if ((object as Deployment).spec?.strategy?.type === "Recreate") {
+    return advice(
+      "Its strategy Recreate suggests that two pods must not run at once. Give it leader election and a second " +
+        "replica, or list it in --accept if this outage is tolerable.",
+    );
+  }
+  const maxReplicas = Math.max(2, autoscaler?.object.spec?.maxReplicas ?? 2);
+  return {
+    advice:
+      `If two of its pods can run at once, ${autoscaler ? "set its autoscaler's minReplicas to 2" : "run two"}, ` +
+      "spread them over zones, and give them a PodDisruptionBudget.",
+    patches: [
+      podPatch(workload, spreadFields(workload), { replicas: 2 }),
+      ...autoscaler ? [patchOf(autoscaler, { spec: { minReplicas: 2, maxReplicas } })] : [],
+      ...budgets.length === 0 ? [newBudget(workload)] : [],
+    ],
+  };
+}
+
+function strategyPatch(workload: Workload, rollingUpdate: Fields): KubeObject {
+  const field = workload.object.kind === "Deployment" ? "strategy" : "updateStrategy";
+  return patchOf(workload, { spec: { [field]: { type: "RollingUpdate", rollingUpdate } } });
+}
+
+export function rollOneByOne(workload: Workload): Suggestion {
+  const canSurge = workload.object.kind === "Deployment" && !keepsData(workload);
+  return {
+    advice: "Use a RollingUpdate whose maxUnavailable is below the number of replicas.",
+    patches: [strategyPatch(workload, canSurge ? { maxUnavailable: 0, maxSurge: 1 } : { maxUnavailable: 1 })],
+  };
+}
+
+export function rollWithoutSurge(workload: Workload, alternative: string): Suggestion {
+  return {
+    advice: `${alternative}, or set maxSurge to 0 and maxUnavailable to 1.`,
+    patches: [strategyPatch(workload, { maxSurge: 0, maxUnavailable: 1 })],
+  };
+}
+
+export function recreate(workload: Workload): Suggestion {
+  return {
+    advice: "Use the strategy Recreate, so that the old pod releases the volume first.",
+    patches: [patchOf(workload, { spec: { strategy: { type: "Recreate", rollingUpdate: null } } })],
+  };
+}
+
+export function honorTaints(workload: Workload): Suggestion {
+  const hard = workload.template.spec?.topologySpreadConstraints?.filter((each) =>
+    each.whenUnsatisfiable === "DoNotSchedule"
+  );
+  const topologySpreadConstraints = hard?.map((each) => ({ ...each, nodeTaintsPolicy: "Honor" }));
+  return {
+    advice: "Set nodeTaintsPolicy to Honor, so that lost nodes do not count, or whenUnsatisfiable to ScheduleAnyway.",
+    patches: [podPatch(workload, { topologySpreadConstraints })],
+  };
+}
+
+/** Returns the container that a Service's requests reach. If none declares the port, the first is taken. */
+export function servingContainer(workload: Workload, port: ServicePort): Container | undefined {
+  return targetOfPort(workload, port)?.container ?? workload.template.spec?.containers[0];
+}
+
+export function addProbe(workload: Workload, { port }: SurveyedService): Suggestion {
+  const container = servingContainer(workload, port);
+  const readinessProbe = { tcpSocket: { port: port.targetPort ?? port.port }, periodSeconds: 5 };
+  return {
+    advice: "Give the container a readinessProbe.",
+    patches: container && port.protocol !== "UDP" ? [containerPatch(workload, container, { readinessProbe })] : [],
+  };
+}
+
+export function addPreStop(workload: Workload, port: ServicePort, seconds: number): Suggestion {
+  const container = servingContainer(workload, port);
+  const hook = container?.lifecycle?.preStop;
+  const grace = workload.template.spec?.terminationGracePeriodSeconds ?? 30;
+  const pod = grace < 2 * seconds ? { terminationGracePeriodSeconds: grace + seconds } : {};
+  // A hook that runs a command or sends a request does work, which a patch must not replace.
+  const patches = container === undefined || hook !== undefined && hook.sleep === undefined
+    ? []
+    : [containerPatch(workload, container, { lifecycle: { preStop: { sleep: { seconds } } } }, pod)];
+  const text = hook === undefined
+    ? `Add a preStop hook that sleeps ${seconds} s. If the program keeps serving after SIGTERM, say for how long in ` +
+      "the pod's annotation sauropod.dev/stop-time."
+    : `Let its preStop hook last ${seconds} s.`;
+  return { advice: text, patches };
+}
+
+export function lengthenGrace(workload: Workload, seconds: number): Suggestion {
+  return {
+    advice: `Set terminationGracePeriodSeconds to ${seconds}.`,
+    patches: [podPatch(workload, { terminationGracePeriodSeconds: seconds })],
+  };
+}
+
+export function waitForStart(workload: Workload, container: Container, startMs: number): Suggestion {
+  const { httpGet, tcpSocket, grpc, exec } = container.startupProbe ?? container.livenessProbe ?? {};
+  const startupProbe = {
+    httpGet,
+    tcpSocket,
+    grpc,
+    exec,
+    periodSeconds: 5,
+    failureThreshold: Math.ceil(startMs / 2_500),
+  };
+  return {
+    advice: `Give the container a startupProbe that allows ${Math.ceil(startMs / 500)} s.`,
+    patches: [containerPatch(workload, container, { startupProbe: JSON.parse(JSON.stringify(startupProbe)) })],
+  };
+}
+
+export function probeDeclaredPort(workload: Workload, container: Container, fields: readonly ProbeField[]): Suggestion {
+  const [only, ...others] = container.ports ?? [];
+  const probes = fields.map((field) => {
+    const handler = (["httpGet", "tcpSocket", "grpc"] as const).find((name) => container[field]?.[name]) ?? "httpGet";
+    return [field, { [handler]: { port: only?.containerPort } }];
+  });
+  return {
+    advice: "Probe the port that the container serves on, or declare this one.",
+    patches: only === undefined || others.length > 0
+      ? []
+      : [containerPatch(workload, container, Object.fromEntries(probes))],
+  };
+}
+
+export type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
+
+export function changeService(service: Named<Service>, text: string, spec: Fields): Suggestion {
+  return { advice: text, patches: [patchOf(service, { spec })] };
+}
+
+/** Returns the claims of a workload that only one node can mount: its own templates, and those that it names. */
+export function diskClaimsOf({ object, template, namespace }: Workload, claims: readonly Named[]): string[] {
+  const isDisk = ({ spec }: { readonly spec?: { readonly accessModes?: readonly string[] } }) =>
+    spec?.accessModes?.every((mode) => mode.startsWith("ReadWriteOnce"));
+  const names = new Set(template.spec?.volumes?.map((each) => each.persistentVolumeClaim?.claimName));
+  const used = claims.filter((each) => each.namespace === namespace && names.has(each.object.metadata?.name));
+  // The casts are safe, because the other kinds lack the field, and a claim has its template's fields.
+  const templates = (object as StatefulSet).spec?.volumeClaimTemplates ?? [];
+  return [...templates, ...used.map((each) => each.object as typeof templates[number])].filter(isDisk)
+    .map(({ metadata }) => metadata?.name ?? "");
+}
+
+export function preferSameNode(service: Named<Service>): Suggestion {
+  return changeService(
+    service,
+    "Set it to Cluster. With trafficDistribution PreferSameNode, a local pod is still preferred.",
+    {
+      internalTrafficPolicy: "Cluster",
+      trafficDistribution: "PreferSameNode",
+    },
+  );
+}

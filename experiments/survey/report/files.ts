@@ -1,0 +1,80 @@
+/** The survey's report as files. */
+import { cliInvocation, withOwnCommand } from "../../../cluster/system/mod.ts";
+import { junitSuite, type TestCase } from "../../engine/common/formats.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
+import { assumptionsHtml } from "../../engine/report/assumptions.ts";
+import { setupText } from "../../engine/report/tables.ts";
+import { isFailing, type SurveyReport } from "../survey.ts";
+import { surveyMarkdown } from "./markdown.ts";
+import { surveySarif } from "./sarif.ts";
+import * as words from "./sentences.ts";
+
+/** Returns the files of the reports by name. */
+export function surveyFiles(report: SurveyReport, out: string): Record<string, string> {
+  const own = (text: string) => withOwnCommand(text, cliInvocation());
+  return {
+    "report.json": JSON.stringify(report, null, 2) + "\n",
+    "report.html": own(surveyHtml(report, out)),
+    "junit.xml": own(surveyJunit(report, out)),
+    "report.sarif": surveySarif(report, out),
+    "summary.md": surveyMarkdown(report, out),
+  };
+}
+
+function surveyHtml(report: SurveyReport, out: string): string {
+  const paragraph = (text: string) => `<p>${escapeHtml(text)}</p>`;
+  const list = (title: string, items: readonly string[]) =>
+    items.length === 0
+      ? []
+      : [`<h2>${title}</h2>`, `<ul>${items.map((each) => `<li>${escapeHtml(each)}</li>`).join("")}</ul>`];
+  const html = [
+    ...words.headOf(report).map(paragraph),
+    `<h1 class="${report.green ? "good" : "bad"}">${words.conclusionOf(report)}</h1>`,
+    paragraph(words.coveredText(report)),
+    ...words.groupsOf(report).flatMap(({ title, meaning, findings }) => [
+      `<h2>${escapeHtml(title)}</h2>`,
+      paragraph(meaning),
+      ...findings.flatMap((finding) => [
+        `<h3>${escapeHtml(`${finding.object} (${words.sourceText(finding)})`)}</h3>`,
+        ...words.findingLines(finding, out).map(paragraph),
+        ...finding.patch === null
+          ? []
+          : [`<details><summary>The patch</summary><pre>${escapeHtml(finding.patch.text)}</pre></details>`],
+      ]),
+    ]),
+    ...list("Accepted", words.acceptedLines(report)),
+    ...list("Not covered", report.coverage.notCovered),
+    "<h2>Ready pods</h2>",
+    htmlTable(words.impactTable(report.impacts), "words"),
+    "<h2>Outages</h2>",
+    htmlTable(words.outageTable(report.outages), "words"),
+    ...words.notesOf(report).map(paragraph),
+    ...assumptionsHtml(report.assumptions),
+  ];
+  return htmlPage("Survey", html.join("\n"));
+}
+
+/** Every check is a case, so that a finding which is mended turns green in a CI server instead of vanishing. */
+function surveyJunit(report: SurveyReport, out: string): string {
+  const { seed, setup, checks, interrupted, isComplete, failOn } = report;
+  const findings = new Map(report.findings.map((each) => [`${each.object} ${each.cause}`, each]));
+  const cases = checks.map(({ object, cause }): TestCase => {
+    const finding = findings.get(`${object} ${cause}`);
+    const names = { classname: object, name: cause };
+    if (finding === undefined) return { ...names, ...interrupted && { skipped: "the survey was interrupted" } };
+    const lines = [`${finding.severity}: ${words.sourceText(finding)}`, ...words.findingLines(finding, out)];
+    if (isFailing(finding, failOn)) {
+      return { ...names, failure: { message: finding.explanation, text: lines.join("\n") } };
+    }
+    const skipped = finding.accepted === null ? `warning: ${finding.explanation}` : `accepted: ${finding.accepted}`;
+    return { ...names, skipped, output: lines };
+  });
+  const whole = {
+    classname: "survey",
+    name: "every loss was tried",
+    output: [words.coveredText(report), ...report.coverage.notCovered, ...words.notesOf(report)],
+    ...!isComplete && { failure: { message: interrupted ? "interrupted" : "incomplete", text: "" } },
+  };
+  const cluster = setup === null ? "" : `${setupText(setup)}, `;
+  return junitSuite(`survey ${words.inputText(report)} (${cluster}seed ${seed})`, [whole, ...cases]);
+}

@@ -1,0 +1,141 @@
+/** The sentences and tables that every form of the survey's report shares. */
+import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
+import { placeOf, standardInput } from "../../engine/input/mod.ts";
+import { counted, setupText, type Table, timeText } from "../../engine/report/tables.ts";
+import type { Effect, Impact, Outage } from "../findings.ts";
+import type { Finding, SurveyReport } from "../survey.ts";
+import { causes } from "../weakness.ts";
+
+export interface FindingGroup {
+  /** Such as `error: single replica`. */
+  readonly title: string;
+  readonly meaning: string;
+  readonly findings: readonly Finding[];
+}
+
+/** Groups the findings that are not accepted by severity and cause, in their order. */
+export function groupsOf({ findings }: SurveyReport): FindingGroup[] {
+  const open = findings.filter(({ accepted }) => accepted === null);
+  return [...Map.groupBy(open, ({ severity, cause }) => `${severity}: ${cause}`)].map(([title, own]) => (
+    { title, meaning: own[0] === undefined ? "" : causes[own[0].cause], findings: own }
+  ));
+}
+
+export function inputText({ files, cluster }: SurveyReport): string {
+  const nameOf = (path: string) => path === standardInput.path ? standardInput.name : path;
+  return [files.map(nameOf).join(", "), nameOf(cluster ?? "")].filter((each) => each !== "").join(" on ");
+}
+
+export function headOf(report: SurveyReport): string[] {
+  const { losses, runs, seed, setup } = report;
+  return [
+    virtualNote,
+    `${inputText(report)}: ${losses} losses with seed ${seed}, in ${counted(runs, "run")}`,
+    ...setup === null ? [] : [setupText(setup)],
+  ];
+}
+
+export function sourceText({ file, line }: Finding): string {
+  return placeOf({ file, ...line !== null && { line } });
+}
+
+export function outageTable(outages: readonly Outage[]): Table {
+  return [
+    ["loss", "traffic", "gap", "outage", "failed", "cause"],
+    ...outages.map(({ loss, traffic, gapMs, outageMs, failed, hasRecovered, causes }) => {
+      const time = (ms: number) => (hasRecovered ? "" : "over ") + timeText(ms);
+      return [loss, traffic, gapMs < 1_000 ? "-" : time(gapMs), time(outageMs), `${failed}`, causes.join(", ") || "-"];
+    }),
+  ];
+}
+
+export function impactTable(impacts: readonly Impact[]): Table {
+  return [
+    ["loss", "namespace", "workload", "ready before", "lowest", "at the end", "without a pod"],
+    ...impacts.map(({ loss, namespace, workload, before, lowest, after, downMs }) => [
+      loss,
+      namespace,
+      workload.replace(`/${namespace}/`, "/"),
+      `${before}`,
+      `${lowest}`,
+      `${after}`,
+      lowest > 0 ? "-" : (after === 0 ? "over " : "") + timeText(downMs),
+    ]),
+  ];
+}
+
+/** Returns such words as "0 of 2 pods ready for 350.0 s, and 3500 of 3600 requests failed". */
+function effectText({ impact, outage }: Effect): string {
+  const down = impact?.lowest === 0 ? ` for ${impact.after === 0 ? "over " : ""}${timeText(impact.downMs)}` : "";
+  const end = impact && impact.lowest > 0 && impact.after < impact.before ? `, and ${impact.after} at the end` : "";
+  const pods = impact &&
+    (impact.lowest < impact.before ? `${impact.lowest} of ${impact.before} pods ready${down}${end}` : "all pods ready");
+  const requests = outage &&
+    (outage.failed === 0
+      ? "no request failed"
+      : `${outage.failed} of ${outage.requests} requests failed within ${timeText(outage.outageMs)}`);
+  return [pods, requests].filter((each) => each).join("; ");
+}
+
+export function seenText(finding: Finding): string {
+  const { losses } = finding;
+  const more = losses.length > 1 ? ` and ${losses.length - 1} more` : "";
+  const effect = effectText(finding);
+  return `Seen in the ${losses[0]}${more}${effect && `: ${effect}`}.`;
+}
+
+export function patchText({ patch, isPatchRejected }: Finding, out: string): string {
+  if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
+  const effect = effectText(patch.after);
+  return `With the patch ${out}/${patch.name}, the finding is gone${effect && `: ${effect}`}.`;
+}
+
+export function repeatText({ experiment: { name, isVirtual } }: Finding, out: string): string {
+  const command = `deno task cluster chaos run ${out}/${name}`;
+  return isVirtual ? `To repeat it: ${command} --virtual` : `To repeat it live: ${command}`;
+}
+
+/** Returns all that a report says about one finding, after its name. */
+export function findingLines(finding: Finding, out: string): string[] {
+  return [
+    `${finding.explanation} ${finding.remedy}`,
+    seenText(finding),
+    patchText(finding, out),
+    repeatText(finding, out),
+  ]
+    .filter((line) => line !== "");
+}
+
+export function acceptedLines({ findings }: SurveyReport): string[] {
+  return findings.filter(({ accepted }) => accepted !== null)
+    .map(({ object, cause, accepted }) => `${object}: ${cause}${accepted ? ` (${accepted})` : ""}`);
+}
+
+export function coveredText({ coverage: { workloads, services } }: SurveyReport): string {
+  const kinds = [...new Set(workloads.flatMap(({ losses }) => losses))];
+  return `The survey followed the ready pods of ${counted(workloads.length, "workload")} and requests to ` +
+    `${counted(services.length, "Service")}${
+      kinds.length > 0 ? `, through these kinds of losses: ${kinds.join(", ")}` : ""
+    }.`;
+}
+
+export function notesOf({ outages, notes }: SurveyReport): string[] {
+  const own =
+    "A pod on a lost node gets its share of the requests until the node is NotReady, which takes about a minute. " +
+    "No change of the manifests prevents those failures, so they are no finding.";
+  return [...outages.length > 0 ? [own] : [], ...notes, modelNote];
+}
+
+export function conclusionOf({ findings, interrupted, isComplete, failOn }: SurveyReport): string {
+  const count = (severity: string) =>
+    findings.filter((each) => each.accepted === null && each.severity === severity).length;
+  const accepted = findings.filter((each) => each.accepted !== null).length;
+  const found = findings.length === 0
+    ? "No weakness found"
+    : `${counted(count("error"), "error")}, ${counted(count("warning"), "warning")}${
+      accepted > 0 ? `, ${accepted} accepted` : ""
+    }`;
+  if (interrupted) return `${found} before the survey was interrupted.`;
+  if (!isComplete) return `${findings.length === 0 ? "No verdict" : found}: some losses could not be tried.`;
+  return `${found}${failOn === "warning" && count("warning") > 0 ? ", which --fail-on warning counts" : ""}.`;
+}

@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import { readExperiment } from "../../../experiments/engine/file/read.ts";
+import { parseAccepted } from "../../../experiments/survey/accepted.ts";
+import { surveyFiles } from "../../../experiments/survey/report/files.ts";
+import { surveyText } from "../../../experiments/survey/report/text.ts";
+import { budget, hostKey, node, service, surveyOf, web } from "./manifests.ts";
+
+const small = { controlPlanes: 1, workers: 2, zones: 1 };
+const hookless = { container: { lifecycle: undefined } };
+
+Deno.test("a warning fails a survey only with failOn, and an accepted error never does", async () => {
+  const objects = [web(hookless), service({ selector: { app: "wbe" } }, "stray"), service(), budget()];
+  const options = { ...small, only: ["rollout", "installation"] };
+  const red = await surveyOf(objects, options);
+  assert.deepEqual(red.findings.map(({ severity, object }) => `${severity} ${object}`), [
+    "error service/stray",
+    "warning deployment/web",
+  ]);
+  assert.equal(red.green, false);
+  const { patch, outage } = red.findings[1] ?? assert.fail();
+  assert.ok(outage !== null && outage.failed > 0 && patch?.after.outage?.failed === 0);
+
+  const accepted = parseAccepted("- { object: svc/default/stray, reason: a <b>test</b> | @team }", "accepted.yaml");
+  const green = await surveyOf(objects, { ...options, accepted });
+  assert.equal(green.green, true);
+  assert.match(surveyText(green, "out"), /0 errors, 1 warning, 1 accepted\.$/);
+  const files = surveyFiles(green, "out");
+  const { results } = JSON.parse(files["report.sarif"] ?? "").runs[0];
+  assert.deepEqual(results[0].suppressions, [{ kind: "external", justification: "a <b>test</b> | @team" }]);
+  assert.deepEqual([results[1].level, results[1].locations[0].physicalLocation.region], ["warning", { startLine: 1 }]);
+  assert.match(files["junit.xml"] ?? "", /failures="0"[^]*name="no readiness probe"\/>/);
+  assert.doesNotMatch(files["summary.md"] ?? "", /<b>|@team| \| @/);
+  assert.equal((await surveyOf(objects, { ...options, accepted, failOn: "warning" })).green, false);
+});
+
+Deno.test("a file of accepted findings refuses what would accept more than was meant", () => {
+  assert.throws(() => parseAccepted("- { objekt: deployment/web, cause: single replica }", "a"), /line 1.*has objekt/);
+  assert.throws(() => parseAccepted("- { cause: single replika }", "a"), /Not one of: /);
+  assert.throws(() => parseAccepted("- deployment/web", "a"), /needs an object or a cause/);
+  assert.deepEqual(parseAccepted("# nothing yet\n", "a"), []);
+  const report = JSON.stringify({ findings: [{ severity: "error", object: "deployment/web", cause: "no preStop" }] });
+  assert.deepEqual(parseAccepted(report, "a"), [{
+    object: "deployment/web",
+    cause: "no preStop",
+    reason: "",
+    line: 1,
+  }]);
+});
+
+Deno.test("a survey refuses a word of only that names nothing", async () => {
+  await assert.rejects(surveyOf([web()], { only: ["deployment/wbe"] }), /--only deployment\/wbe names nothing/);
+});
+
+function pod(name: string, nodeName: string, { cpu = "1", owner = "web-1" } = {}): object {
+  const ownerReferences = [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: owner, uid: owner, controller: true }];
+  const containers = [{ name: "c", image: "a", resources: { requests: { cpu } } }];
+  const metadata = { name, labels: { app: owner }, ownerReferences };
+  return { apiVersion: "v1", kind: "Pod", metadata, spec: { nodeName, containers } };
+}
+
+Deno.test("a survey of a cluster judges the present placement, in the room that other pods leave", async () => {
+  const nodes = [node("one", "a", "4"), node("two", "b", "4")];
+  const dump = [...nodes, pod("a", "one"), pod("b", "one"), pod("big", "two", { cpu: "3", owner: "big-1" })];
+  const { findings, impacts } = await surveyOf([], { dump, only: ["node", "one"] });
+  assert.deepEqual(findings.map(({ severity, object, cause }) => `${severity} ${object}: ${cause}`), [
+    "error replicaset/web-1: replicas on one node",
+    "error replicaset/web-1: no room",
+  ]);
+  assert.deepEqual(impacts.map(({ before, lowest, after }) => [before, lowest, after]), [[2, 0, 1]]);
+});
+
+Deno.test("the experiment of a worst placement starts the workload in the place that is lost", async () => {
+  const objects = [web({ pod: { topologySpreadConstraints: undefined } })];
+  const { findings: [finding] } = await surveyOf(objects, { ...small, only: ["node"] });
+  assert.equal(finding?.cause, "replicas on one node");
+  assert.match(finding.patch?.text ?? "", RegExp(hostKey));
+  const text = finding.experiment.text.replace(/ +manifests:\n.*\n/, "");
+  const [variant] = (await readExperiment(text, "a.yaml")).variants;
+  assert.equal(`kill ${variant?.cluster?.places?.[0]?.target}`, variant?.steps[0]?.text);
+});
