@@ -1,5 +1,5 @@
 name: Sauropod cluster
-description: Starts a Kubernetes-compatible cluster without Docker, and puts a stand-in for kind on the PATH.
+description: Starts a Kubernetes-compatible cluster without Docker and puts a stand-in for kind on the PATH, or surveys manifests.
 inputs:
   cluster_name:
     description: The cluster's name. Its kubectl context is kind-NAME.
@@ -31,7 +31,25 @@ inputs:
   package:
     description: The package to install, as npm takes it. By default it is built from this action's repository.
     default: ""
+  survey:
+    description: Files, directories, kustomizations or charts, one on each line. The action surveys them and creates no cluster.
+    default: ""
+  survey_cluster:
+    description: Path of a dump of the cluster whose nodes the survey uses.
+    default: ""
+  fail_on:
+    description: The lowest severity of a finding that fails the step, error or warning.
+    default: error
+  accept:
+    description: Path of the file that lists the accepted findings.
+    default: ""
+  only:
+    description: The losses, places, workloads or causes to survey, separated by commas. By default all are.
+    default: ""
 outputs:
+  survey_report:
+    description: The directory with the survey's report.sarif, junit.xml, report.html, experiments and patches.
+    value: ${{ steps.start.outputs.survey_report }}
   LOCAL_REGISTRY:
     description: The registry's address, if there is one.
     value: ${{ steps.start.outputs.LOCAL_REGISTRY }}
@@ -53,3 +71,8 @@ runs:
         INPUT_INSTALL_ONLY: ${{ inputs.install_only }}
         INPUT_PREPARE_HOST: ${{ inputs.prepare_host }}
         INPUT_PACKAGE: ${{ inputs.package }}
+        INPUT_SURVEY: ${{ inputs.survey }}
+        INPUT_SURVEY_CLUSTER: ${{ inputs.survey_cluster }}
+        INPUT_FAIL_ON: ${{ inputs.fail_on }}
+        INPUT_ACCEPT: ${{ inputs.accept }}
+        INPUT_ONLY: ${{ inputs.only }}

@@ -32,6 +32,24 @@ echo "$bin" >>"$GITHUB_PATH"
 export PATH=$bin:$PATH
 kind version
 
+if [ -n "$INPUT_SURVEY$INPUT_SURVEY_CLUSTER" ]; then
+  report=$prefix/survey
+  flags=("--out=$report" "--fail-on=$INPUT_FAIL_ON")
+  while IFS= read -r path; do
+    if [ -n "$path" ]; then flags+=("--file=$path"); fi
+  done <<<"$INPUT_SURVEY"
+  if [ -n "$INPUT_SURVEY_CLUSTER" ]; then flags+=("--cluster=$INPUT_SURVEY_CLUSTER"); fi
+  if [ -n "$INPUT_ACCEPT" ]; then flags+=("--accept=$INPUT_ACCEPT"); fi
+  if [ -n "$INPUT_ONLY" ]; then flags+=("--only=$INPUT_ONLY"); fi
+  code=0
+  sauropod chaos survey "${flags[@]}" || code=$?
+  if [ -f "$report/summary.md" ]; then
+    cat "$report/summary.md" >>"$GITHUB_STEP_SUMMARY"
+    echo "survey_report=$report" >>"$GITHUB_OUTPUT"
+  fi
+  exit "$code"
+fi
+
 # What remains wrong is either harmless, or reported by the creation of the cluster.
 # An older package, which the input "package" may name, has no --system-wide, and does the same without it.
 if [ "$INPUT_PREPARE_HOST" = true ]; then

@@ -19,6 +19,8 @@ Deno.test(skipIf(requires("actionlint"), "actionlint accepts the action, and the
     const workflow = /```yaml\n(on: .*?)```/s.exec(manual)?.[1]?.replace(/uses: \S+\/action@.*/, "uses: ./action") ??
       "";
     succeeded(await lint(workflow));
+    const ofSurvey = /```yaml\n(on: .*?)```/s.exec(await Deno.readTextFile(`${root}docs/survey.md`))?.[1] ?? "";
+    succeeded(await lint(ofSurvey.replace(/uses: \S+\/action@.*/, "uses: ./action")));
     assert.match((await lint(workflow.replace("cluster_name", "name"))).stdout, /input "name" is not defined/);
 
     // actionlint reads an action's metadata but not its steps, so these become a workflow with the same inputs.

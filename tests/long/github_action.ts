@@ -11,7 +11,7 @@ interface Action {
 
 export const action: Action = parse(Deno.readTextFileSync(`${root}action/action.yml`));
 
-/** Runs the action's step as GitHub's runner would. @returns what it wrote to the runner's three files */
+/** Runs the action's step as GitHub's runner would. @returns what it wrote to the runner's files */
 export async function runAction(
   given: Readonly<Record<string, string>>,
   { cwd, env }: Required<Pick<RunOptions, "cwd" | "env">>,
@@ -21,7 +21,9 @@ export async function runAction(
     const name = /^\$\{\{ inputs\.(\w+) \}\}$/.exec(expression)?.[1] ?? assert.fail(expression);
     return [variable, given[name] ?? action.inputs[name]?.default ?? assert.fail(name)];
   });
-  const files = ["GITHUB_PATH", "GITHUB_ENV", "GITHUB_OUTPUT"].map((name) => [name, `${cwd}/${name}`] as const);
+  const files = ["GITHUB_PATH", "GITHUB_ENV", "GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY"].map((name) =>
+    [name, `${cwd}/${name}`] as const
+  );
   for (const [, path] of files) await Deno.writeTextFile(path, "");
   const runner = {
     RUNNER_TEMP: cwd,

@@ -144,6 +144,15 @@ Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"
     await inside(test.home, `${written.GITHUB_PATH}/kind`, "delete", "cluster", "--name", "chart-testing");
   });
 
+  await t.step("the GitHub Action surveys manifests, and writes the job's summary", async () => {
+    const survey = `${repository}/examples/hello.yaml\n`;
+    const inputs = { package: `${repository}/${tarballName}`, survey, only: "rollout" };
+    const written = await runAction(inputs, { cwd: test.home, env });
+    assert.match(written.GITHUB_STEP_SUMMARY ?? "", /^## Survey of .*hello\.yaml: passed/);
+    const directory = written.GITHUB_OUTPUT?.replace("survey_report=", "");
+    assert.equal(JSON.parse(await Deno.readTextFile(`${directory}/report.sarif`)).version, "2.1.0");
+  });
+
   await sauropod(project, "envtest", "--dir", `${test.home}/envtest`);
 
   await t.step("the package installed from git upgrades a cluster whose own package is gone", async () => {
