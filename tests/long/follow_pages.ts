@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { shellWord } from "../../base/shell.ts";
+import { fetchedTool, helmTool } from "../../cli/npm_tools.ts";
 import { skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { findKubectl, run, succeeded, TestHome } from "../e2e/harness.ts";
@@ -74,6 +75,14 @@ function scriptOf(command: string): string {
   return `${prepare}\n${line}\ntest $? = 0\necho; echo '${separator}'`;
 }
 
+/** Returns a directory with `helm`, if the page needs one. */
+async function helmFor(page: string, home: string): Promise<string[]> {
+  if (!stepsOf(page).some(({ command }) => command.startsWith("helm "))) return [];
+  await Deno.mkdir(`${home}/tools`);
+  await Deno.symlink(await fetchedTool(helmTool), `${home}/tools/helm`);
+  return [`${home}/tools`];
+}
+
 async function followPage(page: string, programs: string, denoCache: string): Promise<void> {
   // The first command of tracing.md needs a cluster that traces requests.
   const tracing = page === pageWithSharedCluster ? { SAUROPOD_TRACE_SAMPLING: "200000" } : {};
@@ -83,7 +92,7 @@ async function followPage(page: string, programs: string, denoCache: string): Pr
   for (const directory of [cwd, TMPDIR]) await Deno.mkdir(directory);
   const env = {
     ...test.env,
-    PATH: [programs, dirname(await findKubectl()), Deno.env.get("PATH")].join(":"),
+    PATH: [programs, dirname(await findKubectl()), ...await helmFor(page, test.home), Deno.env.get("PATH")].join(":"),
     TMPDIR,
     DENO_DIR: denoCache,
     BROWSER: "true",

@@ -9,6 +9,7 @@ export const tutorials: readonly string[] = [
   "federation-tutorial.md",
   "failover-tutorial.md",
   "bench-tutorial.md",
+  "survey-tutorial.md",
 ];
 
 /** That test also runs the first block of these pages as it is written, in this order, on the cluster of how-it-works.md. */
@@ -39,6 +40,7 @@ export const runByTutorial: readonly string[] = [
   "experiments.md",
   "federation.md",
   "safety.md",
+  "survey.md",
   "timers.md",
 ];
 
