@@ -358,8 +358,10 @@ export class StepRunner {
       for (const { scope, name } of outages) if (scope === "node") this.hitNodes.add(name);
       for (const name of shutdown?.nodes ?? []) this.hitNodes.add(name);
     }
+    // The pods of DNS and of the Ingress controller have no volume that a fault of disks could reach.
+    const sparesDependencies = unaffected.length > 0 || faultKinds[request.verb].needsFaultyDisks;
     const dependencies = [
-      ...unaffected.length > 0 ? [] : podDependenciesOf(listed.flat(), { view, traffic }),
+      ...sparesDependencies ? [] : podDependenciesOf(listed.flat(), { view, traffic }),
       ...controlPlanesOf(listed.flat(), view, coming.storeLeader?.name ?? ""),
     ];
     for (const { object, cause } of dependencies) timeline.add("affected", object, cause);
