@@ -29,6 +29,13 @@ export const promises: Readonly<Record<string, string>> = {
     never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
     in no file that Sauropod writes => experiments/engine/input/cluster_test.ts => keep no password
   `,
+  "storage.md": `
+    no other class of volume loses any => tests/long/disk_classes_test.ts => and only on a crash-test volume
+    and when the cluster stops => tests/long/disk_classes_test.ts => stop keeps unsynced writes
+    One node at a time uses such a volume => tests/long/disk_classes_test.ts => waits until the disk is free
+    the volume keeps every write => platform/deno/crash_test/file_system_test.ts => a server that is killed loses no write
+    A volume cannot be => controllers/core/storage/local_disks_test.ts => refuses a shared crash-test volume
+  `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
