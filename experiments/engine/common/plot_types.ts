@@ -12,8 +12,8 @@ export interface Series {
   readonly name: string;
   /** The points, in ascending order of x. */
   readonly points: readonly (readonly [x: number, y: number])[];
-  /** Fills the area below the series in green or red. A later series covers an earlier one. */
-  readonly area?: "good" | "bad";
+  /** Fills the area below the series in green, red or amber. A later series covers an earlier one. */
+  readonly area?: "good" | "bad" | "amber";
 }
 
 /** A labelled vertical line. */

@@ -156,14 +156,6 @@ export function startApplicationTraffic(
     inFlight.add(done);
   }
 
-  /** Returns whether a proxy's retries can turn the loss of a pod into a slow success within the timeout. */
-  function hidesLostPods(): boolean {
-    const { namespace, name } = servicesBehind(traffic, view).backend ?? {};
-    const { clusterIP, sessionAffinity } = view.services.get(`${namespace}/${name}`)?.spec ?? {};
-    const isRelayed = subject.cluster.spec.proxyMode !== "nft" || sessionAffinity === "ClientIP";
-    return traffic.kind === "service" && !isModelled && clusterIP !== "None" && isRelayed && timeoutMs > dialTimeoutMs;
-  }
-
   function remarks(): Pick<TrafficRecording, "notes" | "caveats"> {
     const { namespace, name } = servicesBehind(traffic, view).backend ?? {};
     const service = view.services.get(`${namespace}/${name}`);
@@ -211,10 +203,21 @@ export function startApplicationTraffic(
       requests: log.rows,
       isModelled,
       cutOff: cutOffClients.result(traffic.rate),
-      hidesLostPods: hidesLostPods(),
+      hidesLostPods: !isModelled && hidesLostPods(traffic, { subject, view }),
       ...remarks(),
     }),
   });
+}
+
+/** Returns whether a proxy's retries can turn the loss of a pod into a slow success within the timeout. */
+export function hidesLostPods(
+  traffic: ApplicationTraffic,
+  { subject, view }: { subject: Subject; view: ClusterView },
+): boolean {
+  const { namespace, name } = servicesBehind(traffic, view).backend ?? {};
+  const { clusterIP, sessionAffinity } = view.services.get(`${namespace}/${name}`)?.spec ?? {};
+  const isRelayed = subject.cluster.spec.proxyMode !== "nft" || sessionAffinity === "ClientIP";
+  return traffic.kind === "service" && clusterIP !== "None" && isRelayed && traffic.timeoutMs > dialTimeoutMs;
 }
 
 /** Returns the Service that the traffic ends at, and that of the Ingress controller which it passes. */

@@ -57,6 +57,10 @@ export class ClientHistory {
     return true;
   }
 
+  get foundCount(): number {
+    return this.#foundAtMs.size;
+  }
+
   /** Returns the IDs that were read back since a time. A write that was found before a fault may have been lost in it. */
   foundSince(atMs: number): Set<string> {
     return new Set(this.#foundAtMs.keys().filter((id) => (this.#foundAtMs.get(id) ?? -Infinity) >= atMs));
@@ -94,7 +98,7 @@ export function errorOf({ word, detail }: Pick<Operation, "word" | "detail">): s
   return detail === "" ? word : `${word}: ${detail}`;
 }
 
-/** The conversion of a timestamp to the monotonic clock may differ by a millisecond from line to line. */
+/** The kubelet may copy two batches in quick succession, which then count as one. */
 function batchesOf(operations: readonly Operation[]): Operation[][] {
   const batches: Operation[][] = [];
   for (const each of operations) {

@@ -4,7 +4,7 @@ import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/mod.t
 import type { RequestPlan } from "../../../kubelet/images/requests.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
-import { routeOf, servicesBehind } from "./application_traffic.ts";
+import { hidesLostPods, routeOf, servicesBehind } from "./application_traffic.ts";
 import { type ClientContext, RunningClient } from "./client_pod.ts";
 import { describeFailure, headersOf, methodOf } from "./http_client.ts";
 import { failureOf } from "./pod_traffic.ts";
@@ -46,6 +46,7 @@ export async function startInsideTraffic(
       return {
         requests: log.rows,
         isInside: true,
+        hidesLostPods: hidesLostPods(traffic, context),
         notes: [`${traffic.name} was sent from a pod on ${client.node}.`],
         ...failure !== undefined && { problem: `its sender on ${client.node} failed: ${failure}${output.tailText()}` },
       };

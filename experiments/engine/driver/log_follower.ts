@@ -6,6 +6,8 @@ import type { LogLine } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 const reconnectMs = 500;
+/** A log that came to its end is that of an exited container, whose restart is announced. */
+const exitedPollMs = 5_000;
 /** A read to the end of a log is given up if it delivers nothing for this long. */
 const silenceMs = 5_000;
 
@@ -17,6 +19,8 @@ export class LogFollower {
   readonly #subject: Pick<Subject, "transport" | "platform">;
   readonly #path: string;
   readonly #onLine: (line: LogLine) => void;
+  /** It is taken once, so that the lines of one batch get one time, and keep their order. */
+  readonly #clockOffsetMs: number;
   readonly #stopped = new AbortController();
   readonly #following: Promise<void>;
   #connection = new AbortController();
@@ -35,6 +39,7 @@ export class LogFollower {
     this.#path =
       `/api/v1/namespaces/${metadata?.namespace}/pods/${metadata?.name}/log?timestamps=true&container=${container}`;
     this.#onLine = onLine;
+    this.#clockOffsetMs = subject.platform.clock.monotonic() - subject.platform.clock.now();
     this.#following = this.#follow();
   }
 
@@ -65,8 +70,8 @@ export class LogFollower {
         this.#hasRestarted = false;
         await this.#read("previous", signal);
       }
-      await this.#read("follow", signal);
-      await this.#subject.platform.timers.sleep(reconnectMs, stopped).catch(() => {});
+      const hasExited = await this.#read("follow", signal);
+      await this.#subject.platform.timers.sleep(hasExited ? exitedPollMs : reconnectMs, signal).catch(() => {});
     }
   }
 
@@ -106,7 +111,6 @@ export class LogFollower {
 
   /** Returns a function for the lines of one response. `sinceTime` has whole seconds, so known lines come first. */
   #newReader(): (line: string) => void {
-    const { clock } = this.#subject.platform;
     const known = this.#last;
     let repeated = 0;
     let isNew = known.count === 0;
@@ -121,7 +125,7 @@ export class LogFollower {
         this.hasGap ||= repeated < known.count;
       }
       this.#last = { wallMs, count: wallMs === this.#last.wallMs ? this.#last.count + 1 : 1 };
-      this.#onLine({ atMs: wallMs - clock.now() + clock.monotonic(), text: line.slice(stampEnd + 1) });
+      this.#onLine({ atMs: wallMs + this.#clockOffsetMs, text: line.slice(stampEnd + 1) });
     };
   }
 }

@@ -51,7 +51,8 @@ export async function startPodTraffic(
   return {
     name: traffic.name,
     get count() {
-      return history.operations.length;
+      // A client that prints `has` without end must meet the limit too.
+      return Math.max(history.operations.length, history.foundCount);
     },
     get server() {
       return client.hasEnded ? "" : history.lastOk?.detail ?? "";

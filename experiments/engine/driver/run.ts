@@ -13,9 +13,10 @@ import { workloadResources } from "../file/references.ts";
 import type { ObjectName, Traffic, Variant } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
-import type { PodRow, RequestRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { startApplicationTraffic } from "./application_traffic.ts";
+import { figuresOfPod, rowsFrom, WritingServers } from "./client_endings.ts";
 import { clientPlacesOf } from "./client_places.ts";
 import type { ClientContext } from "./client_pod.ts";
 import { ClusterView } from "./cluster_view.ts";
@@ -92,7 +93,8 @@ class Run {
   /** The monotonic time from which the run is recorded. */
   #originMs = Infinity;
   #podsBefore: PodRow[] | undefined;
-  #serversAtStart = 0;
+  /** It is null until the first step. */
+  #writers: WritingServers | null = null;
 
   constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions) {
     this.#subject = subject;
@@ -343,7 +345,7 @@ class Run {
     };
     countRequests();
     this.#stepTimes.beganAtMs = this.#nowMs;
-    this.#serversAtStart = this.#servers().length;
+    this.#writers = new WritingServers(this.#sources);
     try {
       for (const step of this.#variant.steps) {
         if (step.kind === "fault" || step.kind === "drain") this.#podsBefore ??= this.#view.podRows();
@@ -354,7 +356,7 @@ class Run {
       }
       if (this.#variant.steps.at(-1)?.kind === "settle") return;
       await this.#attempt("recovery", async () => {
-        if (this.#view.faults.faults.length === 0) await this.#awaitOneWriter();
+        if (this.#view.faults.faults.length === 0) await this.#writers?.awaitOne(platform, this.#signal);
         await this.#awaitTrafficRecovery();
       });
     } finally {
@@ -395,55 +397,26 @@ class Run {
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
     const originMs = Math.min(this.#originMs, endMs);
-    const fromOrigin = (rows: readonly RequestRow[]) =>
-      rows.map((row) => ({ ...row, dueMs: row.dueMs - originMs })).sort((a, b) => a.dueMs - b.dueMs);
     return finished.map(({ requests: all, ...rest }, i) => {
       const item = must(this.#variant.traffic[i], "an item for each source");
       const { kind, name, rate } = item;
-      if (!isSentByPod(item)) {
-        const requests = fromOrigin(all.filter(({ dueMs }) => dueMs >= this.#originMs));
-        return { ...rest, kind, name, rate, isFailing: failing[i] ?? false, requests };
+      if (isSentByPod(item)) {
+        return { ...rest, kind, name, ...figuresOfPod(item, all, { originMs, quietFromMs: sinceMs, endMs }) };
       }
-      // A pod has gone on sending after the end, and a fault may have held its last results back until now.
-      const own = all.filter(({ dueMs }) => dueMs >= this.#originMs && dueMs <= endMs);
-      const last = own.filter(({ dueMs, latencyMs }) => dueMs + latencyMs >= sinceMs);
-      return {
-        ...rest,
-        kind,
-        name,
-        rate: kind === "pod" ? Math.round(own.length * 10_000 / Math.max(1, endMs - originMs)) / 10 : rate,
-        isFailing: last.length === 0 || last.some(({ error }) => error !== ""),
-        requests: fromOrigin(own),
-        lostWrites: fromOrigin(all.filter(({ lostId }) => lostId !== undefined)),
-      };
+      const requests = rowsFrom(originMs, all.filter(({ dueMs }) => dueMs >= this.#originMs));
+      return { ...rest, kind, name, rate, isFailing: failing[i] ?? false, requests };
     });
   }
 
-  /** A client that read back from a primary which has yet to learn that it was replaced would find every write. */
+  /** @param hadFaults whether faults were healed just now, from which the application has yet to recover */
   async #awaitReadBack(hadFaults: boolean): Promise<void> {
-    if (this.#stepTimes.beganAtMs === Infinity) return;
+    if (this.#writers === null) return;
     const { platform } = this.#subject;
     if (hadFaults) {
       await platform.timers.sleep(limits.quietMs, this.#signal);
       await this.#awaitQuiet(limits.quietMs, limits.readBackWaitMs);
     }
-    if (await this.#awaitOneWriter()) return;
-    this.#caveats.push(
-      `The clients were still writing to ${this.#servers().join(" and ")} when they read back, so lost leaves out ` +
-        "the writes that one of those servers may yet give up.",
-    );
-  }
-
-  /** Clients that wrote to several servers before the first step may go on so. @returns whether it came about in time */
-  async #awaitOneWriter(): Promise<boolean> {
-    const waiting = { timeoutMs: settleMs, intervalMs: pollMs, signal: this.#signal };
-    const isOne = () => this.#servers().length <= Math.max(1, this.#serversAtStart);
-    return await poll(this.#subject.platform, waiting, isOne) ?? false;
-  }
-
-  /** Returns the servers that last acknowledged a write of some client pod. */
-  #servers(): string[] {
-    return [...new Set(this.#sources.flatMap(({ server }) => server || []))];
+    this.#caveats.push(...await this.#writers.awaitOne(platform, this.#signal));
   }
 
   async #restore(): Promise<void> {

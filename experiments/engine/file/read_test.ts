@@ -112,7 +112,16 @@ Deno.test("commands, client pods and the fields of a request are refused where t
 });
 
 Deno.test("every example of a database passes validation", async () => {
-  for (const name of ["sentinel/partition", "patroni/partition", "postgres/power-loss", "etcd/faults", "wrk/rollout"]) {
+  for (
+    const name of [
+      "sentinel/partition",
+      "patroni/partition",
+      "postgres/power-loss",
+      "etcd/zones",
+      "etcd/stalled-disk",
+      "wrk/rollout",
+    ]
+  ) {
     const file = `${examples}../databases/${name}.yaml`;
     const experiment = await readExperiment(await Deno.readTextFile(file), file);
     await requireSound(experiment, groupsOf(experiment, ["live"]));

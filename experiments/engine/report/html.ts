@@ -64,14 +64,23 @@ function requestPlot({ name, buckets: { bucketMs, ok, failed, lost = [] } }: Tra
     const closed = [...counts, ...counts.slice(-1)];
     return closed.map((count, i) => [secondsAt(i * bucketMs), count * 1_000 / bucketMs] as const);
   };
+  const hasLost = lost.some((count) => count > 0);
   return htmlPlot({
-    title: `${name}: requests a second, with the failed ones in red`,
+    title: `${name}: requests a second, with the failed ones in red${hasLost ? ", and the lost writes in amber" : ""}`,
     x: { label: "time", unit: "s" },
     y: { label: "requests", unit: "/s" },
     series: [
       { name: "all requests", area: "good", points: ratesOf(ok.map((count, i) => count + (failed[i] ?? 0))) },
+      ...hasLost
+        ? [
+          {
+            name: "lost or failed",
+            area: "amber",
+            points: ratesOf(lost.map((count, i) => count + (failed[i] ?? 0))),
+          } as const,
+        ]
+        : [],
       { name: "failed", area: "bad", points: ratesOf(failed) },
-      ...lost.some((count) => count > 0) ? [{ name: "acknowledged and lost", points: ratesOf(lost) }] : [],
     ],
     marks: marksOf(run, secondsAt),
   });

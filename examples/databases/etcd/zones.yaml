@@ -1,4 +1,4 @@
-# What do a lost zone, distant zones and a stalled disk cost a client of etcd? See docs/databases.md.
+# What do a lost zone and distant zones cost a client of etcd? See docs/databases.md.
 apiVersion: sauropod.dev/v1alpha1
 kind: Experiment
 cluster: { controlPlanes: 3, workers: 3, zones: 3, timers: upstream, manifests: [etcd.yaml] }
@@ -14,5 +14,4 @@ vary:
   steps.0:
     - { kill: zone=zone-b, for: 30s }
     - { delay: [zone=zone-a, zone=zone-b, zone=zone-c], by: 75ms, for: 30s }
-    - { slow-disk: pod/etcd-1, stall: true, for: 30s }
 expect: { lost: 0, gap: 15s }
