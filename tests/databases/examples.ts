@@ -1,0 +1,89 @@
+/** The examples of docs/databases.md, with what their reports must show, and how each database lists its own writes. */
+import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
+
+export interface Example {
+  readonly file: string;
+  /** An `exec` step that prints `CLIENT ID` for every write, with the database's own tool. */
+  readonly listing?: { readonly exec: string; readonly command: string };
+  /** @param runs those of one seed, in the order of the variants @returns each claim, with whether it holds */
+  claims(runs: readonly RunResult[], latencyOf: (run: RunResult) => LatencyShift): Readonly<Record<string, boolean>>;
+}
+
+/** The median latency of the writes before the first fault, and during it. */
+export interface LatencyShift {
+  readonly beforeMs: number;
+  readonly duringMs: number;
+}
+
+/** Returns NaN if it is unknown, with which no comparison holds. */
+export function lostIn(run: RunResult | undefined): number {
+  return run?.traffic.reduce((sum, { lost }) => sum + (lost ?? NaN), 0) ?? NaN;
+}
+
+const psql = "psql -h localhost -U postgres -At -F ' ' -c";
+const etcdListing = { exec: "pod/etcd-2", command: "etcdctl get --prefix --keys-only w/ | sed -n 's|^w/|writer |p'" };
+const roundTripMs = 150;
+
+export const examples: Readonly<Record<string, Example>> = {
+  sentinel: {
+    file: "sentinel/partition.yaml",
+    listing: {
+      exec: "found/primary",
+      command: 'for key in $(redis-cli keys "*"); do redis-cli smembers $key | sed "s/^/$key /"; done',
+    },
+    claims: ([plain, guarded]) => ({
+      "writes are lost": lostIn(plain) > 0,
+      "two primaries write": (plain?.twoWriters?.length ?? 0) > 0,
+      "fewer are lost with min-replicas-to-write": lostIn(guarded) < lostIn(plain),
+    }),
+  },
+  patroni: {
+    file: "patroni/partition.yaml",
+    listing: { exec: "service/pg", command: `${psql} 'select client, n from writes'` },
+    claims: ([asynchronous, strict]) => ({
+      "writes are lost": lostIn(asynchronous) > 0,
+      "none is lost with synchronous_mode_strict": lostIn(strict) === 0,
+    }),
+  },
+  postgres: {
+    file: "postgres/power-loss.yaml",
+    listing: { exec: "service/pg", command: `${psql} "select 'writer', n from writes"` },
+    claims: ([synced, unsynced]) => ({
+      "none is lost with fsync": lostIn(synced) === 0,
+      "without fsync, writes are lost or the database does not recover": lostIn(unsynced) > 0 ||
+        /wait statefulset\/pg/.test(unsynced?.stoppedBy ?? ""),
+    }),
+  },
+  etcd: {
+    file: "etcd/zones.yaml",
+    listing: etcdListing,
+    claims([zone, delayed], latencyOf) {
+      const { beforeMs, duringMs } = delayed === undefined ? { beforeMs: NaN, duringMs: NaN } : latencyOf(delayed);
+      // A write takes one round trip from the leader's zone, and more through a follower or to another zone's member.
+      const roundTrips = (duringMs - beforeMs) / roundTripMs;
+      return {
+        "none is lost": [zone, delayed].every((run) => lostIn(run) === 0),
+        "the delay costs one to three round trips": roundTrips > 0.9 && roundTrips < 3.3,
+      };
+    },
+  },
+  "etcd-disk": {
+    file: "etcd/stalled-disk.yaml",
+    listing: etcdListing,
+    claims: ([run]) => ({
+      "none is lost": lostIn(run) === 0,
+      "the writes carry on": (run?.traffic[0]?.gapMs ?? NaN) < 15_000,
+    }),
+  },
+  wrk: {
+    file: "wrk/rollout.yaml",
+    claims([run]) {
+      const output = run?.logs.find(({ source }) => source === "wrk")?.lines.map(({ text }) => text).join("\n") ?? "";
+      const hasErrors = /Socket errors|Non-2xx/.test(output);
+      return {
+        "the report has wrk's summary": /\d+ requests in/.test(output),
+        "the run fails exactly if wrk counted errors": run?.problems.length === (hasErrors ? 1 : 0),
+      };
+    },
+  },
+};
