@@ -1,4 +1,5 @@
 /** Runs the user's own checks: a command on this machine, a command in a pod, and a Job. */
+import { join } from "node:path";
 import type { Job, Pod, Status } from "../../../api/gen/types.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { jobs } from "../../../api/resources.ts";
@@ -83,7 +84,7 @@ export class UserCommands {
     const { platform, access, cluster } = this.#context.subject;
     const { kubeconfig } = must(access, "the plan allows run only on a live cluster");
     const env = { ...hostEnvironment(), KUBECONFIG: kubeconfig, SAUROPOD_NAME: cluster.spec.name };
-    const path = program.includes("/") && !program.startsWith("/") ? `${directory}/${program}` : program;
+    const path = program.includes("/") && !program.startsWith("/") ? join(directory, program) : program;
     let child: ChildProcess;
     try {
       child = platform.processes.spawn(path, { args, env, cwd: directory, stdin: "null" });
@@ -125,6 +126,10 @@ export class UserCommands {
     const query = new URLSearchParams({ container, stdout: "true", stderr: "true" });
     for (const word of command.command) query.append("command", word);
     const shown = objectText("pod", metadata);
+    const names = [...spec?.containers ?? [], ...spec?.initContainers ?? []].map(({ name }) => name);
+    if (!names.includes(container)) {
+      throw notReadyError(`${shown} has no container ${container}, but ${names.join(", ")}`);
+    }
     using http = must(this.#context.subject.access, "the plan allows exec only on a live cluster").connect();
     const { promise, resolve, reject } = Promise.withResolvers<number | null>();
     const onStop = () => resolve(null);
