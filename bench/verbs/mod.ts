@@ -15,6 +15,7 @@ import { restore } from "./restore.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
 import { virtual } from "./virtual.ts";
+import { volumes } from "./volumes.ts";
 
 export const benchmarks: readonly Verb[] = [
   scheduling,
@@ -27,6 +28,7 @@ export const benchmarks: readonly Verb[] = [
   endurance,
   controllers,
   containers,
+  volumes,
   network,
   ingress,
   logs,
