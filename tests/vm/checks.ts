@@ -83,6 +83,19 @@ export class Checks {
     );
   }
 
+  /** The pods `web` and `client` must run. A stock kernel has to load its modules for packet queues on demand. */
+  async delay(): Promise<void> {
+    await this.step("a delay between two pods, which leaves no process", async () => {
+      await this.run("sauropod chaos delay pod/client pod/web --by 200ms");
+      const ping = 'kubectl exec client -- ping -c 5 "$(kubectl get pod web -o jsonpath={.status.podIP})"';
+      const output = await this.run(ping);
+      const shortestMs = Number(/min\/avg\/max = ([\d.]+)/.exec(output)?.[1]);
+      assert.ok(shortestMs >= 400 && shortestMs < 600, output);
+      await this.run("kubectl exec client -- wget -qO- http://web/cgi-bin/who");
+      await this.run("sauropod chaos heal; ! pgrep -f '[d]elay_relay'");
+    });
+  }
+
   /** The cluster must have two workers, and the pod `web`. */
   async podToPod(): Promise<void> {
     await this.step("a pod of the other node reaches a pod by its address, and its Service by name", async () => {

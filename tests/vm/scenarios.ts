@@ -25,6 +25,7 @@ export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>
 async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
   await checks.firstUse("--isolate-nodes");
   await checks.serviceByName();
+  await checks.delay();
   await checks.memoryLimit();
   await checks.isolation();
   await checks.nodeOptions();
