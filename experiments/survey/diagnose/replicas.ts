@@ -50,7 +50,9 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
   const common = { severity: severityOf(evidence), needs: 1 };
   // The cast is safe, because the other kinds lack the field.
   const { strategy } = (workload.object as Deployment).spec ?? {};
-  if (loss.kind === "rollout" && (replicas !== 1 || strategy !== undefined && !remedies.keepsData(workload))) {
+  // A single pod that keeps data, or that nobody calls, is meant to stop before its successor starts.
+  const couldOverlap = strategy !== undefined && !remedies.keepsData(workload) && evidence.own.length > 0;
+  if (loss.kind === "rollout" && (replicas !== 1 || couldOverlap)) {
     const setting = strategy?.type === "Recreate" ? "strategy Recreate" : "maxUnavailable";
     const explanation = `Its ${setting} lets a rollout stop every pod before a new one is ready.`;
     return [{ ...common, cause: "rollout stops all replicas", explanation, remedy: remedies.rollOneByOne(workload) }];

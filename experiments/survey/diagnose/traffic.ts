@@ -42,6 +42,8 @@ function refusals(
   const errors = new Set(failed.filter(({ pod }) => isOwn(pod)).map(({ error }) => error));
   const hasHook = remedies.servingContainer(workload, service.port)?.lifecycle?.preStop !== undefined;
   const wasTerminated = run.timeline.some(({ event }) => event === "terminating" || event === "evicted");
+  // While a workload has no ready pod, its requests fail with or without a probe or a hook.
+  if (lowest === 0) return [];
   const found: Diagnosis[] = [];
   // A Service that publishes unready pods defeats a probe or a hook that is there.
   if (errors.has(requestErrors.starting) && !(service.publishesUnready && hasProbe(workload))) {
@@ -65,7 +67,7 @@ function refusals(
   const isExcused = hasHook && (wasLast || wasUnattended || isLocal || service.publishesUnready);
   // A scraper that misses one sample has lost nothing that a hook is worth.
   const matters = !isMetricsPort(service.port) && cutContainerOf(workload) === undefined;
-  if (errors.has(requestErrors.stopped) && wasTerminated && !isExcused && matters && lowest > 0) {
+  if (errors.has(requestErrors.stopped) && wasTerminated && !isExcused && matters) {
     found.push({
       cause: "no preStop",
       severity: "warning",

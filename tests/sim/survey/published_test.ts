@@ -20,7 +20,6 @@ Deno.test("a survey measures a Service that publishes unready pods as it is, and
   const objects = [database, publishing("db"), deployment("one"), publishing("one")];
   const report = await surveyOf(objects, { ...small, only: ["loss of worker-1", "loss of worker-2"] });
   assert.deepEqual(findingsIn(report), [
-    "deployment/one: no readiness probe",
     "deployment/one: single replica",
     "service/db: unready pods published",
     "service/one: unready pods published",
