@@ -77,7 +77,8 @@ function disksOf({ isShared }: { readonly isShared: boolean }): { fields: Storag
   return {
     fields: {
       provisioner: localProvisioner,
-      volumeBindingMode: "WaitForFirstConsumer",
+      // A claim that waits for its first pod draws the pods that arrive meanwhile to the same node.
+      ...!isShared && { volumeBindingMode: "WaitForFirstConsumer" },
       parameters: isShared ? {} : { [zonalParameter]: "true" },
     },
     text: isShared
