@@ -200,12 +200,16 @@ export function majorityOf(replicas: number): number {
   return Math.floor(replicas / 2) + 1;
 }
 
+export function declaredQuorumOf({ object, template }: Workload): string | undefined {
+  return { ...template.metadata?.annotations, ...object.metadata?.annotations }[quorumAnnotation]?.trim().toLowerCase();
+}
+
 /** Returns why a workload is taken to need a majority of its replicas, or undefined if it does not. */
-export function whyQuorum({ object, template, replicas, budgets }: Workload): string | undefined {
-  const declared = object.metadata?.annotations?.[quorumAnnotation] ??
-    template.metadata?.annotations?.[quorumAnnotation];
+export function whyQuorum(workload: Workload): string | undefined {
+  const { object, replicas, budgets } = workload;
+  const declared = declaredQuorumOf(workload);
   if (replicas === null || replicas < 2) return undefined;
-  if (declared !== undefined) return /^true$/i.test(declared.trim()) ? `its annotation ${quorumAnnotation}` : undefined;
+  if (declared !== undefined) return declared === "true" ? `its annotation ${quorumAnnotation}` : undefined;
   // A majority of an even number tolerates no more than that of one replica fewer, so quorums are odd.
   if (object.kind !== "StatefulSet" || replicas % 2 === 0) return undefined;
   const budget = budgets.find((each) => keptBy(each, replicas) >= majorityOf(replicas));
@@ -225,4 +229,16 @@ export function owns(
   pod: { readonly namespace?: string; readonly labels?: Readonly<Record<string, string>> } | undefined,
 ): boolean {
   return (pod?.namespace ?? "default") === namespace && matchesLabelSelector(object.spec?.selector, pod?.labels);
+}
+
+/** Returns the claims of a workload that only one node can mount: its own templates, and those that it names. */
+export function diskClaimsOf({ object, template, namespace }: Workload, claims: readonly Named[]): string[] {
+  const isDisk = ({ spec }: { readonly spec?: { readonly accessModes?: readonly string[] } }) =>
+    spec?.accessModes?.every((mode) => mode.startsWith("ReadWriteOnce"));
+  const names = new Set(template.spec?.volumes?.map((each) => each.persistentVolumeClaim?.claimName));
+  const used = claims.filter((each) => each.namespace === namespace && names.has(each.object.metadata?.name));
+  // The casts are safe, because the other kinds lack the field, and a claim has its template's fields.
+  const templates = (object as StatefulSet).spec?.volumeClaimTemplates ?? [];
+  return [...templates, ...used.map((each) => each.object as typeof templates[number])].filter(isDisk)
+    .map(({ metadata }) => metadata?.name ?? "");
 }

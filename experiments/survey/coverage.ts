@@ -147,6 +147,7 @@ function limitsOfLosses(
     ...input.isRunning
       ? ["No rollout was tried, and no workload was scaled down to its autoscaler's minimum. -f tries both."]
       : [],
+    ...input.isRunning ? ["A cluster's Gateway routes are not read."] : [],
     ...input.isRunning && webhooksOf(input.given).length === 0
       ? ["The input has no admission webhooks, so none was judged."]
       : [],

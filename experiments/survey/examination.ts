@@ -10,7 +10,7 @@ import { diagnoseWiring } from "./diagnose/wiring.ts";
 import { lossSignatures } from "./equivalence.ts";
 import type { Group } from "./groups.ts";
 import type { Subject } from "./input.ts";
-import { installation, type Loss, scalingsOf, singleLossesOf } from "./losses.ts";
+import { installation, type Loss, movingRolloutsOf, scalingsOf, singleLossesOf } from "./losses.ts";
 import { zonesOf } from "./nodes.ts";
 import { partialCluster } from "./partial_cluster.ts";
 import { install, type SavedState } from "./saved_state.ts";
@@ -95,6 +95,7 @@ class Planner {
       ...selected([
         ...worstPlacementsOf(subject, state, workloads),
         ...scalingsOf(workloads.filter((each) => this.#mayNotScale(each))),
+        ...subject.isRunning ? [] : movingRolloutsOf(subject, workloads),
         ...webhookLossesOf(subject, workloads),
       ]),
     ];

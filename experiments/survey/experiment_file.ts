@@ -23,7 +23,7 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
   const { weakness, loss } = found;
   const workloads = input.application.workloads.filter(({ name }) => name === weakness.workload);
   const { traffic, expect } = measurementOf(found, input, workloads[0]);
-  const scalings = workloads.filter(({ name }) => input.scaledDown.has(name))
+  const scalings = workloads.filter(({ name }) => input.rescaled.has(name))
     .flatMap(({ name, replicas }) => [{ scale: name, replicas }, { wait: name }]);
   const isBarePod = weakness.object.startsWith("pod/");
   const steps = isBarePod

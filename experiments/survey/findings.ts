@@ -107,6 +107,8 @@ export function casesOf({ installed, trials }: Examination, subject: Subject): C
 
 /** A rollout shows a missing probe or hook by itself, whereas a lost node fails requests in any case. */
 function complexityOf({ loss, weakness }: Pick<Case, "loss" | "weakness">): number {
+  // A rollout away from a full node repeats a finding whatever the scheduler prefers.
+  if (loss.kind === "rollout" && loss.workloads !== undefined) return weakness.cause === "volume blocks" ? -1 : 1;
   if (loss.kind === "rollout") return partialCauses.includes(weakness.cause) ? -1 : 0;
   return (loss.isInRollout ? 4 : 0) + (loss.isWorstPlacement ? 2 : 0) +
     (loss.kind === "zone" || loss.kind === "upgrade" ? 1 : 0);

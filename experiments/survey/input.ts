@@ -1,6 +1,7 @@
 /** Reads what a survey judges, and the cluster on which it does so. */
 import { relative, resolve } from "node:path";
 import type { Service, StorageClass } from "../../api/gen/types.ts";
+import { asRecord, getPath, text } from "../../api/json_value.ts";
 import { localProvisioner, storageClassNameOf, zonalParameter } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import { ValueError } from "../../base/values/mod.ts";
@@ -16,6 +17,9 @@ import {
   dumpText,
   type Input,
   nameOf,
+  namespaceOf,
+  objectText,
+  placeOf,
   readCluster,
   readObjects,
   standardInput,
@@ -25,7 +29,14 @@ import { type RestoredCluster, restoredCluster } from "../engine/input/restored_
 import { requireSound } from "../engine/pipeline.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
-import { type Application, applicationOf, type Fields, hasRollout } from "./application.ts";
+import {
+  type Application,
+  applicationOf,
+  declaredQuorumOf,
+  type Fields,
+  hasRollout,
+  quorumAnnotation,
+} from "./application.ts";
 
 export interface InputOptions {
   /** Files, directories, kustomizations and charts, or `-` for standard input. */
@@ -51,6 +62,8 @@ export interface Subject {
   readonly hasRealNodes: boolean;
   /** Whether the workloads are those that a cluster runs now, with their pods. */
   readonly isRunning: boolean;
+  /** Whether the input would have the budgets if there were any. A dump may have been made without them. */
+  readonly knowsBudgets: boolean;
 }
 
 export interface SurveyInput extends Subject {
@@ -59,8 +72,8 @@ export interface SurveyInput extends Subject {
   /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
   readonly clusterFields: Fields;
   readonly files: Readonly<Record<string, string>>;
-  /** The workloads that were scaled down to their autoscalers' minimum. */
-  readonly scaledDown: ReadonlySet<string>;
+  /** The workloads that were scaled to their autoscalers' minimum. */
+  readonly rescaled: ReadonlySet<string>;
 }
 
 /** The findings' experiments read copies under these names. */
@@ -98,9 +111,10 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
   const autoscalers = given.filter(({ object }) => object.kind === "HorizontalPodAutoscaler");
   const judged = isRunning ? cluster.restored : cluster.objects;
   const context = [...cluster.restored, ...autoscalers];
-  const scaled = isRunning ? [] : scaleToMinimum(applicationOf(judged, context));
+  const scaled = isRunning ? [] : scaleToMinimum(applicationOf(judged, context), given);
   const headless = letClientsChoose(judged);
   const application = applicationOf(judged, context);
+  requireClearQuorums(application);
   const unrolled = application.workloads.filter((each) => !isRunning && !hasRollout(each)).map(({ object }) =>
     assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
   );
@@ -113,6 +127,8 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
     ...hasDefaultDisks ? [defaultClassFile] : [],
     ...paths.map((path) => path === standardInput.path ? pipedCopy : pathOf(path)),
   ];
+  const isListed = source !== undefined && "kubeconfig" in source &&
+    !dump?.assumptions.some(({ object }) => object === "poddisruptionbudgets");
   const piped = read.objects.filter(({ file }) => file === standardInput.name);
   return {
     cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
@@ -120,6 +136,7 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
     given,
     hasRealNodes: source !== undefined,
     isRunning,
+    knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
     skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
     clusterFields: { ...fields, ...from !== undefined && { from }, ...listed.length > 0 && { manifests: listed } },
     files: {
@@ -127,7 +144,7 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
       ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? []) },
       ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
     },
-    scaledDown: new Set(scaled.map(({ object }) => object)),
+    rescaled: new Set(scaled.map(({ object }) => object)),
   };
 }
 
@@ -191,13 +208,32 @@ function withDefaultDisks({ objects, assumptions }: Input): Input {
 }
 
 /** An autoscaler goes down to its minimum whenever the load allows. This changes the workloads in place. */
-function scaleToMinimum({ workloads }: Application): Assumption[] {
-  return workloads.flatMap(({ object, replicas, autoscaler }) => {
-    const minimum = Math.max(1, autoscaler?.object.spec?.minReplicas ?? 1);
-    if (autoscaler === undefined || replicas === null || replicas <= minimum) return [];
-    Object.assign(object.spec ?? {}, { replicas: minimum });
-    return [assumption(object, "spec.replicas", `It is judged with ${minimum}, the minimum of ${autoscaler.name}.`)];
+function scaleToMinimum({ workloads }: Application, given: readonly ManifestObject[]): Assumption[] {
+  // KEDA makes an autoscaler of each ScaledObject.
+  const scaledObjects = new Map(
+    given.filter(({ object }) => object.kind === "ScaledObject").map(({ object }) => {
+      const { kind = "Deployment", name } = asRecord(getPath(object, "spec", "scaleTargetRef"));
+      const target = objectText(text(kind).toLowerCase(), { namespace: namespaceOf(object), name: text(name) });
+      return [target, { name: nameOf(object), minimum: Number(getPath(object, "spec", "minReplicaCount")) || 1 }];
+    }),
+  );
+  return workloads.flatMap(({ name, object, replicas, autoscaler }) => {
+    const own = autoscaler && { name: autoscaler.name, minimum: autoscaler.object.spec?.minReplicas || 1 };
+    const scaler = own ?? scaledObjects.get(name);
+    if (scaler === undefined || !replicas || replicas === scaler.minimum) return [];
+    Object.assign(object.spec ?? {}, { replicas: scaler.minimum });
+    return [assumption(object, "spec.replicas", `It is judged with ${scaler.minimum}, the minimum of ${scaler.name}.`)];
   });
+}
+
+/** @throws CliError if an annotation says neither that a workload is a quorum nor that it is none */
+function requireClearQuorums({ workloads }: Application): void {
+  const unclear = workloads.find((each) => !/^(true|false)$/.test(declaredQuorumOf(each) ?? "true"));
+  if (unclear === undefined) return;
+  const place = placeOf({ file: unclear.file, ...unclear.line !== null && { line: unclear.line } });
+  throw usageError(
+    `Cannot use ${place}: ${unclear.name}: the annotation ${quorumAnnotation} must be "true" or "false"`,
+  );
 }
 
 /**

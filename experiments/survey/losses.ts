@@ -2,7 +2,7 @@
 import type { Deployment } from "../../api/gen/types.ts";
 import { zoneAt } from "../../cluster/model/mod.ts";
 import { simulatedStartMs, unlessInvalid } from "../../kubelet/mod.ts";
-import { type Fields, hasRollout, type Workload } from "./application.ts";
+import { diskClaimsOf, type Fields, hasRollout, namedOfKind, type Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import { type SurveyNode, zonesOf } from "./nodes.ts";
 
@@ -73,6 +73,21 @@ export function scalingsOf(workloads: readonly Workload[]): Loss[] {
   }));
 }
 
+/** A surge pod shares its predecessor's disk only if it happens to get the same node, so these rollouts deny it that. */
+export function movingRolloutsOf({ application }: Subject, workloads: readonly Workload[]): Loss[] {
+  const claims = namedOfKind(application.objects, "PersistentVolumeClaim");
+  // The cast is safe, because the other kinds lack the field.
+  const surges = ({ object }: Workload) => (object as Deployment).spec?.strategy?.type === "RollingUpdate";
+  return workloads.filter((each) => surges(each) && hasRollout(each) && diskClaimsOf(each, claims).length > 0).map((
+    { name },
+  ) => ({ name: `rollout of ${name} while its node is full`, kind: "rollout", place: "", workloads: [name] }));
+}
+
+/** Returns the step after which the node of a workload takes no further pod. */
+export function fillNodeStep({ name }: Workload): Fields {
+  return { taint: `node-of/${name}`, with: "sauropod.dev/full=true:NoSchedule" };
+}
+
 export function maximumOf({ autoscaler }: Workload): number {
   return Math.min(scaleMax, autoscaler?.object.spec?.maxReplicas ?? 0);
 }
@@ -98,7 +113,7 @@ export function lossSteps(loss: Loss, target: string, workloads: readonly Worklo
     case "installation":
       return [{ sleep: "10s" }];
     case "rollout":
-      return [...restarts, ...waitFor(rolling)];
+      return [...loss.workloads === undefined ? [] : rolling.map(fillNodeStep), ...restarts, ...waitFor(rolling)];
     case "scale":
       return [...workloads.map((each) => ({ scale: each.name, replicas: maximumOf(each) })), ...waitFor(workloads)];
     case "webhook":

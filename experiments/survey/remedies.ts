@@ -1,7 +1,8 @@
 /** The advice and the patch for each cause. A report offers a patch only after the survey has tried it. */
-import type { Container, Deployment, Service, ServicePort, StatefulSet } from "../../api/gen/types.ts";
+import type { Container, Deployment, Service, ServicePort } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
+import { unknownPortOf } from "../../kubelet/mod.ts";
 import {
   type Budget,
   type Fields,
@@ -234,15 +235,15 @@ export function waitForStart(workload: Workload, container: Container, startMs: 
 
 export function probeDeclaredPort(workload: Workload, container: Container, fields: readonly ProbeField[]): Suggestion {
   const [only, ...others] = container.ports ?? [];
+  // A program may listen on a number that it does not declare, and no simulated run could tell that a patch breaks it.
+  const isCertain = others.length === 0 && fields.every((field) => unknownPortOf(container, container[field]));
   const probes = fields.map((field) => {
     const handler = (["httpGet", "tcpSocket", "grpc"] as const).find((name) => container[field]?.[name]) ?? "httpGet";
     return [field, { [handler]: { port: only?.containerPort } }];
   });
   return {
     advice: "Probe the port that the container serves on, or declare this one.",
-    patches: only === undefined || others.length > 0
-      ? []
-      : [containerPatch(workload, container, Object.fromEntries(probes))],
+    patches: only === undefined || !isCertain ? [] : [containerPatch(workload, container, Object.fromEntries(probes))],
   };
 }
 
@@ -250,18 +251,6 @@ export type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
 
 export function changeService(service: Named<Service>, text: string, spec: Fields): Suggestion {
   return { advice: text, patches: [patchOf(service, { spec })] };
-}
-
-/** Returns the claims of a workload that only one node can mount: its own templates, and those that it names. */
-export function diskClaimsOf({ object, template, namespace }: Workload, claims: readonly Named[]): string[] {
-  const isDisk = ({ spec }: { readonly spec?: { readonly accessModes?: readonly string[] } }) =>
-    spec?.accessModes?.every((mode) => mode.startsWith("ReadWriteOnce"));
-  const names = new Set(template.spec?.volumes?.map((each) => each.persistentVolumeClaim?.claimName));
-  const used = claims.filter((each) => each.namespace === namespace && names.has(each.object.metadata?.name));
-  // The casts are safe, because the other kinds lack the field, and a claim has its template's fields.
-  const templates = (object as StatefulSet).spec?.volumeClaimTemplates ?? [];
-  return [...templates, ...used.map((each) => each.object as typeof templates[number])].filter(isDisk)
-    .map(({ metadata }) => metadata?.name ?? "");
 }
 
 export function preferSameNode(service: Named<Service>): Suggestion {

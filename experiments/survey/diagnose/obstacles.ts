@@ -57,9 +57,11 @@ export function diagnoseObstacles(evidence: Evidence, all: readonly Evidence[]):
   return isLoss && !losesControlPlane(loss, subject) ? blame(notReplaced(evidence)) : [];
 }
 
-function stuckRollout({ subject, workload, isRolledOut, obstacle }: Evidence): Diagnosis[] {
+function stuckRollout({ subject, loss, workload, isRolledOut, obstacle }: Evidence): Diagnosis[] {
   if (isRolledOut || obstacle === "") return [];
   const kind = kindOf(obstacle);
+  // A rollout away from a full node says nothing about a workload that may run only there.
+  if (loss.workloads !== undefined && kind !== "attachment") return [];
   const common = { severity: "error", explanation: `The rollout does not finish: ${obstacleText(obstacle)}` } as const;
   if (kind === "quota") {
     return [{ ...common, cause: "quota blocks", remedy: remedies.rollWithoutSurge(workload, "Raise the quota") }];

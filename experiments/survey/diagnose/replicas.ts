@@ -3,10 +3,11 @@ import type { Deployment } from "../../../api/gen/types.ts";
 import { counted } from "../../engine/report/tables.ts";
 import {
   type Budget,
+  declaredQuorumOf,
+  diskClaimsOf,
   keptBy,
   majorityOf,
   namedOfKind,
-  quorumAnnotation,
   whyQuorum,
   type Workload,
 } from "../application.ts";
@@ -107,7 +108,7 @@ function inRollout({ loss, workload }: Evidence): Diagnosis {
 
 /** Explains why a single pod with a claim that only one node can mount was not replaced. */
 function heldDisk({ subject, loss, run, workload, after, obstacle }: Evidence): Diagnosis[] {
-  const [claim] = remedies.diskClaimsOf(workload, namedOfKind(subject.application.objects, "PersistentVolumeClaim"));
+  const [claim] = diskClaimsOf(workload, namedOfKind(subject.application.objects, "PersistentVolumeClaim"));
   const isTerminating = podRowsOf(workload, run.podsAfter).some((pod) => pod.isTerminating);
   if (claim === undefined || after > 0 || obstacle !== "" || !isTerminating || loss.isInRollout) return [];
   return [{
@@ -154,7 +155,7 @@ function isShared({ name }: Budget, { subject }: Evidence): boolean {
 }
 
 /** Explains an upgrade that evicted several pods at once. */
-function budgetOfUpgrade({ workload, before, lowest }: Evidence): [Diagnosis, Budget | Workload][] {
+function budgetOfUpgrade({ subject, workload, before, lowest }: Evidence): [Diagnosis, Budget | Workload][] {
   const replicas = workload.replicas ?? 0;
   if (before - lowest < 2) return [];
   const lostMajority = lowest < majorityOf(replicas);
@@ -165,11 +166,13 @@ function budgetOfUpgrade({ workload, before, lowest }: Evidence): [Diagnosis, Bu
   const common = { severity: isOutage ? "error" : "warning", needs: lowest + 1 } as const;
   const [budget] = workload.budgets;
   if (budget === undefined) {
-    return [[{ ...common, cause: "no budget", explanation: seen, remedy: remedies.addBudget(workload) }, workload]];
+    const doubt = subject.knowsBudgets ? "" : " The input has no budgets at all, so it may have left out this one.";
+    const severity = subject.knowsBudgets ? common.severity : "warning";
+    const remedy = remedies.addBudget(workload);
+    return [[{ ...common, severity, cause: "no budget", explanation: seen + doubt, remedy }, workload]];
   }
-  const isDeclared =
-    { ...workload.object.metadata?.annotations, ...workload.template.metadata?.annotations }[quorumAnnotation];
-  const mayBeQuorum = workload.object.kind === "StatefulSet" && lostMajority && isDeclared === undefined;
+  const mayBeQuorum = workload.object.kind === "StatefulSet" && lostMajority &&
+    declaredQuorumOf(workload) === undefined;
   if (!isOutage && !mayBeQuorum && keptBy(budget, replicas) > 0) return [];
   const { minAvailable, maxUnavailable } = budget.object.spec ?? {};
   const limit = minAvailable === undefined ? `maxUnavailable ${maxUnavailable}` : `minAvailable ${minAvailable}`;

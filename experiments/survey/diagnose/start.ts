@@ -5,8 +5,9 @@ import { isPodReady } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { simulatedProbeKill, simulatedStartMs, unknownPortOf, unlessInvalid } from "../../../kubelet/mod.ts";
 import { nameOf, ofKind } from "../../engine/input/objects.ts";
-import { type Fields, namedOfKind, owns, type Workload } from "../application.ts";
+import { diskClaimsOf, type Fields, namedOfKind, owns, type Workload } from "../application.ts";
 import type { Subject } from "../input.ts";
+import { fillNodeStep } from "../losses.ts";
 import * as remedies from "../remedies.ts";
 import { type Diagnosis, type Weakness, weaknessOf } from "../weakness.ts";
 
@@ -63,7 +64,7 @@ function sharedDisk(
       other.spec?.nodeName !== pod.spec?.nodeName && other.status?.phase === "Running" &&
       claimKeysOf(other).includes(`${workload.namespace}/${claim}`)
     );
-  const claim = remedies.diskClaimsOf(workload, namedOfKind(application.objects, "PersistentVolumeClaim")).find(
+  const claim = diskClaimsOf(workload, namedOfKind(application.objects, "PersistentVolumeClaim")).find(
     isUsedElsewhere,
   );
   return claim === undefined ? undefined : {
@@ -84,7 +85,7 @@ export function diskSharersOf({ application, cluster }: Subject, objects: readon
   const last = new Map<string, Workload>();
   for (const workload of application.workloads.filter(({ name, replicas }) => replicas && installed.has(name))) {
     if (!pods.some(({ metadata }) => owns(workload, metadata))) continue;
-    const keys = remedies.diskClaimsOf(workload, claims).map((claim) => `${workload.namespace}/${claim}`);
+    const keys = diskClaimsOf(workload, claims).map((claim) => `${workload.namespace}/${claim}`);
     for (const key of keys) if ((users.get(key)?.length ?? 0) > 1) last.set(key, workload);
   }
   return [...new Set(last.values())];
@@ -92,9 +93,9 @@ export function diskSharersOf({ application, cluster }: Subject, objects: readon
 
 /** Returns the steps that replace one pod of each workload on another node, if its constraints allow one. */
 export function movingSteps(workloads: readonly Workload[]): Fields[] {
-  return workloads.flatMap(({ name }) => [
-    { taint: `node-of/${name}`, with: "sauropod.dev/full=true:NoSchedule" },
-    { delete: `pod-of/${name}` },
+  return workloads.flatMap((each) => [
+    fillNodeStep(each),
+    { delete: `pod-of/${each.name}` },
     { sleep: "1m" },
   ]);
 }

@@ -152,7 +152,7 @@ function strayPorts(service: Named<Service>, scene: Scene): Weakness[] {
       explanation: isName
         ? `${target}, so that port has no endpoints.`
         : `${target}. Requests fail unless one listens there all the same.`,
-      remedy: only === undefined || others.length > 0 || ports.length > 1
+      remedy: only === undefined || others.length > 0 || ports.length > 1 || !isName
         ? remedies.advice("Correct its targetPort, or declare that port in the container.")
         : remedies.changeService(service, `Set its targetPort to ${only.containerPort}.`, {
           ports: [{ port: first.port, targetPort: only.containerPort }],

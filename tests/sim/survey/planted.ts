@@ -210,6 +210,12 @@ export const planted: readonly Planted[] = [
     findings: ["error: volume blocks"],
   },
   {
+    name: "surge-shares-disk",
+    weak: application({ ...mounting, spec: { replicas: 1 } }, claim("ReadWriteOnce")),
+    twin: sound,
+    findings: ["error: single replica", "error: volume blocks"],
+  },
+  {
     name: "short-grace",
     weak: application({ pod: { terminationGracePeriodSeconds: 5 }, container: sleeping(15) }),
     twin: application({ container: sleeping(15) }),
