@@ -22,7 +22,9 @@ export function fileNameOf({ object, cause }: { readonly object: string; readonl
 export function experimentFileOf(found: Case, input: SurveyInput, seed: number): ExperimentFile {
   const { weakness, loss } = found;
   const workloads = input.application.workloads.filter(({ name }) => name === weakness.workload);
-  const { traffic, expect } = measurementOf(found, input, workloads[0]);
+  // A run needs something to measure, also for a finding that concerns no workload.
+  const anyWorkload = input.isRunning ? undefined : input.application.workloads.find(({ replicas }) => replicas !== 0);
+  const { traffic, expect } = measurementOf(found, input, workloads[0] ?? anyWorkload);
   const scalings = workloads.filter(({ name }) => input.rescaled.has(name))
     .flatMap(({ name, replicas }) => [{ scale: name, replicas }, { wait: name }]);
   const isBarePod = weakness.object.startsWith("pod/");
