@@ -115,7 +115,8 @@ function unfollowedObjects(input: SurveyInput, { state }: Examination, followed:
     ),
     ...about(
       names(services),
-      (text) => `These Services got no requests, because no followed workload serves them: ${text}.`,
+      (text) =>
+        `These Services got no requests, because they lead to no port of all the pods of a followed workload: ${text}.`,
     ),
   ];
 }

@@ -1,5 +1,5 @@
 /** The advice and the patch for each cause. A report offers a patch only after the survey has tried it. */
-import type { Container, Deployment, Service, ServicePort } from "../../api/gen/types.ts";
+import type { Container, Deployment, Service, ServicePort, StatefulSet } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
 import { unknownPortOf } from "../../kubelet/mod.ts";
@@ -43,11 +43,30 @@ function containerPatch(workload: Workload, { name }: Container, fields: Fields,
   return podPatch(workload, { ...pod, [list]: [{ name, ...fields }] });
 }
 
-/** Whether a workload keeps data, so that more replicas are no remedy by themselves. */
-export function keepsData({ object, template }: Workload): boolean {
+/** Returns why a workload's pods may have state of their own, or undefined if nothing suggests that. */
+function whyStateful({ object, template }: Workload): string | undefined {
   const { volumes = [], containers = [] } = template.spec ?? {};
-  return object.kind === "StatefulSet" || volumes.some((each) => each.persistentVolumeClaim) ||
-    containers.some(({ image = "" }) => databaseImages.test(image) && !/exporter|operator|client/i.test(image));
+  // The cast is safe, because the other kinds lack the field.
+  if (
+    (object as StatefulSet).spec?.volumeClaimTemplates?.length || volumes.some((each) => each.persistentVolumeClaim)
+  ) {
+    return "It has a persistent volume";
+  }
+  if (containers.some(({ image = "" }) => databaseImages.test(image) && !/exporter|operator|client/i.test(image))) {
+    return "Its image suggests that it keeps data";
+  }
+  return object.kind === "StatefulSet" ? "It is a StatefulSet" : undefined;
+}
+
+/** Whether a workload may keep data, so that more replicas are no remedy by themselves. */
+export function keepsData(workload: Workload): boolean {
+  return whyStateful(workload) !== undefined;
+}
+
+/** Whether the author has said that a workload's one pod must stop before its successor starts. */
+function isSingleton({ object, replicas }: Workload): boolean {
+  // The cast is safe, because the other kinds lack the field.
+  return replicas === 1 && (object as Deployment).spec?.strategy?.type === "Recreate";
 }
 
 function spreadFields({ object, template }: Workload): Fields {
@@ -115,15 +134,14 @@ export function deleteBudget(budget: Budget): Suggestion {
 }
 
 export function addReplica(workload: Workload): Suggestion {
-  const { autoscaler, budgets, object } = workload;
+  const { autoscaler, budgets } = workload;
   if (keepsData(workload)) {
     return advice(
-      "It keeps data, so a second replica would not share it. Use the program's own replication or a managed " +
-        "service, or list it in --accept if this outage is tolerable.",
+      `${whyStateful(workload)}, so a second replica may be no copy of the first. Use the program's own replication, ` +
+        "or list it in --accept if this outage is tolerable.",
     );
   }
-  // The cast is safe, because the other kinds lack the field.
-  if ((object as Deployment).spec?.strategy?.type === "Recreate") {
+  if (isSingleton(workload)) {
     return advice(
       "Its strategy Recreate suggests that two pods must not run at once. Give it leader election and a second " +
         "replica, or list it in --accept if this outage is tolerable.",
@@ -148,6 +166,7 @@ function strategyPatch(workload: Workload, rollingUpdate: Fields): KubeObject {
 }
 
 export function rollOneByOne(workload: Workload): Suggestion {
+  if (isSingleton(workload)) return advice("If two of its pods can run at once, use a RollingUpdate.");
   const canSurge = workload.object.kind === "Deployment" && !keepsData(workload);
   return {
     advice: "Use a RollingUpdate whose maxUnavailable is below the number of replicas.",

@@ -66,8 +66,8 @@ export interface TrialContext extends TrialOptions {
 
 /** The requests per second. A pod that stops too early fails requests only for a moment, so planned steps need many. */
 const rates = { planned: 60, other: 20, samples: 10 };
-/** All traffic of a run together stays under this rate, so that a long run keeps within the limit of requests. */
-const totalRate = 400;
+/** The requests, and the samples, of a run together stay under these rates, so that it keeps within its limit. */
+const totalRates = { standInNodes: 1_500, realNodes: 400, samples: 400 };
 
 export class TrialRunner {
   readonly #context: TrialContext;
@@ -180,9 +180,11 @@ export class TrialRunner {
 
   #trafficOf(loss: Loss, workloads: readonly Workload[], services: readonly SurveyedService[]): Fields[] {
     const { subject, state } = this.#context;
-    const rateFor = (wanted: number, count: number) => Math.max(1, Math.min(wanted, Math.floor(totalRate / count)));
+    const rateFor = (wanted: number, total: number, count: number) =>
+      Math.max(1, Math.min(wanted, Math.floor(total / count)));
+    const total = subject.hasRealNodes ? totalRates.realNodes : totalRates.standInNodes;
     const isPlanned = loss.kind === "rollout" || loss.kind === "drain" && !loss.isInRollout;
-    const rate = rateFor(isPlanned ? rates.planned : rates.other, services.length);
+    const rate = rateFor(isPlanned ? rates.planned : rates.other, total, services.length);
     // A run lasts until its samples succeed, so only one that looks at the recovery asks for every pod.
     const followsRecovery = !loss.isInRollout && !loss.isWorstPlacement;
     const readyOf = (workload: Workload) =>
@@ -196,7 +198,7 @@ export class TrialRunner {
       ...workloads.map((each) => ({
         workload: each.name,
         ready: readyOf(each),
-        rate: rateFor(rates.samples, workloads.length),
+        rate: rateFor(rates.samples, totalRates.samples, workloads.length),
       })),
     ];
   }

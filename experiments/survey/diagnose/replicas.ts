@@ -5,6 +5,7 @@ import {
   type Budget,
   declaredQuorumOf,
   diskClaimsOf,
+  isMetricsPort,
   keptBy,
   majorityOf,
   namedOfKind,
@@ -52,7 +53,8 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
   // The cast is safe, because the other kinds lack the field.
   const { strategy } = (workload.object as Deployment).spec ?? {};
   // A single pod that keeps data, or that nobody calls, is meant to stop before its successor starts.
-  const couldOverlap = strategy !== undefined && !remedies.keepsData(workload) && evidence.own.length > 0;
+  const couldOverlap = strategy !== undefined && !remedies.keepsData(workload) &&
+    evidence.own.some(({ port }) => !isMetricsPort(port));
   if (loss.kind === "rollout" && (replicas !== 1 || couldOverlap)) {
     const setting = strategy?.type === "Recreate" ? "strategy Recreate" : "maxUnavailable";
     const explanation = `Its ${setting} lets a rollout stop every pod before a new one is ready.`;

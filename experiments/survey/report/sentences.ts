@@ -2,7 +2,7 @@
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
 import { placeOf, standardInput } from "../../engine/input/mod.ts";
 import { counted, setupText, type Table, timeText } from "../../engine/report/tables.ts";
-import type { Effect, Impact, Outage } from "../findings.ts";
+import { type Effect, type Impact, type Outage, partialCauses } from "../findings.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
 import { causes } from "../weakness.ts";
 
@@ -64,29 +64,38 @@ export function impactTable(impacts: readonly Impact[]): Table {
   ];
 }
 
-/** Returns such words as "0 of 2 pods ready for 350.0 s, and 3500 of 3600 requests failed". */
-function effectText({ impact, outage }: Effect): string {
-  const down = impact?.lowest === 0 ? ` for ${impact.after === 0 ? "over " : ""}${timeText(impact.downMs)}` : "";
-  const end = impact && impact.lowest > 0 && impact.after < impact.before ? `, and ${impact.after} at the end` : "";
-  const pods = impact &&
-    (impact.lowest < impact.before ? `${impact.lowest} of ${impact.before} pods ready${down}${end}` : "all pods ready");
-  const requests = outage &&
-    (outage.failed === 0
+function podsText({ before, lowest, after, downMs }: Impact): string {
+  if (lowest >= before) return "all pods stayed ready";
+  const end = lowest > 0 && after < before ? `, and ${after} at the end` : "";
+  return `${lowest} of ${before} pods ready${
+    lowest === 0 ? ` for ${after === 0 ? "over " : ""}${timeText(downMs)}` : end
+  }`;
+}
+
+/** Returns the figure that a cause changes: the failed requests if the Service kept its pods, and else the ready pods. */
+function effectText({ cause }: Finding, { impact, outage }: Effect): string {
+  if (outage !== null && partialCauses.includes(cause)) {
+    return outage.failed === 0
       ? "no request failed"
-      : `${outage.failed} of ${outage.requests} requests failed within ${timeText(outage.outageMs)}`);
-  return [pods, requests].filter((each) => each).join("; ");
+      : `${counted(outage.failed, "request")} failed within ${timeText(outage.outageMs)}`;
+  }
+  if (impact === null) return "";
+  const gap = impact.lowest === 0 && outage !== null && outage.gapMs >= 1_000;
+  return podsText(impact) + (gap ? `, and no request succeeded for ${timeText(outage.gapMs)}` : "");
 }
 
 export function seenText(finding: Finding): string {
   const { losses } = finding;
   const more = losses.length > 1 ? ` and ${losses.length - 1} more` : "";
-  const effect = effectText(finding);
+  const effect = effectText(finding, finding);
   return `Seen in the ${losses[0]}${more}${effect && `: ${effect}`}.`;
 }
 
-export function patchText({ patch, isPatchRejected }: Finding, out: string): string {
+export function patchText(finding: Finding, out: string): string {
+  const { patch, isPatchRejected, cause } = finding;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
-  const effect = effectText(patch.after);
+  const others = partialCauses.includes(cause) && patch.after.outage?.failed ? ", for other reasons" : "";
+  const effect = effectText(finding, patch.after) + others;
   return `With the patch ${out}/${patch.name}, the finding is gone${effect && `: ${effect}`}.`;
 }
 
