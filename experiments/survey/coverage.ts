@@ -9,9 +9,10 @@ import type { Examination } from "./examination.ts";
 import type { SurveyInput } from "./input.ts";
 import { type Loss, scaleMax } from "./losses.ts";
 import { zonesOf } from "./nodes.ts";
+import { prefersSpread } from "./preferences.ts";
 import { routesOf, webhooksOf } from "./routes.ts";
 import type { Cause } from "./weakness.ts";
-import { prefersSpread, upgradedMax, upgradeWidth } from "./worst_cases.ts";
+import { upgradedMax, upgradeWidth } from "./worst_cases.ts";
 
 export interface CoveredWorkload {
   readonly name: string;
@@ -96,7 +97,10 @@ function unfollowedObjects(input: SurveyInput, { state }: Examination, followed:
   const services = namedOfKind<Service>(objects, "Service").filter(({ name }) => !followed.has(name));
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return [
-    ...about(names(stopped), (text) => `Workloads that have no ready pod went through no loss: ${text}.`),
+    ...about(
+      names(stopped),
+      (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
+    ),
     ...about(
       names(missed.filter((each) => !stopped.includes(each))),
       (text) => `DaemonSets lose only the pods of the lost nodes, and were not followed: ${text}.`,

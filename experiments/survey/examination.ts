@@ -4,6 +4,7 @@ import { mapLimit } from "../../platform/async/mod.ts";
 import type { VirtualPool } from "../engine/driver/virtual_runs.ts";
 import type { Setup } from "../engine/recording/rows.ts";
 import type { Workload } from "./application.ts";
+import { diagnoseDrains } from "./diagnose/drains.ts";
 import { podRowsOf } from "./diagnose/evidence.ts";
 import { diagnoseRoutes, webhookLossesOf } from "./diagnose/routes.ts";
 import { diagnoseWiring } from "./diagnose/wiring.ts";
@@ -53,13 +54,20 @@ export async function examine(subject: Subject, options: ExaminationOptions): Pr
   const standing = selection.hasLoss(installation)
     ? [...diagnoseWiring(subject, state), ...diagnoseRoutes(subject)]
     : [];
+  const stopsDrain = ({ blockedNodes = [] }: Weakness) =>
+    blockedNodes.some((place) =>
+      (["installation", "drain", "upgrade"] as const).some((kind) =>
+        selection.hasLoss({ name: `${kind} of ${place}`, kind, place })
+      )
+    );
+  const blockers = diagnoseDrains(subject, state).filter(stopsDrain);
   const result = planner.result();
   const setup = installed.setup ?? result.trials[0]?.setup;
   return {
     ...result,
     state,
     setup: setup === undefined ? null : { ...setup, workers: state.nodes.length, zones: zonesOf(state.nodes).length },
-    installed: [...installed.weaknesses, ...standing].filter(selection.hasObjectOf),
+    installed: [...installed.weaknesses, ...standing, ...blockers].filter(selection.hasObjectOf),
   };
 }
 

@@ -27,9 +27,9 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
   const { traffic, expect } = measurementOf(found, input, workloads[0] ?? anyWorkload);
   const scalings = workloads.filter(({ name }) => input.rescaled.has(name))
     .flatMap(({ name, replicas }) => [{ scale: name, replicas }, { wait: name }]);
-  const isBarePod = weakness.object.startsWith("pod/");
-  const steps = isBarePod
-    ? [{ drain: `node-of/${weakness.object}` }]
+  const [blocked] = weakness.blockedNodes ?? [];
+  const steps = blocked !== undefined
+    ? [{ drain: input.isRunning ? nodeTarget(blocked) : `node-of/${weakness.object}`, timeout: "2m" }]
     : loss.kind === "installation" && weakness.cause === "volume blocks"
     ? [...movingSteps(workloads), { wait: weakness.workload, timeout: "1m" }]
     : lossSteps(loss, followingTarget(found, input), workloads);
@@ -37,12 +37,12 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
   const fields = {
     ...experimentFormat,
     cluster: { ...input.clusterFields, ...place !== undefined && { place: { [weakness.workload]: place } } },
-    traffic,
+    traffic: blocked === undefined ? traffic : [],
     steps: [...scalings, ...steps],
     seed,
     ...expect !== undefined && { expect },
   };
-  const fails = expect !== undefined || isBarePod || weakness.cause === "volume blocks" ||
+  const fails = expect !== undefined || blocked !== undefined || weakness.cause === "volume blocks" ||
     loss.kind !== "installation" && weakness.cause !== "grace period too short";
   const outcome = loss.kind === "webhook"
     ? "With real containers, this file fails until that is mended."
@@ -100,7 +100,9 @@ function measurementOf(
     };
   }
   // A sound Service drops a lost pod when its node is NotReady, which takes Kubernetes about a minute.
-  if (partialCauses.includes(cause)) return { traffic: requests, expect: isLoss ? { outage: "2m" } : { failed: "0%" } };
+  if (partialCauses.includes(cause) && requests.length > 0) {
+    return { traffic: requests, expect: isLoss ? { outage: "2m" } : { failed: "0%" } };
+  }
   if (needs === 1 && (outage?.gapMs ?? 0) > 1_500 && service?.port.protocol !== "UDP") {
     return { traffic: requests, expect: { gap: "1500ms" } };
   }

@@ -37,7 +37,7 @@ export interface SurveyOptions extends InputOptions, TrialOptions {
   readonly onProgress: (done: number, all: number, what: "losses" | "remedies") => void;
 }
 
-export interface Finding extends Omit<Weakness, "remedy" | "needs">, Effect {
+export interface Finding extends Omit<Weakness, "remedy" | "needs" | "blockedNodes">, Effect {
   readonly remedy: string;
   /** The losses that show it. `outage` and `impact` are those of the first. */
   readonly losses: readonly string[];
@@ -189,7 +189,7 @@ export function isFailing({ severity, accepted }: Finding, failOn: Severity): bo
 }
 
 function findingOf(
-  { weakness: { remedy, needs: _, ...weakness }, losses, outage, impact }: Case,
+  { weakness: { remedy, needs: _needs, blockedNodes: _nodes, ...weakness }, losses, outage, impact }: Case,
   trial: RemedyTrial | undefined,
 ): Omit<Finding, "accepted" | "experiment"> {
   const patch = trial?.removesFinding

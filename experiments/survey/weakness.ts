@@ -21,7 +21,7 @@ export const causes = {
   "volume blocks": "A pod cannot start, because its volume is on another node or in another zone.",
   "no room": "The remaining nodes have no room for the lost pods.",
   "rollout stops all replicas": "A rollout stops every pod before a new one is ready.",
-  "no replica left": "A loss leaves no ready pod, because others were down already.",
+  "no replica left": "A workload has no ready pod, or a loss leaves none because others were down already.",
   "no budget": "No PodDisruptionBudget keeps an upgrade from evicting several replicas at once.",
   "budget selects nothing": "A PodDisruptionBudget selects no pod.",
   "budget allows too much": "A PodDisruptionBudget lets an upgrade evict all replicas, or a majority.",
@@ -64,6 +64,8 @@ export interface Weakness extends Diagnosis, Omit<Named, "name" | "object"> {
   readonly traffic: string;
   /** The workload that suffers, or "" if there is none. */
   readonly workload: string;
+  /** The nodes whose drain it would stop, if no run has shown that. */
+  readonly blockedNodes?: readonly string[];
 }
 
 /** @param blamed the object to change */

@@ -1,48 +1,16 @@
 /** Chooses the losses that depend on where the pods are: the worst placements, and the worst order of an upgrade. */
-import type { Pod, PodAffinityTerm, TopologySpreadConstraint } from "../../api/gen/types.ts";
-import { matchesLabelSelector } from "../../api/labels.ts";
+import type { Pod } from "../../api/gen/types.ts";
 import type { Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import type { Loss } from "./losses.ts";
 import { type Amounts, fits, less, requestsOf, sum, type SurveyNode, zonesOf } from "./nodes.ts";
+import { type Domain, prefersSpread } from "./preferences.ts";
 import type { SavedState } from "./saved_state.ts";
 
 /** An upgrade drains this many nodes at a time, and needs one more node than that. */
 export const upgradeWidth = 2;
 /** An upgrade is followed through this many nodes. */
 export const upgradedMax = 12;
-
-type Domain = "node" | "zone";
-
-/**
- * Whether a workload asks the scheduler to keep its own pods apart, in a way that holds unless nodes are full or cordoned.
- * A rule that holds even then needs no trust, because the worst placement cannot break it.
- */
-export function prefersSpread({ template, replicas }: Workload, domain: Domain, nodes: readonly SurveyNode[]): boolean {
-  const { topologySpreadConstraints = [], affinity } = template.spec ?? {};
-  const isPreference = ({ whenUnsatisfiable, nodeTaintsPolicy, maxSkew }: TopologySpreadConstraint) =>
-    whenUnsatisfiable === "ScheduleAnyway" || nodeTaintsPolicy === "Honor" && maxSkew < (replicas ?? 0);
-  const terms: Pick<PodAffinityTerm, "labelSelector" | "topologyKey">[] = [
-    ...topologySpreadConstraints.filter(isPreference),
-    ...affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution?.map((each) =>
-      each.podAffinityTerm
-    ) ??
-      [],
-  ];
-  return terms.some(({ labelSelector, topologyKey }) =>
-    matchesLabelSelector(labelSelector, template.metadata?.labels) && separates(topologyKey, domain, nodes)
-  );
-}
-
-/** Whether pods with different values of a label are in different nodes or zones, and the label has several values. */
-function separates(key: string, domain: Domain, nodes: readonly SurveyNode[]): boolean {
-  const valueOf = ({ object, zone }: SurveyNode) =>
-    object.metadata?.labels?.[key] ?? (key === "failure-domain.beta.kubernetes.io/zone" ? zone : undefined);
-  const values = new Set(nodes.map(valueOf));
-  const pairs = new Set(nodes.map((node) => `${node.zone} ${valueOf(node)}`));
-  return values.size > 1 &&
-    (domain === "node" || key !== "kubernetes.io/hostname" && pairs.size === zonesOf(nodes).length);
-}
 
 /** Returns losses that first gather workloads in the lost place. Workloads share one as far as the place has room. */
 export function worstPlacementsOf(subject: Subject, state: SavedState, workloads: readonly Workload[]): Loss[] {

@@ -93,7 +93,7 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
     irrelevant: "",
     ignored: {
       accessModes:
-        "A ReadWriteOnce volume moves without a delay, and one of the default class can be used on two nodes at once.",
+        "A ReadWriteOnce volume moves without a delay, and one of the class standard can be used on two nodes at once.",
     },
   },
   "core.v1.PersistentVolumeSpec": {

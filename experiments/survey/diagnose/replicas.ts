@@ -12,9 +12,14 @@ import {
   whyQuorum,
   type Workload,
 } from "../application.ts";
+import { surveyNodesOf } from "../nodes.ts";
+import { unknownKeysOf } from "../preferences.ts";
 import * as remedies from "../remedies.ts";
 import { type Diagnosis, type Severity, type Weakness, weaknessOf } from "../weakness.ts";
 import { type Evidence, podRowsOf } from "./evidence.ts";
+
+const wellKnownKeys =
+  /^((topology|failure-domain\.beta)\.kubernetes\.io\/(zone|region)|(node|beta)\.kubernetes\.io\/instance-type)$/;
 
 /** @param all the evidence about every workload of the run */
 export function diagnoseReplicas(evidence: Evidence, all: readonly Evidence[]): Weakness[] {
@@ -87,7 +92,21 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
       `no pods, the scheduler put them all ${where}.`
     : `Its ${pods.length} ready replicas are all ${where}.`;
   const cause = isOnOneNode ? "replicas on one node" : "replicas in one zone";
-  return [{ ...common, cause, explanation, remedy: remedies.spread(workload) }];
+  return [withUnknownKey({ ...common, cause, explanation, remedy: remedies.spread(workload) }, evidence)];
+}
+
+/** Adds that a preference has no effect because no node has its key. A patch would leave that key in place. */
+function withUnknownKey(diagnosis: Diagnosis, { subject, workload }: Evidence): Diagnosis {
+  const [key] = unknownKeysOf(workload, surveyNodesOf(subject.cluster));
+  if (key === undefined) return diagnosis;
+  // Real nodes have labels that stand-ins lack, but Kubernetes defines only a few under its own domain.
+  const mayExist = !subject.hasRealNodes && (!/kubernetes\.io\//.test(key) || wellKnownKeys.test(key));
+  return {
+    ...diagnosis,
+    severity: mayExist ? "warning" : diagnosis.severity,
+    explanation: `${diagnosis.explanation} No node has the label ${key}, so the scheduler ignores its preference.`,
+    remedy: remedies.advice(`Correct that topologyKey${mayExist ? ", or give your own nodes with --cluster" : ""}.`),
+  };
 }
 
 /** A node that fails just during a rollout is a coincidence, whereas a budget can make a drain wait. */
@@ -135,7 +154,7 @@ function tooFewLeft(evidence: Evidence): Diagnosis[] {
     if (lowest >= common.needs || before < common.needs) return [];
     const explanation = `${left}, which is no majority. It counts as a quorum because of ${quorum}.`;
     const remedy = loss.kind === "rollout" ? remedies.rollOneByOne(workload) : remedies.spreadQuorum(workload);
-    return [{ ...common, cause: "quorum lost", explanation, remedy }];
+    return [withUnknownKey({ ...common, cause: "quorum lost", explanation, remedy }, evidence)];
   }
   // No placement over a few zones keeps more than about half, whatever the budget asks for.
   const neededBy = (budget: Budget) =>

@@ -2,17 +2,18 @@
 import type { Container, PodDisruptionBudget, Service, ServicePort } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
-import { controllerOf, isMirrorPod } from "../../../api/pods.ts";
 import { probeKillOf, unknownPortOf } from "../../../kubelet/mod.ts";
-import { nameOf, namespaceOf } from "../../engine/input/mod.ts";
+import { namespaceOf } from "../../engine/input/mod.ts";
 import { podPartOf } from "../../engine/input/objects.ts";
 import { grants } from "../../engine/input/rights.ts";
 import {
   inNamespaces,
+  isMetricsPort,
   mayBringPods,
   type Named,
   namedOfKind,
   serviceSelects,
+  type SurveyedService,
   targetOfPort,
   type Workload,
 } from "../application.ts";
@@ -30,7 +31,8 @@ export function diagnoseWiring(subject: Subject, state: SavedState): Weakness[] 
   return [
     ...services.flatMap((service) => [...emptyService(service, scene), ...localPolicy(service, scene)]),
     ...services.flatMap((service) => strayPorts(service, scene)),
-    ...budgets.flatMap((budget) => [...emptyBudget(budget, scene), ...operatorsBudget(budget, scene)]),
+    ...subject.application.services.flatMap(unprobedServers),
+    ...budgets.flatMap((budget) => emptyBudget(budget, scene)),
     // The ready pods of a running cluster have passed their probes.
     ...isRunning
       ? []
@@ -38,7 +40,7 @@ export function diagnoseWiring(subject: Subject, state: SavedState): Weakness[] 
         (workload.template.spec?.containers ?? []).flatMap((each) => doubtfulProbes(workload, each, scene))
           .map((each) => weaknessOf(each, workload, { workload }))
       ),
-    ...barePods(scene),
+    ...isRunning ? workloads.flatMap((each) => downNow(each, state)) : [],
   ];
 }
 
@@ -262,43 +264,38 @@ function emptyBudget(budget: Named<PodDisruptionBudget>, scene: Scene): Weakness
   )];
 }
 
-/** No run can replace an operator's pods, so the status of their budget in the dump is the only evidence. */
-function operatorsBudget(budget: Named<PodDisruptionBudget>, { subject, state }: Scene): Weakness[] {
-  const covered =
-    state.groupOf(budget.name)?.pods.filter(({ metadata }) =>
-      matchesLabelSelector(budget.object.spec?.selector, metadata?.labels)
-    ) ?? [];
-  if (!subject.isRunning || !covered.some((pod) => state.foreignPods.has(pod))) return [];
-  const dumped = subject.given.find(({ object }) => nameOf(object) === budget.name)?.object;
-  if (getPath(dumped, "status", "disruptionsAllowed") !== 0) return [];
-  return [weaknessOf({
-    cause: "budget blocks",
-    severity: "warning",
-    explanation:
-      "Its status allows no eviction now. Its pods belong to a controller that does not run here, which may " +
-      "move them when their node is cordoned.",
-    remedy: remedies.advice("Look up how that controller handles a drain."),
-  }, budget)];
+function downNow(workload: Workload, state: SavedState): Weakness[] {
+  if (!workload.replicas || state.readyPodsOf(workload).length > 0) return [];
+  return [weaknessOf(
+    {
+      cause: "no replica left",
+      // A dump may have caught it while it was starting.
+      severity: "warning",
+      explanation: `None of its ${workload.replicas} replicas is ready now.`,
+      remedy: remedies.advice("Find out why."),
+    },
+    workload,
+    { workload },
+  )];
 }
 
-function barePods({ subject, state }: Scene): Weakness[] {
-  const bare = new Set(
-    state.pods.filter((pod) => state.foreignPods.has(pod) && pod.spec?.nodeName && !controllerOf(pod.metadata)).map(
-      nameOf,
-    ),
-  );
-  const hasOwner = new Set(
-    subject.given.filter(({ object }) => object.metadata?.ownerReferences?.length || isMirrorPod(object)).map((
-      { object },
-    ) => nameOf(object)),
-  );
-  return namedOfKind(subject.application.objects, "Pod").filter(({ name }) => bare.has(name) && !hasOwner.has(name))
-    .map((pod) =>
-      weaknessOf({
-        cause: "step fails",
-        severity: "error",
-        explanation: "It has no controller, so kubectl drain refuses its node, and nothing replaces it after a loss.",
-        remedy: remedies.advice("Run it in a Deployment or a Job."),
-      }, pod)
-    );
+/** All simulated containers start at once, so no run shows that a sidecar's probe passes before the server is up. */
+function unprobedServers(service: SurveyedService): Weakness[] {
+  return service.workloads.flatMap((workload) => {
+    const { container, number } = targetOfPort(workload, service.port) ?? {};
+    const probed = workload.template.spec?.containers.find((each) => each.readinessProbe ?? each.startupProbe);
+    if (container === undefined || number === undefined || probed === undefined) return [];
+    if (
+      (container.readinessProbe ?? container.startupProbe) || probesPort(workload, number) ||
+      isMetricsPort(service.port)
+    ) return [];
+    const diagnosis: Diagnosis = {
+      cause: "no readiness probe",
+      severity: "warning",
+      explanation: `Its container ${container.name}, to which ${service.name} leads, has none. The pod gets requests ` +
+        `as soon as the container ${probed.name} is ready.`,
+      remedy: remedies.addProbe(workload, service),
+    };
+    return [weaknessOf(diagnosis, workload, { workload })];
+  });
 }

@@ -78,3 +78,16 @@ Deno.test("the experiment of a worst placement starts the workload in the place 
   const [variant] = (await readExperiment(text, "a.yaml")).variants;
   assert.equal(`kill ${variant?.cluster?.places?.[0]?.target}`, variant?.steps[0]?.text);
 });
+
+Deno.test("a survey of only the drains names a pod without a controller, and a budget that keeps unready pods", async () => {
+  const status = { phase: "Running", conditions: [{ type: "Ready", status: "False" }] };
+  const exhausted = {
+    ...budget({ minAvailable: 1, selector: { matchLabels: { app: "web-1" } } }),
+    status: { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 1 },
+  };
+  const bare = { ...pod("debug", "two"), metadata: { name: "debug" } };
+  const dump = [node("one", "a", "4"), node("two", "b", "4"), { ...pod("a", "one"), status }, bare, exhausted];
+  const namesWith = async (only: string[]) => (await surveyOf([], { dump, only })).findings.map(({ object }) => object);
+  assert.deepEqual(await namesWith(["drain"]), ["poddisruptionbudget/web", "pod/debug"]);
+  assert.deepEqual(await namesWith(["upgrade", "two"]), ["pod/debug"]);
+});

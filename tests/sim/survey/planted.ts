@@ -94,6 +94,15 @@ function strictSpread(fields: object): Changes {
   return { spec: { replicas: 3 }, pod: { topologySpreadConstraints: [constraint] } };
 }
 
+function avoiding(fields: object): Changes {
+  const preferred = [{ weight: 100, podAffinityTerm: { topologyKey: zoneKey, labelSelector, ...fields } }];
+  const affinity = { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
+  return { pod: { topologySpreadConstraints: undefined, affinity } };
+}
+
+const server = { name: "server", image: "a", ports: [{ containerPort: 8080 }], ...sleeping(5) };
+const exporter = { name: "exporter", image: "b", readinessProbe: { tcpSocket: { port: 9100 } } };
+
 export const planted: readonly Planted[] = [
   {
     name: "budget-of-zero",
@@ -286,6 +295,26 @@ export const planted: readonly Planted[] = [
     weak: application({ pod: { topologySpreadConstraints: undefined } }),
     twin: sound,
     findings: ["error: replicas on one node", "error: replicas in one zone"],
+  },
+  {
+    name: "misspelt-key",
+    weak: application({ pod: { topologySpreadConstraints: [spreadOver(`${zoneKey}s`), spreadOver(hostKey)] } }),
+    twin: sound,
+    findings: ["error: replicas on one node", "error: replicas in one zone"],
+  },
+  {
+    name: "other-namespace",
+    weak: application(avoiding({ namespaces: ["staging"] })),
+    twin: application(avoiding({})),
+    findings: ["error: replicas on one node", "error: replicas in one zone"],
+  },
+  {
+    name: "only-sidecar-probed",
+    weak: application({ pod: { containers: [server, exporter] } }),
+    twin: application({
+      pod: { containers: [{ ...server, readinessProbe: { tcpSocket: { port: 8080 } } }, exporter] },
+    }),
+    findings: ["warning: no readiness probe"],
   },
   {
     name: "numbered-ports",

@@ -1,0 +1,58 @@
+/** Decides whether a workload's preferences for spreading have any effect on these nodes. */
+import type { PodAffinityTerm, TopologySpreadConstraint } from "../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
+import type { Workload } from "./application.ts";
+import { type SurveyNode, zonesOf } from "./nodes.ts";
+
+export type Domain = "node" | "zone";
+
+function termsOf({ template }: Workload): PodAffinityTerm[] {
+  const preferred = template.spec?.affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+  return preferred.map(({ podAffinityTerm }) => podAffinityTerm);
+}
+
+function isSoft({ whenUnsatisfiable }: TopologySpreadConstraint): boolean {
+  return whenUnsatisfiable === "ScheduleAnyway";
+}
+
+/** Returns the topology keys of a workload's preferences that no node has as a label. */
+export function unknownKeysOf(workload: Workload, nodes: readonly SurveyNode[]): string[] {
+  const rules = [...workload.template.spec?.topologySpreadConstraints?.filter(isSoft) ?? [], ...termsOf(workload)];
+  return [...new Set(rules.map(({ topologyKey }) => topologyKey))]
+    .filter((key) => nodes.every(({ object }) => object.metadata?.labels?.[key] === undefined));
+}
+
+/**
+ * Whether a workload asks the scheduler to keep its own pods apart, in a way that holds unless nodes are full or cordoned.
+ * A rule that holds even then needs no trust, because the worst placement cannot break it.
+ */
+export function prefersSpread(workload: Workload, domain: Domain, nodes: readonly SurveyNode[]): boolean {
+  const { template, replicas, namespace } = workload;
+  const constraints = template.spec?.topologySpreadConstraints ?? [];
+  const unknown = unknownKeysOf(workload, nodes);
+  // The scheduler scores only the nodes that have the keys of all soft constraints, so one unknown key voids them all.
+  const soft = constraints.filter(isSoft).every(({ topologyKey }) => !unknown.includes(topologyKey))
+    ? constraints.filter(isSoft)
+    : [];
+  const honoring = constraints.filter((each) =>
+    !isSoft(each) && each.nodeTaintsPolicy === "Honor" && each.maxSkew < (replicas ?? 0)
+  );
+  const terms = termsOf(workload).filter(({ namespaces = [], namespaceSelector }) =>
+    namespaces.includes(namespace) ||
+    (namespaceSelector === undefined
+      ? namespaces.length === 0
+      : matchesLabelSelector(namespaceSelector, { "kubernetes.io/metadata.name": namespace }))
+  );
+  return [...soft, ...honoring, ...terms].some(({ labelSelector, topologyKey }) =>
+    matchesLabelSelector(labelSelector, template.metadata?.labels) && separates(topologyKey, domain, nodes)
+  );
+}
+
+/** Whether pods with different values of a label are in different nodes or zones, and the label has several values. */
+function separates(key: string, domain: Domain, nodes: readonly SurveyNode[]): boolean {
+  const valueOf = ({ object }: SurveyNode) => object.metadata?.labels?.[key];
+  if (new Set(nodes.map(valueOf)).size < 2) return false;
+  if (domain === "node") return true;
+  const pairs = new Set(nodes.filter(({ zone }) => zone !== "").map((node) => `${node.zone} ${valueOf(node)}`));
+  return key !== "kubernetes.io/hostname" && pairs.size === zonesOf(nodes).length;
+}
