@@ -1,5 +1,7 @@
 /** Finds the objects of files, directories, standard input, kustomizations and charts, as they are written. */
 import { basename, dirname, join, resolve } from "node:path";
+import { apiVersionOf, resources } from "../../../api/resources.ts";
+import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
 import type { ManifestObject, ManifestSource } from "../../../cluster/model/mod.ts";
 import { filesAt, objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
@@ -63,8 +65,14 @@ export async function readSource(source: ManifestSource): Promise<SourceObjects>
   };
 }
 
+/** A hint leaves out the `details` of a command, which are too long to type. */
+type Renderer = Command & { readonly details?: readonly string[] };
+
 async function renderChart(path: string): Promise<SourceObjects> {
-  const command = { program: "helm", args: ["template", "release", asOperand(path), "--include-crds"] };
+  // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
+  const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
+  const details = ["--kube-version", defaultKubernetesVersion, "--api-versions", kinds.join(",")];
+  const command = { program: "helm", args: ["template", "release", asOperand(path), "--include-crds"], details };
   const text = await render(`${path} is a Helm chart`, [command]);
   // Helm names each document's template in a comment. The lines of its output are not those of the templates.
   const objects = text.split(/^(?=---\r?\n# Source: )/m).values().flatMap((part) => {
@@ -91,11 +99,11 @@ function asOperand(path: string): string {
 }
 
 /** Runs the first command whose program is installed. @param what a sentence that says why it is needed */
-async function render(what: string, commands: readonly [Command, ...Command[]]): Promise<string> {
-  for (const { program, args } of commands) {
+async function render(what: string, commands: readonly [Renderer, ...Renderer[]]): Promise<string> {
+  for (const { program, args, details = [] } of commands) {
     const found = await findOnPath(program);
     if (found === null) continue;
-    const { code, stdout, stderr } = await runCommand({ program: found, args }, cliPlatform());
+    const { code, stdout, stderr } = await runCommand({ program: found, args: [...args, ...details] }, cliPlatform());
     if (code === 0) return stdout;
     throw usageError(`${what}, and ${program} ${args[0]} fails: ${stderr.trim()}`, {
       hint: `to give it values or flags, pipe it in: ${commandText({ program, args })} | ... -f -`,
