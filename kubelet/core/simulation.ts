@@ -84,7 +84,9 @@ export function probeKillOf(container: Container | undefined): ProbeKill | undef
 /** Returns the probe that restarts a container before it serves. @throws Error for a bad annotation */
 export function simulatedProbeKill(pod: Readonly<Pod>, name: string): ProbeKill | undefined {
   const startMs = simulatedStartMs(pod);
-  if (startMs === undefined) return undefined;
+  // The time is that of the application, and its sidecars may start faster.
+  const main = pod.metadata?.annotations?.["kubectl.kubernetes.io/default-container"] ?? pod.spec?.containers[0]?.name;
+  if (startMs === undefined || name !== main) return undefined;
   const container = containerNamed(pod, name);
   const kill = probeKillOf(container);
   // A command may check something other than whether the container serves, such as whether its process exists.
