@@ -8,12 +8,14 @@ import {
   readDocuments,
 } from "../../cluster/compat/config/mod.ts";
 import { canonical } from "./selection.ts";
-import { causes } from "./weakness.ts";
+import { causes, type Weakness } from "./weakness.ts";
 
 /** An entry without an object accepts its cause everywhere, and one without a cause accepts all of its object. */
 export interface Accepted {
   readonly object: string | undefined;
   readonly cause: string | undefined;
+  /** An entry from an earlier report accepts a warning only while it is one. */
+  readonly isOnlyWarning?: true;
   readonly reason: string;
   readonly line: number;
 }
@@ -46,7 +48,14 @@ export function parseAccepted(source: string, file: string): Accepted[] {
     else if ((object ?? cause) === undefined && reader.problems.length === problems) {
       reader.refuse(item, "needs an object or a cause, as in { object: deployment/web, cause: single replica }");
     }
-    return { object, cause, reason: valueOf("reason", (text) => text) ?? "", line: item.line };
+    const isWarning = valueOf("severity", (text) => text) === "warning";
+    return {
+      object,
+      cause,
+      ...isWarning && { isOnlyWarning: true },
+      reason: valueOf("reason", (text) => text) ?? "",
+      line: item.line,
+    };
   });
   if (reader.problems.length > 0) throw configErrorOf(file, { problems: reader.problems }, "docs/survey.md");
   return entries;
@@ -60,8 +69,9 @@ function parseCause(text: string): string {
 }
 
 export function accepts(
-  { object, cause }: Accepted,
-  finding: { readonly object: string; readonly cause: string },
+  { object, cause, isOnlyWarning }: Accepted,
+  finding: Pick<Weakness, "object" | "cause" | "severity">,
 ): boolean {
-  return (object ?? finding.object) === finding.object && (cause ?? finding.cause) === finding.cause;
+  return (object ?? finding.object) === finding.object && (cause ?? finding.cause) === finding.cause &&
+    !(isOnlyWarning && finding.severity === "error");
 }

@@ -11,11 +11,12 @@ import type {
   StatefulSet,
 } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
+import { asRecord, getPath, text } from "../../api/json_value.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import { nameOf, namespaceOf } from "../engine/input/mod.ts";
+import { nameOf, namespaceOf, objectText } from "../engine/input/mod.ts";
 import { groupOf, isBuiltIn } from "../engine/input/objects.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -37,6 +38,8 @@ export interface Workload extends Named<Deployment | StatefulSet | DaemonSet> {
   readonly replicas: number | null;
   readonly budgets: readonly Budget[];
   readonly autoscaler: Named<HorizontalPodAutoscaler> | undefined;
+  /** The ScaledObject of which KEDA makes its autoscaler. */
+  readonly scaledObject: { readonly name: string; readonly minimum: number } | undefined;
 }
 
 export interface SurveyedService extends Named<Service> {
@@ -88,6 +91,13 @@ export function applicationOf(
   const all = [...new Map([...context, ...objects].map((each) => [nameOf(each.object), each])).values()];
   const budgets = inNamespaces(namedOfKind<PodDisruptionBudget>(all, "PodDisruptionBudget"));
   const autoscalers = inNamespaces(namedOfKind<HorizontalPodAutoscaler>(all, "HorizontalPodAutoscaler"));
+  const scaledObjects = new Map(
+    all.filter(({ object }) => object.kind === "ScaledObject").map(({ object }) => {
+      const { kind = "Deployment", name } = asRecord(getPath(object, "spec", "scaleTargetRef"));
+      const target = objectText(text(kind).toLowerCase(), { namespace: namespaceOf(object), name: text(name) });
+      return [target, { name: nameOf(object), minimum: Number(getPath(object, "spec", "minReplicaCount")) || 1 }];
+    }),
+  );
   // The kinds share the fields that are read.
   const controllers = ["Deployment", "StatefulSet", "DaemonSet"].flatMap((kind) =>
     namedOfKind<Deployment>(objects, kind)
@@ -103,6 +113,7 @@ export function applicationOf(
       template: spec?.template ?? {},
       replicas: kind === "DaemonSet" ? null : spec?.replicas ?? 1,
       budgets: budgets(namespace).filter(({ object }) => selects(object.spec?.selector, spec?.template)),
+      scaledObject: scaledObjects.get(each.name),
       autoscaler: autoscalers(namespace).find(({ object }) =>
         object.spec?.scaleTargetRef.kind === kind && object.spec?.scaleTargetRef.name === metadata?.name
       ),
@@ -241,4 +252,15 @@ export function diskClaimsOf({ object, template, namespace }: Workload, claims: 
   const templates = (object as StatefulSet).spec?.volumeClaimTemplates ?? [];
   return [...templates, ...used.map((each) => each.object as typeof templates[number])].filter(isDisk)
     .map(({ metadata }) => metadata?.name ?? "");
+}
+
+/** Returns the other workloads that run the same programs behind each of a workload's Services, as one for each zone does. */
+export function standbysOf(workload: Workload, services: readonly SurveyedService[]): Workload[] {
+  const programsOf = ({ template }: Workload) =>
+    template.spec?.containers.map(({ image = "" }) => image.replace(/(:[^/]*)?(@.*)?$/, "")).sort().join();
+  const [first, ...others] = services.filter(({ workloads }) => workloads.includes(workload));
+  return first?.workloads.filter((other) =>
+    other !== workload && programsOf(other) === programsOf(workload) &&
+    others.every(({ workloads }) => workloads.includes(other))
+  ) ?? [];
 }

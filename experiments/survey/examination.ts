@@ -113,12 +113,14 @@ class Planner {
     const seen = [...this.#trials].filter(([loss]) => !loss.isWorstPlacement).flatMap(([, trials]) => trials);
     const namesWith = (test: (weakness: Weakness) => boolean) =>
       new Set(seen.flatMap(({ weaknesses }) => weaknesses.filter(test)).map(({ workload }) => workload));
-    // One pod that cannot be evicted would stop the upgrade for all the others of its run.
+    // One pod that cannot be evicted stops the upgrade for all the others of its run, so its group gets its own.
     const blocked = namesWith(({ cause }) => cause === "budget blocks" || cause === "budgets overlap");
     const blockedGroups = new Set([...blocked].map((name) => state.groupOf(name)));
-    const upgrades = selected(
-      upgradesOf(state, workloads.filter(({ name }) => !blockedGroups.has(state.groupOf(name)))),
+    const byBlock = Map.groupBy(
+      workloads.filter(({ name }) => !blocked.has(name)),
+      ({ name }) => blockedGroups.has(state.groupOf(name)),
     );
+    const upgrades = selected([...byBlock.values()].flatMap((some) => upgradesOf(state, some)));
     const down = namesWith(({ cause }) => simpleCauses.includes(cause));
     const isOpen = (group: Group) => this.#runner.workloadsOf(group).some(({ name }) => !down.has(name));
     if (inRollouts.length > 0) {

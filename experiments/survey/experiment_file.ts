@@ -1,7 +1,7 @@
 /** Writes the experiment that repeats a finding. */
 import { stringify } from "yaml";
 import { experimentFormat } from "../engine/file/fields.ts";
-import type { Fields, Workload } from "./application.ts";
+import { type Fields, standbysOf, type Workload } from "./application.ts";
 import { movingSteps } from "./diagnose/start.ts";
 import { type Case, partialCauses } from "./findings.ts";
 import type { SurveyInput } from "./input.ts";
@@ -14,12 +14,19 @@ export interface ExperimentFile {
   readonly isVirtual: boolean;
 }
 
-/** Returns the name of a finding's files, without an extension. */
-export function fileNameOf({ object, cause }: { readonly object: string; readonly cause: string }): string {
-  return `${object.slice(0, 180)} ${cause}`.toLowerCase().replace(/[^a-z\d.]+/g, "-");
+/** Returns the name of a finding's files, and adds it to those that are taken. */
+export function newFileName(
+  { object, cause }: { readonly object: string; readonly cause: string },
+  taken: Set<string>,
+): string {
+  const stem = `${object.slice(0, 180)} ${cause}`.toLowerCase().replace(/[^a-z\d.]+/g, "-");
+  let name = `${stem}.yaml`;
+  for (let number = 2; taken.has(name); number++) name = `${stem}-${number}.yaml`;
+  taken.add(name);
+  return name;
 }
 
-export function experimentFileOf(found: Case, input: SurveyInput, seed: number): ExperimentFile {
+export function experimentFileOf(found: Case, input: SurveyInput, seed: number): Omit<ExperimentFile, "name"> {
   const { weakness, loss } = found;
   const workloads = input.application.workloads.filter(({ name }) => name === weakness.workload);
   // A run needs something to measure, also for a finding that concerns no workload.
@@ -34,9 +41,13 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
     ? [...movingSteps(workloads), { wait: weakness.workload, timeout: "1m" }]
     : lossSteps(loss, followingTarget(found, input), workloads);
   const place = placeOf(found, input);
+  const placed = workloads.flatMap((each) => [each, ...standbysOf(each, input.application.services)]);
   const fields = {
     ...experimentFormat,
-    cluster: { ...input.clusterFields, ...place !== undefined && { place: { [weakness.workload]: place } } },
+    cluster: {
+      ...input.clusterFields,
+      ...place !== undefined && { place: Object.fromEntries(placed.map(({ name }) => [name, place])) },
+    },
     traffic: blocked === undefined ? traffic : [],
     steps: [...scalings, ...steps],
     seed,
@@ -50,7 +61,6 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
     ? "This file fails until that is mended."
     : "This file only installs the application and runs its steps, because no figure of a run shows this finding.";
   return {
-    name: `${fileNameOf(weakness)}.yaml`,
     text: `# ${weakness.object}: ${weakness.cause}. ${outcome}`.replaceAll("\n", " ") + "\n" + stringify(fields),
     isVirtual: input.hasRealNodes || traffic.some((each) => "via" in each),
   };

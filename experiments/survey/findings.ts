@@ -85,7 +85,9 @@ export function casesOf({ installed, trials }: Examination, subject: Subject): C
     new Set(all.filter(test).map(({ weakness }) => weakness.workload));
   // These findings would only repeat a simpler one of the same workload.
   const down = workloadsWith(({ weakness, loss }) => simpleCauses.includes(weakness.cause) && !loss.isWorstPlacement);
-  const misbudgeted = workloadsWith(({ weakness }) => weakness.cause === "budget selects nothing");
+  const misbudgeted = workloadsWith(({ weakness }) =>
+    weakness.cause === "budget selects nothing" && weakness.severity === "error"
+  );
   const distinct = all.filter(({ weakness: { cause, workload }, loss }) =>
     !(cause === "no replica left" && loss.isInRollout && down.has(workload)) &&
     !(cause === "no budget" && misbudgeted.has(workload))

@@ -8,12 +8,14 @@ import type {
   PodDisruptionBudget,
   PodSpec,
   ReplicationController,
+  ResourceQuota,
   Service,
 } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { podReferences } from "../../api/pod_references.ts";
 import { allContainers } from "../../api/pods.ts";
+import { parseInteger } from "../../api/quantity.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../engine/input/objects.ts";
 
@@ -81,10 +83,15 @@ function selectorOf(object: KubeObject): LabelSelector | undefined {
     case "PodDisruptionBudget":
       return (object as Deployment | PodDisruptionBudget).spec?.selector;
     case "ResourceQuota":
-      return {};
+      return canRefuse(object as ResourceQuota) ? {} : undefined;
     default:
       return undefined;
   }
+}
+
+/** GKE gives its own namespaces a quota of a billion pods, which would make one group of them and their DaemonSets. */
+function canRefuse({ spec }: ResourceQuota): boolean {
+  return Object.entries(spec?.hard ?? {}).some(([name, limit]) => name !== "pods" || parseInteger(limit) < 1_000_000);
 }
 
 function affinityTermsOf({ affinity }: PodSpec): PodAffinityTerm[] {

@@ -1,7 +1,6 @@
 /** Reads what a survey judges, and the cluster on which it does so. */
 import { relative, resolve } from "node:path";
 import type { Service, StorageClass } from "../../api/gen/types.ts";
-import { asRecord, getPath, text } from "../../api/json_value.ts";
 import { localProvisioner, storageClassNameOf, zonalParameter } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import { ValueError } from "../../base/values/mod.ts";
@@ -17,8 +16,6 @@ import {
   dumpText,
   type Input,
   nameOf,
-  namespaceOf,
-  objectText,
   placeOf,
   readCluster,
   readObjects,
@@ -108,10 +105,10 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
   const cluster = prepareCluster(described, { isVirtual: true });
   const isRunning = paths.length === 0 && cluster.objects.length === 0;
   const given = [...dump?.objects ?? [], ...read.objects];
-  const autoscalers = given.filter(({ object }) => object.kind === "HorizontalPodAutoscaler");
+  const autoscalers = given.filter(({ object }) => /^(HorizontalPodAutoscaler|ScaledObject)$/.test(object.kind ?? ""));
   const judged = isRunning ? cluster.restored : cluster.objects;
   const context = [...cluster.restored, ...autoscalers];
-  const scaled = isRunning ? [] : scaleToMinimum(applicationOf(judged, context), given);
+  const scaled = isRunning ? [] : scaleToMinimum(applicationOf(judged, context));
   const headless = letClientsChoose(judged);
   const application = applicationOf(judged, context);
   requireClearQuorums(application);
@@ -208,18 +205,10 @@ function withDefaultDisks({ objects, assumptions }: Input): Input {
 }
 
 /** An autoscaler goes down to its minimum whenever the load allows. This changes the workloads in place. */
-function scaleToMinimum({ workloads }: Application, given: readonly ManifestObject[]): Assumption[] {
-  // KEDA makes an autoscaler of each ScaledObject.
-  const scaledObjects = new Map(
-    given.filter(({ object }) => object.kind === "ScaledObject").map(({ object }) => {
-      const { kind = "Deployment", name } = asRecord(getPath(object, "spec", "scaleTargetRef"));
-      const target = objectText(text(kind).toLowerCase(), { namespace: namespaceOf(object), name: text(name) });
-      return [target, { name: nameOf(object), minimum: Number(getPath(object, "spec", "minReplicaCount")) || 1 }];
-    }),
-  );
-  return workloads.flatMap(({ name, object, replicas, autoscaler }) => {
+function scaleToMinimum({ workloads }: Application): Assumption[] {
+  return workloads.flatMap(({ object, replicas, autoscaler, scaledObject }) => {
     const own = autoscaler && { name: autoscaler.name, minimum: autoscaler.object.spec?.minReplicas || 1 };
-    const scaler = own ?? scaledObjects.get(name);
+    const scaler = own ?? scaledObject;
     if (scaler === undefined || !replicas || replicas === scaler.minimum) return [];
     Object.assign(object.spec ?? {}, { replicas: scaler.minimum });
     return [assumption(object, "spec.replicas", `It is judged with ${scaler.minimum}, the minimum of ${scaler.name}.`)];

@@ -1,6 +1,7 @@
 /** The advice and the patch for each cause. A report offers a patch only after the survey has tried it. */
 import type { Container, Deployment, Service, ServicePort, StatefulSet } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
 import { unknownPortOf } from "../../kubelet/mod.ts";
 import {
@@ -147,16 +148,21 @@ export function addReplica(workload: Workload): Suggestion {
         "replica, or list it in --accept if this outage is tolerable.",
     );
   }
+  if (workload.scaledObject !== undefined) {
+    return advice(`Set the minReplicaCount of ${workload.scaledObject.name} to 2, and spread the pods over zones.`);
+  }
   const maxReplicas = Math.max(2, autoscaler?.object.spec?.maxReplicas ?? 2);
   return {
     advice:
       `If two of its pods can run at once, ${autoscaler ? "set its autoscaler's minReplicas to 2" : "run two"}, ` +
       "spread them over zones, and give them a PodDisruptionBudget.",
     patches: [
-      podPatch(workload, spreadFields(workload), { replicas: 2 }),
+      // With replicas in its manifest, each apply would undo what an autoscaler has done.
+      podPatch(workload, spreadFields(workload), autoscaler ? {} : { replicas: 2 }),
       ...autoscaler ? [patchOf(autoscaler, { spec: { minReplicas: 2, maxReplicas } })] : [],
       ...budgets.length === 0 ? [newBudget(workload)] : [],
     ],
+    responses: [patchOf(workload, { spec: { replicas: 2 } })],
   };
 }
 
@@ -237,19 +243,13 @@ export function lengthenGrace(workload: Workload, seconds: number): Suggestion {
 }
 
 export function waitForStart(workload: Workload, container: Container, startMs: number): Suggestion {
-  const { httpGet, tcpSocket, grpc, exec } = container.startupProbe ?? container.livenessProbe ?? {};
-  const startupProbe = {
-    httpGet,
-    tcpSocket,
-    grpc,
-    exec,
-    periodSeconds: 5,
-    failureThreshold: Math.ceil(startMs / 2_500),
-  };
-  return {
-    advice: `Give the container a startupProbe that allows ${Math.ceil(startMs / 500)} s.`,
-    patches: [containerPatch(workload, container, { startupProbe: JSON.parse(JSON.stringify(startupProbe)) })],
-  };
+  const text = `Give the container a startupProbe that allows ${Math.ceil(startMs / 500)} s.`;
+  const { httpGet, tcpSocket, grpc, exec } = container.startupProbe === undefined ? container.livenessProbe ?? {} : {};
+  // A command or a header may hold a password, which no report may copy.
+  if (exec !== undefined || httpGet?.httpHeaders !== undefined) return advice(text);
+  const pace = { periodSeconds: 5, failureThreshold: Math.ceil(startMs / 2_500) };
+  const startupProbe = omitUndefined({ httpGet, tcpSocket, grpc, ...pace });
+  return { advice: text, patches: [containerPatch(workload, container, { startupProbe })] };
 }
 
 export function probeDeclaredPort(workload: Workload, container: Container, fields: readonly ProbeField[]): Suggestion {

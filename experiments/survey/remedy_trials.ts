@@ -70,7 +70,7 @@ export async function tryRemedies(
 
 /** Returns the subject with the patches, and without the workloads that cannot affect the patched ones. */
 function patchedSubject(subject: Subject, state: SavedState, cases: readonly Case[]): Subject {
-  const patches = cases.flatMap(({ weakness }) => weakness.remedy.patches);
+  const patches = cases.flatMap(({ weakness: { remedy } }) => [...remedy.patches, ...remedy.responses ?? []]);
   const given = withPatches(subject.given, patches);
   const groups = [...new Set(cases.flatMap(({ weakness }) => state.groupOf(weakness.workload) ?? []))];
   const autoscalers = given.filter(({ object }) => object.kind === "HorizontalPodAutoscaler");

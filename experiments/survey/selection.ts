@@ -52,7 +52,10 @@ export function selectionOf(words: readonly string[], subject: Subject): Selecti
     subject.application.services.filter(({ name }) => chosen.objects.has(name)).flatMap(({ workloads }) => workloads),
   );
   return {
-    hasLoss: ({ kind, name, place }) => allows(chosen.losses, kind, name) && allows(chosen.places, place),
+    // An upgrade drains every node, so whatever blocks a drain blocks it too.
+    hasLoss: ({ kind, name, place, isInRollout }) =>
+      allows(chosen.losses, kind, name, ...kind === "drain" && !isInRollout ? ["upgrade"] : []) &&
+      allows(chosen.places, place),
     hasWorkload: (workload) =>
       served.has(workload) ||
       allows(
@@ -62,6 +65,7 @@ export function selectionOf(words: readonly string[], subject: Subject): Selecti
         ...workload.budgets.map(({ name }) => name),
       ),
     hasObjectOf: ({ object, workload, namespace }) =>
+      [...served].some(({ name }) => name === workload) ||
       allows(chosen.objects, object, workload, `namespace/${namespace}`),
     hasCause: (cause) => allows(chosen.causes, cause),
   };

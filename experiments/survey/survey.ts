@@ -10,7 +10,7 @@ import { type Accepted, accepts } from "./accepted.ts";
 import { namedOfKind } from "./application.ts";
 import { type Check, checksOf, type Coverage, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
 import { examine } from "./examination.ts";
-import { type ExperimentFile, experimentFileOf, fileNameOf } from "./experiment_file.ts";
+import { type ExperimentFile, experimentFileOf, newFileName } from "./experiment_file.ts";
 import {
   type Case,
   casesOf,
@@ -116,19 +116,26 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   const all = examination === null ? [] : casesOf(examination, input);
   const cases = all.filter(({ weakness }) => selection.hasCause(weakness.cause));
   const shownName = shownNames(input);
-  const entryOf = ({ weakness: { object, cause } }: Case) =>
-    accepted.find((each) => [object, shownName(object)].some((name) => accepts(each, { object: name, cause })));
+  const entryOf = ({ weakness }: Case) =>
+    accepted.find((each) =>
+      [weakness.object, shownName(weakness.object)].some((object) => accepts(each, { ...weakness, object }))
+    );
   const remedies = examination === null || signal.aborted ? undefined : await tryRemedies(
     cases.filter((each) => entryOf(each) === undefined),
     { subject: input, state: examination.state, all },
     optionsFor("remedies"),
   );
-  const findings = cases.map((each) => ({
-    ...findingOf(each, remedies?.trials.get(each)),
-    object: shownName(each.weakness.object),
-    accepted: entryOf(each)?.reason ?? null,
-    experiment: experimentFileOf(each, input, seed),
-  }));
+  const fileNames = new Set<string>();
+  const findings = cases.map((each) => {
+    const object = shownName(each.weakness.object);
+    const fileName = newFileName({ object, cause: each.weakness.cause }, fileNames);
+    return {
+      ...findingOf(each, remedies?.trials.get(each), fileName),
+      object,
+      accepted: entryOf(each)?.reason ?? null,
+      experiment: { name: fileName, ...experimentFileOf(each, input, seed) },
+    };
+  });
   const coverage = examination === null
     ? { workloads: [], services: [], notCovered: [] }
     : coverageOf(input, examination, only);
@@ -136,7 +143,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
     trials.every(({ loss, replicas, problem }) =>
       problem === undefined || replicas.length > 0 || loss.isWorstPlacement
     ) &&
-    (coverage.workloads.length > 0 || only.length > 0);
+    (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
   const unused = only.length > 0 || signal.aborted
     ? []
     : accepted.filter((each) => !cases.some((found) => entryOf(found) === each));
@@ -191,10 +198,11 @@ export function isFailing({ severity, accepted }: Finding, failOn: Severity): bo
 function findingOf(
   { weakness: { remedy, needs: _needs, blockedNodes: _nodes, ...weakness }, losses, outage, impact }: Case,
   trial: RemedyTrial | undefined,
+  fileName: string,
 ): Omit<Finding, "accepted" | "experiment"> {
   const patch = trial?.removesFinding
     ? {
-      name: `remedies/${fileNameOf(weakness)}.yaml`,
+      name: `remedies/${fileName}`,
       text: remedy.patches.map((each) => stringify(each, { aliasDuplicateObjects: false })).join("---\n"),
       after: { outage: trial.outage, impact: trial.impact },
     }

@@ -46,6 +46,8 @@ export interface Suggestion {
   readonly advice: string;
   /** Strategic merge patches, and whole objects that the input lacks. It is empty if only a person can choose. */
   readonly patches: readonly KubeObject[];
+  /** The changes with which a controller that does not run here would respond. Only the trial applies them. */
+  readonly responses?: readonly KubeObject[];
 }
 
 export interface Diagnosis {

@@ -1,6 +1,6 @@
 /** Chooses the losses that depend on where the pods are: the worst placements, and the worst order of an upgrade. */
 import type { Pod } from "../../api/gen/types.ts";
-import type { Workload } from "./application.ts";
+import { standbysOf, type SurveyedService, type Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import type { Loss } from "./losses.ts";
 import { type Amounts, fits, less, requestsOf, sum, type SurveyNode, zonesOf } from "./nodes.ts";
@@ -15,6 +15,11 @@ export const upgradedMax = 12;
 /** Returns losses that first gather workloads in the lost place. Workloads share one as far as the place has room. */
 export function worstPlacementsOf(subject: Subject, state: SavedState, workloads: readonly Workload[]): Loss[] {
   const domains: Domain[] = zonesOf(state.nodes).length > 1 ? ["node", "zone"] : ["node"];
+  const judged = new Set(workloads);
+  const servicesOf = new Map<Workload, SurveyedService[]>();
+  for (const service of subject.application.services) {
+    for (const workload of service.workloads) servicesOf.getOrInsert(workload, []).push(service);
+  }
   return domains.flatMap((domain) => {
     const nodesByPlace = Map.groupBy(
       state.nodes.filter(({ isCordoned }) => !isCordoned),
@@ -28,13 +33,20 @@ export function worstPlacementsOf(subject: Subject, state: SavedState, workloads
         ),
       );
     const batches = new Map<string, { readonly workloads: string[]; room: Amounts }[]>();
+    const gathered = new Set<Workload>();
     for (const workload of workloads) {
-      const pods = state.podsOf(workload);
+      if (gathered.has(workload)) continue;
+      // Workloads that stand in for each other must be apart as the replicas of one must.
+      const members = [workload, ...standbysOf(workload, servicesOf.get(workload) ?? [])].filter((each) =>
+        each.replicas && judged.has(each)
+      );
+      for (const each of members) gathered.add(each);
+      const pods = members.flatMap((each) => state.podsOf(each));
       const placeOfPod = (pod: Pod) => placeOf(state.nodeOf(pod), domain);
       const own = [...new Set(pods.map(placeOfPod))].sort();
       // A workload that lacks ready pods now would not start anew either.
-      if (state.readyPodsOf(workload).length !== workload.replicas) continue;
-      if ((workload.replicas ?? 0) < 2 || own.length < 2 || prefersSpread(workload, domain, state.nodes)) continue;
+      if (members.some((each) => state.readyPodsOf(each).length !== each.replicas)) continue;
+      if (own.length < 2 || prefersSpread(workload, domain, state.nodes)) continue;
       // Gathering in a zone of one node would override a preference for different nodes.
       const nodesNeeded = domain === "zone" && prefersSpread(workload, "node", state.nodes) ? 2 : 1;
       const neededIn = (place: string) =>
@@ -46,7 +58,7 @@ export function worstPlacementsOf(subject: Subject, state: SavedState, workloads
       const ofPlace = batches.getOrInsert(place, []);
       const batch = ofPlace.find(({ room }) => fits(needed, room)) ?? { workloads: [], room: roomOf(place) };
       if (batch.workloads.length === 0) ofPlace.push(batch);
-      batch.workloads.push(workload.name);
+      batch.workloads.push(...members.map(({ name }) => name));
       batch.room = less(batch.room, needed);
     }
     return [...batches].flatMap(([place, own]) =>

@@ -184,6 +184,8 @@ function blockingBudgets({ loss, run, workload, own, before }: Evidence, all: re
         "pods ready, so a drain never ends.",
       remedy: isDegraded
         ? remedies.advice("Find out why its other pods are not ready.")
+        : workload.replicas === 1
+        ? remedies.advice("Add a replica. If the budget allowed an eviction now, each drain would take the only pod.")
         : remedies.allowOneEviction(budget),
     },
     budget,

@@ -1,5 +1,6 @@
 /** Explains why a workload had too few ready pods: none, no majority, or fewer than its budget asks for. */
 import type { Deployment } from "../../../api/gen/types.ts";
+import { zoneLabel } from "../../../cluster/model/mod.ts";
 import { counted } from "../../engine/report/tables.ts";
 import {
   type Budget,
@@ -9,10 +10,11 @@ import {
   keptBy,
   majorityOf,
   namedOfKind,
+  standbysOf,
   whyQuorum,
   type Workload,
 } from "../application.ts";
-import { surveyNodesOf } from "../nodes.ts";
+import { surveyNodesOf, zonesOf } from "../nodes.ts";
 import { unknownKeysOf } from "../preferences.ts";
 import * as remedies from "../remedies.ts";
 import { type Diagnosis, type Severity, type Weakness, weaknessOf } from "../weakness.ts";
@@ -29,19 +31,18 @@ export function diagnoseReplicas(evidence: Evidence, all: readonly Evidence[]): 
   if (loss.kind === "upgrade") {
     return budgetOfUpgrade(evidence).map(([each, blamed]) => weaknessOf(each, blamed, context));
   }
-  const diagnoses = lowest === 0 ? noPodLeft(evidence) : loss.isInRollout ? [] : tooFewLeft(evidence);
+  const diagnoses = lowest === 0
+    ? noPodLeft(evidence)
+    : loss.isInRollout
+    ? []
+    : [...tooFewLeft(evidence), ...filledZone(evidence)];
   return diagnoses.map((each) => weaknessOf(each, workload, context));
 }
 
-/** Whether another workload with the same programs served each of its Services throughout, as one for each zone does. */
+/** Whether another workload served in its place throughout. */
 function hasStandby({ workload, own }: Evidence, all: readonly Evidence[]): boolean {
-  const programsOf = ({ template }: Workload) =>
-    template.spec?.containers.map(({ image = "" }) => image.replace(/(:[^/]*)?(@.*)?$/, "")).sort().join();
-  const wasUp = (other: Workload) => all.find((each) => each.workload === other)?.lowest !== 0;
-  return own.length > 0 &&
-    own.every(({ workloads }) =>
-      workloads.some((other) => other !== workload && programsOf(other) === programsOf(workload) && wasUp(other))
-    );
+  const standbys = standbysOf(workload, own);
+  return standbys.length > 0 && all.some((each) => standbys.includes(each.workload) && each.lowest > 0);
 }
 
 /** A running cluster's workload is judged by where its pods are. Where they could be is a warning. */
@@ -52,8 +53,9 @@ function severityOf({ subject, loss }: Evidence): Severity {
 function noPodLeft(evidence: Evidence): Diagnosis[] {
   const { loss, run, workload, before } = evidence;
   const { replicas } = workload;
-  // A DaemonSet's pod belongs to its node, and one that is alone has no other node to run on.
-  if (replicas === null && before === 1) return [];
+  // A DaemonSet's pods belong to their nodes, so only its rollout can take more of them than it must.
+  if (replicas === null && (before === 1 || loss.kind !== "rollout")) return [];
+  const standbys = standbysOf(workload, evidence.own).filter((each) => evidence.workloads.includes(each));
   const common = { severity: severityOf(evidence), needs: 1 };
   // The cast is safe, because the other kinds lack the field.
   const { strategy } = (workload.object as Deployment).spec ?? {};
@@ -65,7 +67,7 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
     const explanation = `Its ${setting} lets a rollout stop every pod before a new one is ready.`;
     return [{ ...common, cause: "rollout stops all replicas", explanation, remedy: remedies.rollOneByOne(workload) }];
   }
-  if (replicas === 1) {
+  if (replicas === 1 && (standbys.length === 0 || loss.kind === "rollout")) {
     const explanation = "It has one pod, and none while that is replaced.";
     return [
       { ...common, cause: "single replica", explanation, remedy: remedies.addReplica(workload) },
@@ -73,7 +75,7 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
     ];
   }
   if (loss.isInRollout) return [inRollout(evidence)];
-  if (before === 1) {
+  if (before === 1 && standbys.length === 0) {
     const explanation = `Only 1 of its ${replicas} replicas is ready now.`;
     return [{
       ...common,
@@ -82,7 +84,9 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
       remedy: remedies.advice("Find out why the others are not."),
     }];
   }
-  const pods = podRowsOf(workload, run.podsBefore).filter(({ isReady, isTerminating }) => isReady && !isTerminating);
+  const pods = [workload, ...standbys].flatMap((each) => podRowsOf(each, run.podsBefore)).filter((
+    { isReady, isTerminating },
+  ) => isReady && !isTerminating);
   const isOnOneNode = new Set(pods.map(({ node }) => node)).size === 1;
   const where = isOnOneNode ? `on ${pods[0]?.node}` : `in ${pods[0]?.zone}`;
   const explanation = loss.isWorstPlacement
@@ -92,6 +96,11 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
       `no pods, the scheduler put them all ${where}.`
     : `Its ${pods.length} ready replicas are all ${where}.`;
   const cause = isOnOneNode ? "replicas on one node" : "replicas in one zone";
+  if (standbys.length > 0) {
+    const also = ` That includes ${standbys.map(({ name }) => name).join(" and ")}, behind the same Service.`;
+    const remedy = remedies.advice("Give them topologySpreadConstraints whose selector matches the pods of all.");
+    return [{ ...common, cause, explanation: explanation + also, remedy }];
+  }
   return [withUnknownKey({ ...common, cause, explanation, remedy: remedies.spread(workload) }, evidence)];
 }
 
@@ -143,7 +152,7 @@ function heldDisk({ subject, loss, run, workload, after, obstacle }: Evidence): 
 }
 
 function tooFewLeft(evidence: Evidence): Diagnosis[] {
-  const { loss, workload, lowest, before } = evidence;
+  const { subject, loss, workload, lowest, before } = evidence;
   const replicas = workload.replicas ?? 0;
   const quorum = whyQuorum(workload);
   const left = `${loss.isWorstPlacement ? "In a placement that its constraints allow, one" : "One"} ${
@@ -153,7 +162,11 @@ function tooFewLeft(evidence: Evidence): Diagnosis[] {
   if (quorum !== undefined) {
     if (lowest >= common.needs || before < common.needs) return [];
     const explanation = `${left}, which is no majority. It counts as a quorum because of ${quorum}.`;
-    const remedy = loss.kind === "rollout" ? remedies.rollOneByOne(workload) : remedies.spreadQuorum(workload);
+    const remedy = loss.kind === "rollout"
+      ? remedies.rollOneByOne(workload)
+      : loss.kind === "zone" && zonesOf(surveyNodesOf(subject.cluster)).length === 2
+      ? remedies.advice("Use a third zone. Of two zones, one always holds the majority.")
+      : remedies.spreadQuorum(workload);
     return [withUnknownKey({ ...common, cause: "quorum lost", explanation, remedy }, evidence)];
   }
   // No placement over a few zones keeps more than about half, whatever the budget asks for.
@@ -167,6 +180,28 @@ function tooFewLeft(evidence: Evidence): Diagnosis[] {
     needs: neededBy(budget),
     cause: "below budget",
     explanation,
+    remedy: remedies.spread(workload),
+  }];
+}
+
+/** Explains a zone that did not get all replicas only because the stand-in cluster has too few nodes in it. */
+function filledZone({ subject, loss, run, workload, before, lowest }: Evidence): Diagnosis[] {
+  if (!loss.isWorstPlacement || loss.kind !== "zone" || subject.hasRealNodes || whyQuorum(workload) !== undefined) {
+    return [];
+  }
+  const hosts = new Set(
+    podRowsOf(workload, run.podsBefore).filter(({ zone }) => zone === loss.place).map(({ node }) => node),
+  );
+  const size = surveyNodesOf(subject.cluster).filter(({ zone }) => zone === loss.place).length;
+  const hasZoneRule = JSON.stringify(workload.template.spec).includes(`"topologyKey":"${zoneLabel}"`);
+  if (hasZoneRule || hosts.size < size || before - lowest < 2) return [];
+  return [{
+    cause: "replicas in one zone",
+    severity: "warning",
+    needs: lowest + 1,
+    explanation:
+      `Nothing keeps its replicas in different zones. The scheduler put ${before - lowest} of ${before} in ` +
+      `${loss.place}, which has only ${size} nodes here.`,
     remedy: remedies.spread(workload),
   }];
 }

@@ -4,6 +4,7 @@ import { simulatedStopMs, unlessInvalid } from "../../../kubelet/mod.ts";
 import * as limits from "../../engine/limits.ts";
 import { requestErrors, type RequestRow } from "../../engine/recording/rows.ts";
 import { isMetricsPort, type SurveyedService, type Workload } from "../application.ts";
+import { losesControlPlane } from "../losses.ts";
 import * as remedies from "../remedies.ts";
 import { type Diagnosis, type Weakness, weaknessOf } from "../weakness.ts";
 import type { Evidence } from "./evidence.ts";
@@ -14,7 +15,9 @@ const reactionMs = 5_000;
 const hookSeconds = { proxied: 5, headless: 10 };
 
 export function diagnoseTraffic(evidence: Evidence): Weakness[] {
-  const { run, workload, own } = evidence;
+  const { subject, loss, run, workload, own } = evidence;
+  // Without a control plane no endpoint changes, whatever the manifests say.
+  if (losesControlPlane(loss, subject)) return [];
   const ofServices = own.flatMap((service) => {
     const failed = run.traffic.find(({ name }) => name === service.name)?.requests.filter(({ error }) => error) ?? [];
     const context = { workload, traffic: service.name };

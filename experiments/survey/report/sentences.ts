@@ -145,6 +145,8 @@ export function conclusionOf({ findings, interrupted, isComplete, failOn }: Surv
       accepted > 0 ? `, ${accepted} accepted` : ""
     }`;
   if (interrupted) return `${found} before the survey was interrupted.`;
-  if (!isComplete) return `${findings.length === 0 ? "No verdict" : found}: some losses could not be tried.`;
+  if (!isComplete) {
+    return `${findings.length === 0 ? "No verdict" : found}: some losses could not be tried, or none was selected.`;
+  }
   return `${found}${failOn === "warning" && count("warning") > 0 ? ", which --fail-on warning counts" : ""}.`;
 }

@@ -47,8 +47,9 @@ Deno.test("a file of accepted findings refuses what would accept more than was m
   }]);
 });
 
-Deno.test("a survey refuses a word of only that names nothing", async () => {
+Deno.test("a survey refuses a word of only that names nothing, and does not pass without a loss", async () => {
   await assert.rejects(surveyOf([web()], { only: ["deployment/wbe"] }), /--only deployment\/wbe names nothing/);
+  assert.equal((await surveyOf([web()], { ...small, only: ["zone"] })).green, false, "a single zone is never lost");
 });
 
 function pod(name: string, nodeName: string, { cpu = "1", owner = "web-1" } = {}): object {
@@ -90,4 +91,18 @@ Deno.test("a survey of only the drains names a pod without a controller, and a b
   const namesWith = async (only: string[]) => (await surveyOf([], { dump, only })).findings.map(({ object }) => object);
   assert.deepEqual(await namesWith(["drain"]), ["poddisruptionbudget/web", "pod/debug"]);
   assert.deepEqual(await namesWith(["upgrade", "two"]), ["pod/debug"]);
+});
+
+Deno.test("a patch copies no header of a probe, and sets no replicas beside an autoscaler", async () => {
+  const livenessProbe = { httpGet: { port: "http", httpHeaders: [{ name: "Authorization", value: "hunter2" }] } };
+  const slow = web({ annotations: { "sauropod.dev/start-time": "40s" }, container: { livenessProbe } });
+  const report = await surveyOf([slow], { ...small, only: ["installation"] });
+  assert.deepEqual(report.findings.map(({ cause }) => cause), ["slow start"]);
+  assert.doesNotMatch(JSON.stringify(report), /hunter2/);
+
+  const spec = { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" } };
+  const autoscaler = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "web" }, spec };
+  const { findings: [finding] } = await surveyOf([web(), autoscaler], { ...small, only: ["node"] });
+  assert.match(finding?.patch?.text ?? "", /minReplicas: 2/);
+  assert.doesNotMatch(finding?.patch?.text ?? "", /\breplicas:/);
 });

@@ -13,13 +13,14 @@ export function spreadOver(topologyKey: string, fields: object = {}): object {
 export interface Changes {
   readonly kind?: "Deployment" | "StatefulSet" | "DaemonSet";
   readonly spec?: object;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly pod?: object;
   readonly container?: object;
 }
 
 /** Returns two replicas that are spread over zones, with a probe and a preStop hook. */
-export function web({ kind = "Deployment", spec, annotations, pod, container }: Changes = {}): object {
+export function web({ kind = "Deployment", spec, labels, annotations, pod, container }: Changes = {}): object {
   const server = {
     name: "server",
     image: "sauropod.dev/echo:1",
@@ -29,7 +30,7 @@ export function web({ kind = "Deployment", spec, annotations, pod, container }: 
     ...container,
   };
   const template = {
-    metadata: { labels: labelSelector.matchLabels, annotations },
+    metadata: { labels: labels ?? labelSelector.matchLabels, annotations },
     spec: { topologySpreadConstraints: [spreadOver(zoneKey)], containers: [server], ...pod },
   };
   return {

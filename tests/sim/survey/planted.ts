@@ -18,9 +18,10 @@ function application(changes?: Changes, ...others: object[]): object[] {
 
 const sound = application();
 const noSurge = { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } };
-const apart = {
-  podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: zoneKey, labelSelector }] },
-};
+const apartBy = (topologyKey: string) => ({
+  podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector }] },
+});
+const apart = apartBy(zoneKey);
 const hostPort = (port: number) => ({ ports: [{ name: "http", containerPort: 8080, hostPort: port }] });
 const members = (pod?: object) => web({ kind: "StatefulSet", spec: { replicas: 3 }, ...pod && { pod } });
 const liveness = { livenessProbe: { httpGet: { port: "http" }, periodSeconds: 5 } };
@@ -92,6 +93,13 @@ const twoZones = {
 function strictSpread(fields: object): Changes {
   const constraint = spreadOver(zoneKey, { whenUnsatisfiable: "DoNotSchedule", ...fields });
   return { spec: { replicas: 3 }, pod: { topologySpreadConstraints: [constraint] } };
+}
+
+/** Returns a Deployment of one pod that has the labels of `web` besides one of its own. */
+function single(name: string, topologySpreadConstraints: readonly object[] | undefined): object {
+  const labels = { ...labelSelector.matchLabels, name };
+  const spec = { replicas: 1, selector: { matchLabels: labels } };
+  return { ...web({ spec, labels, pod: { topologySpreadConstraints } }), metadata: { name } };
 }
 
 function avoiding(fields: object): Changes {
@@ -315,6 +323,23 @@ export const planted: readonly Planted[] = [
       pod: { containers: [{ ...server, readinessProbe: { tcpSocket: { port: 8080 } } }, exporter] },
     }),
     findings: ["warning: no readiness probe"],
+  },
+  {
+    name: "blue-and-green",
+    weak: [...["blue", "green"].map((name) => single(name, undefined)), service()],
+    twin: [...["blue", "green"].map((name) => single(name, [spreadOver(zoneKey)])), service()],
+    findings: ["one node", "one node", "one zone", "one zone"].map((place) =>
+      `error: replicas ${place === "one node" ? "on" : "in"} ${place}`
+    ),
+  },
+  {
+    name: "apart-only-by-node",
+    weak: application({
+      spec: { replicas: 3 },
+      pod: { topologySpreadConstraints: undefined, affinity: apartBy(hostKey) },
+    }),
+    twin: application({ spec: { replicas: 3 }, pod: { affinity: apartBy(hostKey) } }),
+    findings: ["warning: replicas in one zone"],
   },
   {
     name: "numbered-ports",
