@@ -4,5 +4,6 @@ topologySpreadConstraints:
     maxSkew: 1
     whenUnsatisfiable: ScheduleAnyway
     labelSelector: { matchLabels: { app: web } }
+    matchLabelKeys: [pod-template-hash]
 lifecycle: { preStop: { sleep: { seconds: 5 } } }
 podDisruptionBudget: { maxUnavailable: 1 }

@@ -4,12 +4,12 @@ import { controllerOf } from "../../api/pods.ts";
 import { nameOf } from "../engine/input/mod.ts";
 import { grants } from "../engine/input/rights.ts";
 import { counted } from "../engine/report/tables.ts";
-import { mayBringPods, namedOfKind, whyQuorum, type Workload } from "./application.ts";
+import { hasRollout, mayBringPods, namedOfKind, whyQuorum, type Workload } from "./application.ts";
 import type { Examination } from "./examination.ts";
 import type { SurveyInput } from "./input.ts";
 import { type Loss, scaleMax } from "./losses.ts";
 import { zonesOf } from "./nodes.ts";
-import { prefersSpread } from "./preferences.ts";
+import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
 import { routesOf, webhooksOf } from "./routes.ts";
 import type { Cause } from "./weakness.ts";
 import { upgradedMax, upgradeWidth } from "./worst_cases.ts";
@@ -73,7 +73,23 @@ export function coverageOf(input: SurveyInput, examination: Examination, only: r
     })),
     services,
     notCovered: [
-      ...only.length > 0 ? [`Everything that --only ${only.join(",")} leaves out.`] : [],
+      ...about(
+        input.forbiddenResources,
+        (text) => `The kubeconfig's user may not list these, so none were read: ${text}.`,
+      ),
+      ...about(
+        input.isRunning
+          ? []
+          : application.workloads.filter((each) => each.replicas !== 0 && !hasRollout(each)).map(({ name }) => name),
+        (text) => `These got no rollout, because they do not finish one by themselves: ${text}.`,
+      ),
+      ...only.length > 0
+        ? [
+          `Everything that --only ${only.join(",")} leaves out${
+            examination.losses.length === 0 ? ", which is every loss" : ""
+          }.`,
+        ]
+        : [],
       ...trials.filter(({ problem }) => problem !== undefined).map(({ loss, problem }) =>
         `The ${loss.name} did not run to its end: ${problem}`
       ),
@@ -92,6 +108,7 @@ function unfollowedObjects(input: SurveyInput, { state }: Examination, followed:
   const { application: { objects, workloads }, isRunning } = input;
   const missed = workloads.filter(({ name }) => !followed.has(name));
   const stopped = missed.filter((each) => state.readyPodsOf(each).length === 0);
+  const running = missed.filter((each) => !stopped.includes(each));
   const owners = [...isRunning ? state.foreignPods : []].flatMap(({ metadata }) => controllerOf(metadata)?.kind ?? []);
   const jobs = ["Job", "CronJob", "ReplicationController"].flatMap((kind) => namedOfKind(objects, kind));
   const services = namedOfKind<Service>(objects, "Service").filter(({ name }) => !followed.has(name));
@@ -102,8 +119,12 @@ function unfollowedObjects(input: SurveyInput, { state }: Examination, followed:
       (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
     ),
     ...about(
-      names(missed.filter((each) => !stopped.includes(each))),
+      names(running.filter(({ replicas }) => replicas === null)),
       (text) => `DaemonSets lose only the pods of the lost nodes, and were not followed: ${text}.`,
+    ),
+    ...about(
+      names(running.filter(({ replicas }) => replicas !== null)),
+      (text) => `No run has followed these: ${text}.`,
     ),
     ...about(names(jobs), (text) => `Jobs and ReplicationControllers are not judged: ${text}.`),
     ...about(
@@ -159,6 +180,12 @@ function limitsOfLosses(
     ...about(
       namesOf((each) => prefersSpread(each, "node", nodes)),
       (text) => `Preferences for spreading were taken to hold, although full or cordoned nodes override them: ${text}.`,
+    ),
+    ...about(
+      namesOf((each) => mayBunchInRollout(each, nodes)),
+      (text) =>
+        "The placement after a rollout was not judged. A rollout can leave these less evenly spread than they " +
+        `ask for, because their constraints lack matchLabelKeys: [pod-template-hash]: ${text}.`,
     ),
     ...about(
       namesOf(hasBudgetsOnly),

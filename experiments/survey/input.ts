@@ -66,6 +66,8 @@ export interface Subject {
 export interface SurveyInput extends Subject {
   /** The kinds of objects that need an operator or a running pod. */
   readonly skippedKinds: readonly string[];
+  /** The resources that the user of a kubeconfig may not list. */
+  readonly forbiddenResources: readonly string[];
   /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
   readonly clusterFields: Fields;
   readonly files: Readonly<Record<string, string>>;
@@ -124,8 +126,9 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
     ...hasDefaultDisks ? [defaultClassFile] : [],
     ...paths.map((path) => path === standardInput.path ? pipedCopy : pathOf(path)),
   ];
-  const isListed = source !== undefined && "kubeconfig" in source &&
-    !dump?.assumptions.some(({ object }) => object === "poddisruptionbudgets");
+  const forbidden =
+    dump?.assumptions.filter(({ assumed }) => assumed.includes("may not list")).map(({ object }) => object) ?? [];
+  const isListed = source !== undefined && "kubeconfig" in source && !forbidden.includes("poddisruptionbudgets");
   const piped = read.objects.filter(({ file }) => file === standardInput.name);
   return {
     cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
@@ -134,6 +137,7 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
     hasRealNodes: source !== undefined,
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
+    forbiddenResources: forbidden,
     skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
     clusterFields: { ...fields, ...from !== undefined && { from }, ...listed.length > 0 && { manifests: listed } },
     files: {

@@ -56,3 +56,12 @@ function separates(key: string, domain: Domain, nodes: readonly SurveyNode[]): b
   const pairs = new Set(nodes.filter(({ zone }) => zone !== "").map((node) => `${node.zone} ${valueOf(node)}`));
   return key !== "kubernetes.io/hostname" && pairs.size === zonesOf(nodes).length;
 }
+
+/** Whether old pods count in a Deployment's spread while it rolls out, and leave the scheduler a tie that can bunch the new ones. */
+export function mayBunchInRollout({ object, template, replicas }: Workload, nodes: readonly SurveyNode[]): boolean {
+  return object.kind === "Deployment" &&
+    (template.spec?.topologySpreadConstraints ?? []).some(({ topologyKey, matchLabelKeys = [] }) => {
+      const domains = new Set(nodes.flatMap(({ object }) => object.metadata?.labels?.[topologyKey] ?? []));
+      return !matchLabelKeys.includes("pod-template-hash") && domains.size > 1 && (replicas ?? 0) >= domains.size;
+    });
+}

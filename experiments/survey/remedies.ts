@@ -78,6 +78,8 @@ function spreadFields({ object, template }: Workload): Fields {
     maxSkew: 1,
     whenUnsatisfiable: present.find((each) => each.topologyKey === topologyKey)?.whenUnsatisfiable ?? "ScheduleAnyway",
     labelSelector: object.spec?.selector,
+    // Otherwise the old pods count during a rollout, which can leave the new ones together.
+    ...object.kind === "Deployment" && { matchLabelKeys: ["pod-template-hash"] },
   }));
   return {
     ...nodeName && { nodeName: null },
@@ -99,8 +101,11 @@ function restrictionsText(workload: Workload): string {
 }
 
 export function spread(workload: Workload): Suggestion {
+  const text = workload.template.spec?.topologySpreadConstraints?.length
+    ? "Let its topologySpreadConstraints cover zones and nodes, with maxSkew 1 and a selector of its own pods"
+    : "Add topologySpreadConstraints over zones and nodes";
   return {
-    advice: `Add topologySpreadConstraints over zones and nodes${restrictionsText(workload)}.`,
+    advice: `${text}${restrictionsText(workload)}.`,
     patches: [podPatch(workload, spreadFields(workload))],
   };
 }

@@ -11,6 +11,7 @@ import { applicationOf } from "./application.ts";
 import { type ExaminationOptions, examine } from "./examination.ts";
 import { type Case, casesOf, type Effect, effectsIn, worseFirst } from "./findings.ts";
 import type { Subject } from "./input.ts";
+import { losesControlPlane } from "./losses.ts";
 import { partialCluster, reinstalling } from "./partial_cluster.ts";
 import type { SavedState } from "./saved_state.ts";
 
@@ -45,7 +46,12 @@ export async function tryRemedies(
     if (options.signal.aborted) break;
     runs += result?.runs ?? 0;
     const remaining = result === null ? [] : casesOf(result, changed);
-    const effects = result?.trials.map((trial) => ({ trial, effectOf: effectsIn(trial, changed) })) ?? [];
+    // The outage of a lost control plane is the same with any patch, and would hide what this one changes.
+    const effects = result?.trials.filter(({ loss }) =>
+      !losesControlPlane(loss, changed) || round.some((each) =>
+        losesControlPlane(each.loss, subject)
+      )
+    ).map((trial) => ({ trial, effectOf: effectsIn(trial, changed) })) ?? [];
     for (const each of round) {
       const { object, cause, workload } = each.weakness;
       const own = effects.filter(({ trial }) =>
@@ -56,10 +62,11 @@ export async function tryRemedies(
         (each.loss.kind === "installation"
           ? workload === "" || result.state.groupOf(workload) !== undefined
           : worst !== undefined);
-      // A patch that trades the finding for a new error is no remedy either.
+      // A patch that trades the finding for a new error is no remedy either. No patch makes a replica single.
       const remains = remaining.some(({ weakness: other }) =>
         other.object === object && other.cause === cause ||
-        other.workload === workload && other.severity === "error" && !known.has(`${other.object} ${other.cause}`)
+        other.workload === workload && other.severity === "error" && other.cause !== "single replica" &&
+          !known.has(`${other.object} ${other.cause}`)
       );
       const removesFinding = wasRun && !remains && own.every(({ trial }) => !trial.hasStalled);
       trials.set(each, { outage: worst?.outage ?? null, impact: worst?.impact ?? null, removesFinding });

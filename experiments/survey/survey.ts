@@ -65,7 +65,7 @@ export interface SurveyReport {
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
   readonly notTriedInRollouts: readonly string[];
   readonly interrupted: boolean;
-  /** Whether something was judged, and every loss could be begun. */
+  /** Whether the needed objects were read, something was judged, and every loss could be begun. */
   readonly isComplete: boolean;
   readonly failOn: Severity;
   /** Whether the survey is complete, and every finding is accepted or below `failOn`. */
@@ -92,6 +92,9 @@ export interface SurveyResult extends SurveyReport {
   /** The files by name that the findings' experiments need beside them. */
   readonly inputFiles: Readonly<Record<string, string>>;
 }
+
+/** No verdict on a cluster holds without these. The role `view` may list them all. */
+const neededResources = /^(poddisruptionbudgets|deployments|statefulsets|replicasets)$/;
 
 /** A thread is worth its start-up, which compiles the simulator again, for this many pods. */
 const podsPerThread = 50;
@@ -139,7 +142,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   const coverage = examination === null
     ? { workloads: [], services: [], notCovered: [] }
     : coverageOf(input, examination, only);
-  const isComplete = !signal.aborted &&
+  const isComplete = !signal.aborted && !input.forbiddenResources.some((each) => neededResources.test(each)) &&
     trials.every(({ loss, replicas, problem }) =>
       problem === undefined || replicas.length > 0 || loss.isWorstPlacement
     ) &&

@@ -224,7 +224,9 @@ function budgetOfUpgrade({ subject, workload, before, lowest }: Evidence): [Diag
   if (budget === undefined) {
     const doubt = subject.knowsBudgets ? "" : " The input has no budgets at all, so it may have left out this one.";
     const severity = subject.knowsBudgets ? common.severity : "warning";
-    const remedy = remedies.addBudget(workload);
+    const remedy = subject.knowsBudgets
+      ? remedies.addBudget(workload)
+      : remedies.advice("Include the budgets in the input.");
     return [[{ ...common, severity, cause: "no budget", explanation: seen + doubt, remedy }, workload]];
   }
   const mayBeQuorum = workload.object.kind === "StatefulSet" && lostMajority &&

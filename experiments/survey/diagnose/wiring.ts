@@ -144,7 +144,7 @@ function strayPorts(service: Named<Service>, scene: Scene): Weakness[] {
   const [only, ...others] = declared.filter(({ protocol = "TCP" }) => protocol === (first.protocol ?? "TCP"));
   const target = `Its port ${first.port} leads to ${first.targetPort ?? first.port}, which no container of ${
     workloads[0]?.name
-  } declares`;
+  } declares for ${first.protocol ?? "TCP"}`;
   // A port that nobody uses does no harm beside one that works, and a mesh may add a container with that port.
   const isCertain = isName && stray.length === ports.length && !scene.subject.isRunning;
   return [weaknessOf(
@@ -195,7 +195,9 @@ function doubtfulProbes(workload: Workload, container: Container, scene: Scene):
     cause: "probe port matches nothing",
     severity: "warning",
     explanation: `The ${field} of its container ${container.name} asks the port ${probedPortOf(container, field)}, ` +
-      "which nothing else in the manifests names. It cannot pass unless the program listens there all the same.",
+      (typeof probedPortOf(container, field) === "string"
+        ? "which the container lacks, so that probe never has a result."
+        : "which nothing else in the manifests names. It cannot pass unless the program listens there all the same."),
     remedy: remedies.probeDeclaredPort(workload, container, stray),
   }];
   const kill = probeKillOf(container);

@@ -146,7 +146,9 @@ export function conclusionOf({ findings, interrupted, isComplete, failOn }: Surv
     }`;
   if (interrupted) return `${found} before the survey was interrupted.`;
   if (!isComplete) {
-    return `${findings.length === 0 ? "No verdict" : found}: some losses could not be tried, or none was selected.`;
+    return `${
+      findings.length === 0 ? "No verdict" : found
+    }: the survey is incomplete, for a reason that it lists as not covered.`;
   }
   return `${found}${failOn === "warning" && count("warning") > 0 ? ", which --fail-on warning counts" : ""}.`;
 }
