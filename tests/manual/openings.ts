@@ -52,6 +52,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "addons.md": ["tests/long/addons_test.ts", "addons enable ingress"],
   "backup-and-upgrade.md": ["tests/long/backup_test.ts", '"backup", "save", file, "--with-images"'],
   "dashboard.md": ["tests/long/browser.ts", '"dashboard", "--url"'],
+  "databases.md": ["tests/long/own_client_test.ts", '"chaos", "run", file'],
   "demo.md": ["tests/long/demo_tour_test.ts", '"demo", "--url"'],
   "explore.md": ["tests/long/operator_test.ts", '"explore"'],
   "getting-started.md": ["tests/long/packed.ts", '"npm pack --quiet"'],
