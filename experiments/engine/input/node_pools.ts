@@ -144,7 +144,12 @@ function replaceNames(
       if (key === hostLabel && spec.nodeName) spec.nodeName = replace(spec.nodeName);
       const selected = spec.nodeSelector?.[key];
       if (spec.nodeSelector && selected !== undefined) spec.nodeSelector[key] = replace(selected);
-      const listing = termsOf(selection).flat().filter((each) => each.key === key && each.operator === "In");
+      const preferred = spec.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+      const requirements = [
+        ...termsOf(selection),
+        ...preferred.map(({ preference }) => preference.matchExpressions ?? []),
+      ];
+      const listing = requirements.flat().filter((each) => each.key === key && each.operator === "In");
       if (listing.some(({ values = [] }) => values.some((value) => own.includes(value)))) continue;
       for (const each of listing) each.values = [...new Set(each.values?.map(replace))];
     }
