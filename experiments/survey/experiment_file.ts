@@ -57,6 +57,8 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
     loss.kind !== "installation" && weakness.cause !== "grace period too short";
   const outcome = loss.kind === "webhook"
     ? "With real containers, this file fails until that is mended."
+    : place !== undefined && loss.kind !== "upgrade"
+    ? "This file cordons the other nodes while the pods start, so it fails unless a required rule keeps them apart."
     : fails
     ? "This file fails until that is mended."
     : "This file only installs the application and runs its steps, because no figure of a run shows this finding.";

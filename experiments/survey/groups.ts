@@ -42,8 +42,12 @@ export function independentGroups(objects: readonly KubeObject[]): Group[] {
   });
   const byNamespace = Map.groupBy(members, ({ object }) => namespaceOf(object));
   const sets = new DisjointSets();
-  function joinSelected(object: KubeObject, selector: LabelSelector | undefined, isEverywhere = false): void {
-    for (const member of isEverywhere ? members : byNamespace.get(namespaceOf(object)) ?? []) {
+  function joinSelected(
+    object: KubeObject,
+    selector: LabelSelector | undefined,
+    namespaces = [namespaceOf(object)],
+  ): void {
+    for (const member of namespaces.flatMap((namespace) => byNamespace.get(namespace) ?? [])) {
       if (matchesLabelSelector(selector, member.labels)) sets.join(nameOf(object), nameOf(member.object));
     }
   }
@@ -54,7 +58,8 @@ export function independentGroups(objects: readonly KubeObject[]): Group[] {
   for (const { object, spec } of members) {
     for (const { labelSelector } of spec.topologySpreadConstraints ?? []) joinSelected(object, labelSelector);
     for (const term of affinityTermsOf(spec)) {
-      joinSelected(object, term.labelSelector, (term.namespaces ?? term.namespaceSelector) !== undefined);
+      const listed = term.namespaces?.length ? term.namespaces : undefined;
+      joinSelected(object, term.labelSelector, term.namespaceSelector === undefined ? listed : [...byNamespace.keys()]);
     }
     for (const name of sharedResourcesOf(object, spec)) sets.join(nameOf(object), name);
   }

@@ -56,6 +56,9 @@ function whyStateful({ object, template }: Workload): string | undefined {
   if (containers.some(({ image = "" }) => databaseImages.test(image) && !/exporter|operator|client/i.test(image))) {
     return "Its image suggests that it keeps data";
   }
+  const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const isWritten = (name: string) => mounts.some((each) => each.name === name && !each.readOnly);
+  if (volumes.some(({ name, hostPath }) => hostPath && isWritten(name))) return "It may write to its node's disk";
   return object.kind === "StatefulSet" ? "It is a StatefulSet" : undefined;
 }
 

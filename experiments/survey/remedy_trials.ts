@@ -68,7 +68,7 @@ export async function tryRemedies(
         other.workload === workload && other.severity === "error" && other.cause !== "single replica" &&
           !known.has(`${other.object} ${other.cause}`)
       );
-      const removesFinding = wasRun && !remains && own.every(({ trial }) => !trial.hasStalled);
+      const removesFinding = wasRun && !remains && own.every(({ trial }) => !trial.stalled.includes(workload));
       trials.set(each, { outage: worst?.outage ?? null, impact: worst?.impact ?? null, removesFinding });
     }
   }

@@ -1,10 +1,11 @@
 /** Tries losses on an application or a cluster in virtual time, names the causes of its outages, and tries remedies. */
 import { stringify } from "yaml";
 import type { Service } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { VirtualPool } from "../engine/driver/virtual_runs.ts";
-import type { Assumption } from "../engine/input/mod.ts";
+import { type Assumption, nameOf } from "../engine/input/mod.ts";
 import type { Setup } from "../engine/recording/rows.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { namedOfKind } from "./application.ts";
@@ -133,7 +134,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
     const object = shownName(each.weakness.object);
     const fileName = newFileName({ object, cause: each.weakness.cause }, fileNames);
     return {
-      ...findingOf(each, remedies?.trials.get(each), fileName),
+      ...findingOf(each, remedies?.trials.get(each), { fileName, input }),
       object,
       accepted: entryOf(each)?.reason ?? null,
       experiment: { name: fileName, ...experimentFileOf(each, input, seed) },
@@ -201,12 +202,12 @@ export function isFailing({ severity, accepted }: Finding, failOn: Severity): bo
 function findingOf(
   { weakness: { remedy, needs: _needs, blockedNodes: _nodes, ...weakness }, losses, outage, impact }: Case,
   trial: RemedyTrial | undefined,
-  fileName: string,
+  { fileName, input }: { readonly fileName: string; readonly input: SurveyInput },
 ): Omit<Finding, "accepted" | "experiment"> {
   const patch = trial?.removesFinding
     ? {
       name: `remedies/${fileName}`,
-      text: remedy.patches.map((each) => stringify(each, { aliasDuplicateObjects: false })).join("---\n"),
+      text: remedy.patches.map((each) => patchText(each, input)).join("---\n"),
       after: { outage: trial.outage, impact: trial.impact },
     }
     : null;
@@ -219,6 +220,12 @@ function findingOf(
     patch,
     isPatchRejected: trial?.removesFinding === false,
   };
+}
+
+function patchText(patch: KubeObject, { application }: SurveyInput): string {
+  const isNew = patch.kind === "PodDisruptionBudget" && !application.budgets.some(({ name }) => name === nameOf(patch));
+  const comment = isNew ? "# This is a whole object, to be added to the manifests, and no patch.\n" : "";
+  return comment + stringify(patch, { aliasDuplicateObjects: false });
 }
 
 function unmeasuredOf({ application }: SurveyInput, { services }: Coverage): string[] {

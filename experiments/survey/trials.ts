@@ -43,8 +43,8 @@ export interface Trial {
   readonly notes: readonly string[];
   /** Why the run says nothing about its workloads, or does not say all. */
   readonly problem: string | undefined;
-  /** Whether a step did not finish, for whatever reason. */
-  readonly hasStalled: boolean;
+  /** The workloads that a step was still waiting for when its time was over. */
+  readonly stalled: readonly string[];
   readonly podsBefore: readonly PodRow[];
   readonly podsAfter: readonly PodRow[];
 }
@@ -171,7 +171,7 @@ export class TrialRunner {
       )),
       notes: [...loss.isWorstPlacement ? [] : run.caveats ?? [], ...notes],
       problem: unexplainedProblem(loss, run, evidence, weaknesses),
-      hasStalled: run.problems.length > 0,
+      stalled: evidence.filter(isStalled).map(({ workload }) => workload.name),
       podsBefore: run.podsBefore,
       podsAfter: run.podsAfter,
     };
@@ -244,6 +244,14 @@ export class TrialRunner {
     const manifests = subject.cluster.objects.filter(({ object }) => names.has(nameOf(object)));
     return { ...reinstalling(cluster, manifests, { keepsVolumes: false }), places };
   }
+}
+
+function isStalled(
+  { run: { problems: [problem] }, workload: { name, namespace, object }, obstacle }: Evidence,
+): boolean {
+  return problem !== undefined &&
+    (obstacle !== "" || problem.includes(`${name} is not ready`) ||
+      problem.includes(` ${namespace}/${object.metadata?.name}-`));
 }
 
 /** Returns the problem that ended a run early, unless the run was looking for just that and has its cause. */

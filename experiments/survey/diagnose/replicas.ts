@@ -24,7 +24,8 @@ const wellKnownKeys =
   /^((topology|failure-domain\.beta)\.kubernetes\.io\/(zone|region)|(node|beta)\.kubernetes\.io\/instance-type)$/;
 
 /** @param all the evidence about every workload of the run */
-export function diagnoseReplicas(evidence: Evidence, all: readonly Evidence[]): Weakness[] {
+export function diagnoseReplicas(observed: Evidence, all: readonly Evidence[]): Weakness[] {
+  const evidence = { ...observed, lowest: Math.max(observed.lowest, sparedPodsOf(observed)) };
   const { loss, workload, own, lowest, before } = evidence;
   if (loss.kind === "scale" || loss.kind === "webhook" || lowest >= before || hasStandby(evidence, all)) return [];
   const context = { workload, traffic: own[0]?.name };
@@ -37,6 +38,18 @@ export function diagnoseReplicas(evidence: Evidence, all: readonly Evidence[]): 
     ? []
     : [...tooFewLeft(evidence), ...filledZone(evidence)];
   return diagnoses.map((each) => weaknessOf(each, workload, context));
+}
+
+/**
+ * Counts the ready pods outside a lost node or zone. With short timers, a lost control plane can make healthy nodes
+ * NotReady for a moment, for which no placement is to blame.
+ */
+function sparedPodsOf({ loss: { kind, place, isInRollout }, run, workload }: Evidence): number {
+  if (isInRollout || kind !== "node" && kind !== "zone") return 0;
+  return podRowsOf(workload, run.podsBefore)
+    .filter(({ node, zone, isReady, isTerminating }) =>
+      isReady && !isTerminating && (kind === "zone" ? zone : node) !== place
+    ).length;
 }
 
 /** Whether another workload served in its place throughout. */
@@ -87,7 +100,7 @@ function noPodLeft(evidence: Evidence): Diagnosis[] {
   const pods = [workload, ...standbys].flatMap((each) => podRowsOf(each, run.podsBefore)).filter((
     { isReady, isTerminating },
   ) => isReady && !isTerminating);
-  const isOnOneNode = new Set(pods.map(({ node }) => node)).size === 1;
+  const isOnOneNode = loss.kind !== "zone";
   const where = isOnOneNode ? `on ${pods[0]?.node}` : `in ${pods[0]?.zone}`;
   const explanation = loss.isWorstPlacement
     ? `Nothing keeps its replicas ${

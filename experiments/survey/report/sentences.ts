@@ -96,7 +96,11 @@ export function patchText(finding: Finding, out: string): string {
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
   const others = partialCauses.includes(cause) && patch.after.outage?.failed ? ", for other reasons" : "";
   const effect = effectText(finding, patch.after) + others;
-  return `With the patch ${out}/${patch.name}, the finding is gone${effect && `: ${effect}`}.`;
+  const isPreference = patch.text.includes("ScheduleAnyway") && finding.losses[0]?.endsWith("worst placement");
+  const limit = isPreference
+    ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
+    : "";
+  return `With the patch ${out}/${patch.name}, the finding is gone${effect && `: ${effect}`}.${limit}`;
 }
 
 export function repeatText({ experiment: { name, isVirtual } }: Finding, out: string): string {
