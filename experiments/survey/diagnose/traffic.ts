@@ -48,8 +48,9 @@ function refusals(
   // While a workload has no ready pod, its requests fail with or without a probe or a hook.
   if (lowest === 0) return [];
   const found: Diagnosis[] = [];
-  // A Service that publishes unready pods defeats a probe or a hook that is there.
-  if (errors.has(requestErrors.starting) && !(service.publishesUnready && hasProbe(workload))) {
+  // Such requests have other causes if there is a probe: the Service publishes unready pods, or the run saw the
+  // container's start late because a control plane was lost.
+  if (errors.has(requestErrors.starting) && !hasProbe(workload)) {
     const isScraped = isMetricsPort(service.port);
     found.push({
       cause: "no readiness probe",

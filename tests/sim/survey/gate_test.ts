@@ -106,3 +106,8 @@ Deno.test("a patch copies no header of a probe, and sets no replicas beside an a
   assert.match(finding?.patch?.text ?? "", /minReplicas: 2/);
   assert.doesNotMatch(finding?.patch?.text ?? "", /\breplicas:/);
 });
+
+Deno.test("a survey blames no probe that is there when a control plane is lost in a rollout", async () => {
+  const only = ["loss of control-plane-2 in a rollout"];
+  assert.deepEqual((await surveyOf([web(), service(), budget()], { seed: 13, only })).findings, []);
+});
