@@ -7,10 +7,11 @@ import { counted } from "../engine/report/tables.ts";
 import { hasRollout, mayBringPods, namedOfKind, whyQuorum, type Workload } from "./application.ts";
 import type { Examination } from "./examination.ts";
 import type { SurveyInput } from "./input.ts";
-import { type Loss, scaleMax } from "./losses.ts";
+import { losesControlPlane, type Loss, scaleMax } from "./losses.ts";
 import { zonesOf } from "./nodes.ts";
 import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
 import { routesOf, webhooksOf } from "./routes.ts";
+import type { Trial } from "./trials.ts";
 import type { Cause } from "./weakness.ts";
 import { upgradedMax, upgradeWidth } from "./worst_cases.ts";
 
@@ -94,9 +95,23 @@ export function coverageOf(input: SurveyInput, examination: Examination, only: r
         `The ${loss.name} did not run to its end: ${problem}`
       ),
       ...only.length > 0 ? [] : unfollowedObjects(input, examination, new Set([...kinds.keys(), ...services])),
+      ...about(
+        trials.flatMap((trial) => unexplainedShortfallsOf(trial, input)),
+        (text) =>
+          `These did not get all their pods back after a loss, for a reason that the survey did not find: ${text}.`,
+      ),
       ...limitsOfLosses(input, examination, followed),
     ],
   };
+}
+
+/** A StatefulSet's pod and a DaemonSet's are meant to wait for their node, so only other workloads count. */
+function unexplainedShortfallsOf({ loss, replicas, weaknesses }: Trial, input: SurveyInput): string[] {
+  const followsRecovery = !loss.isInRollout && !loss.isWorstPlacement && !losesControlPlane(loss, input);
+  return replicas.filter(({ workload, before, after, obstacle }) =>
+    followsRecovery && after < before && obstacle === "" && /^(deployment|replicaset)\//.test(workload) &&
+    !weaknesses.some((each) => each.workload === workload)
+  ).map(({ workload }) => workload);
 }
 
 /** Returns the sentence if there are any names for it. */

@@ -26,7 +26,12 @@ Deno.test("independentGroups() joins workloads by a budget, quota, claim, host p
       deployment("h"),
       deployment("i", {}, { namespace: "limited" }),
       deployment("j", {}, { namespace: "limited" }),
-      { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "quota", namespace: "limited" }, spec: { hard: { pods: 9 } } },
+      {
+        apiVersion: "v1",
+        kind: "ResourceQuota",
+        metadata: { name: "quota", namespace: "limited" },
+        spec: { hard: { pods: 9 } },
+      },
       deployment("k", secret),
       deployment("l", secret),
     ]),

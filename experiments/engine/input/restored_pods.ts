@@ -4,6 +4,7 @@ import type {
   Node,
   OwnerReference,
   Pod,
+  PodSpec,
   PodTemplateSpec,
   PriorityClass,
   ReplicaSet,
@@ -108,6 +109,19 @@ function restorePod(pod: Pod, owner: OwnerReference | undefined): void {
   // A readiness gate has no controller here, and a new pod may have no ephemeral containers.
   delete spec?.readinessGates;
   delete spec?.ephemeralContainers;
+  if (spec !== undefined) unmergeLabelKeys(spec);
+}
+
+/** The API has added a pod's `matchLabelKeys` to its selectors. It would add them again, and then refuse the pod. */
+function unmergeLabelKeys({ affinity, topologySpreadConstraints = [] }: PodSpec): void {
+  const terms = [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((each) => [
+    ...each?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    ...each?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
+  ]);
+  for (const { labelSelector, matchLabelKeys = [] } of [...terms, ...topologySpreadConstraints]) {
+    if (labelSelector?.matchExpressions === undefined) continue;
+    labelSelector.matchExpressions = labelSelector.matchExpressions.filter(({ key }) => !matchLabelKeys.includes(key));
+  }
 }
 
 /** Removes what admission copies from a pod's classes. It would refuse a pod that is older than a change of its class. */

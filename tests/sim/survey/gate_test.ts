@@ -3,7 +3,7 @@ import { readExperiment } from "../../../experiments/engine/file/read.ts";
 import { parseAccepted } from "../../../experiments/survey/accepted.ts";
 import { surveyFiles } from "../../../experiments/survey/report/files.ts";
 import { surveyText } from "../../../experiments/survey/report/text.ts";
-import { budget, hostKey, node, service, surveyOf, web } from "./manifests.ts";
+import { budget, hostKey, node, service, spreadOver, surveyOf, web } from "./manifests.ts";
 
 const small = { controlPlanes: 1, workers: 2, zones: 1 };
 const hookless = { container: { lifecycle: undefined } };
@@ -110,4 +110,10 @@ Deno.test("a patch copies no header of a probe, and sets no replicas beside an a
 Deno.test("a survey blames no probe that is there when a control plane is lost in a rollout", async () => {
   const only = ["loss of control-plane-2 in a rollout"];
   assert.deepEqual((await surveyOf([web(), service(), budget()], { seed: 13, only })).findings, []);
+});
+
+Deno.test("a pod with matchLabelKeys is restored as it was, and so is replaced after its node's loss", async () => {
+  const topologySpreadConstraints = [spreadOver(hostKey, { matchLabelKeys: ["pod-template-hash"] })];
+  const { impacts } = await surveyOf([web({ pod: { topologySpreadConstraints } })], { ...small, only: ["node"] });
+  assert.deepEqual(impacts.map(({ lowest, after }) => [lowest, after]), [[1, 2], [1, 2]]);
 });
