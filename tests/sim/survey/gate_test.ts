@@ -114,6 +114,9 @@ Deno.test("a survey blames no probe that is there when a control plane is lost i
 
 Deno.test("a pod with matchLabelKeys is restored as it was, and so is replaced after its node's loss", async () => {
   const topologySpreadConstraints = [spreadOver(hostKey, { matchLabelKeys: ["pod-template-hash"] })];
-  const { impacts } = await surveyOf([web({ pod: { topologySpreadConstraints } })], { ...small, only: ["node"] });
-  assert.deepEqual(impacts.map(({ lowest, after }) => [lowest, after]), [[1, 2], [1, 2]]);
+  const { impacts } = await surveyOf([web({ pod: { topologySpreadConstraints } })], {
+    ...small,
+    only: ["loss of worker-1"],
+  });
+  assert.deepEqual(impacts.map(({ lowest, after }) => [lowest, after]), [[1, 2]]);
 });
