@@ -44,7 +44,10 @@ async function bundleComponents(program: Program, into: string): Promise<boolean
   });
   // The bundler mirrors the directories of its inputs, so all of them must lie in one.
   mains.push(
-    ...["supervisor", "up", "crash_test"].map((name) => ({ name, text: `export * from "../../${entryFile(name)}";` })),
+    ...["supervisor", "up", "volume_server"].map((name) => ({
+      name,
+      text: `export * from "../../${entryFile(name)}";`,
+    })),
   );
   for (const { name, text } of mains) await Deno.writeTextFile(`${into}/${name}.ts`, text);
   return await bundleFiles(program, mains.map(({ name }) => `${cache}/${basename(into)}/${name}.ts`), into);

@@ -42,7 +42,7 @@ export function createCrashTestServers(
       await disk.remove(log);
       using entries = new EntryFileResolver(ownProgram);
       const flags = ["--v8-flags=--max-semi-space-size=2"];
-      const command = denoRunCommand(ownProgram, flags, entries.of("crash_test"), node, directory, backingDirectory);
+      const command = denoRunCommand(ownProgram, flags, entries.of("volume_server"), node, directory, backingDirectory);
       // With the containers' mark, `stop` ends the server only after the containers have had their grace period.
       const child = spawnDetached(command, log, { env: { SAUROPOD_CONTAINER_OF: clusterDirectory } });
       child.unref();
