@@ -6,6 +6,7 @@ import type {
   ObjectMeta,
   OwnerReference,
   Pod,
+  PodAffinityTerm,
   PodCondition,
   PodSpec,
   PodTemplateSpec,
@@ -228,6 +229,14 @@ export function isCriticalPod(pod: Readonly<Pod>): boolean {
 /** Returns the init containers, the containers and the ephemeral containers, in this order. */
 export function allContainers(spec: Readonly<PodSpec> | undefined): Container[] {
   return [...spec?.initContainers ?? [], ...spec?.containers ?? [], ...spec?.ephemeralContainers ?? []];
+}
+
+/** Returns the required and preferred terms of a pod's affinity and anti-affinity. */
+export function podAffinityTerms(spec: Readonly<PodSpec> | undefined): PodAffinityTerm[] {
+  return [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((each) => [
+    ...each?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    ...each?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
+  ]);
 }
 
 export function hasRestartAllRule({ initContainers = [], containers }: Readonly<PodSpec>): boolean {

@@ -4,15 +4,13 @@ import type { Pod, PodAffinityTerm } from "../gen/types.ts";
 import { getPath } from "../json_value.ts";
 import { validateEach, validateQualifiedName } from "./common.ts";
 import type { Features } from "../versions/mod.ts";
+import { podAffinityTerms } from "../pods.ts";
 
 type Term = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
 
 /** Merges the label keys into the selectors. This runs only on create, so later label changes have no effect. */
 export function mergeLabelKeys({ metadata, spec }: Pod, features: Features): void {
-  const terms: (Term | undefined)[] = [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((it) => [
-    ...it?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
-    ...it?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
-  ]);
+  const terms: (Term | undefined)[] = podAffinityTerms(spec);
   if (features.has("MatchLabelKeysInPodTopologySpreadSelectorMerge")) {
     terms.push(...spec?.topologySpreadConstraints ?? []);
   }

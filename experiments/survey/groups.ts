@@ -4,7 +4,6 @@ import type {
   LabelSelector,
   PersistentVolumeClaim,
   Pod,
-  PodAffinityTerm,
   PodDisruptionBudget,
   PodSpec,
   ReplicationController,
@@ -14,7 +13,7 @@ import type {
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { podReferences } from "../../api/pod_references.ts";
-import { allContainers } from "../../api/pods.ts";
+import { allContainers, podAffinityTerms } from "../../api/pods.ts";
 import { parseInteger } from "../../api/quantity.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../engine/input/objects.ts";
@@ -57,7 +56,7 @@ export function independentGroups(objects: readonly KubeObject[]): Group[] {
   }
   for (const { object, spec } of members) {
     for (const { labelSelector } of spec.topologySpreadConstraints ?? []) joinSelected(object, labelSelector);
-    for (const term of affinityTermsOf(spec)) {
+    for (const term of podAffinityTerms(spec)) {
       const listed = term.namespaces?.length ? term.namespaces : undefined;
       joinSelected(object, term.labelSelector, term.namespaceSelector === undefined ? listed : [...byNamespace.keys()]);
     }
@@ -97,13 +96,6 @@ function selectorOf(object: KubeObject): LabelSelector | undefined {
 /** GKE gives its own namespaces a quota of a billion pods, which would make one group of them and their DaemonSets. */
 function canRefuse({ spec }: ResourceQuota): boolean {
   return Object.entries(spec?.hard ?? {}).some(([name, limit]) => name !== "pods" || parseInteger(limit) < 1_000_000);
-}
-
-function affinityTermsOf({ affinity }: PodSpec): PodAffinityTerm[] {
-  return [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((each) => [
-    ...each?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
-    ...each?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
-  ]);
 }
 
 function sharedResourcesOf(object: KubeObject, spec: PodSpec): string[] {

@@ -19,6 +19,7 @@ import {
   isMirrorPod,
   isPodReady,
   mirrorAnnotation,
+  podAffinityTerms,
   sortedJson,
 } from "../../../api/pods.ts";
 import { omitUndefined } from "../../../base/objects.ts";
@@ -113,12 +114,10 @@ function restorePod(pod: Pod, owner: OwnerReference | undefined): void {
 }
 
 /** The API has added a pod's `matchLabelKeys` to its selectors. It would add them again, and then refuse the pod. */
-function unmergeLabelKeys({ affinity, topologySpreadConstraints = [] }: PodSpec): void {
-  const terms = [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((each) => [
-    ...each?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
-    ...each?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
-  ]);
-  for (const { labelSelector, matchLabelKeys = [] } of [...terms, ...topologySpreadConstraints]) {
+function unmergeLabelKeys(spec: PodSpec): void {
+  for (
+    const { labelSelector, matchLabelKeys = [] } of [...podAffinityTerms(spec), ...spec.topologySpreadConstraints ?? []]
+  ) {
     if (labelSelector?.matchExpressions === undefined) continue;
     labelSelector.matchExpressions = labelSelector.matchExpressions.filter(({ key }) => !matchLabelKeys.includes(key));
   }
