@@ -210,10 +210,10 @@ export class UserCommands {
     const why = end === undefined
       ? `has not ended after ${timerText(timeoutMs)}`
       : `has failed (${end.message ?? end.reason})`;
-    throw notReadyError(`${shown} ${why}${isSimulated ? "" : await this.#lastWordsOf(own.at(-1))}`);
+    throw notReadyError(`${shown} ${why}${isSimulated ? "" : await this.#failureDetailOf(own.at(-1))}`);
   }
 
-  async #lastWordsOf(pod: Readonly<Pod> | undefined): Promise<string> {
+  async #failureDetailOf(pod: Readonly<Pod> | undefined): Promise<string> {
     if (pod === undefined) return "";
     const waiting = pod.status?.containerStatuses?.find(({ state }) => state?.waiting?.message)?.state?.waiting
       ?.message;
