@@ -4,9 +4,8 @@
  */
 import { basename } from "node:path";
 import { errorMessage } from "../../base/errors.ts";
-import { diskPaths } from "../../kubelet/records/disk_paths.ts";
-import { type CrashTestMount, mountCrashTestVolume } from "../../platform/deno/crash_test/mod.ts";
-import { createFaultInjectablePlatform } from "../../platform/deno/mod.ts";
+import { diskPaths } from "../../kubelet/records/mod.ts";
+import { type CrashTestMount, createFaultInjectablePlatform, loadCrashTestVolumes } from "../../platform/deno/mod.ts";
 import { clusterPaths } from "../directory/home.ts";
 import { lockCurrentBundle } from "../directory/own_bundle.ts";
 import { volumeConditionOf } from "../host/faults/disks.ts";
@@ -32,6 +31,7 @@ feed.follow(async (table) => {
   if (table === feed.table) faults.condition = volumeConditionOf(table, { node, podUids });
 });
 
+const { mountCrashTestVolume } = await loadCrashTestVolumes();
 // The kernel has applied the umask of the process that creates a file.
 Deno.umask(0);
 let mount: CrashTestMount;

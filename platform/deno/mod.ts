@@ -201,3 +201,9 @@ export async function recordPauses(
 export async function loadLiveMemoryMeter(): Promise<() => LiveMemory> {
   return (await import("./live_memory.ts")).liveMemoryMeter();
 }
+export type { CrashTestMount } from "./crash_test/mod.ts";
+
+/** Loads the file system of crash-test volumes on demand, because it works only on Linux. */
+export function loadCrashTestVolumes(): Promise<typeof import("./crash_test/mod.ts")> {
+  return import("./crash_test/mod.ts");
+}
