@@ -12,7 +12,7 @@ import { dataDirectory } from "../cluster/directory/mod.ts";
 import { type ClusterSpec, runtimeOf } from "../cluster/model/mod.ts";
 import { withImageStore } from "./image.ts";
 import { ok, print } from "./output.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 /** Implements `cluster container`, which inspects and commits a container's writable layer. */
 

@@ -5,7 +5,7 @@ import { hasDns } from "../cluster/host/addons/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { type ClusterSpec, dnsServiceAddress } from "../cluster/model/mod.ts";
 import { print, printNote } from "./output.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 /** Implements `cluster dns NAME`: prints the DNS response that a pod in `namespace` would get. */
 export async function queryDns(

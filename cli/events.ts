@@ -9,7 +9,7 @@ import { drawTimeLine } from "./events/picture.ts";
 import { type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
 import { followLogs } from "./logs.ts";
 import { print, printNote, table } from "./output.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 export interface EventsOptions {
   readonly sinceMs: number;

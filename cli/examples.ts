@@ -10,7 +10,7 @@ import {
   usageError,
 } from "../cluster/system/mod.ts";
 import { ok, print, printNote } from "./output.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 /** The paths of a copy, by what happened to them. */
 export interface CopiedExamples {

@@ -7,7 +7,7 @@ import { CliError, exitCode, notReadyError, usageError } from "../cluster/system
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { adminApiClient } from "./addons.ts";
 import { print, printNote } from "./output.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 export interface LogSearch {
   readonly query: string;

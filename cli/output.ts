@@ -1,6 +1,6 @@
 import { alignColumns } from "../base/text_table.ts";
 import { cliInvocation, forInstalledUser, withOwnCommand, writeAll } from "../cluster/system/mod.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 /**
  * All terminal output of the CLI goes through this module. Text may be untrusted (object fields, file names, logs), so

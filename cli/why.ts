@@ -10,7 +10,7 @@ import { requireScheduler } from "../cluster/options/mod.ts";
 import { explainScheduling } from "../cluster/wiring/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
-import { escapeForTerminal } from "./printable.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 
 /** The maximum number of nodes shown in text output. `-o json` is not truncated. */
 const shownMax = 5;

@@ -6,7 +6,7 @@ import { withHubClient } from "../../cluster/operations/federation/mod.ts";
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { explain } from "../../federation/mod.ts";
 import { print } from "../output.ts";
-import { escapeForTerminal } from "../printable.ts";
+import { escapeForTerminal } from "../../base/printable.ts";
 import { findResource, splitReference } from "./resources.ts";
 
 export async function explainPlacement(hub: ClusterSpec, object: string, namespaceFlag: string): Promise<void> {
