@@ -207,6 +207,12 @@ function isNumberOnlyInGo(source: string): boolean {
     !floatCoreTag.checkPattern(source) && !floatYaml11Tag.checkPattern(source);
 }
 
-export function encodeYaml(value: unknown): string {
-  return dump(value, { schema: writerSchema, lineWidth: -1, noRefs: true, quoteStyle: "double" });
+export function encodeYaml(value: unknown, { indentsLists = true } = {}): string {
+  return dump(value, {
+    schema: writerSchema,
+    lineWidth: -1,
+    noRefs: true,
+    quoteStyle: "double",
+    seqNoIndent: !indentsLists,
+  });
 }

@@ -50,3 +50,5 @@ export const maxFollowedContainers = 200;
 export const maxInputBytes = 500 * 2 ** 20;
 /** The size of a simulated node whose file gives it none. */
 export const simulatedNodeSize = { cpuMillis: 16_000, memoryBytes: 2 ** 36 };
+/** The times of simulated containers, unless a file sets them. */
+export const defaultContainerTimes = { startMs: 1_000, stopMs: 0 } as const;

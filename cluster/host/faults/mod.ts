@@ -1,6 +1,7 @@
 /** The kinds of faults and their targets, the table of injected faults, and its distribution to components. */
 export { volumeConditionOf } from "./disks.ts";
 export { FaultFeed } from "./feed.ts";
+export { namesToHeal } from "./healing.ts";
 export {
   type FaultKind,
   faultKinds,

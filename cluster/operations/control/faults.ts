@@ -11,11 +11,9 @@ import {
   type Fault,
   type FaultableCluster,
   type FaultRequest,
-  hasSelector,
   isHealedBy,
-  isPodSelector,
+  namesToHeal,
   planFaults,
-  resolveTargets,
 } from "../../host/faults/mod.ts";
 import { isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
 import { listServedVolumes } from "../../host/volumes/mod.ts";
@@ -127,23 +125,6 @@ export async function healFaults(
   for (const each of resumed) resumeProcess({ directory: dataDirectory(spec.name), ...each });
   const faults = before.filter((fault) => changes.some((change) => isHealedBy(change, fault)));
   return { faults, resumed, remaining, silent: result.silent };
-}
-
-/** Returns the targets by which the supervisor knows the faults that the user's words mean. */
-async function namesToHeal(
-  { target, namespace }: { readonly target: string; readonly namespace: string },
-  faults: readonly Fault[],
-  cluster: FaultableCluster,
-): Promise<string[]> {
-  // A target that is gone can no longer be looked up, but its fault has kept its name and the words that selected it.
-  const ofSelector = faults
-    .filter((fault) => [target, `pod/${target}`, `node/${target}`].some((each) => hasSelector(fault, each, namespace)))
-    .flatMap(({ targets }) => targets.slice(-1));
-  const known = [target, target.replace(/^pod\//, `pod/${namespace}/`)]
-    .filter((name) => !isPodSelector(name) && faults.some(({ targets }) => targets.includes(name)));
-  const found = known.length > 0 ? [] : await resolveTargets(target, cluster, { namespace, kindMeans: "all" })
-    .catch((error) => ofSelector.length > 0 ? [] : Promise.reject(error));
-  return [...new Set([...known, ...ofSelector, ...found.map(({ name }) => name)])];
 }
 
 /** Returns the functions by which faults find nodes and pods. */

@@ -38,10 +38,9 @@ export async function drain(
     let reason = "";
     for (const { metadata: { name = "", namespace = "", deletionTimestamp } = {} } of remainingPods) {
       if (deletionTimestamp !== undefined) continue;
-      const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
       try {
         if (force) await client.delete(pods, name, namespace);
-        else await client.createSubresource(pods, { name, namespace, subresource: "eviction" }, eviction);
+        else await evictPod(client, name, namespace);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
         if (isNotFound(error)) continue;
@@ -51,6 +50,12 @@ export async function drain(
     }
     return remainingPods.length === 0 ? null : `These pods have not left: ${podNamesText(remainingPods)}${reason}`;
   }, "the nodes stay cordoned until kubectl uncordon; --wait 5m allows more time, --force ignores disruption budgets");
+}
+
+/** @throws ApiError, with the code 429 if a disruption budget forbids the eviction for now */
+export async function evictPod(client: ReconfigureContext["client"], name: string, namespace: string): Promise<void> {
+  const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
+  await client.createSubresource(pods, { name, namespace, subresource: "eviction" }, eviction);
 }
 
 export async function listPodsOnNodes(

@@ -3,6 +3,11 @@ import type { PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { ContainerTimes } from "../file/types.ts";
+import type { Subject } from "../subjects/subject.ts";
+
+export function hasSimulatedPods({ dial, cluster }: Subject): boolean {
+  return dial === null || cluster.spec.hollowNodes > 0;
+}
 
 /** Adds the annotations by which simulated kubelets time the containers of a pod or a workload. Its own ones win. */
 export function withTimes(object: KubeObject, { startMs, stopMs }: ContainerTimes): KubeObject {

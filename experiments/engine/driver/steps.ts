@@ -32,7 +32,7 @@ import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { isClientPod } from "./client_pod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { FaultLog } from "./fault_log.ts";
-import { withNamespacesFirst, withTimes } from "./manifests.ts";
+import { hasSimulatedPods, withNamespacesFirst, withTimes } from "./manifests.ts";
 import { type NemesisKind, runNemesis } from "./nemesis.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
@@ -238,9 +238,8 @@ export class StepRunner {
   /** @param workloadGapMs the pause after each workload */
   async apply(objects: readonly ManifestObject[], workloadGapMs = 0): Promise<void> {
     const { subject, containers } = this.#context;
-    const hasSimulatedPods = subject.dial === null || subject.cluster.spec.hollowNodes > 0;
     const timed = objects.map((each) =>
-      hasSimulatedPods ? { ...each, object: withTimes(each.object, containers) } : each
+      hasSimulatedPods(subject) ? { ...each, object: withTimes(each.object, containers) } : each
     );
     if (objects.length === 0) return;
     const { items: namespaces } = await subject.client.list(resources.namespaces);

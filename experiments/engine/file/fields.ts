@@ -11,7 +11,7 @@ import {
   parseWholeNumber,
 } from "../../../cluster/options/mod.ts";
 import { rateMax } from "../clients/limits.ts";
-import { maxRetries } from "../limits.ts";
+import { defaultContainerTimes, maxRetries } from "../limits.ts";
 
 export const experimentFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment" } as const;
 
@@ -225,7 +225,12 @@ export const containerFields = {
     value: "<duration>",
     help: "time until a simulated container serves",
     parse: parseContainerTime,
-    default: 1_000,
+    default: defaultContainerTimes.startMs,
   },
-  stop: { value: "<duration>", help: "time that it serves after SIGTERM", parse: parseContainerTime, default: 0 },
+  stop: {
+    value: "<duration>",
+    help: "time that it serves after SIGTERM",
+    parse: parseContainerTime,
+    default: defaultContainerTimes.stopMs,
+  },
 } as const satisfies Flags;

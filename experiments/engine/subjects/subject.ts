@@ -33,6 +33,8 @@ export interface Subject extends AsyncDisposable {
   readonly isShared: boolean;
   /** Whether it is an abridged simulation. */
   readonly isAbridged?: boolean;
+  /** Whether it is a simulation that was started with disks that cannot fail. */
+  readonly hasFlawlessDisks?: boolean;
   /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
   /** These two must not be used if the cluster's spec is `storeOnly`. */

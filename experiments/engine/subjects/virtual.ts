@@ -162,6 +162,7 @@ export async function virtualSubject(
     system: "virtual",
     isShared: false,
     isAbridged,
+    hasFlawlessDisks: !hasFaultyDisks,
     platform,
     client,
     transport,
