@@ -1,0 +1,12 @@
+import { chaosHelp } from "./chaos.ts";
+import { kubectlHelp } from "./kubectl/kubectl.ts";
+import type { ConsoleContext } from "./types.ts";
+
+export function helpText({ files, subject }: ConsoleContext): string {
+  return [
+    kubectlHelp(),
+    files.size === 0 ? "There are no files for -f." : `The files for -f are ${[...files.keys()].join(", ")}.`,
+    chaosHelp(subject),
+    "Add --help to a command to see its flags. Every other command needs the installed version of Sauropod.",
+  ].join("\n\n");
+}

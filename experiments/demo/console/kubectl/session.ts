@@ -1,0 +1,127 @@
+import type { KubeObject } from "../../../../api/meta.ts";
+import { parseWithBigints } from "../../../../api/codec/json.ts";
+import { stringifyWithBigints } from "../../../../api/go_text.ts";
+import { ApiError, errorFromBody } from "../../../../api/status.ts";
+import { utf8 } from "../../../../base/bytes.ts";
+import { goDurationNanos } from "../../../../api/string_formats.ts";
+import { kebabCase } from "../../../../base/values/mod.ts";
+import { nullIfNotFound, TransportError } from "../../../../client/errors.ts";
+import { createRestClient } from "../../../../client/rest.ts";
+import type { RestClient, Transport } from "../../../../client/types.ts";
+import type { ResourceInfo } from "../../../../api/resources.ts";
+import { poll } from "../../../../platform/async/poll.ts";
+import { type Arguments, type FlagForms, seeHelp } from "../arguments.ts";
+import { withDeadline } from "../deadline.ts";
+import { pollMs } from "../limits.ts";
+import { CommandError, type ConsoleContext } from "../types.ts";
+import { failureText, kubectlError } from "./errors.ts";
+
+export interface KubectlCommand {
+  readonly summary: string;
+  /** The first one is shown by `help`. */
+  readonly examples: readonly string[];
+  /** Every command also takes `--namespace` and `--help`. */
+  readonly flags: FlagForms;
+  run(session: Session): Promise<void>;
+}
+
+const userAgent = "kubectl";
+
+/** The state of one run of kubectl: its arguments, its connection, and the failures after which it goes on. */
+export class Session {
+  /** The command's name, such as `kubectl rollout undo`. */
+  readonly name: string;
+  readonly given: Arguments;
+  readonly context: ConsoleContext;
+  readonly client: RestClient;
+  readonly failures: string[] = [];
+  readonly #transport: Transport;
+
+  constructor(name: string, given: Arguments, context: ConsoleContext) {
+    this.name = name;
+    this.given = given;
+    this.context = context;
+    const timeoutError = () => new TransportError("unknown", "context deadline exceeded");
+    this.#transport = (path, init) =>
+      withDeadline(context, timeoutError, (signal) => context.subject.transport(path, { ...init, signal }));
+    this.client = createRestClient(this.#transport, { encoding: "json", userAgent });
+  }
+
+  get namespace(): string {
+    return this.given.text("namespace") || "default";
+  }
+
+  print(text: string): void {
+    this.context.print(text);
+  }
+
+  /** Sends a request that the typed client has no method for, and prints the server's warnings. @throws ApiError */
+  async request<T>(
+    method: string,
+    path: string,
+    { accept = "application/json", contentType = "application/json", body }: {
+      readonly accept?: string;
+      readonly contentType?: string;
+      readonly body?: object;
+    } = {},
+  ): Promise<T> {
+    const response = await this.#transport(path, {
+      method,
+      headers: { accept, "user-agent": userAgent, ...body && { "content-type": contentType } },
+      ...body && { body: utf8(stringifyWithBigints(body)) },
+    });
+    if (!path.includes("dryRun=")) {
+      for (const [, warning = ""] of response.headers.get("warning")?.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g) ?? []) {
+        this.print(`Warning: ${warning.replace(/\\(.)/g, "$1")}`);
+      }
+    }
+    if (!response.ok) throw errorFromBody(response.status, await response.json().catch(() => null));
+    // The response is not validated: the cast trusts the server to follow the API.
+    return parseWithBigints(await response.text()) as T;
+  }
+
+  /** Runs the work for one object. If the server refuses it, the command goes on and fails at its end. */
+  async attempt(work: () => Promise<void>, during = ""): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof ApiError || error instanceof CommandError)) throw error;
+      this.failures.push(failureText(error, during));
+    }
+  }
+
+  /** Returns the value of `--timeout`. Zero and no flag both mean that there is none. */
+  get timeoutMs(): number {
+    const text = this.given.text("timeout") ?? "0";
+    const nanos = goDurationNanos(text);
+    if (nanos !== undefined) return nanos === 0n ? Infinity : Number(nanos) / 1e6;
+    const problem = /^\d+$/.test(text) ? "missing unit in duration" : "invalid duration";
+    throw this.#invalidFlag("timeout", `time: ${problem} "${text}"`);
+  }
+
+  integer(name: string): number | undefined {
+    const text = this.given.text(name);
+    if (text === undefined) return undefined;
+    if (/^[-+]?\d{1,15}$/.test(text)) return Number(text);
+    throw this.#invalidFlag(name, `strconv.ParseInt: parsing "${text}": invalid syntax`);
+  }
+
+  #invalidFlag(name: string, problem: string): CommandError {
+    const value = this.given.text(name);
+    return kubectlError(
+      `invalid argument "${value}" for "--${kebabCase(name)}" flag: ${problem}\n${seeHelp(this.name)}`,
+    );
+  }
+
+  /** Waits until `check` holds. @returns false at the timeout */
+  async until(timeoutMs: number, check: () => Promise<boolean>): Promise<boolean> {
+    const { subject: { platform }, signal } = this.context;
+    return await poll(platform, { timeoutMs, intervalMs: pollMs, signal }, check) === true;
+  }
+
+  /** Whether the object no longer exists. One of the same name may have replaced it. */
+  async isGone(info: ResourceInfo, { metadata }: KubeObject): Promise<boolean> {
+    const current = await this.client.get(info, metadata?.name ?? "", metadata?.namespace).catch(nullIfNotFound);
+    return current === null || current.metadata?.uid !== metadata?.uid;
+  }
+}
