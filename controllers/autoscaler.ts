@@ -25,7 +25,7 @@ import { type ScalingHistory, shiftHistory } from "./core/autoscaler_behavior.ts
 import type { Problem } from "./core/autoscaler_replicas.ts";
 import { index, type Informers } from "./informers.ts";
 import { apiGroupOf, readJson, refersToKind } from "./look_up.ts";
-import { type MetricScope, readMetric } from "./metrics_client.ts";
+import { type MetricScope, type MetricsReader, readMetric } from "./metrics_client.ts";
 import { selectPods } from "./owned.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
@@ -35,7 +35,12 @@ interface Target {
 }
 
 /** Scales the targets of HorizontalPodAutoscalers through `/scale`. @param periodMs each autoscaler's sync period */
-export function autoscalerController(informers: Informers, client: RestClient, periodMs: number): Controller {
+export function autoscalerController(
+  informers: Informers,
+  client: RestClient,
+  periodMs: number,
+  readMetrics: MetricsReader = (path) => readJson(client, path),
+): Controller {
   const { horizontalPodAutoscalers: autoscalers, pods } = informers;
   /** Both maps are keyed by autoscaler. History timestamps exclude wall clock steps. */
   const histories = new Map<string, ScalingHistory>();
@@ -87,7 +92,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     }
     return {
       pods: selectedPods,
-      readings: await Promise.all(metrics.map((metric) => readMetric(client, metric, scope))),
+      readings: await Promise.all(metrics.map((metric) => readMetric(readMetrics, metric, scope))),
     };
   }
 

@@ -14,6 +14,9 @@ import type { MetricSample, Problem } from "./core/autoscaler_replicas.ts";
 import type { UsageSample } from "./core/container_usage.ts";
 import { readJson } from "./look_up.ts";
 
+/** Returns the JSON at a path of a metrics API. @throws ApiError */
+export type MetricsReader = (path: string) => Promise<unknown>;
+
 export interface MetricScope {
   readonly namespace: string;
   /** The label selector of the target's pods. */
@@ -23,13 +26,13 @@ export interface MetricScope {
 }
 
 /** Reads one metric. Never rejects: an error is returned as the reading's `problem`. */
-export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: MetricScope): Promise<MetricReading> {
+export async function readMetric(read: MetricsReader, spec: V2MetricSpec, scope: MetricScope): Promise<MetricReading> {
   const resource = (spec.resource ?? spec.containerResource)?.name;
   const api = `${
     resource !== undefined ? "resource" : spec.external !== undefined ? "external" : "custom"
   } metrics API`;
   try {
-    const found = items(getPath(await fetchMetric(client, spec, scope), "items"));
+    const found = items(getPath(await fetchMetric(read, spec, scope), "items"));
     if (found.length === 0) return { problem: `no metrics returned from ${api}` };
     if (resource !== undefined) {
       return found.flatMap((pod) => usageOf(pod, resource, spec.containerResource?.container));
@@ -71,15 +74,14 @@ export async function readUsage(
 }
 
 async function fetchMetric(
-  client: RestClient,
+  read: MetricsReader,
   { pods, object, external }: V2MetricSpec,
   scope: MetricScope,
 ): Promise<unknown> {
   function get(groupVersion: string, segments: readonly string[], query: Record<string, string>): Promise<unknown> {
     const path = [scope.namespace, ...segments].map(encodeURIComponent).join("/");
     const searchParams = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== ""));
-    return readJson(
-      client,
+    return read(
       `/apis/${groupVersion}/namespaces/${path}${searchParams.size === 0 ? "" : `?${searchParams}`}`,
     );
   }

@@ -8,6 +8,7 @@ import { bootstrapSigner, tokenCleaner } from "./bootstrap_tokens.ts";
 import { certificateRequestController, type SignerConfig } from "./certificate_requests.ts";
 import { clusterRoleAggregationController } from "./cluster_role_aggregation.ts";
 import { cronJobController } from "./cron_job.ts";
+import type { MetricsReader } from "./metrics_client.ts";
 import { daemonSetController } from "./daemon_set.ts";
 import { deploymentController } from "./deployment.ts";
 import { deviceTaintRuleController } from "./device_taint_rules.ts";
@@ -79,6 +80,8 @@ export interface ControllerManagerConfig extends StorageConfig {
   /** The leader election identity, unique among the candidates. */
   readonly identity: string;
   readonly timers: ControllerManagerTimers;
+  /** Replaces the metrics APIs for HorizontalPodAutoscalers, in a simulation that runs no add-on. */
+  readonly readMetrics?: MetricsReader | undefined;
   /** The controllers to run, in the form of upstream's `--controllers`. Default: all. */
   readonly controllers?: readonly string[] | undefined;
   /** False disables node health checks and evictions (upstream's `--controllers=*,-node-lifecycle-controller`). */
@@ -199,7 +202,7 @@ function controllersBySource(
     "replicaset-controller": [replicaSetController(informers)],
     "replication-controller": [replicationController(informers)],
     "statefulset-controller": [statefulSetController(informers)],
-    "horizontal-pod-autoscaler": [autoscalerController(informers, client, autoscalerPeriodMs)],
+    "horizontal-pod-autoscaler": [autoscalerController(informers, client, autoscalerPeriodMs, config.readMetrics)],
     "node-controller": [
       nodeLifecycle &&
       nodeLifecycleController(

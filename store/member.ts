@@ -53,6 +53,8 @@ export interface Member extends Component {
   /** Returns what `connectStore` needs to call this member from the same process. */
   directAccess(nextTurn: () => Promise<void>): DirectAccess;
   status(): StoreStatus;
+  /** Returns the index of the last entry of its log, and the member that got its vote in the present term. */
+  raftStatus(): { readonly lastIndex: number; readonly vote: string | null };
   /** Subscribes to leader changes. Returns a function that unsubscribes. */
   onLeaderChange(listener: () => void): () => void;
   /** Returns a hash that is equal on members that applied the same entries. It costs as much as a full snapshot. */
@@ -213,6 +215,7 @@ export async function startMember(
     store: front,
     directAccess: (nextTurn) => new DirectAccess({ front, nextTurn, metrics: callMetrics(platform.metrics) }),
     status: () => front.statusNow(),
+    raftStatus: () => replica.status(),
     onLeaderChange: (listener) => replica.onLeaderChange(listener),
     stateHash: () => machine.machine.stateHash(),
     failed,

@@ -18,6 +18,7 @@ import {
   electedKinds,
   instancesOf,
   isRootless,
+  parseMemberDetail,
   zoneAt,
 } from "../../cluster/model/mod.ts";
 import {
@@ -219,8 +220,8 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
 }
 
 function raftOf({ detail }: ComponentStatus): ControlPlaneComponent["raft"] {
-  const [, term, commit] = /term (\d+), commit (\d+)/.exec(detail) ?? [];
-  return term === undefined ? null : { term: Number(term), commit: Number(commit) };
+  const progress = parseMemberDetail(detail);
+  return progress && { term: progress.term, commit: progress.commit };
 }
 
 function stateOf(

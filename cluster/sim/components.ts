@@ -1,6 +1,6 @@
 import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import { simulatedVolumes } from "../../controllers/mod.ts";
+import { type ControllerManagerConfig, simulatedVolumes } from "../../controllers/mod.ts";
 import { quantitiesOf, startKubelet } from "../../kubelet/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
@@ -36,6 +36,7 @@ export interface SimSettings {
   /** Unset by default, so token requests fail, because asynchronous signing would break determinism. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
   readonly objectRandom?: ServerDeps["objectRandom"];
+  readonly readMetrics?: ControllerManagerConfig["readMetrics"];
   /** Applied entries between two snapshots of a store member. */
   readonly snapshotEntries?: number | undefined;
 }
@@ -67,8 +68,8 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     const config = apiServerConfig(context, tokenKeys);
     return { component: await startApiServer(config, context.platform, connectToStore(context), { objectRandom }) };
   },
-  "controller-manager": (context) => ({
-    component: startControllerManagerInstance(context, { localVolumes: simulatedVolumes }),
+  "controller-manager": (context, { readMetrics }) => ({
+    component: startControllerManagerInstance(context, { localVolumes: simulatedVolumes, readMetrics }),
   }),
   scheduler(context) {
     const { scheduler } = startSchedulerInstance(context, {}, {});

@@ -27,6 +27,7 @@ export interface SimMachineSetOptions
   readonly capacity: SimEnvironment["capacity"];
   readonly workerLabels?: SimEnvironment["workerLabels"];
   readonly tokenKeys?: SimEnvironment["tokenKeys"];
+  readonly readMetrics?: SimEnvironment["readMetrics"];
   readonly snapshotEntries?: number;
   readonly hasFaultyDisks?: boolean;
   /** Lets the world's seed alone decide names, leaders and the phases of timers, as `repeatable.ts` explains. */
@@ -52,8 +53,18 @@ export class SimMachineSet {
 
   constructor(
     world: World,
-    { capacity, workerLabels, tokenKeys, snapshotEntries, hasFaultyDisks, isRepeatable, isAbridged, among, ...shape }:
-      SimMachineSetOptions,
+    {
+      capacity,
+      workerLabels,
+      tokenKeys,
+      readMetrics,
+      snapshotEntries,
+      hasFaultyDisks,
+      isRepeatable,
+      isAbridged,
+      among,
+      ...shape
+    }: SimMachineSetOptions,
   ) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
     const prefix = among === undefined ? "" : `${name}/`;
@@ -66,6 +77,7 @@ export class SimMachineSet {
       capacity,
       workerLabels,
       tokenKeys,
+      readMetrics,
       snapshotEntries,
       hasFaultyDisks,
       ...isRepeatable && {

@@ -10,7 +10,7 @@ import { apiTransport, electionTransport, instanceClient } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
 type HostConfig =
-  & Pick<ControllerManagerConfig, "signing" | "localVolumes" | "volumesOf" | "connectCsi">
+  & Pick<ControllerManagerConfig, "signing" | "localVolumes" | "volumesOf" | "connectCsi" | "readMetrics">
   & Pick<ControllerManagerConfig["timers"], "isKubeletRunning">;
 
 export function startControllerManagerInstance(

@@ -18,6 +18,7 @@ import {
   initialMemberNumbers,
   localMemberAddresses,
   maxControlPlanes,
+  memberDetail,
   raftMembersOf,
   storeClientAddresses,
   storeMemberName,
@@ -65,9 +66,10 @@ export async function startStoreInstance(
     bug === undefined || bug === "skip-fsync" ? {} : { createRaft: (config) => createBuggyRaft(bug, config) },
   );
   const reportStatus = () => {
-    const { leaderId, term, commitIndex, revision } = member.status();
+    const status = member.status();
+    const { leaderId } = status;
     const role = leaderId === instance.name ? "leader" : leaderId === "" ? "no leader" : "follower";
-    reportRole(role, `term ${term}, commit ${commitIndex}, revision ${revision}`);
+    reportRole(role, memberDetail(status, member.raftStatus()));
   };
   const reportPeriodically = () => {
     reportStatus();

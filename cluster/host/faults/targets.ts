@@ -23,6 +23,8 @@ export interface ComponentState {
   readonly role: string;
   readonly pid: number | null;
   readonly state: string;
+  /** What the component says of itself, such as a member's term. */
+  readonly detail?: string;
 }
 
 /** A cluster as the faults see it. Only pods and label selectors need its API. */

@@ -9,6 +9,7 @@ import {
   type ClusterSpec,
   instancesOf,
   isShapeField,
+  memberDetail,
   storeClientAddresses,
 } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/mod.ts";
@@ -27,11 +28,12 @@ import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { simulatedOptions, Simulation } from "../../../cluster/sim/sim_cluster.ts";
-import { createWorld } from "../../../platform/sim/mod.ts";
+import { createWorld, type World } from "../../../platform/sim/mod.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { simulatedNodeSize } from "../limits.ts";
+import { readModelledMetrics } from "./modelled_metrics.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
@@ -108,17 +110,25 @@ function needsFaultyDisks(steps: readonly Step[]): boolean {
   );
 }
 
-/** The faults of an abridged subject may throw {@linkcode NeedsFullSimulation}. */
+export interface VirtualSubject extends Subject {
+  /** A caller that paces virtual time runs this instead of calling `drive`. */
+  readonly world: World;
+}
+
+/**
+ * The faults of an abridged subject may throw {@linkcode NeedsFullSimulation}.
+ * @param options.hasMetrics lets autoscalers see the usage that the pods' annotations state
+ */
 export async function virtualSubject(
   request: UpRequest,
   steps: readonly Step[],
   seed: number,
-  { isAbridged = false } = {},
-): Promise<Subject> {
+  { isAbridged = false, hasMetrics = false } = {},
+): Promise<VirtualSubject> {
   const world = createWorld({ seed });
   const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
   const hasFaultyDisks = needsFaultyDisks(steps);
-  const fleet = new SimMachineSet(world, {
+  const fleet: SimMachineSet = new SimMachineSet(world, {
     ...storedOptions(request),
     ...resolveVersionSettings(request),
     ...omitUndefined({ schedulerProfiles, workerNames: request.workerNames }),
@@ -133,6 +143,7 @@ export async function virtualSubject(
     hasFaultyDisks,
     isRepeatable: true,
     isAbridged,
+    readMetrics: hasMetrics ? (path) => readModelledMetrics(path, client, platform.clock) : undefined,
   });
   const driver = new SimulationDriver(world);
   await using stack = new AsyncDisposableStack();
@@ -149,10 +160,12 @@ export async function virtualSubject(
   const cluster: FaultableCluster = {
     ...withSimulatedPods(spec),
     states: async () =>
-      supervisor.pool.statuses().map((status) => ({
-        ...status,
-        role: supervisor.processesByInstance.get(status.name)?.leads ? "leader" : "",
-      })),
+      supervisor.pool.statuses().map((status) => {
+        const process = supervisor.processesByInstance.get(status.name);
+        const member = process?.current?.member;
+        const detail = member === undefined ? "" : memberDetail(member.status(), member.raftStatus());
+        return { ...status, role: process?.leads ? "leader" : "", detail };
+      }),
     ...objectListers(client),
   };
   const enforcer = new SimFaultEnforcer(world, supervisor, fleet.admin);
@@ -160,6 +173,7 @@ export async function virtualSubject(
   const cleanUp = stack.move();
   return {
     system: "virtual",
+    world,
     isShared: false,
     isAbridged,
     hasFlawlessDisks: !hasFaultyDisks,
