@@ -68,6 +68,9 @@ import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
 import { objectsIn } from "../../cluster/operations/lifecycle/mod.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
 import { compileTemplate } from "../../experiments/bench/input/perf/go_template.ts";
+import { Arguments } from "../../experiments/demo/console/arguments.ts";
+import { CommandError } from "../../experiments/demo/console/types.ts";
+import { splitCommandLine } from "../../experiments/demo/console/words.ts";
 import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
 import { readPodTrace } from "../../experiments/bench/input/trace.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
@@ -290,6 +293,16 @@ const texts: readonly Target[] = [
       equal(JSON.parse(JSON.stringify(loose(mine))), JSON.parse(JSON.stringify(JSON.parse(input))));
     }
   }, [JsonSyntaxError]),
+  target(
+    "a command line of the demo's console",
+    textOf([" ", "a", "'a b'", '"a"', "'", '"', "\\", "#", "|", "\n", "-n", "-A", "--all", "--", "="]),
+    (line) => {
+      const forms = { namespace: { short: "-n", value: "<name>" }, all: { short: "-A" } };
+      const words = splitCommandLine(line);
+      ok(new Arguments(words, forms, { name: "a", code: 1 }).operands.length <= words.length);
+    },
+    [CommandError],
+  ),
   target("YAML", textOf(yaml), (input) => void parseYaml(input), [YamlSyntaxError]),
   target(
     "manifests",

@@ -11,7 +11,7 @@ const retryTimeoutMs = 10_000;
 const pauseMs = 100;
 const userAgent = "sauropod-cluster";
 /** A later apply removes the fields that it leaves out only if it names the same manager. */
-export const applyQuery = "fieldManager=cluster-up&force=true";
+export const applyManager = "cluster-up";
 
 /** Applies the objects in order, as `kubectl apply --server-side` does. @throws CliError if one is rejected */
 export async function applyObjects(
@@ -80,7 +80,7 @@ async function send(
   const path = `${base}${namespacePath}/${servedResource.name}/${encodeURIComponent(name)}`;
   const response = method !== "PATCH"
     ? await transport(method === "GET" ? path : `${path}?propagationPolicy=Background`, { method, headers })
-    : await transport(`${path}?${applyQuery}`, {
+    : await transport(`${path}?fieldManager=${applyManager}&force=true`, {
       method,
       headers: { ...headers, "content-type": "application/apply-patch+yaml" },
       body: utf8(stringifyWithBigints(object)),

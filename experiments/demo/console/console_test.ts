@@ -79,6 +79,26 @@ consoleTest("apply removes what a file no longer has, also from an object that a
   equal(await shell.ok("kubectl delete -f svc.yaml"), 'service "web" deleted');
 });
 
+consoleTest(
+  "apply removes a field that a rollback has brought back, and keeps the mark of a restart",
+  async (shell) => {
+    async function applyWith(podSpec: object, spec: object = {}): Promise<string> {
+      shell.files.set("app.yaml", manifest(workload("Deployment", "web", spec, podSpec)));
+      await shell.ok("kubectl apply -f app.yaml");
+      await shell.ok("kubectl rollout status deploy/web");
+      return await shell.ok("kubectl get deploy/web -o yaml");
+    }
+    await applyWith({ hostname: "first" });
+    await applyWith({ hostname: "second" });
+    await shell.ok("kubectl rollout undo deploy/web");
+    await shell.ok("kubectl rollout restart deploy/web");
+    const edited = await applyWith({}, { strategy: { type: "Recreate" } });
+    doesNotMatch(edited, /hostname|rollingUpdate/);
+    match(edited, /restartedAt/);
+    match(await applyWith({}), /type: RollingUpdate/);
+  },
+);
+
 consoleTest("a rollout can be started, followed, listed and undone", async (shell) => {
   await start(shell);
   equal(await shell.ok("kubectl set image deploy/web '*=a:2'"), "deployment.apps/web image updated");

@@ -50,5 +50,5 @@ export function workload(kind: string, name: string, spec: object = {}, podSpec:
 }
 
 export function manifest(...objects: readonly object[]): string {
-  return objects.map((each) => JSON.stringify(each)).join("\n---\n");
+  return objects.map((each) => `---\n${JSON.stringify(each)}\n`).join("");
 }

@@ -2,15 +2,16 @@
  * Runs `kubectl apply`. It applies on the server, as the manager of an experiment's `apply` step, so that it also
  * removes fields from the objects that the demo itself has applied.
  */
-import { equalJson, getPath } from "../../../../api/json_value.ts";
+import { equalJson } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { pathOf } from "../../../../api/resources.ts";
 import { nullIfNotFound } from "../../../../client/errors.ts";
-import { applyQuery } from "../../../../cluster/operations/lifecycle/apply_objects.ts";
+import { applyManager } from "../../../../cluster/operations/lifecycle/apply_objects.ts";
 import { hasSimulatedPods, withTimes } from "../../../engine/driver/manifests.ts";
 import { defaultContainerTimes } from "../../../engine/limits.ts";
 import { discover } from "./discovery.ts";
 import { kubectlError } from "./errors.ts";
+import { reclaimFields } from "./ownership.ts";
 import { filenameFlag, type Found, locate, nameText, readFiles, targetOf } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 
@@ -21,7 +22,7 @@ export const apply: KubectlCommand = {
   async run(session) {
     const { given } = session;
     if (given.all("filename").length === 0) throw kubectlError("must specify one of -f and -k");
-    if (given.operands.length > 0) throw kubectlError(`Unexpected args: [${given.operands.join(" ")}]`);
+    if (given.operands.length > 0) throw session.usageError(`Unexpected args: [${given.operands.join(" ")}]`);
     const objects = readFiles(session);
     if (objects.length === 0) throw kubectlError("no objects passed to apply");
     const served = await discover(session);
@@ -41,9 +42,8 @@ async function applyOne(session: Session, found: Found, file: string): Promise<v
     // A dry run fails with the words that kubectl's own request gets, for example for an unknown field.
     if (before === null) {
       await session.request("POST", `${pathOf(info, namespace)}?dryRun=All&fieldValidation=Strict`, { body });
-    }
-    if (before !== null) await switchToRecreate(session, found, before);
-    const path = `${pathOf(info, namespace, name)}?${applyQuery}&fieldValidation=Strict`;
+    } else await reclaimFields(session, { info, object: before });
+    const path = `${pathOf(info, namespace, name)}?fieldManager=${applyManager}&force=true&fieldValidation=Strict`;
     const after = await session.request<KubeObject>("PATCH", path, {
       contentType: "application/apply-patch+yaml",
       body,
@@ -55,15 +55,6 @@ async function applyOne(session: Session, found: Found, file: string): Promise<v
       : "configured";
     session.print(`${nameText(found)} ${outcome}`);
   }, `error when ${before === null ? "creating" : "applying patch from"} "${file}": `);
-}
-
-/** kubectl drops a Deployment's defaulted `rollingUpdate` when the strategy changes, which the server's apply does not. */
-async function switchToRecreate({ client }: Session, { info, object }: Found, before: KubeObject): Promise<void> {
-  const typeOf = (each: KubeObject) => getPath(each, "spec", "strategy", "type");
-  if (info.kind !== "Deployment" || typeOf(object) !== "Recreate" || typeOf(before) !== "RollingUpdate") return;
-  await client.patch(info, targetOf(object), "merge", {
-    spec: { strategy: { type: "Recreate", rollingUpdate: null } },
-  });
 }
 
 /** Returns the object without the fields that change by themselves. */

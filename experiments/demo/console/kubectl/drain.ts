@@ -49,19 +49,23 @@ export const drain: KubectlCommand = {
     const allProblems: string[] = [];
     for (const { name } of chosen.map(targetOf)) {
       const problems = await drainNode(session, name, timeoutMs);
-      const list = problems.length === 1 ? problems[0] : `[${problems.join(", ")}]`;
       if (problems.length === 0) session.print(`node/${name} drained`);
       else {
-        session.print(`error: unable to drain node "${name}" due to error: ${list}, continuing command...`);
+        session.print(
+          `error: unable to drain node "${name}" due to error: ${problemsText(problems)}, continuing command...`,
+        );
         pending.push(` ${name}`);
         allProblems.push(...problems);
       }
     }
     if (pending.length === 0) return;
-    const errors = allProblems.length === 1 ? [`error: ${allProblems[0]}`] : allProblems;
-    throw new CommandError(["There are pending nodes to be drained:", ...pending, ...errors].join("\n"));
+    throw new CommandError(["There are pending nodes to be drained:", ...pending, ...allProblems].join("\n"));
   },
 };
+
+function problemsText(problems: readonly string[]): string {
+  return problems.length === 1 ? problems.join("") : `[${problems.join(", ")}]`;
+}
 
 /** @returns why the node is not drained */
 async function drainNode(session: Session, node: string, timeoutMs: number): Promise<string[]> {
@@ -85,7 +89,12 @@ async function drainNode(session: Session, node: string, timeoutMs: number): Pro
   const linesOf = (notes: Map<string, string[]>) => [...notes].map(([text, names]) => `${text}: ${names.join(", ")}`);
   if (refused.size > 0) return linesOf(refused).map((line) => `cannot delete ${line}`);
   if (warned.size > 0) session.print(`Warning: ${linesOf(warned).join("; ")}`);
-  return await evictAll(session, leaving, timeoutMs);
+  const problems = await evictAll(session, leaving, timeoutMs);
+  if (problems.length === 0) return [];
+  session.print(`There are pending pods in node "${node}" when an error occurred: ${problemsText(problems)}`);
+  const pending = (await listPodsOnNodes(session, [node])).filter(isToBeEvicted);
+  for (const { metadata } of pending) session.print(`pod/${metadata?.name}`);
+  return problems;
 }
 
 /** Evicts the pods, retries those that a budget protects, and waits until all are gone. @returns the failures */

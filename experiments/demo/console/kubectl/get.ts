@@ -3,6 +3,7 @@ import { stringifyWithBigints } from "../../../../api/go_text.ts";
 import { sortKeys } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { apiVersionOf, pathOf, type ResourceInfo } from "../../../../api/resources.ts";
+import { ApiError } from "../../../../api/status.ts";
 import { omitUndefined } from "../../../../base/objects.ts";
 import { CommandError, needsInstalledVersion } from "../types.ts";
 import { kubectlError } from "./errors.ts";
@@ -52,13 +53,21 @@ export const get: KubectlCommand = {
   },
 };
 
-function read<T>(session: Session, { info, name }: Reference, accept: string): Promise<T> {
+async function read<T>(session: Session, { info, name }: Reference, accept: string): Promise<T> {
   const { given } = session;
   const namespace = given.isSet("allNamespaces") ? undefined : session.namespace;
   const query = new URLSearchParams(
     omitUndefined({ labelSelector: given.text("selector"), fieldSelector: given.text("fieldSelector") }),
   );
-  return session.request<T>("GET", `${pathOf(info, namespace, name)}?${query}`, { accept });
+  try {
+    return await session.request<T>("GET", `${pathOf(info, namespace, name)}?${query}`, { accept });
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== 400 || query.size === 0) throw error;
+    const message =
+      `Unable to find "${info.group}/${info.version}, Resource=${info.resource}" that match label selector ` +
+      `"${query.get("labelSelector") ?? ""}", field selector "${query.get("fieldSelector") ?? ""}": ${error.message}`;
+    throw new ApiError({ ...error.status, message });
+  }
 }
 
 async function printTables(session: Session, references: readonly Reference[]): Promise<void> {

@@ -16,7 +16,7 @@ import type { KubectlCommand, Session } from "./session.ts";
 export async function selectNodes(session: Session, words: readonly string[]): Promise<Node[]> {
   const hasSelector = Boolean(session.given.text("selector")) || session.given.isSet("all");
   if (words.length === 0 && !hasSelector) {
-    throw kubectlError(`USAGE: ${session.name.slice("kubectl ".length)} NODE [flags]`);
+    throw session.usageError(`USAGE: ${session.name.slice("kubectl ".length)} NODE [flags]`);
   }
   if (words.length > 0 && hasSelector) throw kubectlError("cannot specify both a node name and a --selector option");
   const pairs: string[] = [];
@@ -70,7 +70,7 @@ export const taint: KubectlCommand = {
     const { operands } = session.given;
     const isChange = (word: string, at: number) =>
       /:|-$/.test(word) || word.includes("=") && at === operands.length - 1;
-    const changes = operands.filter(isChange).map(parseTaintChange);
+    const changes = operands.filter(isChange).map((word) => parseTaintChange(session, word));
     const [kind, ...names] = operands.filter((word, at) => !isChange(word, at));
     if (kind === undefined) throw kubectlError("one or more resources must be specified as <resource> <name>");
     if (changes.length === 0) throw kubectlError("at least one taint update is required");
@@ -84,16 +84,16 @@ export const taint: KubectlCommand = {
   },
 };
 
-function parseTaintChange(word: string): TaintChange {
+function parseTaintChange(session: Session, word: string): TaintChange {
   const isRemoval = word.endsWith("-");
   const spec = isRemoval ? word.slice(0, -1) : word;
-  const [, key = "", value = "", effect = ""] = /^([^=:]*)(?:(?:=([^=:]*))?:([^:]*))?$/.exec(spec) ?? [];
+  const [, key = spec, value = "", effect = ""] = /^([^=:]*)(?:=([^=:]*))?:([^:]*)$/.exec(spec) ?? [];
   if (effect !== "" && !["NoSchedule", "PreferNoSchedule", "NoExecute"].includes(effect)) {
-    throw kubectlError(`invalid taint effect: ${effect}, unsupported taint effect`);
+    throw session.usageError(`invalid taint effect: ${effect}, unsupported taint effect`);
   }
-  if (key === "" || effect === "" && !isRemoval) throw kubectlError(`invalid taint spec: ${spec}`);
   const problems = [...labelValueProblems(value), ...qualifiedNameProblems(key)];
-  if (problems.length > 0) throw kubectlError(`invalid taint spec: ${spec}, ${problems.join("; ")}`);
+  if (problems.length > 0) throw session.usageError(`invalid taint spec: ${spec}, ${problems.join("; ")}`);
+  if (effect === "" && !isRemoval) throw session.usageError(`invalid taint spec: ${spec}`);
   return { key, ...value !== "" && { value }, effect, isRemoval };
 }
 

@@ -55,6 +55,11 @@ function groupKindText({ info: { kind, group } }: Found): string {
   return group === "" ? kind : `${kind}.${group}`;
 }
 
+function noVisitorText(what: string, found: Found): string {
+  const { group, kind } = found.info;
+  return `error retrieving ${what} for "${groupKindText(found)}", no visitor method exists for {${group} ${kind}}`;
+}
+
 /** Returns a name such as `deployments.apps "web"`. */
 function resourceText({ info: { resource, group }, object }: Found): string {
   return `${group === "" ? resource : `${resource}.${group}`} "${object.metadata?.name}"`;
@@ -105,7 +110,7 @@ export const rolloutRestart = onWorkloads({
 export const rolloutHistoryCommand = onWorkloads({
   summary: "list the revisions of a workload",
   example: "rollout history deployment/web",
-  unsupported: (found) => `no history viewer has been implemented for "${groupKindText(found)}"`,
+  unsupported: (found) => noVisitorText("history", found),
   async act(session, found) {
     const rows = (await historyOf(session, found)).toReversed()
       .map(({ revision, cause }) => [`${revision}`, escapeForTerminal(cause) || "<none>"]);
@@ -120,7 +125,7 @@ export const rolloutUndo = onWorkloads({
   summary: "go back to the previous revision",
   example: "rollout undo deployment/web",
   flags: { toRevision: { value: "<number>" } },
-  unsupported: (found) => `no rollbacker has been implemented for "${groupKindText(found)}"`,
+  unsupported: (found) => noVisitorText("rollbacker", found),
   async act(session, found) {
     const { info, object } = found;
     const wanted = session.integer("toRevision") ?? 0;

@@ -106,6 +106,10 @@ export class Session {
     throw this.#invalidFlag(name, `strconv.ParseInt: parsing "${text}": invalid syntax`);
   }
 
+  usageError(message: string): CommandError {
+    return kubectlError(`${message}\nSee '${this.name} -h' for help and examples`);
+  }
+
   #invalidFlag(name: string, problem: string): CommandError {
     const value = this.given.text(name);
     return kubectlError(

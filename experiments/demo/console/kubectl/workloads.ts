@@ -15,7 +15,10 @@ export const scale: KubectlCommand = {
       throw kubectlError("The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0");
     }
     const found = await selectObjects(session, session.given.operands);
-    if (found.length === 0) throw kubectlError("no objects passed to scale");
+    if (found.length === 0) {
+      const causes = session.failures.splice(0).map((each) => each.replace(/^Error from server \(\w+\): /, ""));
+      throw kubectlError(["no objects passed to scale", ...causes].join(" "));
+    }
     for (const each of found) {
       const target = { ...targetOf(each.object), subresource: "scale" };
       await session.client.patch(each.info, target, "merge", { spec: { replicas } });
