@@ -1,4 +1,4 @@
-/** Loads score.wasm and wraps it in a typed API. Columns live in WebAssembly memory, so calls pass only scalars. */
+/** Loads the WebAssembly kernel and wraps it in a typed API. Columns live in WebAssembly memory, so calls pass only scalars. */
 import {
   nodeColumnCount,
   resultWordCount,
@@ -8,9 +8,12 @@ import {
   termTableLength,
   termWeightShift,
 } from "./layout.ts";
-import scoreModule from "./score_module.js";
+import { scoreWasmBase64 } from "./gen/score.ts";
 
 export * from "./layout.ts";
+
+/** Each engine has an instance of its own, because two schedulers in one process must not share a memory. */
+const scoreModule = new WebAssembly.Module(Uint8Array.fromBase64(scoreWasmBase64));
 
 /** The functions of asm/assembly/score.ts; all addresses in bytes. */
 interface ScoreExports {

@@ -1,13 +1,13 @@
 /** CRC-32C (Castagnoli polynomial 0x1EDC6F41, reflected 0x82F63B78; RFC 3720 B.4), slicing by eight. */
 
-/** Eight tables of 256 entries in a row: table k holds the CRC of a byte followed by k zero bytes. */
-const tables: Int32Array = makeTables();
+const castagnoliTables: Int32Array = crcTables(0x82f63b78);
 
-function makeTables(): Int32Array {
+/** Returns eight tables of 256 entries in a row: table k holds the CRC of a byte followed by k zero bytes. */
+export function crcTables(reflectedPolynomial: number): Int32Array {
   const all = new Int32Array(8 * 256);
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte;
-    for (let bit = 0; bit < 8; bit++) crc = (crc & 1) !== 0 ? (crc >>> 1) ^ 0x82f63b78 : crc >>> 1;
+    for (let bit = 0; bit < 8; bit++) crc = (crc & 1) !== 0 ? (crc >>> 1) ^ reflectedPolynomial : crc >>> 1;
     all[byte] = crc;
   }
   for (let at = 256; at < all.length; at++) {
@@ -19,7 +19,11 @@ function makeTables(): Int32Array {
 
 /** Returns an unsigned 32-bit checksum. `previous` chains calls: `crc32c(b, crc32c(a)) === crc32c(a + b)`. */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
-  const t = tables;
+  return slicedCrc(castagnoliTables, bytes, previous);
+}
+
+/** Returns the CRC of any 32-bit polynomial, given its {@linkcode crcTables}. */
+export function slicedCrc(t: Int32Array, bytes: Uint8Array, previous: number): number {
   let crc = ~previous;
   let i = 0;
   for (const end = bytes.length - 7; i < end; i += 8) {

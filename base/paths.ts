@@ -7,3 +7,8 @@ export function pathParts(path: string): string[] {
 export function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/"));
 }
+
+/** Returns the last component of a path. */
+export function baseName(path: string): string {
+  return pathParts(path).at(-1) ?? "";
+}

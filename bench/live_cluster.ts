@@ -8,7 +8,8 @@ import {
   type UpRequest,
 } from "../cluster/mod.ts";
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
-import { clusterPaths, dataDirectory } from "../cluster/directory/home.ts";
+import { dataDirectory } from "../cluster/directory/home.ts";
+import { clusterPaths } from "../cluster/directory/paths.ts";
 import { exitCode } from "../cluster/system/errors.ts";
 import { apiServerUrls } from "../cluster/model/topology.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";

@@ -83,7 +83,7 @@ export async function chaosHeal(spec: ClusterSpec, target?: string, namespace?: 
 async function undoExperiments(spec: ClusterSpec, platform: Platform): Promise<string[]> {
   if (await platform.disk.stat(`${dataDirectory(spec.name)}/${clusterPaths.experimentUndo}`) === null) return [];
   const { undoJournalledChanges } = await import("../experiments/engine/driver/node_changes.ts");
-  return await undoJournalledChanges(spec.name, adminClient(spec, platform), platform);
+  return await undoJournalledChanges(dataDirectory(spec.name), adminClient(spec, platform), platform);
 }
 
 function noteSilence(silent: readonly string[]): void {

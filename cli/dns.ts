@@ -1,9 +1,8 @@
 import { lookUp, type LookupResult } from "../addons/dns/mod.ts";
 import { notReadyError, usageError } from "../cluster/system/mod.ts";
 import { NetworkError } from "../platform/mod.ts";
-import { hasDns } from "../cluster/host/addons/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
-import { type ClusterSpec, dnsServiceAddress } from "../cluster/model/mod.ts";
+import { type ClusterSpec, dnsServiceAddress, hasDns } from "../cluster/model/mod.ts";
 import { print, printNote } from "./output.ts";
 import { escapeForTerminal } from "../base/printable.ts";
 

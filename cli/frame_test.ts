@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isSystemError, systemFailure } from "../cluster/system/errors.ts";
+import { isSystemError, systemFailure } from "../cluster/system/system_errors.ts";
 import { positiveIntegerParser } from "./flags.ts";
 import { kebabCase } from "../base/values/mod.ts";
 import { runVerb } from "./frame.ts";

@@ -5,7 +5,7 @@ import { isMirrorPod } from "../api/pods.ts";
 import { nodes, pods, services } from "../api/resources.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
-import type { Certificates, Component, HttpHandler, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
+import type { Certificates, Component, HttpHandler, Timer, TlsIdentity } from "../platform/mod.ts";
 import { configzOf } from "./configz.ts";
 import type { NodeDescription } from "./core/node.ts";
 import type { NodeMount } from "./core/node_mounts.ts";
@@ -25,10 +25,9 @@ import type { ShutdownRequests } from "./node_shutdown.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
 import type { NodeStatusTimers } from "./node_status_manager.ts";
 import { createPodFiles } from "./pod_files.ts";
-import type { SimulatedFaults } from "./simulated_faults.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import { measuredRuntime } from "./runtime/measured.ts";
-import { openRuntime, type RuntimeConfig } from "./runtime/open.ts";
+import { openRuntime, type RuntimeConfig, type RuntimeDeps } from "./runtime/open.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
 import type { CopyImage } from "./image_puller.ts";
@@ -107,7 +106,7 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly evictionTurnFile?: string;
 }
 
-export interface KubeletDeps extends Platform {
+export interface KubeletDeps extends RuntimeDeps {
   readonly client: RestClient;
   /** Connects to a CSI driver's socket. If absent, the node does not support CSI. */
   readonly connectCsi?: ConnectCsi;
@@ -125,7 +124,6 @@ export interface KubeletDeps extends Platform {
   readonly components?: ComponentSource;
   /** Copies images between hosts. Absent in a single-host cluster. */
   readonly copyImage?: CopyImage | undefined;
-  readonly simulatedFaults?: SimulatedFaults;
   readonly shutdownRequests?: ShutdownRequests;
 }
 

@@ -1,6 +1,7 @@
-import process from "node:process";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { utf8 } from "../base/bytes.ts";
 
-/** Returns the hex SHA-256 of `text`. It lazily loads node:crypto, because WebCrypto is asynchronous. */
+/** Returns the hex SHA-256 of `text`. WebCrypto would be asynchronous, and a browser has no node:crypto. */
 export function sha256Hex(text: string): string {
-  return process.getBuiltinModule("node:crypto").createHash("sha256").update(text).digest("hex");
+  return sha256(utf8(text)).toHex();
 }

@@ -34,5 +34,6 @@ export function violatedClusterRule(from: string, to: string): string | null {
   if (source >= 0 && target > source) return "a package of cluster/ imports only those listed before it";
   // An entry point imports single files, so that its process does not load the code of other components.
   const isEntry = from.startsWith("cluster/entry/") || from === "cluster/main.ts";
-  return isEntry || to === `cluster/${clusterPackages[target]}/mod.ts` ? null : "import the package's mod.ts";
+  const isSurface = ["mod", "portable"].some((name) => to === `cluster/${clusterPackages[target]}/${name}.ts`);
+  return isEntry || isSurface ? null : "import the package's mod.ts";
 }

@@ -92,6 +92,9 @@ const cliImporters: readonly string[] = ["cli/", ...cliEntries, "bench/", "tools
 /** Where npm packages may be imported, besides tests. Prefixes of paths. */
 const npmImporters: readonly string[] = [
   "platform/spdy/",
+  "platform/sha256.ts",
+  "platform/websocket/connection.ts",
+  "platform/browser/",
   "platform/deno/",
   "platform/node/",
   "api/codec/",
@@ -213,9 +216,14 @@ function compositionViolation({ from, to }: Edge): string | null {
     return source === "cli" || to === "cluster/mod.ts" ? null : `${source} imports each package's mod.ts`;
   }
   if (to === "mod.ts" && source === "examples") return null;
-  if (to === "platform/files.ts" || /^platform\/deno\/(local|in_process)\/mod\.ts$/.test(to)) return null;
+  if (
+    to === "platform/files.ts" || to === "platform/runtime.ts" ||
+    /^platform\/deno\/(local|in_process)\/mod\.ts$/.test(to)
+  ) return null;
   // base and api have no single entry point. A package's types.ts is the typed half of its mod.ts.
-  if (["base", "api"].includes(packageOf(to)) || /^[^/]+\/(([^/]+\/)?mod|types)\.ts$/.test(to) || isTest(from)) {
+  if (
+    ["base", "api"].includes(packageOf(to)) || /^[^/]+\/(([^/]+\/)?(mod|portable)|types)\.ts$/.test(to) || isTest(from)
+  ) {
     return null;
   }
   return `${source} imports each package's mod.ts`;

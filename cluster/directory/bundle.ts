@@ -21,8 +21,6 @@ const parts: readonly Part[] = [
   // Prebundle DNS, which nearly every cluster runs. Otherwise each kubelet would bundle it after every `up`.
   (program, into) => runBundler(program, [`--output=${into}/dns.bundle.js`], [entryFile("dns")]),
 ];
-/** These files are copied next to the output, because the bundler does not support `import source`. */
-const copiedFiles = ["score_module.js", "score.wasm"];
 const cache = ".cache";
 /** The minimum age at which an unlocked bundle is deleted. It gives a new bundle's supervisor time to lock it. */
 const minAgeMs = 600_000;
@@ -121,8 +119,7 @@ export function bundleEntries(program: Program, entries: readonly string[], into
 }
 
 async function bundleFiles(program: Program, files: readonly string[], into: string): Promise<boolean> {
-  for (const name of copiedFiles) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
-  return await runBundler(program, ["--code-splitting", `--external=./${copiedFiles[0]}`, `--outdir=${into}`], files);
+  return await runBundler(program, ["--code-splitting", `--outdir=${into}`], files);
 }
 
 async function runBundler(program: Program, flags: readonly string[], files: readonly string[]): Promise<boolean> {

@@ -21,7 +21,7 @@ function smallCheckout(): Program & Disposable & { say(source: string): void } {
     Deno.writeTextFileSync(file(`cluster/entry/${name}`), text);
   }
   Deno.writeTextFileSync(file("cluster/entry/_entry.ts"), "export const runEntry = (start) => start();");
-  for (const name of ["deno.lock", "asm/score.wasm", "asm/score_module.js"]) Deno.writeTextFileSync(file(name), "");
+  Deno.writeTextFileSync(file("deno.lock"), "");
   Deno.writeTextFileSync(file("deno.json"), '{ "version": "1.2.3", "lock": false }');
   return {
     deno: Deno.execPath(),

@@ -1,6 +1,7 @@
 /** Determines which local clusters belong to a federation. A federation is named after its hub. */
 import { notReadyError, readTextIfPresent } from "../system/mod.ts";
-import { clusterPaths, dataDirectory } from "./home.ts";
+import { dataDirectory } from "./home.ts";
+import { clusterPaths } from "./paths.ts";
 import { type ClusterSpec, isHub } from "../model/mod.ts";
 import { checkClusterName, clusterNames, parseSpec, readSpec } from "./spec_file.ts";
 

@@ -1,7 +1,7 @@
 /** The layout and state of a cluster's directory, its spec file, and the program that its processes run. */
 export { EntryFileResolver, lockEnvtestBundle, makeBundle } from "./bundle.ts";
 export * from "./federation_names.ts";
-export { clusterPaths, dataDirectory, ensureHome, homeDirectory, imageDirectory, requireWritable } from "./home.ts";
+export { dataDirectory, ensureHome, homeDirectory, imageDirectory, requireWritable } from "./home.ts";
 export { ownBundle } from "./own_bundle.ts";
 export { ownVersion } from "./own_version.ts";
 export * from "./program.ts";
@@ -34,3 +34,4 @@ export {
   writeCreationProgress,
 } from "./state.ts";
 export { fetchApiTypings, fetchApiTypingsInBackground, packagedTypings } from "./api_typings.ts";
+export * from "./portable.ts";

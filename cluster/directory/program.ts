@@ -1,5 +1,6 @@
 import { isCompiled, programFile } from "../../platform/program/mod.ts";
-import { clusterPaths, dataDirectory } from "./home.ts";
+import { dataDirectory } from "./home.ts";
+import { clusterPaths } from "./paths.ts";
 import { type Command, exists, readTextIfPresent } from "../system/mod.ts";
 import { bundleDirectoryOf } from "./own_bundle.ts";
 

@@ -14,7 +14,8 @@ import {
   withLock,
 } from "../system/mod.ts";
 import { specShape } from "./spec_shape.ts";
-import { clusterPaths, dataDirectory, homeDirectory } from "./home.ts";
+import { dataDirectory, homeDirectory } from "./home.ts";
+import { clusterPaths } from "./paths.ts";
 import { type ClusterSpec, maxControlPlanes, maxHollowNodes, maxWorkers, withRequiredFormat } from "../model/mod.ts";
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;

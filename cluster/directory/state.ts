@@ -11,7 +11,8 @@ import {
   otherCommandWaitMs,
   readTextIfPresent,
 } from "../system/mod.ts";
-import { clusterPaths, dataDirectory, homeDirectory } from "./home.ts";
+import { dataDirectory, homeDirectory } from "./home.ts";
+import { clusterPaths } from "./paths.ts";
 import { isClusterName, misnamedDirectoryError, readSpecFile } from "./spec_file.ts";
 
 /**

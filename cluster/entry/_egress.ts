@@ -1,7 +1,7 @@
 import { postHttps } from "../../platform/deno/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { type OutboundClients, withEgress } from "../host/rootless/egress.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { isClusterAddress } from "../host/network/ranges.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 

@@ -13,7 +13,7 @@ import { onSignals, registerProcess } from "../system/processes.ts";
 import { decodeTable } from "../host/faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
 import { createFaultFeed, listenForFaults } from "./_faults.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { createListenerLookup, processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { lockCurrentBundle } from "../directory/own_bundle.ts";

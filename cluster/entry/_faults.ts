@@ -6,7 +6,7 @@ import type { ClockFaults, DiskFaults, LinkFaults } from "../../platform/faults/
 import type { FrameConnection, Platform, Timer } from "../../platform/mod.ts";
 import { parseObjectOrEmpty } from "../system/json.ts";
 import { type ControlRequest, encodeControlMessage, sendControlRequest } from "../host/supervisor/control.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { heartbeatMs } from "../host/supervisor/watchdog.ts";
 import { FaultFeed } from "../host/faults/feed.ts";
 import { clockConditionOf, selectsPods } from "../host/faults/queries.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ClockFaults } from "../../platform/faults/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { FaultFeed } from "../host/faults/feed.ts";
 import { encodeControlMessage } from "../host/supervisor/control.ts";
 import { heartbeatMs } from "../host/supervisor/watchdog.ts";

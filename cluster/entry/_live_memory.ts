@@ -1,5 +1,5 @@
 import { loadLiveMemoryMeter } from "../../platform/deno/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 
 /** With SOAK_LIVE_MEMORY (`soak:broken`), SIGWINCH collects garbage and writes the live memory to `run/NAME.memory`. */
 export async function reportLiveMemoryOnSignal(name: string): Promise<void> {

@@ -2,7 +2,7 @@ import { constants } from "node:os";
 import { must } from "../../base/assert.ts";
 import type { ComponentSource, ComponentState, MirroredComponent } from "../../kubelet/mod.ts";
 import { abortAfter } from "../../platform/async/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { type ComponentStatus, sendControlRequest } from "../host/supervisor/control.ts";
 import { ageMs } from "../host/supervisor/process_state.ts";
 import type { ClusterSpec } from "../model/spec.ts";

@@ -1,6 +1,6 @@
 import type { Component, Platform } from "../../platform/mod.ts";
 import { createTracer, openTraceFile, type Tracer } from "../../platform/tracing/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 
 export interface ComponentTracer {
   readonly tracer: Tracer;

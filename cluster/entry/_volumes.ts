@@ -1,5 +1,6 @@
 import { createLocalVolumes, type LocalVolumes } from "../../controllers/mod.ts";
-import { clusterPaths, dataDirectory } from "../directory/home.ts";
+import { dataDirectory } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import type { EntryContext } from "./_entry.ts";
 
 export function openLocalVolumes({ spec, platform }: EntryContext): LocalVolumes {

@@ -4,7 +4,7 @@ import { callHttps, certificates, loadCiphers, upgradeHttps, warmUpEntropy } fro
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { clusterInfoPath } from "../operations/machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../host/apiserver/api_server_options.ts";
-import { explainScheduling } from "../wiring/scheduling.ts";
+import { explainScheduling } from "../wiring/explain_scheduling.ts";
 import { readApiTyping } from "../directory/api_typings.ts";
 import { readOwnSpec } from "../directory/spec_file.ts";
 import { apiServerConfig } from "../wiring/apiserver.ts";

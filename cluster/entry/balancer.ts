@@ -1,6 +1,6 @@
 import type { Component } from "../../platform/mod.ts";
 import { type BalancerConfig, startBalancer } from "../host/balancer/balancer.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { maxControlPlanes } from "../model/limits.ts";
 import { ownMachine } from "../model/roster.ts";
 import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf, type Worker } from "../model/topology.ts";

@@ -2,7 +2,7 @@ import { http2, sha256 } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { createGateway, type Gateway, openOnDemand } from "../../store/etcd/mod.ts";
 import { connectStore } from "../../store/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { etcdServerIdentity } from "../model/addresses.ts";
 import { storeIdOf } from "../host/store_client/store_data.ts";
 import { etcdGatewayUrl, numberedInstance, tcpEndpoint } from "../model/topology.ts";

@@ -3,7 +3,7 @@ import { forwardPort, portForwardsOf } from "../host/rootless/port_forward.ts";
 import { serveEgress } from "../host/rootless/egress.ts";
 import { servePodEgress } from "../host/network/host_access.ts";
 import { servePulls } from "../host/rootless/pulls.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { openImageStore } from "../host/images/mod.ts";
 import { forwardMappings } from "../host/network/port_server.ts";
 import { identifyProcess, recordProcess } from "../system/processes.ts";

@@ -1,13 +1,13 @@
 import type { RestClient } from "../../client/types.ts";
 import type { Component, Streams, TlsIdentity } from "../../platform/mod.ts";
 import type { ImageStore, PodNetwork } from "../../containers/mod.ts";
-import { type KubeletDeps, type SharedRuntimeResources, startKubelet } from "../../kubelet/mod.ts";
+import { type KubeletDeps, openHostRuntime, type SharedRuntimeResources, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
 import { addOnPrograms } from "../host/addons/addons.ts";
 import { criSettingsOf } from "../host/runtime/cri.ts";
 import { mapsMultipleIds } from "../host/rootless/ids.ts";
 import { createCrashTestServers } from "../host/volumes/servers.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import {
   cgroupNameOf,
   hasOtherMachines,
@@ -76,6 +76,7 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
     simulatedFaults: simulatedFaultsOf(entry.faults),
     shutdownRequests: shutdownRequestsOf(entry.faults),
     certificates,
+    openHostRuntime,
     connectCsi: csiConnector(entry),
     crashTestServers: containers &&
       createCrashTestServers({ clusterDirectory: dataDirectory, node: nodeName }, platform),

@@ -1,7 +1,7 @@
 import { must } from "../../base/assert.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { writeTextAtomic } from "../system/files.ts";
 import { createLiveControl } from "../operations/control/processes.ts";
 import type { PodRoutes } from "../operations/machines/controller.ts";

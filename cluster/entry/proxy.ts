@@ -2,7 +2,7 @@ import type { Watch } from "../../platform/async/mod.ts";
 import { openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { cidrMatcher, type KernelOptions, type Proxy, startProxy } from "../../proxy/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { hasCniNetwork, hasOwnPodNetwork } from "../model/runtimes.ts";
 import { podRangesOf, readMachineNetwork } from "../host/network/pod_network.ts";
 import { controlPlanePorts } from "../model/system_pods.ts";

@@ -3,7 +3,7 @@ import { loadArchives } from "../../platform/deno/mod.ts";
 import type { Component, HttpListener } from "../../platform/mod.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import { forwardPort } from "../host/rootless/port_forward.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { type EntryContext, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { isRootless } from "../model/spec.ts";

@@ -1,7 +1,7 @@
 import type { Component } from "../../platform/mod.ts";
 import { loadUserModules } from "../../platform/deno/mod.ts";
 import type { SchedulingTiming } from "../../scheduler/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { schedulerSettingsOf } from "../wiring/scheduling.ts";
 import { startSchedulerInstance } from "../wiring/scheduler.ts";
 import { outboundClients } from "./_egress.ts";

@@ -44,7 +44,7 @@ async function refuseIfDamaged({ spec, instance, platform }: EntryContext, error
 /** Exits after the member was removed. An all-in-one process drops the member from the spec and is restarted. */
 async function stopRemovedMember(spec: ClusterSpec, name: string): Promise<void> {
   if (spec.allInOne !== true) Deno.exit(memberRemovedExitCode);
-  const { withoutMember } = await import("../operations/reshape/members.ts");
+  const { withoutMember } = await import("../operations/reshape/member_list.ts");
   await changeSpec(Deno.cwd(), withoutMember(name));
   Deno.exit(1);
 }

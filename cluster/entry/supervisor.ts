@@ -9,7 +9,7 @@ import { EntryFileResolver } from "../directory/bundle.ts";
 import { superviseEgressRelay } from "../host/rootless/relay.ts";
 import { engineFlags, largeHeapV8Flags } from "../model/engine_flags.ts";
 import { consumeHandoverFile } from "../host/supervisor/handover.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { instancesOf, instancesOfKind, processesOf } from "../model/topology.ts";
 import { ClusterLinks } from "../host/network/cluster_links.ts";
 import { clusterNetworkOf } from "../host/network/pod_network.ts";
@@ -83,7 +83,7 @@ const supervisor = startSupervisor({
   relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
     // Imported lazily, because membership changes are rare.
-    void import("../operations/reshape/members.ts")
+    void import("../operations/reshape/member_list.ts")
       .then(({ withoutMember }) => changeSpec(Deno.cwd(), withoutMember(name)))
       .then(() => supervisor.reload())
       .catch((error) =>

@@ -6,7 +6,7 @@ import { basename } from "node:path";
 import { errorMessage } from "../../base/errors.ts";
 import { diskPaths } from "../../kubelet/records/mod.ts";
 import { type CrashTestMount, createFaultInjectablePlatform, loadCrashTestVolumes } from "../../platform/deno/mod.ts";
-import { clusterPaths } from "../directory/home.ts";
+import { clusterPaths } from "../directory/paths.ts";
 import { lockCurrentBundle } from "../directory/own_bundle.ts";
 import { volumeConditionOf } from "../host/faults/disks.ts";
 import { FaultFeed } from "../host/faults/feed.ts";

@@ -1,5 +1,5 @@
 /** The pure model of a cluster: its spec, and everything that is derived from it. */
-export { type AddOn, addOns } from "./add_ons.ts";
+export { type AddOn, addOns, hasDns } from "./add_ons.ts";
 export {
   apiServerHost,
   apiServerPort,

@@ -20,7 +20,7 @@ import {
   parseWholeNumber,
   trimSpaceAndQuotes,
 } from "../../base/values/mod.ts";
-import { usageError } from "../system/mod.ts";
+import { usageError } from "../system/portable.ts";
 import {
   duration,
   parseAddOnNames,

@@ -5,6 +5,7 @@ import { kubernetesVersions } from "../../api/versions/mod.ts";
 import * as values from "../../base/values/mod.ts";
 import { type AddOn, addOns, type Flag, maxPodsLimit, type NodeMount, timerNames } from "../model/mod.ts";
 import { parseKubernetesVersion } from "./kubernetes_version.ts";
+import { environmentVariable, isWindows } from "../../platform/runtime.ts";
 
 /** Parsers for the values of flags and configuration files. {@linkcode valueTypes} has their schemas and formatters. */
 
@@ -25,9 +26,9 @@ export function duration(text: string): number {
 /** Parses a path, expanding `~` and variables, which the shell does not do in `--flag=~/x` or in a file. */
 export function path(text: string): string {
   return values.expandFilePath(text, {
-    home: Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE"),
-    variable: (name) => Deno.env.get(name),
-    isWindows: Deno.build.os === "windows",
+    home: environmentVariable("HOME") ?? environmentVariable("USERPROFILE"),
+    variable: environmentVariable,
+    isWindows: isWindows(),
   });
 }
 

@@ -1,7 +1,7 @@
 import { checkGates } from "../../api/feature_gates.ts";
 import { defaultKubernetesVersion, type GateSetting, type KubernetesVersion } from "../../api/versions/mod.ts";
 import { ValueError } from "../../base/values/mod.ts";
-import { usageError } from "../system/mod.ts";
+import { usageError } from "../system/portable.ts";
 import { nearestVersion } from "./kubernetes_version.ts";
 import type { OptionValues } from "./options.ts";
 import { parseFeatureGates } from "./value_types.ts";

@@ -1,17 +1,17 @@
 import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { type ControllerManagerConfig, simulatedVolumes } from "../../controllers/mod.ts";
-import { quantitiesOf, startKubelet } from "../../kubelet/mod.ts";
+import { quantitiesOf, startKubelet } from "../../kubelet/portable.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
 import type { PodRoutes } from "../operations/machines/mod.ts";
 import type { ComponentKind } from "../model/mod.ts";
+import type { InstanceContext } from "../wiring/mod.ts";
 import {
   apiServerConfig,
   apiTransport,
   connectToStore,
   instanceClient,
-  type InstanceContext,
   kubeletConfig,
   shutdownRequestsOf,
   simulatedFaultsOf,
@@ -20,7 +20,7 @@ import {
   startMachinesInstance,
   startSchedulerInstance,
   startStoreInstance,
-} from "../wiring/mod.ts";
+} from "../wiring/portable.ts";
 
 export interface RunningComponent {
   readonly component: Component;

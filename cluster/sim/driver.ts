@@ -1,4 +1,4 @@
-import { installTripwires, type Tripwires, type World } from "../../platform/sim/mod.ts";
+import { installTripwires, type Tripwires, type World } from "../../platform/sim/portable.ts";
 
 interface Job {
   settled: boolean;

@@ -1,14 +1,8 @@
 /** Carries out a table of faults in the simulator, as the supervisor and the components do in a live cluster. */
 import type { Platform, Timer } from "../../platform/mod.ts";
 import type { SimHost, World } from "../../platform/sim/mod.ts";
-import {
-  clockConditionOf,
-  type FaultEnforcer,
-  type FaultTable,
-  namesIn,
-  outagesOf,
-  starvationPeriodMs,
-} from "../host/faults/mod.ts";
+import type { FaultEnforcer, FaultTable } from "../host/faults/mod.ts";
+import { clockConditionOf, namesIn, outagesOf, starvationPeriodMs } from "../host/faults/mod.ts";
 import type { SimSupervisor } from "./supervisor.ts";
 
 export class SimFaultEnforcer implements FaultEnforcer {

@@ -1,20 +1,7 @@
-import { isAlreadyExists } from "../../client/mod.ts";
-import { Mutex } from "../../platform/async/mod.ts";
-import { createSimAuthority, type SimHost, type World } from "../../platform/sim/mod.ts";
+import { createSimAuthority, type SimHost, type World } from "../../platform/sim/portable.ts";
 import type { Member } from "../../store/mod.ts";
-import { applySpec, waitForComponents } from "../operations/control/mod.ts";
-import {
-  awaitPodCidr,
-  joinedMachineSpec,
-  makeNode,
-  objectsForJoining,
-  sharedSpec,
-  workerNumberOf,
-} from "../operations/machines/mod.ts";
 import { apiServerPort, type ClusterSpec, type StoredOptions } from "../model/mod.ts";
-import { applySpecChange, type ReconfigureContext, replaceComponents } from "../operations/reshape/mod.ts";
 import { AbridgedControlPlane } from "./abridged/control_plane.ts";
-import { callTimeoutMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
 import { createObjectRandom, startTimes } from "./repeatable.ts";
 import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
@@ -38,18 +25,13 @@ export interface SimMachineSetOptions
   readonly among?: { readonly name: string; readonly slice: number };
 }
 
-/** The prefix of the machines' addresses, which only identify them and are never dialed. */
-const machinePrefix = "192.168.0";
-
-/** All machines of a simulated cluster, and the commands that change them. */
+/** All machines of a simulated cluster. */
 export class SimMachineSet {
   /** The machine with the control planes. */
   readonly first: SimSupervisor;
   readonly admin: SimHost;
   readonly #site: SimEnvironment;
   readonly #joined: SimSupervisor[] = [];
-  /** The counterpart of a live cluster's reshape lock. */
-  readonly #reshapeMutex = new Mutex();
 
   constructor(
     world: World,
@@ -131,51 +113,16 @@ export class SimMachineSet {
     throw new RangeError(`No machine "${name}": there are ${this.machines.map((each) => each.name).join(", ")}`);
   }
 
-  /** Runs one of the live cluster's changes, such as `scaleWorkers`. */
-  reshape(change: (reshaping: ReconfigureContext) => Promise<void>, machine = this.first): Promise<void> {
-    return this.#reshapeMutex.run(async () => {
-      const { control } = machine;
-      await applySpec(control, callTimeoutMs);
-      const client = machine.client(machine.spec.joined?.node ?? "admin");
-      const logLine = (line: string) => control.platform.log.info(line);
-      await change({ ...control, spec: machine.spec, client, waitMs: callTimeoutMs, report: logLine });
-      // Simulated joined machines have no balancer, so they need the current control-plane count.
-      for (const each of this.#joined) each.spec = { ...each.spec, controlPlanes: this.first.spec.controlPlanes };
-    });
+  /** The machines that have joined the first. */
+  get joined(): readonly SimSupervisor[] {
+    return this.#joined;
   }
 
-  /** Upgrades one machine after the other, the control planes first. */
-  async upgrade(): Promise<void> {
-    for (const machine of [this.first, ...this.#joined]) {
-      await this.reshape((reshaping) => replaceComponents(reshaping, machine.handOver(), true), machine);
-    }
-  }
-
-  /** Simulates `join` after it has its certificate: registers a Node, gets a pod range, and starts components. */
-  join(node: string): Promise<void> {
-    return this.reshape(async (reshaping) => {
-      const { platform } = this.#site;
-      if (node === "admin" || this.machines.some(({ name }) => name === node)) {
-        throw new RangeError(`The name "${node}" is taken`);
-      }
-      const listen = `${machinePrefix}.1`;
-      await applySpecChange(reshaping, { listen });
-      for (const [info, object] of objectsForJoining("", sharedSpec(reshaping.spec))) {
-        await reshaping.client.create(info, object).catch((error) => isAlreadyExists(error) || Promise.reject(error));
-      }
-      const client = this.first.client(node);
-      await makeNode(client, { name: node, address: `${machinePrefix}.${this.#joined.length + 2}` }, platform);
-      const number = workerNumberOf(await awaitPodCidr(client, node, platform));
-      const { name, port } = reshaping.spec;
-      const joined = { node, number, server: `${listen}:${port}` };
-      const machine = new SimSupervisor(
-        this.#site,
-        joinedMachineSpec(sharedSpec(reshaping.spec), { name, port, joined }),
-      );
-      this.#joined.push(machine);
-      machine.startAll();
-      await waitForComponents(machine.control, machine.pool.statuses().map(({ name }) => name), callTimeoutMs);
-    });
+  /** Adds a machine, whose components are not started yet. */
+  addMachine(spec: ClusterSpec): SimSupervisor {
+    const machine = new SimSupervisor(this.#site, spec);
+    this.#joined.push(machine);
+    return machine;
   }
 
   /** Powers off every machine and stops all restarts. */

@@ -6,8 +6,8 @@ export {
   type SimCluster,
   type SimOptions,
   startSimCluster,
-  type Within,
 } from "./sim_cluster.ts";
+export type { Within } from "./lifecycle.ts";
 export { type SimFederation, type SimFederationOptions, startSimFederation } from "./sim_federation.ts";
 export type { Duration } from "./duration.ts";
 export type { SimKind, SimMachine } from "./process.ts";

@@ -1,8 +1,9 @@
 import type { Platform, Timers } from "../../platform/mod.ts";
 import type { SimHost } from "../../platform/sim/mod.ts";
 import { type Instance, memberRemovedExitCode, stopGraceMs } from "../model/mod.ts";
-import { InstancePool } from "../host/supervisor/mod.ts";
-import { type InstanceContext, isMemberRemovedError } from "../wiring/mod.ts";
+import { InstancePool } from "../host/supervisor/portable.ts";
+import type { InstanceContext } from "../wiring/mod.ts";
+import { isMemberRemovedError } from "../wiring/portable.ts";
 import type { RunningComponent } from "./components.ts";
 
 /** A `worker` is a kubelet with simulated containers. The `machines` component runs once a machine has joined. */

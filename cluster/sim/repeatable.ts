@@ -6,7 +6,7 @@ import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import type { Random } from "../../platform/mod.ts";
-import { createSimRandom } from "../../platform/sim/mod.ts";
+import { createSimRandom } from "../../platform/sim/portable.ts";
 import type { Instance } from "../model/mod.ts";
 
 /** With Kubernetes's timers, the store has a leader and the apiservers are ready by then. */

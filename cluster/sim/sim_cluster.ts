@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../api/meta.ts";
 import * as shape from "../../base/shape.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import { ApiError, isAlreadyExists, isNotFound, type RestClient, TransportError } from "../../client/mod.ts";
+import { isAlreadyExists, type RestClient } from "../../client/mod.ts";
 import {
   assertNoAsyncLeaks,
   createWorld,
@@ -16,18 +16,9 @@ import { autoAdvancingClient } from "./drive_client.ts";
 import { SimulationDriver } from "./driver.ts";
 import { type Duration, toMilliseconds } from "./duration.ts";
 import { SimMachineSet, type SimMachineSetOptions } from "./fleet.ts";
-import {
-  callTimeoutMs,
-  defaultCapacity,
-  leaderWaitTimeoutMs,
-  maxSimWorkers,
-  pollIntervalMs,
-  reconfigureTimeoutMs,
-  startTimeoutMs,
-} from "./limits.ts";
+import { callTimeoutMs, defaultCapacity, leaderWaitTimeoutMs, maxSimWorkers, reconfigureTimeoutMs } from "./limits.ts";
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
-import { parseTarget } from "./readiness.ts";
 import {
   checkScheduler,
   checkTimersAndZones,
@@ -36,29 +27,12 @@ import {
   readProgramOptions,
   resolveVersionSettings,
   storedOptions,
-  storeOptionNames,
 } from "../options/mod.ts";
 import { parseStoreFlags } from "../host/store/mod.ts";
 import { usageError } from "../system/mod.ts";
-
-const ownOptions = [
-  "kubernetesVersion",
-  "featureGates",
-  "controlPlanes",
-  "workers",
-  "zones",
-  "timers",
-  "timerOverrides",
-  "controllers",
-  "scheduler",
-  "schedulerConfig",
-  "leaseCheckpoints",
-] as const;
-
-type SimulatedOption = typeof ownOptions[number] | typeof storeOptionNames[number];
-
-/** The options of `up` that have an effect in the simulator. */
-export const simulatedOptions: readonly SimulatedOption[] = [...ownOptions, ...storeOptionNames];
+import { type SimulatedOption, simulatedOptions } from "./simulated_options.ts";
+import { SimLifecycle, type Within } from "./lifecycle.ts";
+import { MachineSetChanges } from "./fleet_changes.ts";
 
 /** The options of `up` mean what they do in a live cluster, and have the same defaults. */
 export interface SimOptions extends Pick<ProgramOptions, SimulatedOption> {
@@ -114,11 +88,6 @@ export interface SimClock {
 export interface SimCounts {
   readonly controlPlanes?: number;
   readonly workers?: number;
-}
-
-export interface Within {
-  /** The timeout in virtual time. Defaults to 60 s. */
-  readonly within?: Duration;
 }
 
 /** A whole cluster in one isolate on virtual time. Each awaited call advances the simulation until it completes. */
@@ -208,6 +177,8 @@ export class Simulation implements SimCluster {
   readonly chaos: SimChaos;
   readonly #world: World;
   readonly #fleet: SimMachineSet;
+  readonly #changes: MachineSetChanges;
+  readonly #lifecycle: SimLifecycle;
   readonly #driver: SimulationDriver;
   readonly #admin: SimHost;
   readonly #client: RestClient;
@@ -218,6 +189,8 @@ export class Simulation implements SimCluster {
     this.#fleet = fleet;
     this.#admin = fleet.admin;
     this.#client = this.#fleet.first.adminAccess().client;
+    this.#changes = new MachineSetChanges(fleet);
+    this.#lifecycle = new SimLifecycle(driver, fleet, this.#client);
     this.client = autoAdvancingClient(this.#client, this.#driver, callTimeoutMs);
     this.clock = {
       get nowMs() {
@@ -236,11 +209,8 @@ export class Simulation implements SimCluster {
     return this.#fleet.machines;
   }
 
-  async start(): Promise<void> {
-    await this.#inWorld("start", async () => this.#fleet.first.startAll());
-    await this.until(() => this.#fleet.ready, { within: startTimeoutMs });
-    const workers = this.machines.filter(({ kind }) => kind === "worker");
-    await Promise.all(workers.map(({ name }) => this.ready(`node/${name.split("/").at(-1)}`)));
+  start(): Promise<void> {
+    return this.#lifecycle.start();
   }
 
   async apply(manifest: Manifest): Promise<void> {
@@ -262,31 +232,20 @@ export class Simulation implements SimCluster {
     }
   }
 
-  async ready(target: string, options: Within = {}): Promise<void> {
-    const { info, name, namespace, isReady } = parseTarget(target);
-    const checkReady = async () => isReady(await this.#client.get(info, name, namespace));
-    await this.#pollUntil(`${target} is ready`, checkReady, options);
+  ready(target: string, options: Within = {}): Promise<void> {
+    return this.#lifecycle.ready(target, options);
   }
 
-  async until(check: () => boolean | Promise<boolean>, options: Within = {}): Promise<void> {
-    await this.#pollUntil("the condition holds", check, options);
-  }
-
-  /** Polls `check`, which may use this.client, because concurrent calls share one running simulation. */
-  async #pollUntil(what: string, check: () => boolean | Promise<boolean>, options: Within): Promise<void> {
-    const { timers } = this.#admin.platform;
-    const look = async () => {
-      while (!await holds(check)) await timers.sleep(pollIntervalMs);
-    };
-    await this.#driver.drive(look, toMilliseconds(options.within ?? callTimeoutMs), what);
+  until(check: () => boolean | Promise<boolean>, options: Within = {}): Promise<void> {
+    return this.#lifecycle.until(check, options);
   }
 
   async scale({ controlPlanes, workers }: SimCounts): Promise<void> {
     checkCounts(omitUndefined({ controlPlanes, workers }));
     await this.#driver.drive(
       async () => {
-        if (controlPlanes !== undefined) await this.#fleet.reshape((it) => scaleControlPlanes(it, controlPlanes));
-        if (workers !== undefined) await this.#fleet.reshape((it) => scaleWorkers(it, workers, { force: false }));
+        if (controlPlanes !== undefined) await this.#changes.reshape((it) => scaleControlPlanes(it, controlPlanes));
+        if (workers !== undefined) await this.#changes.reshape((it) => scaleWorkers(it, workers, { force: false }));
       },
       reconfigureTimeoutMs,
       "scale",
@@ -294,12 +253,12 @@ export class Simulation implements SimCluster {
   }
 
   async join(node: string): Promise<void> {
-    await this.#driver.drive(() => this.#fleet.join(node), reconfigureTimeoutMs, `join ${node}`);
+    await this.#driver.drive(() => this.#changes.join(node), reconfigureTimeoutMs, `join ${node}`);
     await this.ready(`node/${node}`);
   }
 
   async upgrade(): Promise<void> {
-    await this.#driver.drive(() => this.#fleet.upgrade(), reconfigureTimeoutMs, "upgrade");
+    await this.#driver.drive(() => this.#changes.upgrade(), reconfigureTimeoutMs, "upgrade");
   }
 
   clientOf(apiServer: string): RestClient {
@@ -319,8 +278,7 @@ export class Simulation implements SimCluster {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#fleet.end();
-    if (this.#admin.running) this.#admin.crash();
+    this.#lifecycle[Symbol.dispose]();
   }
 
   /** Runs an external action on the simulation, with the tripwires installed and without advancing time. */
@@ -372,14 +330,5 @@ export class Simulation implements SimCluster {
       heal: () => network.heal(),
       hold: (interval) => assertNoAsyncLeaks(this.#world, () => this.clock.advance(interval)),
     };
-  }
-}
-
-async function holds(check: () => boolean | Promise<boolean>): Promise<boolean> {
-  try {
-    return await check();
-  } catch (error) {
-    if (isNotFound(error) || error instanceof ApiError || error instanceof TransportError) return false;
-    throw error;
   }
 }

@@ -5,13 +5,16 @@ import type { RestClient } from "../../client/types.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { DiskFaults, faultyDisk } from "../../platform/faults/mod.ts";
 import type { PeerIdentity, Platform, TlsIdentity } from "../../platform/mod.ts";
-import { readSimCertificate, type SimAuthority, type World } from "../../platform/sim/mod.ts";
+import { readSimCertificate, type SimAuthority, type World } from "../../platform/sim/portable.ts";
 import type { ClusterControl } from "../operations/control/mod.ts";
 import { certificatesOf, type ClusterSpec, type Instance, instancesOf, timersOf, topologyOf } from "../model/mod.ts";
-import { FaultFeed, type FaultTable, noFaults } from "../host/faults/mod.ts";
-import { withoutMember } from "../operations/reshape/mod.ts";
-import { type ComponentStatus, InstancePool, ownVersions, releaseLeaseOf } from "../host/supervisor/mod.ts";
-import { apiTransport, type InstanceContext } from "../wiring/mod.ts";
+import type { FaultTable } from "../host/faults/mod.ts";
+import { FaultFeed, noFaults } from "../host/faults/mod.ts";
+import { withoutMember } from "../operations/reshape/portable.ts";
+import type { ComponentStatus, Versions } from "../host/supervisor/mod.ts";
+import { InstancePool, releaseLeaseOf } from "../host/supervisor/portable.ts";
+import type { InstanceContext } from "../wiring/mod.ts";
+import { apiTransport } from "../wiring/portable.ts";
 import type { ApiLink } from "./abridged/api_link.ts";
 import type { AbridgedControlPlane } from "./abridged/control_plane.ts";
 import { createDirectClient } from "./abridged/direct_client.ts";
@@ -32,6 +35,8 @@ export interface SimEnvironment extends SimSettings {
 }
 
 const adminAgent = "sauropod-sim";
+/** All simulated machines run the same program, so its version does not matter. */
+const simulatedVersions: Versions = { sauropod: "simulated", kubernetes: "simulated", deno: "simulated" };
 
 /** One machine's supervisor, which runs the real instance pool on simulated processes. */
 export class SimSupervisor {
@@ -58,7 +63,7 @@ export class SimSupervisor {
       changeSpec: async (change) => this.spec = change(this.spec),
       issueCertificates: async () => {}, // `identity` issues them on demand.
       processesOf: simulatedInstances,
-      status: async () => ({ components: this.pool.statuses(), versions: ownVersions }),
+      status: async () => ({ components: this.pool.statuses(), versions: simulatedVersions }),
       faults: async () => this.#faults,
       reload: () => changeMutex.run(() => this.pool.reconcile(simulatedInstances(this.spec))),
       replace: (name) => changeMutex.run(() => this.pool.replace(name)),

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isCompiled, programFile } from "../../platform/program/mod.ts";
 import { cliInvocation, withOwnCommand } from "./own_name.ts";
+import { CliError } from "./errors.ts";
 
 /** Returns the directory that holds README.md, docs/ and examples/: the checkout, or the parent of the package's dist/. */
 export function productDirectory(): string {
@@ -21,3 +22,5 @@ export function withManualPaths(text: string, directory: string): string {
 export function forInstalledUser(advice: string): string {
   return isCompiled() ? withManualPaths(withOwnCommand(advice, cliInvocation()), productDirectory()) : advice;
 }
+
+CliError.adaptHint = forInstalledUser;

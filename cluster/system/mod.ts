@@ -1,21 +1,10 @@
 /** The errors, deadlines, files, locks and processes that all commands use. */
 export { type Command, runCommand } from "./command.ts";
 export * from "./deadlines.ts";
-export {
-  CliError,
-  type ExitCode,
-  exitCode,
-  failedError,
-  isDiskFull,
-  isSystemError,
-  notReadyError,
-  systemFailure,
-  usageError,
-} from "./errors.ts";
+export { isDiskFull, isSystemError, systemFailure } from "./system_errors.ts";
 export * from "./files.ts";
 export { findOnPath } from "./find_program.ts";
 export * from "./host.ts";
-export { parseObjectOrEmpty } from "./json.ts";
 export { controllersOf, delegationProblems, probeCgroup } from "./limits.ts";
 export { type FileLock, lockFile, withLock } from "./locks.ts";
 export { forInstalledUser, productDirectory } from "./manual.ts";
@@ -34,3 +23,4 @@ export {
   toAbsolutePath,
   writeUserFile,
 } from "./user_file.ts";
+export * from "./portable.ts";

@@ -1,6 +1,7 @@
 import { decodeTextFile, TextFileError } from "../../base/text_file.ts";
 import { readUpTo } from "../../platform/async/mod.ts";
-import { isSystemError, systemFailure, usageError } from "./errors.ts";
+import { usageError } from "./errors.ts";
+import { isSystemError, systemFailure } from "./system_errors.ts";
 import { mayExist } from "./files.ts";
 
 /** The largest configuration, manifest or certificate that is read. */

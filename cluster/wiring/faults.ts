@@ -1,10 +1,9 @@
 /** Tells kubelets and proxies what the table of faults means for them. */
 import type { ShutdownPeriods, ShutdownRequests, SimulatedFaults } from "../../kubelet/mod.ts";
 import type { ProxyFaults } from "../../proxy/mod.ts";
+import type { FaultFeed, FaultTable } from "../host/faults/mod.ts";
 import {
   connectionConditionOf,
-  type FaultFeed,
-  type FaultTable,
   namesIn,
   nodesOffAfterShutdown,
   servingProxies,

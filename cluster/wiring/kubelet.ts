@@ -1,6 +1,7 @@
 import {
   alignsPeriodicRequests,
   dnsServiceAddress,
+  hasDns,
   hasOtherMachines,
   isRootless,
   optionsOfWorker,
@@ -13,8 +14,7 @@ import { diskLabel, machineAddressAnnotation, otherMachineLabel } from "../../ap
 import { featuresOf } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
 import type { KubeletConfig } from "../../kubelet/mod.ts";
-import { hasDns } from "../host/addons/mod.ts";
-import { clusterPaths } from "../directory/mod.ts";
+import { clusterPaths } from "../directory/portable.ts";
 import type { InstanceContext } from "./context.ts";
 
 export function kubeletConfig({ spec, instance, timers, dataDirectory, identity }: InstanceContext): KubeletConfig {

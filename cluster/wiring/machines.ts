@@ -1,6 +1,6 @@
 import { createRestClient, type LeaderElection, runLeaderElection } from "../../client/mod.ts";
 import type { Certificates, Component } from "../../platform/mod.ts";
-import { storeClientConfig } from "../host/store_client/mod.ts";
+import { storeClientConfig } from "../host/store_client/portable.ts";
 import {
   holdVirtualIp,
   machineIdentity,
@@ -8,7 +8,7 @@ import {
   runMembershipController,
   startMachineController,
   type VirtualIp,
-} from "../operations/machines/mod.ts";
+} from "../operations/machines/portable.ts";
 import { apiNames, isWorkerOnly, ownMachine } from "../model/mod.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";

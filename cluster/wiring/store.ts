@@ -12,8 +12,8 @@ import {
   StoreError,
   storeLimits,
 } from "../../store/mod.ts";
-import { installStagedData, storeClientConfig, storeIdOf, watermarkConfigOf } from "../host/store_client/mod.ts";
-import { memberOptions } from "../host/store/mod.ts";
+import { installStagedData, storeClientConfig, storeIdOf, watermarkConfigOf } from "../host/store_client/portable.ts";
+import { memberOptions } from "../host/store/portable.ts";
 import {
   initialMemberNumbers,
   localMemberAddresses,

@@ -1,4 +1,4 @@
-import { basename } from "node:path";
+import { baseName as basename } from "../../base/paths.ts";
 import { kebabCase } from "../../base/values/mod.ts";
 import { timerText } from "../engine/analysis/causes.ts";
 import type { ObjectName, Step } from "../engine/file/types.ts";

@@ -1,9 +1,9 @@
 /** Plays the steps of a tour, one at a time, on the cluster of a story. */
 import type { TourView } from "../../addons/dashboard/mod.ts";
-import { basename } from "node:path";
+import { baseName as basename } from "../../base/paths.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
-import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/mod.ts";
+import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/portable.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { StepRunner } from "../engine/driver/steps.ts";
 import type { ObjectName, Step, Variant } from "../engine/file/types.ts";

@@ -4,7 +4,6 @@ import type { SimulatedFaults } from "../simulated_faults.ts";
 import type { SharedRuntimeResources } from "./container/open.ts";
 import type { CriConnectionSettings } from "./cri/runtime.ts";
 import { HollowRuntime } from "./hollow.ts";
-import { createProcessRuntime } from "./process/driver.ts";
 import type { Program } from "./process/images.ts";
 import type { ContainerRuntime } from "./types.ts";
 
@@ -30,40 +29,22 @@ export interface RuntimeConfig {
   readonly cri?: CriConnectionSettings;
 }
 
-export type RuntimeDeps = Platform & { readonly simulatedFaults?: SimulatedFaults };
+export interface RuntimeDeps extends Platform {
+  readonly simulatedFaults?: SimulatedFaults;
+  /** Every runtime but the hollow one needs this. It is passed in, so that a simulated kubelet loads none of them. */
+  readonly openHostRuntime?: (config: RuntimeConfig, platform: Platform) => Promise<ContainerRuntime>;
+}
 
 const defaultHollowStartDelayMs = 50;
 
-/**
- * Creates the configured runtime. The container and CRI runtimes are imported lazily, so that other nodes need no Linux
- * and use less memory.
- */
+/** Creates the configured runtime. */
 export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Promise<ContainerRuntime> {
-  const { runtime, podCidr, nodeAddress, dataDirectory, denoPath, owner = dataDirectory, programs = [] } = config;
+  const { runtime, podCidr, nodeAddress } = config;
   if (runtime === "hollow") {
     const startDelayMs = config.hollowStartDelayMs ?? defaultHollowStartDelayMs;
     const powerLostAtMs = () => deps.simulatedFaults?.powerLostAtMs(config.nodeName);
     return new HollowRuntime({ podCidr, nodeAddress, startDelayMs, powerLostAtMs }, deps);
   }
-  if (runtime === "cri") {
-    if (config.cri === undefined) throw new TypeError("the cri runtime needs the address of one");
-    const { createCriRuntime } = await import("./cri/runtime.ts");
-    return createCriRuntime({ dataDirectory, podCidr, nodeAddress, node: config.nodeName }, config.cri, deps);
-  }
-  if (denoPath === undefined) throw new TypeError(`the ${runtime} runtime needs denoPath`);
-  if (runtime === "process") {
-    const { containerObstacle } = config;
-    return createProcessRuntime(
-      { containerObstacle, dataDirectory, denoPath, podCidr, nodeAddress, owner, programs },
-      deps,
-    );
-  }
-  const { containers, nodeName: node, size = {} } = config;
-  if (containers === undefined) throw new TypeError("the container runtime needs images and a network");
-  const { openContainerRuntime } = await import("./container/open.ts");
-  return await openContainerRuntime(
-    { dataDirectory, denoPath, podCidr, nodeAddress, node, owner, size },
-    containers,
-    deps,
-  );
+  if (deps.openHostRuntime === undefined) throw new TypeError(`the ${runtime} runtime needs openHostRuntime`);
+  return await deps.openHostRuntime(config, deps);
 }

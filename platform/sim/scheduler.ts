@@ -1,6 +1,6 @@
-import { setImmediate } from "node:timers";
 import { invariant } from "../../base/assert.ts";
 import { Heap } from "../../base/heap.ts";
+import { createRunTurn } from "./event_loop.ts";
 
 interface Task {
   readonly at: number;
@@ -49,31 +49,8 @@ class TraceHash {
   }
 }
 
-/**
- * Waits for the next event loop turn, which drains all microtasks. No other macrotasks may be pending while the world
- * runs, so that the seed alone determines the order in which promises settle.
- */
-function nextEventLoopTurn(): Promise<void> {
-  return new Promise((resolve) => void setImmediate(resolve));
-}
-
-/** V8's microtask checkpoint, or null if this Deno does not expose it, in which case each task needs a full turn. */
-const runMicrotasks = findRunMicrotasks();
-
-function findRunMicrotasks(): (() => void) | null {
-  // deno-lint-ignore sauropod/no-deno-outside -- Only the runtime can drain the microtask queue synchronously.
-  const runtime = Deno as { readonly internal?: symbol };
-  const { internal } = runtime;
-  if (internal === undefined) return null;
-  const { core } = (Reflect.get(runtime, internal) ?? {}) as { readonly core?: { readonly runMicrotasks?: unknown } };
-  const found = core?.runMicrotasks;
-  return typeof found === "function" ? () => void Reflect.apply(found, core, []) : null;
-}
-
 /** A smaller delay could vanish in floating-point addition, and a sleep until a deadline would then loop forever. */
 const shortestDelayMs = 1e-3;
-/** The tasks to run per event loop turn. Unhandled rejections are only detected between turns. */
-const tasksPerTurn = runMicrotasks === null ? 1 : 256;
 
 /** More tasks and clock reads than this in one virtual millisecond indicate a busy loop. */
 const spinLimit = 1_000_000;
@@ -87,6 +64,7 @@ class SpinError extends Error {
 export class Scheduler {
   readonly trace = new TraceHash();
   readonly #queue = new Heap<Task>((a, b) => a.at < b.at || (a.at === b.at && a.id < b.id));
+  readonly #runTurn = createRunTurn();
   #nowMs = 0;
   #nextId = 0;
   #executed = 0;
@@ -139,49 +117,41 @@ export class Scheduler {
     invariant(!this.#running, "The world is already running: only its driver may run it");
     this.#running = true;
     try {
-      for (;;) {
-        await nextEventLoopTurn();
-        const held = await new Promise<boolean | null>((resolve, reject) => {
-          // Run from a macrotask, because microtask checkpoints cannot nest.
-          setImmediate(() => {
-            try {
-              resolve(this.#runTasks(predicate, limitMs));
-            } catch (error) {
-              reject(error);
-            }
-          });
-        });
-        if (held !== null) return held;
-      }
+      let held: boolean | null = null;
+      const executedBefore = this.#executed;
+      const step = () => {
+        // The last task is judged only now, because its microtasks have run since.
+        if (this.#executed > executedBefore && ++this.#busy > spinLimit) throw this.#spin();
+        held = this.#runTask(predicate, limitMs);
+        return held === null;
+      };
+      while (held === null) await this.#runTurn(step);
+      return held;
     } finally {
       this.#running = false;
     }
   }
 
-  /** Runs one batch of tasks. Returns the result for `runUntil`, or null if the event loop needs a turn first. */
-  #runTasks(predicate: () => boolean, limitMs: number): boolean | null {
-    for (let left = tasksPerTurn; left > 0; left--) {
-      if (predicate()) return true;
-      let next = this.#queue.peek();
-      while (next !== undefined && next.run === null) {
-        this.#queue.pop();
-        next = this.#queue.peek();
-      }
-      if (next === undefined || next.at > limitMs) {
-        this.#nowMs = Math.max(this.#nowMs, Number.isFinite(limitMs) ? limitMs : 0);
-        return false;
-      }
+  /** Runs the next task and returns null, or else returns the result of `runUntil`. */
+  #runTask(predicate: () => boolean, limitMs: number): boolean | null {
+    if (predicate()) return true;
+    let next = this.#queue.peek();
+    while (next !== undefined && next.run === null) {
       this.#queue.pop();
-      this.#nowMs = next.at;
-      this.#executed++;
-      this.trace.addNumber(next.at);
-      this.trace.addLabel(next.label);
-      this.trace.addNumber(next.detail);
-      if (next.at >= this.#busySinceMs + 1) [this.#busy, this.#busySinceMs] = [0, next.at];
-      next.run?.();
-      runMicrotasks?.();
-      if (++this.#busy > spinLimit) throw this.#spin();
+      next = this.#queue.peek();
     }
+    if (next === undefined || next.at > limitMs) {
+      this.#nowMs = Math.max(this.#nowMs, Number.isFinite(limitMs) ? limitMs : 0);
+      return false;
+    }
+    this.#queue.pop();
+    this.#nowMs = next.at;
+    this.#executed++;
+    this.trace.addNumber(next.at);
+    this.trace.addLabel(next.label);
+    this.trace.addNumber(next.detail);
+    if (next.at >= this.#busySinceMs + 1) [this.#busy, this.#busySinceMs] = [0, next.at];
+    next.run?.();
     return null;
   }
 }

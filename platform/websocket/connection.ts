@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha1 } from "@noble/hashes/legacy.js";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { ByteConnection } from "../mod.ts";
 import { encodeMessage, type Message, MessageReader, opcodes, WebSocketError } from "./frames.ts";
@@ -8,7 +8,7 @@ const guid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
 /** Returns Sec-WebSocket-Accept for the client's Sec-WebSocket-Key (RFC 6455 4.2.2). */
 export function acceptKey(key: string): string {
-  return createHash("sha1").update(key + guid).digest("base64");
+  return sha1(utf8(key + guid)).toBase64();
 }
 
 /** Messages are pulled one at a time, which provides the backpressure that the standard WebSocket lacks. */

@@ -1,6 +1,6 @@
 /** Samples the memory, CPU time and log size of every process of the clusters in a directory. */
 import { procStatField } from "../../base/proc_stat.ts";
-import { clusterPaths } from "../../cluster/directory/home.ts";
+import { clusterPaths } from "../../cluster/directory/paths.ts";
 import { listDirectory, tryRead } from "../../cluster/system/files.ts";
 import { signalProcess } from "../../cluster/system/processes.ts";
 import { instancesOfKind } from "../../cluster/model/topology.ts";

@@ -6,7 +6,8 @@
  */
 import { utf8 } from "../../base/bytes.ts";
 import { stringify } from "yaml";
-import { clusterPaths, dataDirectory } from "../../cluster/directory/home.ts";
+import { dataDirectory } from "../../cluster/directory/home.ts";
+import { clusterPaths } from "../../cluster/directory/paths.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { cliFlags, findKubectl } from "../e2e/harness.ts";

@@ -3,7 +3,7 @@ import type { CoreV1Event } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { events, pods } from "../../api/resources.ts";
 import { type RestClient, TransportError } from "../../client/mod.ts";
-import { startKubelet } from "../../kubelet/mod.ts";
+import { openHostRuntime, startKubelet } from "../../kubelet/mod.ts";
 import {
   condition,
   getPod,
@@ -62,7 +62,7 @@ Deno.test("a static pod runs without an apiserver, gets a mirror pod once one is
     await Deno.writeTextFile(`${directory}/broken.yaml`, "kind: Pod\n  apiVersion: v1");
     const config = kubeletConfig(world, { manifestsDirectory: directory });
     const client = interrupted(world.clientOf(nodePeer), api);
-    const start = () => world.run(startKubelet(config, { ...world.platform, client, probes }));
+    const start = () => world.run(startKubelet(config, { ...world.platform, client, probes, openHostRuntime }));
     const kubelet = start();
     await until(() => textOf(proof), (text) => text === "one\n");
 

@@ -6,7 +6,7 @@ import { pods } from "../../api/resources.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { timersOf } from "../../cluster/model/timers.ts";
-import { startKubelet } from "../../kubelet/mod.ts";
+import { openHostRuntime, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, http2, selfSigned } from "../../platform/deno/mod.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
@@ -63,7 +63,7 @@ Deno.test(`metrics and logging work against kube-apiserver${missing ? ` (skipped
     },
     timers: timersOf("upstream").node,
     evictionHard: "memory.available<1Mi",
-  }, { ...cliPlatform(), client, probes: { callHttps, dialHttp2: http2.dial } });
+  }, { ...cliPlatform(), client, openHostRuntime, probes: { callHttps, dialHttp2: http2.dial } });
   stack.defer(kubelet.stop);
   await kubelet.ready;
   await kubectl("create serviceaccount default");

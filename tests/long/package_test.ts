@@ -78,7 +78,7 @@ Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"
       profiles,
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n",
     );
-    await sauropod(project, "config", "scheduler", profiles); // a verb that loads the scheduler's .wasm
+    await sauropod(project, "config", "scheduler", profiles); // a verb that loads the scheduler's WebAssembly
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 

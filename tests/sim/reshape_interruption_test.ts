@@ -19,6 +19,7 @@ import type { ReconfigureContext } from "../../cluster/operations/reshape/reshap
 import { SimMachineSet } from "../../cluster/sim/fleet.ts";
 import { defaultCapacity } from "../../cluster/sim/limits.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
+import { MachineSetChanges } from "../../cluster/sim/fleet_changes.ts";
 
 type Change = (context: ReconfigureContext) => Promise<unknown>;
 
@@ -65,7 +66,8 @@ async function killAtEachStep(...changes: readonly (readonly [Change, number, nu
     wasKilled = false;
     const world = createWorld({ seed: step });
     const fleet = new SimMachineSet(world, { controlPlanes: 1, workers: 1, timers: "fast", capacity: defaultCapacity });
-    const run = (change: Change) => world.complete(fleet.reshape(async (context) => void await change(context)));
+    const run = (change: Change) =>
+      world.complete(new MachineSetChanges(fleet).reshape(async (context) => void await change(context)));
     try {
       fleet.first.startAll();
       await world.runUntil(() => fleet.ready, 60_000);
@@ -91,7 +93,7 @@ async function inCluster(workers: number, change: Change): Promise<void> {
   try {
     fleet.first.startAll();
     await world.runUntil(() => fleet.ready, 60_000);
-    await world.complete(fleet.reshape(async (context) => void await change(context)));
+    await world.complete(new MachineSetChanges(fleet).reshape(async (context) => void await change(context)));
   } finally {
     fleet.end();
   }

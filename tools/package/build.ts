@@ -94,14 +94,6 @@ async function build(root: string): Promise<string> {
   if (!await bundleEntries(ownProgram, envtestEntries, `${target}/${packagedEnvtestBundle}`)) {
     throw new Error("Cannot bundle envtest");
   }
-  // Inside node_modules, Deno cannot load a .wasm for a module that was imported dynamically, as the CLI's verbs are.
-  const wasm = (await Deno.readFile(`${root}/asm/score.wasm`)).toBase64();
-  for (const directory of ["asm", packagedEnvtestBundle]) {
-    await write(
-      `${directory}/score_module.js`,
-      `export default new WebAssembly.Module(Uint8Array.fromBase64("${wasm}"));\n`,
-    );
-  }
   await write("sauropod.1", manualPage(verbs, { ...manualText, version: settings.version }));
   await write(buildIdFile, `${settings.version}-${await digestOf(target)}`);
   return `dist: ${files.length} modules, version ${vendored.version}`;

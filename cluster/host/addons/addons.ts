@@ -28,10 +28,6 @@ export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
   }];
 });
 
-export function hasDns({ addOns = [] }: Pick<ClusterSpec, "addOns">): boolean {
-  return addOns.includes("dns");
-}
-
 interface Workers {
   readonly runtime: WorkerRuntime;
   readonly workers: number;

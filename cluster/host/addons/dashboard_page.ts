@@ -12,30 +12,52 @@ export const builtPageDirectory = "addons/dashboard/built";
 const entries = ["main.tsx", "census_worker.ts"];
 const styles = ["theme", "layout", "controls", "map", "stage"];
 
+/** The Web Worker that runs the simulator for the virtual demo. */
+export const workerEntry = "experiments/demo/browser/worker.ts";
+
+/** The npm package's directory of the worker's prebuilt, gzipped files. */
+export const builtWorkerDirectory = "experiments/demo/built";
+
 /** Bundles the dashboard's page. This is fast enough that the output is not cached. */
 export async function buildPage(): Promise<PageFiles> {
-  if (isCompiled()) return await readBuiltPage();
+  if (isCompiled()) return await readBuilt(builtPageDirectory);
   const source = ownProgram.file(pageDirectory);
+  const files = await bundleForBrowser("the dashboard", source, entries);
+  files.set("style.css", await gzipped(styles.map((name) => `${source}/styles/${name}.css`)));
+  for (const name of ["index.html", "icon.svg"]) files.set(name, await gzipped([`${source}/${name}`]));
+  return files;
+}
+
+/**
+ * Bundles a module worker. Its entry keeps its name, with .js, and loads the other files from beside itself. The
+ * scheduler's WebAssembly and all other data are inside these files.
+ * @param entry a path in the repository. The npm package has only the default.
+ */
+export async function buildWorker(entry = workerEntry): Promise<PageFiles> {
+  if (isCompiled()) return await readBuilt(builtWorkerDirectory);
+  return await bundleForBrowser("the simulator", ownProgram.file(""), [entry]);
+}
+
+/** Returns the gzipped bundles by their names. @param project a directory with a deno.json */
+async function bundleForBrowser(
+  what: string,
+  project: string,
+  entries: readonly string[],
+): Promise<Map<string, Uint8Array<ArrayBuffer>>> {
   const target = await Deno.makeTempDir({ prefix: "sauropod-page-" });
   try {
     const flags = ["--quiet", "--config=deno.json", "--frozen", "--platform=browser", "--minify", "--code-splitting"];
-    const { success, stderr } = await runWithTimeout(
-      "the dashboard to be bundled",
-      downloadTimeoutMs,
-      ownProgram.deno,
-      {
-        args: ["bundle", ...flags, `--outdir=${target}`, ...entries],
-        cwd: source,
-        stdin: "null",
-      },
-    );
+    const { success, stderr } = await runWithTimeout(`${what} to be bundled`, downloadTimeoutMs, ownProgram.deno, {
+      args: ["bundle", ...flags, `--outdir=${target}`, ...entries],
+      cwd: project,
+      stdin: "null",
+    });
     if (!success) {
-      throw failedError(`Cannot build the dashboard:\n${new TextDecoder().decode(stderr).trim()}`, {
+      throw failedError(`Cannot build ${what}:\n${new TextDecoder().decode(stderr).trim()}`, {
         hint: "the npm registry must be reachable the first time",
       });
     }
-    const files = new Map([["style.css", await gzipped(styles.map((name) => `${source}/styles/${name}.css`))]]);
-    for (const name of ["index.html", "icon.svg"]) files.set(name, await gzipped([`${source}/${name}`]));
+    const files = new Map<string, Uint8Array<ArrayBuffer>>();
     for await (const { name } of Deno.readDir(target)) files.set(name, await gzipped([`${target}/${name}`]));
     return files;
   } finally {
@@ -43,8 +65,8 @@ export async function buildPage(): Promise<PageFiles> {
   }
 }
 
-async function readBuiltPage(): Promise<PageFiles> {
-  const directory = ownProgram.file(builtPageDirectory);
+async function readBuilt(path: string): Promise<PageFiles> {
+  const directory = ownProgram.file(path);
   const files = new Map<string, Uint8Array<ArrayBuffer>>();
   for await (const { name } of Deno.readDir(directory)) {
     files.set(name.replace(/\.gz$/, ""), await Deno.readFile(`${directory}/${name}`));

@@ -8,7 +8,6 @@ export {
   chooseAddOns,
   createIfMissing,
   delayVolumeBinding,
-  hasDns,
   requireRunnable,
 } from "./addons.ts";
-export { buildPage } from "./dashboard_page.ts";
+export { buildPage, buildWorker } from "./dashboard_page.ts";

@@ -1,6 +1,6 @@
 /** The faults of disks. They reach components and crash-test volumes, and no other file of a pod. */
 import type { DiskCondition } from "../../../platform/faults/mod.ts";
-import { usageError } from "../../system/mod.ts";
+import { usageError } from "../../system/portable.ts";
 import { type FaultDraft, processesOfTarget } from "./effects.ts";
 import { type FaultTable, type VolumeFault, wordsKeyOf } from "./table.ts";
 import type { FaultableCluster, MountedVolume, Target } from "./targets.ts";

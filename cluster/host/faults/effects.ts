@@ -1,6 +1,6 @@
 /** Translates targets into a fault's effects. Whatever a cluster's mode cannot do is refused here. */
 import type { LinkCondition } from "../../../platform/faults/mod.ts";
-import { usageError } from "../../system/mod.ts";
+import { usageError } from "../../system/portable.ts";
 import {
   apiServerHost,
   type ClusterSpec,

@@ -4,9 +4,9 @@
  */
 import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
 import type { LinkCondition } from "../../../platform/faults/mod.ts";
-import { usageError } from "../../system/mod.ts";
+import { usageError } from "../../system/portable.ts";
 import type { Flag, Flags, Instance, ParsedValue } from "../../model/mod.ts";
-import { duration, parseFraction, parseObjectName } from "../../options/mod.ts";
+import { duration, parseFraction, parseObjectName } from "../../options/portable.ts";
 import {
   type FaultDraft,
   networkFaultOf,

@@ -1,7 +1,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { FrameConnection, Platform, Timer } from "../../../platform/mod.ts";
-import { parseObjectOrEmpty } from "../../system/mod.ts";
+import { parseObjectOrEmpty } from "../../system/portable.ts";
 import { selectsPods } from "./queries.ts";
 import { FaultReconciler, type TargetSource } from "./reconciler.ts";
 import { shutdownMarginMs, withShutdownsOver } from "./shutdown.ts";

@@ -1,7 +1,7 @@
 /** The two stages of a planned shutdown: the kubelets end their pods, and then the machines are switched off. */
-import { duration } from "../../options/mod.ts";
+import { duration } from "../../options/portable.ts";
 import { ValueError } from "../../../base/values/mod.ts";
-import { usageError } from "../../system/mod.ts";
+import { usageError } from "../../system/portable.ts";
 import { type FaultDraft, powerLossOf } from "./effects.ts";
 import { type Fault, intentKeyOf, type Shutdown } from "./table.ts";
 import type { FaultableCluster, Target } from "./targets.ts";

@@ -2,8 +2,8 @@
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod } from "../../../api/pods.ts";
 import { closestSpelling } from "../../../base/values/mod.ts";
-import { requireScheduler } from "../../options/mod.ts";
-import { type CliError, notReadyError, usageError } from "../../system/mod.ts";
+import { requireScheduler } from "../../options/portable.ts";
+import { type CliError, notReadyError, usageError } from "../../system/portable.ts";
 import {
   type ClusterSpec,
   components,

@@ -1,4 +1,4 @@
 /** Handles the store's options and health without importing the store itself. */
 export { externalStorePki, readExternalStore } from "./external_store.ts";
 export { memberProblems, problemFilePath, repairHint } from "./member_problems.ts";
-export { memberOptions, parseStoreFlags } from "./store_options.ts";
+export * from "./portable.ts";

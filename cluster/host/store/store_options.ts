@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { normalizeToAscii, parseByteCount, parseDurationMs, ValueError } from "../../../base/values/mod.ts";
 import type { CompactionPolicy, MemberConfig } from "../../../store/mod.ts";
-import { CliError, usageError } from "../../system/mod.ts";
+import { CliError, usageError } from "../../system/portable.ts";
 import type { StoreOptions } from "../../model/mod.ts";
 import type { OptionValues, storeOptions } from "../../options/mod.ts";
 

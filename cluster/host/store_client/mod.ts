@@ -1,11 +1,3 @@
 /** Connections to the store's members, and their data directories. This package loads the whole store. */
-export { storeClientConfig } from "./store_access.ts";
-export {
-  installStagedData,
-  memberDirectory,
-  memberLog,
-  reseedStore,
-  storeIdOf,
-  watermarkConfigOf,
-  watermarkPath,
-} from "./store_data.ts";
+export { reseedStore } from "./reseed.ts";
+export * from "./portable.ts";

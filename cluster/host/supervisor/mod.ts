@@ -3,7 +3,6 @@ export { hasAbsoluteSocketPath, queryComponent, withSocketPath, withWorkingDirec
 export { type ComponentStatus, type ControlRequest, type ControlResponse, sendControlRequest } from "./control.ts";
 export type { NodeControl } from "./fault_enforcer.ts";
 export { writeHandover } from "./handover.ts";
-export { releaseLeaseOf } from "./lease_release.ts";
-export { InstancePool } from "./pool.ts";
 export { isPaused, isStopped, pauseProcess, resumeProcess } from "./process_state.ts";
 export { ownVersions, type Versions } from "./versions.ts";
+export * from "./portable.ts";

@@ -8,8 +8,9 @@ import { createInformer } from "../../../client/mod.ts";
 import type { Informer, RestClient } from "../../../client/types.ts";
 import { raceTimeout } from "../../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
-import { selectableFieldsOf, type TargetObjects } from "../../host/faults/mod.ts";
-import { notReadyError } from "../../system/mod.ts";
+import type { TargetObjects } from "../../host/faults/mod.ts";
+import { selectableFieldsOf } from "../../host/faults/mod.ts";
+import { notReadyError } from "../../system/portable.ts";
 
 /** A lookup waits this long for an informer to catch up with the API, and then fails. */
 const catchUpMs = 2_000;

@@ -1,8 +1,4 @@
 /** Injects faults into a running cluster and heals them, through its supervisor. */
-import type { Node, Pod } from "../../../api/gen/types.ts";
-import { nodes, pods } from "../../../api/resources.ts";
-import { ApiError, TransportError } from "../../../client/mod.ts";
-import type { RestClient } from "../../../client/types.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { dataDirectory } from "../../directory/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
@@ -18,9 +14,10 @@ import {
 import { isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
 import { listServedVolumes } from "../../host/volumes/mod.ts";
 import { type ClusterSpec, instancesOf, processesOf } from "../../model/mod.ts";
-import { type CliError, notReadyError, signalProcess, usageError } from "../../system/mod.ts";
+import { type CliError, notReadyError, signalProcess } from "../../system/mod.ts";
 import { withLeaders } from "./component_statuses.ts";
 import { requestFaultChange, requireRunning } from "./processes.ts";
+import { objectListers } from "./object_listers.ts";
 
 export function liveFaultableCluster(spec: ClusterSpec, platform: Platform): FaultableCluster {
   const listers = () => objectListers(adminClient(spec, platform));
@@ -125,19 +122,4 @@ export async function healFaults(
   for (const each of resumed) resumeProcess({ directory: dataDirectory(spec.name), ...each });
   const faults = before.filter((fault) => changes.some((change) => isHealedBy(change, fault)));
   return { faults, resumed, remaining, silent: result.silent };
-}
-
-/** Returns the functions by which faults find nodes and pods. */
-export function objectListers(client: RestClient): Pick<FaultableCluster, "nodes" | "pods"> {
-  return {
-    nodes: async (labelSelector) => (await client.list<Node>(nodes, { labelSelector }).catch(explain)).items,
-    pods: async (namespace, selectors) =>
-      (await client.list<Pod>(pods, { namespace, ...selectors }).catch(explain)).items,
-  };
-}
-
-function explain(error: unknown): never {
-  if (error instanceof ApiError && error.code === 400) throw usageError(`Not a label selector: ${error.message}`);
-  if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
-  throw notReadyError(`Pods and labels are looked up in the API, which fails: ${error.message}`);
 }

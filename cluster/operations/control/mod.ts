@@ -13,8 +13,7 @@ export {
   restoreSpecFromMarker,
   runningClustersOf,
 } from "./displaced.ts";
-export { TargetObjectCache } from "./fault_targets.ts";
-export { healFaults, injectFaults, liveFaultableCluster, objectListers } from "./faults.ts";
+export { healFaults, injectFaults, liveFaultableCluster } from "./faults.ts";
 export {
   hostWarnings,
   logoutProblem,
@@ -26,3 +25,4 @@ export { withNodeLeasesRenewed } from "./node_leases.ts";
 export * from "./processes.ts";
 export { belowVolumes, machineOf, requiredPathOf, type VolumeSite } from "./stored_volumes.ts";
 export { describeAlarms, storeAlarmProblems } from "./store_alarms.ts";
+export * from "./portable.ts";

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/types.ts";
 import type { Timers } from "../../../platform/mod.ts";
-import { failedError } from "../../system/mod.ts";
+import { failedError } from "../../system/portable.ts";
 import type { ManifestObject } from "../../model/mod.ts";
 
 /** How long to retry an object whose dependency was just created, such as a CRD or a namespace's ServiceAccount. */

@@ -4,6 +4,9 @@ import { isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
 import { splitList } from "./list_text.ts";
+import { TextFileError } from "../../../base/text_file.ts";
+import { usageError } from "../../system/portable.ts";
+import type { ManifestObject } from "../../model/mod.ts";
 
 export interface ParsedManifest {
   readonly object: KubeObject;
@@ -109,4 +112,16 @@ function isList(value: unknown): value is KubeObject & { items: unknown[] | null
 function isObject(value: unknown): value is KubeObject {
   return typeof value === "object" && value !== null && "apiVersion" in value && "kind" in value &&
     typeof value.kind === "string" && typeof value.apiVersion === "string";
+}
+
+/** Yields each object as soon as it is parsed, so that a large file's objects need not all be kept. @throws CliError */
+export function* objectsIn(file: string, read: () => string): Generator<ManifestObject> {
+  try {
+    for (const { object, line } of parseManifests(read())) yield { object, file, line };
+  } catch (cause) {
+    const isInputError = cause instanceof TextFileError || cause instanceof YamlSyntaxError ||
+      cause instanceof TypeError;
+    if (!isInputError) throw cause;
+    throw usageError(`Cannot use ${file}, ${cause.message}`, { cause });
+  }
 }

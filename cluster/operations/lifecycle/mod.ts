@@ -1,9 +1,8 @@
 /** Creating, resuming and removing clusters. */
-export { applyObjects, deleteObject, isAbsent } from "./apply_objects.ts";
-export { applyNodeSettings, filesAt, objectsIn, readManifests } from "./bootstrap.ts";
+export { filesAt, readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";
-export { parseManifestText } from "./manifest_text.ts";
+export { objectsIn, parseManifestText } from "./manifest_text.ts";
 export {
   checkListenAddress,
   checkNodeCounts,
@@ -13,3 +12,4 @@ export {
   type UpRequest,
 } from "./provision.ts";
 export { type BringUpOptions, isLastingProblem, type Progress } from "./wait_ready.ts";
+export * from "./portable.ts";

@@ -1,7 +1,6 @@
 /** Clusters of several machines: joining, the roster, and leaving. */
 export { caCertHash } from "./authority_hash.ts";
 export { finishJoin, freeMemberPort } from "./control_plane_join.ts";
-export { type PodRoutes, startMachineController } from "./controller.ts";
 export { signaturePrefix } from "./discovery.ts";
 export { adoptRoster, changeSettings, controlPlaneAddresses, refreshRoster } from "./follower.ts";
 export { type JoinRequest, provisionJoiningMachine } from "./join.ts";
@@ -19,8 +18,6 @@ export {
   readEncryptionConfig,
   sealEncryptionConfig,
 } from "./key_distribution.ts";
-export { runMembershipController } from "./membership_controller.ts";
-export { machineIdentity } from "./neighbours.ts";
 export { connectToMachines, unreachableAfterStart, unreachableMachines } from "./pod_traffic.ts";
 export { awaitPodCidr, clearJoinTimeout, makeNode, workerNumberOf } from "./node.ts";
 export {
@@ -42,7 +39,7 @@ export {
 } from "./roster_object.ts";
 export { collectKeys, encryptKeys, isCertificateKey, sharedKeyObjects } from "./shared_keys.ts";
 export { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "./token.ts";
-export { holdVirtualIp, type VirtualIp } from "./virtual_ip.ts";
 export { membershipOf, performStep, stepsToJoin, stepsToLeave } from "./member_steps.ts";
 export { describeMtuLimit, findMtuLimit } from "./path_mtu.ts";
 export { absentMachines } from "./absent_machines.ts";
+export * from "./portable.ts";

@@ -5,7 +5,7 @@ import { isAlreadyExists, isNotFound } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { failedError, notReadyError } from "../../system/mod.ts";
+import { failedError, notReadyError } from "../../system/portable.ts";
 import { isReady, joinTimeoutAnnotation, leavingAnnotation, vxlanAnnotation } from "../../model/mod.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
 

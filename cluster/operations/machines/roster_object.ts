@@ -4,7 +4,7 @@ import { configMaps } from "../../../api/resources.ts";
 import { createRestClient, createTransport, isConflict, nullIfNotFound } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
-import { failedError, notReadyError } from "../../system/mod.ts";
+import { failedError, notReadyError } from "../../system/portable.ts";
 import {
   type ClusterSpec,
   isNewer,

@@ -2,8 +2,9 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { controllerOf, isPodTerminal, staysWithNode } from "../../../api/pods.ts";
 import { nodes, pods } from "../../../api/resources.ts";
 import { ApiError, isNotFound, nullIfNotFound } from "../../../client/mod.ts";
-import { failedError } from "../../system/mod.ts";
-import { type ReconfigureContext, waitFor, type Waiting } from "./reshaping.ts";
+import { failedError } from "../../system/portable.ts";
+import type { ReconfigureContext } from "./reshaping.ts";
+import { waitFor, type Waiting } from "./wait_for.ts";
 
 const listedPodsMax = 5;
 

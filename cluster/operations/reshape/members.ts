@@ -14,7 +14,6 @@ import {
   type ClusterSpec,
   components,
   etcdGatewayUrl,
-  initialMemberNumbers,
   type Instance,
   maxStoreNumber,
   numberedInstance,
@@ -24,10 +23,9 @@ import {
 } from "../../model/mod.ts";
 import { storeClientConfig, watermarkPath } from "../../host/store_client/mod.ts";
 import { membershipOf, performStep, stepsToJoin, stepsToLeave } from "../machines/mod.ts";
+import { withMembers, withoutMember } from "./member_list.ts";
 
 /** Adds and removes store members while the cluster runs. Each has a Raft membership, a process and an etcd gateway. */
-
-type StoreMembers = NonNullable<ClusterSpec["storeMembers"]>;
 
 /** etcd advises no more than seven. */
 const membersMax = 7;
@@ -37,20 +35,6 @@ export const addingRecord = "members/adding";
 export interface JoinOptions {
   readonly learner: boolean;
   readonly waitMs: number;
-}
-
-function withMembers(spec: ClusterSpec, change: (members: StoreMembers) => StoreMembers): ClusterSpec {
-  const members = spec.storeMembers ?? { numbers: initialMemberNumbers(spec), next: initialMemberNumbers(spec).length };
-  return { ...spec, storeMembers: change(members) };
-}
-
-/** Returns a spec change that removes a member. @param name a member name such as `store-3` */
-export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec {
-  const change = ({ numbers, next }: StoreMembers) => ({
-    numbers: numbers.filter((each) => storeMemberName(each) !== name),
-    next,
-  });
-  return (spec) => spec.roster === undefined ? withMembers(spec, change) : spec;
 }
 
 /** Starts a learner and its gateway, and promotes it unless `learner` is set. A rerun finishes an interrupted call. */

@@ -1,7 +1,5 @@
 /** Changes to an existing cluster: its nodes, members and addresses, its recovery and its upgrade. */
 export { changeAddresses } from "./addresses.ts";
-export { disarmNoSpaceAlarms } from "./alarms.ts";
-export { drain } from "./drain.ts";
 export { scaleControlPlanes } from "./control_planes.ts";
 export {
   addMember,
@@ -10,18 +8,12 @@ export {
   promoteMember,
   removeMember,
   replaceMember,
-  withoutMember,
   withStore,
 } from "./members.ts";
 export { addWorkers, drainNodes, freeWorkerNumbers, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
 export { readNewestStoreLog, recoverStore } from "./recover.ts";
-export {
-  applySpecChange,
-  reconfigureCluster,
-  type ReconfigureContext,
-  waitFor,
-  withReconfigureLock,
-} from "./reshaping.ts";
+export { applySpecChange, reconfigureCluster, type ReconfigureContext, withReconfigureLock } from "./reshaping.ts";
+export { waitFor } from "./wait_for.ts";
 export { reserveRevision } from "./revision.ts";
 export { configureSchedulers } from "./schedulers.ts";
 export { convertToMultiMachine, replaceRosterMember } from "./several_machines.ts";
@@ -29,3 +21,4 @@ export { replaceComponents, rollAddOns, upgrade } from "./upgrade.ts";
 export { addMappings, mappingFailures, removeMappings } from "./ports.ts";
 export { checkVersionSkew, checkVersionStep, upgradeKubernetes } from "./kubernetes_upgrade.ts";
 export { findRemovedApiUses, type RemovedApiUse } from "./removed_apis.ts";
+export * from "./portable.ts";

@@ -27,8 +27,8 @@ import {
   type ReconfigureContext,
   requireFirstMachine,
   requireReconfigurable,
-  waitFor,
 } from "./reshaping.ts";
+import { waitFor } from "./wait_for.ts";
 
 /** Adds and removes this machine's nodes while the cluster runs. */
 

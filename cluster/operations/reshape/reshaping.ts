@@ -1,5 +1,4 @@
 import type { RestClient } from "../../../client/types.ts";
-import { poll } from "../../../platform/async/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { CliError, exitCode, failedError, lockFile, notReadyError, otherCommandWaitMs } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
@@ -22,13 +21,6 @@ export interface ReconfigureContext extends ClusterControl {
   readonly waitMs: number;
   readonly report: (line: string) => void;
 }
-
-export interface Waiting extends Pick<ReconfigureContext, "platform" | "waitMs"> {
-  readonly intervalMs?: number;
-  readonly signal?: AbortSignal;
-}
-
-const pollMs = 100;
 
 /** Runs `change` under the reshape lock. @throws CliError if the cluster is not running */
 export async function reconfigureCluster<T>(
@@ -103,20 +95,4 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
 /** Returns the nodes that cannot become Ready until an injected fault ends, such as a new one in a zone that is off. */
 export async function nodesLostToFaults(control: ClusterControl): Promise<Map<string, NodeLoss>> {
   return lostNodesOf(await control.faults(), instancesOf(await control.readSpec()));
-}
-
-/** Polls until `missing` returns null. @throws CliError with its last message on timeout */
-export async function waitFor(
-  { platform, waitMs, ...options }: Waiting,
-  missing: () => Promise<string | null>,
-  hint = "more time: --wait 120s",
-): Promise<void> {
-  let what: string | null = null;
-  const { signal, intervalMs = pollMs } = options;
-  await poll(
-    platform,
-    { timeoutMs: waitMs, intervalMs, ...signal && { signal } },
-    async () => (what = await missing()) === null,
-  );
-  if (what !== null) throw notReadyError(what, { hint });
 }

@@ -23,7 +23,8 @@ import {
 } from "../../model/mod.ts";
 import { ownVersions } from "../../host/supervisor/mod.ts";
 import { listMembers, waitForCatchUp } from "./members.ts";
-import { type ReconfigureContext, waitFor } from "./reshaping.ts";
+import type { ReconfigureContext } from "./reshaping.ts";
+import { waitFor } from "./wait_for.ts";
 
 /** The store's clients restart before its members, so that they understand the members' new addresses. */
 const restartOrder: readonly ComponentKind[] = [

@@ -1,7 +1,7 @@
 import type { ApiServer, ObjectAccess, ObjectChange } from "../../../apiserver/mod.ts";
 import { copyIfShared } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/mod.ts";
-import { BytesRequest } from "../../../platform/sim/mod.ts";
+import { BytesRequest } from "../../../platform/sim/portable.ts";
 import type { PeerIdentity, Timers } from "../../../platform/mod.ts";
 
 interface SharedApi {

@@ -1,6 +1,7 @@
 /** The faults that an abridged simulation can stand for. */
 import { silentApiServerMs } from "../../../client/mod.ts";
-import { type FaultTable, namesIn } from "../../host/faults/mod.ts";
+import type { FaultTable } from "../../host/faults/mod.ts";
+import { namesIn } from "../../host/faults/mod.ts";
 import { type ClusterSpec, instancesOf, timersOf } from "../../model/mod.ts";
 import { maxWorkersForExactFailover } from "../limits.ts";
 

@@ -1,5 +1,5 @@
 import type { Platform, Timer } from "../../../platform/mod.ts";
-import { SuspendableTime } from "../../../platform/sim/mod.ts";
+import { SuspendableTime } from "../../../platform/sim/portable.ts";
 import type { Member } from "../../../store/mod.ts";
 import { electionPollMs, storeCalmMs } from "../limits.ts";
 

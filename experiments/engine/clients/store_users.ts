@@ -1,9 +1,6 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { connectStore, type Store, StoreError, type TxnRequest } from "../../../store/mod.ts";
-import { dataDirectory } from "../../../cluster/directory/home.ts";
-import { storeClientAddresses } from "../../../cluster/model/topology.ts";
-import type { ClusterSpec } from "../../../cluster/model/spec.ts";
 import * as limits from "./limits.ts";
 import type { LiveRegisterAction, OperationResult, Registers } from "./registers.ts";
 import type { RegisterUsers } from "./users.ts";
@@ -20,23 +17,6 @@ export interface StoreConnections {
   /** Clients that each use one member only, to observe it while it is partitioned from the others. */
   readonly pinned: readonly Store[];
   close(): void;
-}
-
-/**
- * Connects to the members' own sockets. Their paths are relative, because a unix path holds 107 bytes: this process's
- * working directory becomes the cluster's until `close`.
- */
-export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConnections {
-  const before = Deno.cwd();
-  Deno.chdir(dataDirectory(spec.name));
-  const connections = connectAddresses(storeClientAddresses(spec), platform);
-  return {
-    ...connections,
-    close() {
-      connections.close();
-      Deno.chdir(before);
-    },
-  };
 }
 
 export function connectAddresses(addresses: readonly string[], platform: Platform): StoreConnections {

@@ -8,10 +8,9 @@ import { startOpenLoop } from "../common/open_loop.ts";
 import type { ApplicationTraffic, ObjectName, Traffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { requestErrors, type TrafficRecording } from "../recording/rows.ts";
-import type { Subject } from "../subjects/subject.ts";
+import type { Destination, Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { CutOffClients } from "./cut_off_clients.ts";
-import { type Destination, HttpClient, isWorthRetrying } from "./http_client.ts";
 import { backendsVia } from "./modelled_clients.ts";
 import { RequestLog } from "./request_log.ts";
 import type { Backend, Frontend, Outcome, ServiceModel } from "./service_model.ts";
@@ -35,9 +34,9 @@ export function startApplicationTraffic(
   traffic: ApplicationTraffic,
   { subject, view, model, seed }: { subject: Subject; view: ClusterView; model: ServiceModel; seed: number },
 ): TrafficSource {
-  const { platform, dial } = subject;
+  const { platform } = subject;
   const { timeoutMs } = traffic;
-  const client = dial && new HttpClient(traffic, dial, platform.timers);
+  const client = subject.httpClient?.(traffic) ?? null;
   const log = new RequestLog();
   const random = prng(seed);
   const inFlight = new Set<Promise<void>>();
@@ -280,4 +279,9 @@ function controllerOf(view: ClusterView, { namespace, target }: ApplicationTraff
     : view.services.list().find(({ spec, status }) =>
       spec?.clusterIP === ip || status?.loadBalancer?.ingress?.some((each) => each.ip === ip)
     );
+}
+
+/** Whether `retries` applies to a request with this error. A client does not repeat one that the server has refused. */
+export function isWorthRetrying(error: string): boolean {
+  return error !== "" && !/^(status 4|not sent)/.test(error);
 }

@@ -6,7 +6,7 @@ import { encodeBase64 } from "../../../base/base64.ts";
 import { ApiError, nullIfNotFound, TransportError } from "../../../client/mod.ts";
 import { lostNodesOf } from "../../../cluster/host/faults/mod.ts";
 import { isReady } from "../../../cluster/model/mod.ts";
-import { notReadyError } from "../../../cluster/system/mod.ts";
+import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ClientPod } from "../file/types.ts";

@@ -15,7 +15,8 @@ import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../../a
 import * as resources from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../../client/mod.ts";
-import { delaysPackets, type FaultTable, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
+import type { FaultTable } from "../../../cluster/host/faults/mod.ts";
+import { delaysPackets, noFaults, outagesOf, selectsPods } from "../../../cluster/host/faults/mod.ts";
 import { zoneOfLabels } from "../../../cluster/model/mod.ts";
 import { labelKeysOf } from "../../../controllers/informers.ts";
 import { serviceOf } from "../../../proxy/mod.ts";

@@ -1,10 +1,6 @@
 /** Times how long a partition keeps the pods of working nodes from a Service that requests from outside still reach. */
-import {
-  connectionConditionOf,
-  type FaultTable,
-  lostNodesOf,
-  packetFaultsOf,
-} from "../../../cluster/host/faults/mod.ts";
+import type { FaultTable } from "../../../cluster/host/faults/mod.ts";
+import { connectionConditionOf, lostNodesOf, packetFaultsOf } from "../../../cluster/host/faults/mod.ts";
 import type { Instance } from "../../../cluster/model/mod.ts";
 import type { TrafficRecording } from "../recording/rows.ts";
 import type { ClusterView } from "./cluster_view.ts";

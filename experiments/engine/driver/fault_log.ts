@@ -1,6 +1,7 @@
 /** Records when each fault of a run took effect, and watches the election that follows it. */
 import { parseTime } from "../../../api/time.ts";
-import { type ComponentState, type Fault, faultKinds, type FaultRequest } from "../../../cluster/host/faults/mod.ts";
+import type { ComponentState, Fault, FaultRequest } from "../../../cluster/host/faults/mod.ts";
+import { faultKinds } from "../../../cluster/host/faults/mod.ts";
 import { components, type Instance, timersOf } from "../../../cluster/model/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { ofStoreElection } from "../analysis/causes.ts";

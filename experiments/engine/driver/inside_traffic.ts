@@ -6,7 +6,7 @@ import type { ApplicationTraffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { hidesLostPods, routeOf, servicesBehind } from "./application_traffic.ts";
 import { type ClientContext, RunningClient } from "./client_pod.ts";
-import { describeFailure, headersOf, methodOf } from "./http_client.ts";
+import { describeFailure, headersOf, methodOf } from "../subjects/http_client.ts";
 import { failureOf } from "./pod_traffic.ts";
 import { RequestLog } from "./request_log.ts";
 import type { KeptLog } from "./run_logs.ts";

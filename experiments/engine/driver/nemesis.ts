@@ -2,8 +2,8 @@
 import { must } from "../../../base/assert.ts";
 import type { Prng } from "../../../base/prng.ts";
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
-import { disarmNoSpaceAlarms } from "../../../cluster/operations/reshape/mod.ts";
-import { CliError } from "../../../cluster/system/mod.ts";
+import { disarmNoSpaceAlarms } from "../../../cluster/operations/reshape/portable.ts";
+import { CliError } from "../../../cluster/system/portable.ts";
 import { firstOf } from "../clients/store_users.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { PeriodicWork } from "./periodic.ts";

@@ -4,9 +4,9 @@ import { getPath } from "../../../api/json_value.ts";
 import { nodes } from "../../../api/resources.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { isConflict, isNotFound, type RestClient } from "../../../client/mod.ts";
-import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
+import { clusterPaths } from "../../../cluster/directory/portable.ts";
 import type { Taint } from "../../../cluster/model/mod.ts";
-import { failedError, notReadyError } from "../../../cluster/system/mod.ts";
+import { failedError, notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { readText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
@@ -31,9 +31,9 @@ export class NodeChanges {
   #changes: NodeChange[] = [];
 
   /** @param shared the cluster that outlives the run, if there is one */
-  constructor(client: RestClient, shared: { disk: Disk; cluster: string; owner: string } | null) {
+  constructor(client: RestClient, shared: { disk: Disk; directory: string; owner: string } | null) {
     this.#client = client;
-    this.#journal = shared && { ...shared, directory: journalDirectory(shared.cluster) };
+    this.#journal = shared && { ...shared, directory: journalDirectory(shared.directory) };
   }
 
   /** Records that the run is about to cordon a node. */
@@ -70,12 +70,12 @@ export class NodeChanges {
 
 /** Undoes the changes of every run that has left a journal. @returns a description of each @throws CliError */
 export async function undoJournalledChanges(
-  cluster: string,
+  clusterDirectory: string,
   client: RestClient,
   platform: Pick<Platform, "disk" | "clock" | "timers">,
 ): Promise<string[]> {
   const { disk } = platform;
-  const directory = journalDirectory(cluster);
+  const directory = journalDirectory(clusterDirectory);
   const lines: string[] = [];
   for (const name of await disk.list(directory)) {
     if (!name.endsWith(".json")) continue;
@@ -110,8 +110,8 @@ async function readJournal(path: string, disk: Disk): Promise<NodeChange[]> {
   }
 }
 
-function journalDirectory(cluster: string): string {
-  return `${dataDirectory(cluster)}/${clusterPaths.experimentUndo}`;
+function journalDirectory(clusterDirectory: string): string {
+  return `${clusterDirectory}/${clusterPaths.experimentUndo}`;
 }
 
 async function undoChange(client: RestClient, change: NodeChange): Promise<void> {

@@ -13,13 +13,13 @@ Deno.test("an experiment's cleanup retries until the API is back, removes the no
   const taint = (key: string, value: string) => ({ key, value, effect: "NoSchedule" }) as const;
   await world.complete((async () => {
     await api.client.create<Node>(nodes, { metadata: { name: "n" }, spec: {} });
-    const run = new NodeChanges(api.client, { disk: platform.disk, cluster: "a", owner: "run" });
+    const run = new NodeChanges(api.client, { disk: platform.disk, directory: "/a", owner: "run" });
     for (const key of ["a", "b"]) await run.taint("n", taint(key, "run"));
     const taints = [taint("a", "run"), taint("b", "user")];
     await api.client.patch(nodes, { name: "n" }, "merge", { spec: { taints } });
     let failures = 3;
     api.intercept = () => failures-- > 0 ? serviceUnavailable("starting") : null;
-    await undoJournalledChanges("a", api.client, platform);
+    await undoJournalledChanges("/a", api.client, platform);
   })());
   assert.deepEqual(api.objects<Node>(nodes)[0]?.spec?.taints, [taint("b", "user")]);
 });

@@ -1,5 +1,5 @@
 import type { ComponentState, FaultableCluster } from "../../../cluster/host/faults/mod.ts";
-import { notReadyError } from "../../../cluster/system/mod.ts";
+import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { recoveryMaxMs } from "../clients/limits.ts";

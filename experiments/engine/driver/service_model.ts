@@ -2,9 +2,10 @@
 import type { Pod, Service } from "../../../api/gen/types.ts";
 import { allContainers } from "../../../api/pods.ts";
 import type { Prng } from "../../../base/prng.ts";
-import { type ConnectionCondition, connectionConditionOf, type FaultTable } from "../../../cluster/host/faults/mod.ts";
+import type { ConnectionCondition, FaultTable } from "../../../cluster/host/faults/mod.ts";
+import { connectionConditionOf } from "../../../cluster/host/faults/mod.ts";
 import { zoneOfLabels } from "../../../cluster/model/mod.ts";
-import { simulatedStartMs, unlessInvalid } from "../../../kubelet/mod.ts";
+import { simulatedStartMs, unlessInvalid } from "../../../kubelet/portable.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { routesOf, serviceOf } from "../../../proxy/mod.ts";
 import * as limits from "../limits.ts";

@@ -1,5 +1,6 @@
 /** Follows a planned shutdown until its machines are off. */
-import { type Fault, faultKeyOf } from "../../../cluster/host/faults/mod.ts";
+import type { Fault } from "../../../cluster/host/faults/mod.ts";
+import { faultKeyOf } from "../../../cluster/host/faults/mod.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { Timeline } from "./timeline.ts";

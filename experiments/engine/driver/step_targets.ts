@@ -1,6 +1,7 @@
 /** Resolves the targets of a run's steps, and remembers what their words meant, since pods and leaders move. */
-import { type FaultableCluster, resolveTargets } from "../../../cluster/host/faults/mod.ts";
-import { notReadyError } from "../../../cluster/system/mod.ts";
+import type { FaultableCluster } from "../../../cluster/host/faults/mod.ts";
+import { resolveTargets } from "../../../cluster/host/faults/mod.ts";
+import { notReadyError } from "../../../cluster/system/portable.ts";
 import { hostTarget, parseObjectReference, placedResources } from "../file/references.ts";
 import type { ClusterView } from "./cluster_view.ts";
 

@@ -5,12 +5,10 @@ import { getPath } from "../../../api/json_value.ts";
 import * as resources from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import type { Fault, FaultRequest, FaultTable } from "../../../cluster/host/faults/mod.ts";
 import {
   addition,
-  type Fault,
   faultKinds,
-  type FaultRequest,
-  type FaultTable,
   isHealedBy,
   lostNodesOf,
   namesIn,
@@ -19,10 +17,10 @@ import {
   wordsKeyOf,
 } from "../../../cluster/host/faults/mod.ts";
 import { isReady, type ManifestObject } from "../../../cluster/model/mod.ts";
-import { applyObjects } from "../../../cluster/operations/lifecycle/mod.ts";
-import { drain } from "../../../cluster/operations/reshape/mod.ts";
+import { applyObjects } from "../../../cluster/operations/lifecycle/portable.ts";
+import { drain } from "../../../cluster/operations/reshape/portable.ts";
 import { parseTarget } from "../../../cluster/sim/readiness.ts";
-import { notReadyError } from "../../../cluster/system/mod.ts";
+import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts";
@@ -91,9 +89,12 @@ export class StepRunner {
     this.#random = prng(context.seed ?? 1);
     this.#targets = new StepTargets(context.view, context.subject.cluster);
     this.#owner = `experiment-${context.subject.platform.random.uuid().slice(0, 8)}`;
-    const { client, isShared, platform: { disk }, cluster: { spec } } = context.subject;
+    const { client, isShared, directory, platform: { disk } } = context.subject;
     context.view.onFaultsRead = (before, after) => this.#noteNewTargets(before, after);
-    this.#nodeChanges = new NodeChanges(client, isShared ? { disk, cluster: spec.name, owner: this.#owner } : null);
+    this.#nodeChanges = new NodeChanges(
+      client,
+      isShared && directory !== undefined ? { disk, directory, owner: this.#owner } : null,
+    );
   }
 
   /** @throws CliError or ApiError if the step cannot be carried out */

@@ -1,6 +1,7 @@
 /** The targets `one-of/KIND` and `machine-of/COMPONENT`, which stand for one name that is chosen at their step. */
-import { type FaultableCluster, resolveTargets } from "../../../cluster/host/faults/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
+import type { FaultableCluster } from "../../../cluster/host/faults/mod.ts";
+import { resolveTargets } from "../../../cluster/host/faults/mod.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
 
 const componentTarget = /\b(one|machine)-of\/([^,|\s]*)/g;
 

@@ -22,11 +22,13 @@ import type { Command } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../../proxy/mod.ts";
 import { apiUsers, reachableApiUrls } from "../clients/api_users.ts";
-import { connectMembers, storeUsers } from "../clients/store_users.ts";
+import { storeUsers } from "../clients/store_users.ts";
+import { connectMembers } from "../clients/live_members.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import { withOwnFaultTable } from "./earlier_release.ts";
 import { readMemberLogEvents } from "./member_log.ts";
 import type { CommandAccess, Dial, Subject } from "./subject.ts";
+import { HttpClient } from "./http_client.ts";
 
 export async function existingSubject(spec: ClusterSpec, platform: Platform): Promise<Subject> {
   const { isOfEarlierRelease } = await requestFaultChange(spec.name, null, platform);
@@ -38,6 +40,7 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
   const isHollow = runtimeOf(spec).images === "none" || spec.workers === 0;
   const { simulatedCidr } = simulatedRange(spec);
   const directory = openSync(dataDirectory(spec.name), "r");
+  const dial = isHollow ? null : dialOf(spec, directory, platform);
   return {
     system: "live",
     title: spec.storeOnly ? `the store alone${spec.bug === undefined ? "" : `, with the bug ${spec.bug}`}` : undefined,
@@ -46,7 +49,9 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
     client: adminClient(spec, platform),
     transport: adminTransport(spec, platform),
     cluster: liveFaultableCluster(spec, platform),
-    dial: isHollow ? null : dialOf(spec, directory, platform),
+    dial,
+    httpClient: (traffic) => dial && new HttpClient(traffic, dial, platform.timers),
+    directory: dataDirectory(spec.name),
     access: accessOf(spec, platform),
     isSimulated: isHollow ? () => true : cidrMatcher(simulatedCidr === undefined ? [] : [simulatedCidr]),
     changeFaults: (change) => requestFaultChange(spec.name, change, platform),

@@ -2,7 +2,7 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { failedError, notReadyError } from "../../../cluster/system/errors.ts";
-import { clusterPaths } from "../../../cluster/directory/home.ts";
+import { clusterPaths } from "../../../cluster/directory/paths.ts";
 import { listDirectory } from "../../../cluster/system/files.ts";
 import { identifyProcess, signalProcess } from "../../../cluster/system/processes.ts";
 import { readMarkedProcesses } from "../../../cluster/operations/control/cleanup.ts";

@@ -1,4 +1,5 @@
-import { clusterPaths, dataDirectory } from "../../../cluster/directory/home.ts";
+import { dataDirectory } from "../../../cluster/directory/home.ts";
+import { clusterPaths } from "../../../cluster/directory/paths.ts";
 import { readTextIfPresent } from "../../../cluster/system/files.ts";
 import { processesOf } from "../../../cluster/model/topology.ts";
 import type { ClusterSpec } from "../../../cluster/model/spec.ts";

@@ -1,18 +1,19 @@
 import type { RestClient, Transport } from "../../../client/mod.ts";
-import {
-  createFaultPublisher,
-  type Fault,
-  type FaultableCluster,
-  type FaultChange,
-  type FaultEnforcer,
-  type PublishResult,
-  type TargetSource,
+import type {
+  Fault,
+  FaultableCluster,
+  FaultChange,
+  FaultEnforcer,
+  PublishResult,
+  TargetSource,
 } from "../../../cluster/host/faults/mod.ts";
-import { TargetObjectCache } from "../../../cluster/operations/control/mod.ts";
+import { createFaultPublisher } from "../../../cluster/host/faults/mod.ts";
+import { TargetObjectCache } from "../../../cluster/operations/control/portable.ts";
 import type { ByteConnection, Platform, WebSocketChannel } from "../../../platform/mod.ts";
 import type { StoreConnections } from "../clients/store_users.ts";
 import type { RegisterUsers } from "../clients/users.ts";
-import type { MemberLogEvent, System } from "../recording/rows.ts";
+import type { MemberLogEvent, RequestRow, System } from "../recording/rows.ts";
+import type { ApplicationTraffic } from "../file/types.ts";
 
 export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
 
@@ -43,6 +44,10 @@ export interface Subject extends AsyncDisposable {
   readonly cluster: FaultableCluster;
   /** Connects to a Service or a real pod from outside the nodes. It is null if all pods are simulated. */
   readonly dial: Dial | null;
+  /** Returns a client that sends requests over the connections of `dial`, if there are any. */
+  httpClient?(traffic: ApplicationTraffic): ApplicationClient | null;
+  /** The directory of a live cluster of Sauropod's. */
+  readonly directory?: string;
   /** Only a live cluster of Sauropod's has it. */
   readonly access?: CommandAccess;
   /** Whether an address may belong to a simulated pod, and so must never be dialled. */
@@ -83,4 +88,17 @@ export function componentsOf({ links = [], disks = [], clocks = [], outages = []
     ...[...disks, ...clocks].map(({ component }) => component),
     ...outages.filter(({ scope }) => scope === "component").map(({ name }) => name),
   ]);
+}
+
+export interface Destination {
+  readonly address: string;
+  readonly port: number;
+  readonly host: string;
+  readonly path: string;
+}
+
+export interface ApplicationClient {
+  /** @param connection the number of the connection to keep, if the traffic keeps them */
+  send(destination: Destination, connection: number): Promise<Pick<RequestRow, "pod" | "error">>;
+  close(): void;
 }

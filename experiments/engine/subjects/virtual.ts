@@ -2,8 +2,9 @@
 import { storageClasses } from "../../../api/resources.ts";
 import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { applyFaultChange, type FaultableCluster, faultKinds } from "../../../cluster/host/faults/mod.ts";
-import { parseStoreFlags } from "../../../cluster/host/store/mod.ts";
+import type { FaultableCluster } from "../../../cluster/host/faults/mod.ts";
+import { applyFaultChange, faultKinds } from "../../../cluster/host/faults/mod.ts";
+import { parseStoreFlags } from "../../../cluster/host/store/portable.ts";
 import {
   apiServerUrls,
   type ClusterSpec,
@@ -12,29 +13,31 @@ import {
   memberDetail,
   storeClientAddresses,
 } from "../../../cluster/model/mod.ts";
-import { objectListers } from "../../../cluster/operations/control/mod.ts";
-import { applyNodeSettings, type UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+import { objectListers } from "../../../cluster/operations/control/portable.ts";
+import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
+import { applyNodeSettings } from "../../../cluster/operations/lifecycle/portable.ts";
 import {
   formatCpus,
   formatMemory,
   resolveVersionSettings,
   storedOptions,
   storeOptionNames,
-} from "../../../cluster/options/mod.ts";
+} from "../../../cluster/options/portable.ts";
 import { whyFaultsNeedFull } from "../../../cluster/sim/abridged/coverage.ts";
 import { simComponentStarters } from "../../../cluster/sim/components.ts";
 import { SimulationDriver } from "../../../cluster/sim/driver.ts";
 import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
-import { simulatedOptions, Simulation } from "../../../cluster/sim/sim_cluster.ts";
-import { createWorld, type World } from "../../../platform/sim/mod.ts";
+import { simulatedOptions } from "../../../cluster/sim/simulated_options.ts";
+import { createWorld, type World } from "../../../platform/sim/portable.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { simulatedNodeSize } from "../limits.ts";
 import { readModelledMetrics } from "./modelled_metrics.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
+import { SimLifecycle } from "../../../cluster/sim/lifecycle.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [
@@ -147,7 +150,7 @@ export async function virtualSubject(
   });
   const driver = new SimulationDriver(world);
   await using stack = new AsyncDisposableStack();
-  await stack.use(new Simulation(world, driver, fleet)).start();
+  await stack.use(new SimLifecycle(driver, fleet, fleet.first.adminAccess().client)).start();
   const { first: supervisor, admin: { platform } } = fleet;
   const { spec } = supervisor;
   const { client, transport } = supervisor.adminAccess();

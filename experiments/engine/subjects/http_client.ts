@@ -9,14 +9,7 @@ import { abortAfter } from "../../../platform/async/mod.ts";
 import type { ByteConnection, Timers } from "../../../platform/mod.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
 import { requestErrors, type RequestRow } from "../recording/rows.ts";
-import type { Dial } from "../subjects/subject.ts";
-
-export interface Destination {
-  readonly address: string;
-  readonly port: number;
-  readonly host: string;
-  readonly path: string;
-}
+import type { Destination, Dial } from "./subject.ts";
 
 type Result = Pick<RequestRow, "pod" | "error">;
 
@@ -112,11 +105,6 @@ export function methodOf({ method, body }: ApplicationTraffic): string {
 export function headersOf({ headers, body }: ApplicationTraffic, host: string): Record<string, string> {
   const length = body === undefined ? {} : { "content-length": `${utf8(body).length}` };
   return { host, "user-agent": "sauropod-experiment", accept: "*/*", ...headers, ...length };
-}
-
-/** Whether `retries` applies to a request with this error. A client does not repeat one that the server has refused. */
-export function isWorthRetrying(error: string): boolean {
-  return error !== "" && !/^(status 4|not sent)/.test(error);
 }
 
 /** Returns one of a few short texts, so that equal failures are counted together. */

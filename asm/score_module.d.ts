@@ -1,2 +1,0 @@
-declare const score: WebAssembly.Module;
-export default score;

@@ -1,0 +1,2 @@
+/** The part of this package that needs neither Deno nor Node, and so runs in a browser. */
+export { clusterPaths } from "./paths.ts";

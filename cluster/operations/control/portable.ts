@@ -1,0 +1,3 @@
+/** The part of this package that needs neither Deno nor Node, and so runs in a browser. */
+export { objectListers } from "./object_listers.ts";
+export { TargetObjectCache } from "./fault_targets.ts";

@@ -1,0 +1,3 @@
+/** The part of this package that needs neither Deno nor Node, and so runs in a browser. */
+export { applyNodeSettings } from "./node_settings.ts";
+export { applyObjects, deleteObject, isAbsent } from "./apply_objects.ts";

@@ -1,0 +1,11 @@
+/** The part of this package that needs neither Deno nor Node, and so runs in a browser. */
+export { quantitiesOf } from "./core/node_size.ts";
+export { type KubeletConfig, type KubeletDeps, type KubeletTimers, startKubelet } from "./kubelet.ts";
+export {
+  probeKillOf,
+  simulatedProbeKill,
+  simulatedStartMs,
+  simulatedStopMs,
+  unknownPortOf,
+  unlessInvalid,
+} from "./core/simulation.ts";

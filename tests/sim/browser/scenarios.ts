@@ -1,0 +1,44 @@
+import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
+import { defaultCluster, readExperiment } from "../../../experiments/engine/file/read.ts";
+import { readObjects } from "../../../experiments/engine/input/mod.ts";
+import { prepareCluster } from "../../../experiments/engine/plan/prepare.ts";
+import { must } from "../../../base/assert.ts";
+import { programFile } from "../../../platform/program/mod.ts";
+import type { Scenario } from "./scenario.ts";
+
+const web = { service: "web", rate: "20rps" };
+const ready = [{ wait: "deployment/api" }, { wait: "deployment/web" }];
+
+/** The traffic and the steps of each scenario, as an experiment file has them. */
+const experiments = {
+  /** It reaches most parts of the cluster in little time. */
+  faults: {
+    traffic: [web, { api: "5rps" }],
+    steps: [
+      ...ready,
+      { restart: "deployment/web" },
+      { wait: "deployment/web" },
+      { kill: "leader", for: "10s" },
+      { drain: "worker-2" },
+      { partition: "zone-of/deployment/web", for: "60s" },
+      { sleep: "10s" },
+    ],
+  },
+  "lost-node": { traffic: [web], steps: [...ready, { kill: "worker-1" }, { sleep: "6m" }] },
+  hours: { traffic: [web], steps: [...ready, ...Array.from({ length: 8 }, () => ({ sleep: "15m" }))] },
+};
+
+export type ScenarioName = keyof typeof experiments;
+
+/** Returns the demo's application on three control planes in three zones, with Kubernetes's own timers. */
+export async function readScenario(name: ScenarioName, { seed = 1, workers = 3 } = {}): Promise<Scenario> {
+  const file = await readExperiment(JSON.stringify({ ...experimentFormat, ...experiments[name] }), name);
+  const { traffic, steps, containers } = must(file.variants[0], "a file has a variant");
+  const cluster = await defaultCluster();
+  const { request, objects } = prepareCluster({
+    ...cluster,
+    ...await readObjects([{ path: programFile("examples/demo/app.yaml") }]),
+    request: { ...cluster.request, controlPlanes: 3, workers, zones: 3, timers: "upstream" },
+  }, { isVirtual: true });
+  return JSON.parse(JSON.stringify({ seed, request, objects, traffic, steps, containers }));
+}
