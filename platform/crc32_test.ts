@@ -1,6 +1,6 @@
 import { strictEqual as equal } from "node:assert/strict";
 import { prng } from "../base/prng.ts";
-import { crc32 } from "./crc32.ts";
+import { crc32, portableCrc32 } from "./crc32.ts";
 
 /** The dumb twin: one bit at a time. */
 function bitwise(bytes: Uint8Array): number {
@@ -14,6 +14,7 @@ function bitwise(bytes: Uint8Array): number {
 
 Deno.test("crc32() gives the standard check value, and equals a bitwise reference at every length, in one piece and in two", () => {
   equal(crc32(new TextEncoder().encode("123456789")), 0xcbf43926);
+  const portable = portableCrc32();
   const random = prng(7);
   for (let round = 0; round < 300; round++) {
     const all = new Uint8Array(400).map(() => random.int(256));
@@ -21,5 +22,6 @@ Deno.test("crc32() gives the standard check value, and equals a bitwise referenc
     const cut = random.int(bytes.length + 1);
     equal(crc32(bytes), bitwise(bytes));
     equal(crc32(bytes.subarray(cut), crc32(bytes.subarray(0, cut))), bitwise(bytes));
+    equal(portable(bytes.subarray(cut), portable(bytes.subarray(0, cut), 0)), bitwise(bytes));
   }
 });

@@ -3,6 +3,7 @@
  * Reads the module graph that Deno itself resolves, types and dynamic imports included.
  */
 import { isRecord, items } from "../base/json.ts";
+import { hostImportChains } from "./browser_imports.ts";
 import { fileCycles, folderCycles } from "./circles.ts";
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { linuxOnlyImportChains } from "./linux_only.ts";
@@ -90,6 +91,10 @@ if (import.meta.main) {
   for (const path of linuxOnlyPaths) {
     console.error(`only Linux could start this: ${path.join(" -> ")}; load it with await import()`);
   }
+  const hostPaths = hostImportChains(edges, (path) => Deno.readTextFileSync(`${root}/${path}`));
+  for (const path of hostPaths) {
+    console.error(`no browser could run this: ${path.join(" -> ")}; import a package's portable.ts, or pass it in`);
+  }
   console.log(`layers: ${edges.length} imports, ${found.length} forbidden, ${cycles.length} circles`);
-  if (found.length + cycles.length + linuxOnlyPaths.length > 0) Deno.exit(1);
+  if (found.length + cycles.length + linuxOnlyPaths.length + hostPaths.length > 0) Deno.exit(1);
 }
