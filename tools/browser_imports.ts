@@ -2,7 +2,7 @@ import { type Edge, isTest } from "./import_rules.ts";
 
 /** These files run in a browser's worker. */
 const browserEntries =
-  /^(experiments\/demo\/(browser\/.+|console\/mod)|experiments\/(engine\/subjects\/virtual|survey\/of_text)|.+\/portable)\.ts$/;
+  /^(experiments\/demo\/(browser\/.+|console\/mod)|experiments\/(engine\/subjects\/virtual|survey\/of_text)|.+\/portable|platform\/browser\/.+)\.ts$/;
 
 /** This file looks for Deno and Node, and does without them. */
 const runtimeDetector = "platform/runtime.ts";

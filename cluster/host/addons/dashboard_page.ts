@@ -2,6 +2,9 @@ import type { PageFiles } from "../../../addons/dashboard/mod.ts";
 import { isCompiled } from "../../../platform/program/mod.ts";
 import { downloadTimeoutMs, failedError, runWithTimeout } from "../../system/mod.ts";
 import { ownProgram } from "../../directory/mod.ts";
+import { must } from "../../../base/assert.ts";
+import { concatBytes, utf8 } from "../../../base/bytes.ts";
+import { baseName } from "../../../base/paths.ts";
 
 /** The page is a separate Deno project, so that `up` does not download its dependencies, such as the editor. */
 export const pageDirectory = "addons/dashboard/page";
@@ -15,6 +18,8 @@ const styles = ["theme", "layout", "controls", "map", "stage"];
 /** The Web Worker that runs the simulator for the virtual demo. */
 export const workerEntry = "experiments/demo/browser/worker.ts";
 
+const workerPrelude = "platform/browser/prelude.ts";
+
 /** The npm package's directory of the worker's prebuilt, gzipped files. */
 export const builtWorkerDirectory = "experiments/demo/built";
 
@@ -23,9 +28,12 @@ export async function buildPage(): Promise<PageFiles> {
   if (isCompiled()) return await readBuilt(builtPageDirectory);
   const source = ownProgram.file(pageDirectory);
   const files = await bundleForBrowser("the dashboard", source, entries);
-  files.set("style.css", await gzipped(styles.map((name) => `${source}/styles/${name}.css`)));
-  for (const name of ["index.html", "icon.svg"]) files.set(name, await gzipped([`${source}/${name}`]));
-  return files;
+  files.set(
+    "style.css",
+    concatBytes(await Promise.all(styles.map((name) => Deno.readFile(`${source}/styles/${name}.css`)))),
+  );
+  for (const name of ["index.html", "icon.svg"]) files.set(name, await Deno.readFile(`${source}/${name}`));
+  return await gzipped(files);
 }
 
 /**
@@ -35,10 +43,16 @@ export async function buildPage(): Promise<PageFiles> {
  */
 export async function buildWorker(entry = workerEntry): Promise<PageFiles> {
   if (isCompiled()) return await readBuilt(builtWorkerDirectory);
-  return await bundleForBrowser("the simulator", ownProgram.file(""), [entry]);
+  const project = ownProgram.file("");
+  const files = await bundleForBrowser("the simulator", project, [entry]);
+  // The prelude has a bundle of its own, because the bundler does not keep the order in which shared chunks are run.
+  const prelude = await bundleForBrowser("the simulator", project, [workerPrelude]);
+  const name = baseName(entry).replace(/\.ts$/, ".js");
+  files.set(name, concatBytes([utf8('import"./prelude.js";'), must(files.get(name), "the entry has a bundle")]));
+  return await gzipped([...files, ...prelude]);
 }
 
-/** Returns the gzipped bundles by their names. @param project a directory with a deno.json */
+/** Returns the bundles by their names. @param project a directory with a deno.json */
 async function bundleForBrowser(
   what: string,
   project: string,
@@ -58,7 +72,7 @@ async function bundleForBrowser(
       });
     }
     const files = new Map<string, Uint8Array<ArrayBuffer>>();
-    for await (const { name } of Deno.readDir(target)) files.set(name, await gzipped([`${target}/${name}`]));
+    for await (const { name } of Deno.readDir(target)) files.set(name, await Deno.readFile(`${target}/${name}`));
     return files;
   } finally {
     await Deno.remove(target, { recursive: true });
@@ -74,7 +88,13 @@ async function readBuilt(path: string): Promise<PageFiles> {
   return files;
 }
 
-async function gzipped(paths: readonly string[]): Promise<Uint8Array<ArrayBuffer>> {
-  const whole = new Blob(await Promise.all(paths.map((path) => Deno.readFile(path))));
-  return await new Response(whole.stream().pipeThrough(new CompressionStream("gzip"))).bytes();
+async function gzipped(files: Iterable<readonly [string, Uint8Array<ArrayBuffer>]>): Promise<PageFiles> {
+  const compressed = new Map<string, Uint8Array<ArrayBuffer>>();
+  for (const [name, bytes] of files) {
+    compressed.set(
+      name,
+      await new Response(new Blob([bytes]).stream().pipeThrough(new CompressionStream("gzip"))).bytes(),
+    );
+  }
+  return compressed;
 }
