@@ -102,8 +102,17 @@ export type NodeLoss = "off" | "paused" | "cut off";
 /** Returns the nodes that faults have taken from the cluster, whatever their status still says. */
 export function lostNodesOf(table: FaultTable, instances: readonly Instance[]): Map<string, NodeLoss> {
   // A slow or lossy node is still there.
-  const cuts = { ...noFaults, links: table.links.filter(({ cut }) => cut) };
-  const silent = impairedComponents(cuts, instances).union(namesIn(table, "component", "down", "off", "paused"));
+  const cutsOf = (links: FaultTable["links"] = []) => ({ ...noFaults, links: links.filter(({ cut }) => cut) });
+  const cuts = cutsOf(table.links);
+  // Without a quorum, a zone's own apiserver is as good as any, but the zone that a fault has cut off is still lost.
+  const hasQuorum = apiServersWithQuorum(connectionConditionOf(cuts), instances).length > 0;
+  const single = hasQuorum
+    ? []
+    : table.faults.map(({ links }) => cutsOf(links)).filter(({ links }) => links.length > 0);
+  const silent = new Set([
+    ...[cuts, ...single].flatMap((each) => [...impairedComponents(each, instances)]),
+    ...namesIn(table, "component", "down", "off", "paused"),
+  ]);
   const lost = new Map<string, NodeLoss>();
   for (const { name, kind, worker } of instances) {
     if (kind === "kubelet" && worker !== null && silent.has(name)) lost.set(worker.node, "cut off");
