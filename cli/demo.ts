@@ -1,4 +1,5 @@
 /** Implements `demo`. */
+import { startDashboard } from "../addons/dashboard/mod.ts";
 import { buildPage } from "../cluster/host/addons/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { clusterPaths, dataDirectory } from "../cluster/directory/mod.ts";
@@ -8,7 +9,7 @@ import { recordInto } from "../experiments/demo/recorder.ts";
 import { enableAddOn } from "./addons.ts";
 import { loadKubeconfigContext } from "./dashboard/context.ts";
 import { LocalControlPlane } from "./dashboard/plane.ts";
-import { listen } from "./dashboard/serve.ts";
+import { listenOnLoopback } from "./dashboard/listen.ts";
 import { showInTerminal } from "./demo_terminal.ts";
 import { onLauncherExit } from "./interruptible.ts";
 import { startBrowser } from "./open.ts";
@@ -22,7 +23,7 @@ export interface DemoFlags extends DemoOptions {
 }
 
 export async function demo(flags: DemoFlags): Promise<void> {
-  requireUnix("The demo");
+  requireUnix("The demo without --virtual");
   const platform = cliPlatform();
   const stop = new AbortController();
   // A second Ctrl-C, or one during the start, ends this process at once. Another process then removes the cluster.
@@ -56,7 +57,11 @@ export async function demo(flags: DemoFlags): Promise<void> {
     else {
       const { cluster, owner } = await loadKubeconfigContext([kubeconfig], undefined, platform);
       await using plane = new LocalControlPlane(spec, platform, demo);
-      const dashboard = await listen({ cluster, owner, plane, files: await page }, flags.port, platform);
+      const options = { cluster, owner, plane, files: await page };
+      const dashboard = await listenOnLoopback(
+        (address) => startDashboard({ ...options, address }, platform),
+        flags.port,
+      );
       print(await dashboard.link("always"));
       // The link is single-use, because other local users can read the browser's command line.
       if (!flags.url) startBrowser(await dashboard.link("once"));

@@ -1,10 +1,14 @@
 /** Shows the demo's map, account and tour as text, for a talk over ssh. */
-import { type AccountLine, englishOf } from "../addons/dashboard/mod.ts";
-import { isMirrorPod, isPodReady } from "../api/pods.ts";
+import {
+  type AccountLine,
+  englishOf,
+  fillIn,
+  type MemberView,
+  shortenedTimersNote,
+  timerValuesOf,
+} from "../addons/dashboard/mod.ts";
 import { alignColumns } from "../base/text_table.ts";
-import { instancesOf, isReady } from "../cluster/model/mod.ts";
 import type { Demo } from "../experiments/demo/demo.ts";
-import { lostNodesOf } from "../cluster/host/faults/mod.ts";
 import { oneLine } from "../experiments/engine/report/text.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
@@ -12,31 +16,46 @@ import { print, redraw, useAlternateScreen } from "./output.ts";
 
 const refreshMs = 250;
 const accountLines = 8;
+/** The sequence of a key such as Page Down has digits, which would choose a step. */
+// deno-lint-ignore no-control-regex -- A terminal begins it with the escape character.
+const otherEscapeSequence = /\x1b\[[\d;]*[~A-Za-z]/g;
+
+const podStates = { ready: "", starting: " starting", notReady: " not ready", ending: " ending" };
 
 function headingOf(demo: Demo): string[] {
-  const { index, state, steps } = demo.tour.view();
+  const { index, state, steps, conclusion } = demo.tour.view();
   const step = steps[index];
-  if (step === undefined) return [`A tour in ${steps.length} steps. Enter: next step; b: back; q: quit`];
-  return [`${index + 1}/${steps.length} ${step.title.en} (${state})`, step.text.en];
+  if (step === undefined) {
+    return [`A tour in ${steps.length} steps. Enter: next step; b: back; 1 to 9: that step; q: quit`];
+  }
+  const text = conclusion.length > 0 ? conclusion.map(englishOf).join(" ") : step.text.en;
+  return [`${index + 1}/${steps.length} ${step.title.en} (${state})`, text];
 }
 
-function mapOf({ story: { view }, spec, view: snapshot }: Demo): string[] {
-  const lost = lostNodesOf(view.faults, instancesOf(spec));
-  const { podRates } = snapshot();
-  const pods = view.pods.list().filter((pod) => pod.metadata?.namespace !== "kube-system" && !isMirrorPod(pod));
-  const rows = view.nodes.list().map((node) => {
-    const name = node.metadata?.name ?? "";
-    const state = [lost.get(name), isReady(node) ? "Ready" : "NotReady", node.spec?.unschedulable && "cordoned"];
-    const own = pods.filter(({ spec }) => spec?.nodeName === name).map((pod) => {
-      const { name = "", deletionTimestamp, labels } = pod.metadata ?? {};
-      const rate = podRates[name] ? ` ${Math.round(podRates[name])}/s` : "";
-      const mark = deletionTimestamp ? " ending" : isPodReady(pod) ? rate : " not ready";
-      const hash = labels?.["pod-template-hash"];
-      return `[${hash ? name.replace(new RegExp(`-${RegExp.escape(hash)}-.*`), `:${hash.slice(-3)}`) : name}${mark}]`;
+function mapOf(demo: Demo): string[] {
+  const lost = demo.story.lostNodes();
+  const { podRates, stage: { nodes, pods, store, workloads, shortened } } = demo.view();
+  const rows = nodes.map(({ name, zone, isNotReady, isCordoned }) => {
+    const state = [lost.get(name), isNotReady ? "NotReady" : "Ready", isCordoned && "cordoned"];
+    const own = pods.filter(({ node }) => node === name).map((pod) => {
+      const rate = podRates[pod.name] ? ` ${Math.round(podRates[pod.name] ?? 0)}/s` : "";
+      return `[${[pod.owner, pod.revision].join(" ").trim()}${podStates[pod.state] || rate}]`;
     });
-    return [view.zoneOf(name), name, state.filter(Boolean).join(", "), own.sort().join(" ")];
+    return [zone, name, state.filter(Boolean).join(", "), own.join(" ")];
   });
-  return alignColumns(rows.sort((a, b) => a.join().localeCompare(b.join())));
+  const counts = workloads.map(({ name, ready, desired, load }) =>
+    `${name} ${ready}/${desired}${load ? ` (${load.current}, target ${load.target})` : ""}`
+  );
+  return [
+    ...alignColumns([...rows, ...store.map(rowOfMember)].sort((a, b) => a.join().localeCompare(b.join()))),
+    `Ready pods: ${counts.join(", ")}`,
+    ...shortened ? [fillIn(shortenedTimersNote, timerValuesOf(shortened.own, shortened.upstream))] : [],
+  ];
+}
+
+function rowOfMember({ zone, name, state, isCutOff, term, vote, lastIndex }: MemberView): string[] {
+  const progress = `term ${term}, ${vote === "" ? "no vote" : `voted for ${vote}`}, log ${lastIndex}`;
+  return [zone, name, isCutOff ? `cut off, ${state}` : state, progress];
 }
 
 function lineOf(line: AccountLine): string {
@@ -45,11 +64,15 @@ function lineOf(line: AccountLine): string {
 
 function screenOf(demo: Demo, notes: readonly string[]): string[] {
   const { traffic, account } = demo.view();
-  const plots = traffic.map(({ name, ok, failed, seconds }) => [
-    name,
-    seconds.slice(-40).map(([ok, failed]) => failed > 0 ? "X" : ok > 0 ? "_" : " ").join(""),
-    `${ok} ok, ${failed} failed`,
-  ]);
+  const plots = traffic.map(({ name, plot: { bars } }) => {
+    const [ok, failed] = bars.reduce((sum, bar) => [sum[0] + bar[0], sum[1] + bar[1]], [0, 0]);
+    // Two bars share a column, so that the plot fits 80 columns.
+    const pairs = Map.groupBy(bars, (_, i) => i >> 1).values();
+    const marks = pairs.map((pair) =>
+      pair.some(([, failed]) => failed > 0) ? "X" : pair.some(([ok]) => ok > 0) ? "_" : " "
+    );
+    return [name, [...marks].join(""), `${ok} ok, ${failed} failed`];
+  });
   const lines = account.slice(-accountLines).map(lineOf);
   return [
     ...headingOf(demo).map(oneLine),
@@ -87,12 +110,13 @@ export async function showInTerminal(
     const keys = new TextDecoder().decode(bytes).replaceAll("\x1b[D", "b").replaceAll("\x1b[C", " ").replaceAll(
       "\r\n",
       " ",
-    );
+    ).replace(otherEscapeSequence, "");
     for (const key of keys) {
       const { index } = demo.tour.view();
       // In raw mode Ctrl-C arrives as a key.
       if (key === "q" || key === "\x03") quit.abort();
       else if (key === "b") demo.tour.play(Math.max(0, index - 1));
+      else if (/[1-9]/.test(key)) demo.tour.play(Number(key) - 1);
       else if ("\r\n ".includes(key)) demo.tour.play(index + 1);
     }
   };

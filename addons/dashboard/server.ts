@@ -4,6 +4,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { chunksOf } from "../../client/wire.ts";
 import { readUpTo } from "../../platform/async/mod.ts";
 import type { Address, Component, Platform, RequestContext } from "../../platform/mod.ts";
+import { contentTypeOf } from "./core/content_types.ts";
 import { rejectionReason, securityHeaders } from "./core/guard.ts";
 import * as limits from "./limits.ts";
 import { requirePermission, type Session, SessionStore } from "./sessions.ts";
@@ -24,13 +25,6 @@ export interface Dashboard extends Component {
   /** Returns a URL that signs in as the owner. The key is in the fragment, which browsers never send. */
   link(uses: "once" | "always"): Promise<string>;
 }
-
-const contentTypes: Readonly<Record<string, string>> = {
-  html: "text/html; charset=utf-8",
-  js: "text/javascript; charset=utf-8",
-  css: "text/css; charset=utf-8",
-  svg: "image/svg+xml",
-};
 
 /** Serves the page and proxies its requests to the API with the signed-in user's credentials. */
 export function startDashboard(
@@ -155,7 +149,7 @@ async function proxyToApi(request: Request, path: string, { upstream }: Session)
 
 function fileResponse(files: PageFiles, name: string): Response | null {
   const bytes = files.get(name);
-  const type = contentTypes[name.slice(name.lastIndexOf(".") + 1)];
+  const type = contentTypeOf(name);
   if (bytes === undefined || type === undefined) return null;
   return new Response(bytes, { headers: { ...securityHeaders, "content-type": type, "content-encoding": "gzip" } });
 }

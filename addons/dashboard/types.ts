@@ -1,6 +1,7 @@
 /** The messages of the dashboard's own API, between the page and its server. */
 
-import type { AccountLine } from "./core/account.ts";
+import type { AccountLine, Statement } from "./core/account.ts";
+import type { PlayerRequest, PlayerView, Script, StageView } from "./demo_types.ts";
 
 /** The response to `GET /session`. */
 export interface Identity {
@@ -45,7 +46,11 @@ export interface StoryView {
   readonly traffic: readonly TrafficView[];
   /** The successful requests a second, by the name of the pod. */
   readonly podRates: Readonly<Record<string, number>>;
+  /** The failed requests a second, for the pods that they are known to have gone to. */
+  readonly podFailureRates: Readonly<Record<string, number>>;
+  /** Only a demo has the remaining fields. */
   readonly isSimulated?: boolean;
+  readonly stage?: StageView;
   readonly tour?: TourView;
 }
 
@@ -56,6 +61,12 @@ export interface TrafficView {
   readonly failed: number;
   /** The last minute, the oldest second first. */
   readonly seconds: readonly (readonly [ok: number, failed: number])[];
+  /** The requests since the present step began. The times are those of the account. */
+  readonly plot: {
+    readonly fromSeconds: number;
+    readonly secondsPerBar: number;
+    readonly bars: readonly (readonly [ok: number, failed: number])[];
+  };
 }
 
 export interface TourStepView {
@@ -70,7 +81,26 @@ export interface TourView {
   readonly state: "running" | "done" | "failed";
   /** The command that does what the step did last. */
   readonly command: string;
+  /** The summary of what was observed. It is empty until the step has ended. */
+  readonly conclusion: readonly Statement[];
 }
+
+/** A static page sends these to its worker. The plan is the text of the site's `demo.json`. */
+export type WorkerRequest =
+  | { readonly kind: "plan"; readonly json: string }
+  | { readonly kind: "survey"; readonly name: string; readonly text: string }
+  | PlayerRequest;
+
+export type WorkerMessage =
+  /** A worker loses the requests that arrive while its modules load, so the page waits for this. */
+  | { readonly kind: "loaded" }
+  | { readonly kind: "view"; readonly plane: ControlPlaneView; readonly player: PlayerView }
+  /** It is sent when the script or a file has changed. */
+  | { readonly kind: "script"; readonly script: Script; readonly files: readonly (readonly [string, string])[] }
+  /** The share is that of the virtual time which a replay has covered. It is null while the cluster starts. */
+  | { readonly kind: "progress"; readonly share: number | null }
+  | { readonly kind: "survey"; readonly text: string; readonly isDone: boolean }
+  | { readonly kind: "error"; readonly message: string };
 
 /** A chaos run that injects one fault under load. Times are milliseconds since its start. */
 export interface ChaosTrial {

@@ -1,8 +1,8 @@
 import { type ClusterSpec, isWorkerOnly } from "../../cluster/model/mod.ts";
-import { type DashboardOptions, startDashboard, UserApiClient } from "../../addons/dashboard/mod.ts";
+import { startDashboard, UserApiClient } from "../../addons/dashboard/mod.ts";
 import { notReadyError, onSignals, usageError } from "../../cluster/system/mod.ts";
 import { releaseStartupMemory } from "../../platform/deno/mod.ts";
-import { NetworkError, type Platform } from "../../platform/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { buildPage } from "../../cluster/host/addons/mod.ts";
 import { clusterPaths, dataDirectory, requireSpec } from "../../cluster/directory/mod.ts";
 import { kubeconfigPaths } from "../../cluster/host/kubeconfig/mod.ts";
@@ -11,6 +11,7 @@ import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { startBrowser } from "../open.ts";
 import { print, printNote } from "../output.ts";
 import { loadKubeconfigContext } from "./context.ts";
+import { listenOnLoopback } from "./listen.ts";
 import { LocalControlPlane } from "./plane.ts";
 
 export interface DashboardFlags {
@@ -20,9 +21,6 @@ export interface DashboardFlags {
   readonly port: number | undefined;
   readonly url: boolean;
 }
-
-/** A fixed port is preferred, because browsers store the language and theme per origin. */
-const preferredPort = 8801;
 
 export async function serveDashboard({ name, kubeconfig, context, port, url }: DashboardFlags): Promise<void> {
   const platform = cliPlatform();
@@ -40,7 +38,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
   );
   await using plane = spec === null ? null : new LocalControlPlane(spec, platform);
   const options = { cluster, owner, plane, files: await buildPage() };
-  const dashboard = await listen(options, port, platform);
+  const dashboard = await listenOnLoopback((address) => startDashboard({ ...options, address }, platform), port);
   const ended = new Promise<void>((resolve) => onSignals(resolve, ["SIGINT", "SIGTERM", "SIGHUP"]));
   print(await dashboard.link("always"));
   printNote(`${cluster.name} as ${user}, until Ctrl-C`);
@@ -60,24 +58,4 @@ async function runningCluster(name: string, platform: Platform): Promise<Cluster
   }
   await requireRunning(name, platform);
   return spec;
-}
-
-export async function listen(
-  options: Omit<DashboardOptions, "address">,
-  wanted: number | undefined,
-  platform: Platform,
-) {
-  let reason = "";
-  for (const port of wanted === undefined ? [preferredPort, 0] : [wanted]) {
-    const dashboard = startDashboard({ ...options, address: `tcp:127.0.0.1:${port}` }, platform);
-    try {
-      await dashboard.ready;
-      return dashboard;
-    } catch (error) {
-      if (!(error instanceof NetworkError)) throw error;
-      await dashboard.stop();
-      reason = error.message;
-    }
-  }
-  throw usageError(reason, { hint: "give another --port, or none" });
 }

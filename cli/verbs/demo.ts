@@ -14,6 +14,8 @@ export const demo = defineVerb({
       parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
     },
     tour: { value: "<directory>", help: "experiment files that replace the built-in tour", parse: path },
+    virtual: { help: "run a simulated cluster in the browser, with pause, speed and Kubernetes's own timers" },
+    export: { value: "<directory>", help: "write the page of --virtual as a static site, and exit", parse: path },
     terminal: { help: "show it in this terminal instead of a browser" },
     simulated: { help: "simulate the pods, also where containers could run" },
     workers: {
@@ -27,9 +29,29 @@ export const demo = defineVerb({
     out: { value: "<directory>", help: "record the requests and the timeline as CSV", parse: path },
     wait: waitFlag,
   },
-  examples: ["deno task cluster demo", "deno task cluster demo -f app.yaml --terminal"],
-  notes: "It creates a cluster of its own, which Ctrl-C removes.",
-  async run({ wait, ...given }) {
+  examples: [
+    "deno task cluster demo",
+    "deno task cluster demo --virtual",
+    "deno task cluster demo --export site",
+    "deno task cluster demo -f app.yaml --terminal",
+  ],
+  notes:
+    "It creates a cluster of its own, which Ctrl-C removes. --virtual and --export create none, and work on any system.",
+  async run({ wait, virtual, export: directory, ...given }) {
+    if (virtual || directory !== undefined) {
+      const unused = {
+        "--terminal": given.terminal,
+        "--out": given.out !== undefined,
+        "--port": directory !== undefined && given.port !== undefined,
+        "--url": directory !== undefined && given.url,
+      };
+      const [flag] = Object.entries(unused).find(([, isGiven]) => isGiven) ?? [];
+      if (flag !== undefined) {
+        throw usageError(`${flag} cannot be used with ${directory === undefined ? "--virtual" : "--export"}`);
+      }
+      const { exportDemo, serveVirtualDemo } = await import("../demo_site.ts");
+      return await (directory === undefined ? serveVirtualDemo(given) : exportDemo(given, directory));
+    }
     if (given.terminal && given.file?.includes("-")) {
       throw usageError("--terminal reads its keys from standard input, so the manifests must be in a file");
     }

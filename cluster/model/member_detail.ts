@@ -1,4 +1,4 @@
-/** The `detail` that a member of the store reports to its supervisor, which `status` prints and the dashboard reads. */
+/** The role and the `detail` that a member of the store reports to its supervisor, which `status` prints and the dashboard reads. */
 
 export interface MemberProgress {
   readonly term: number;
@@ -7,6 +7,10 @@ export interface MemberProgress {
   readonly lastIndex?: number | undefined;
   /** The member that got its vote in this term, if any did. */
   readonly vote?: string | undefined;
+}
+
+export function memberRole({ memberId, leaderId }: { memberId: string; leaderId: string }): string {
+  return leaderId === memberId ? "leader" : leaderId === "" ? "no leader" : "follower";
 }
 
 export function memberDetail(

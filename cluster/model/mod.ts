@@ -90,7 +90,7 @@ export {
   renewalFraction,
 } from "./limits.ts";
 export { memoryCheckIntervalMs, type MemoryGrowth, MemoryHistory } from "./memory_growth.ts";
-export { memberDetail, type MemberProgress, parseMemberDetail } from "./member_detail.ts";
+export { memberDetail, type MemberProgress, memberRole, parseMemberDetail } from "./member_detail.ts";
 export { portBlockSize } from "./port_block.ts";
 export { isReady } from "./ready.ts";
 export {

@@ -19,6 +19,7 @@ import {
   localMemberAddresses,
   maxControlPlanes,
   memberDetail,
+  memberRole,
   raftMembersOf,
   storeClientAddresses,
   storeMemberName,
@@ -67,9 +68,7 @@ export async function startStoreInstance(
   );
   const reportStatus = () => {
     const status = member.status();
-    const { leaderId } = status;
-    const role = leaderId === instance.name ? "leader" : leaderId === "" ? "no leader" : "follower";
-    reportRole(role, memberDetail(status, member.raftStatus()));
+    reportRole(memberRole(status), memberDetail(status, member.raftStatus()));
   };
   const reportPeriodically = () => {
     reportStatus();

@@ -1,10 +1,27 @@
-import { baseName as basename } from "../../base/paths.ts";
+import { shellWord } from "../../base/shell.ts";
 import { kebabCase } from "../../base/values/mod.ts";
+import { type ManifestObject, zoneLabel } from "../../cluster/model/mod.ts";
 import { timerText } from "../engine/analysis/causes.ts";
 import type { ObjectName, Step } from "../engine/file/types.ts";
 
+/** Quotes a word only if a shell needs that. */
+function word(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : shellWord(text);
+}
+
+/** Returns the flags by which kubectl reads the files of these objects. A `tour/..` in a path is left out. */
+export function fileFlags(objects: readonly ManifestObject[]): string {
+  return [...new Set(objects.map(({ file }) => `-f ${word(file.replace(/\/[^/.]+\/\.\.(?=\/)/, ""))}`))].join(" ");
+}
+
 function reference({ resource, namespace, name }: ObjectName): string {
   return `${resource.slice(0, -1)}/${name}${namespace === "default" ? "" : ` -n ${namespace}`}`;
+}
+
+/** Returns the arguments by which kubectl selects the nodes of a target. */
+function nodesOf(target: string): string {
+  if (target.includes("=")) return `-l ${word(target.replace(/^zone=/, `${zoneLabel}=`).replace(/^node\//, ""))}`;
+  return target.split(",").map((each) => word(each.replace(/^node\//, ""))).join(" ");
 }
 
 /** Returns the command that does what a resolved step does, or null for one that only waits. */
@@ -17,21 +34,21 @@ export function commandOf(step: Step): string | null {
         const shown = typeof value === "number" && /^(for|by|jitter)$/.test(name) ? timerText(value) : value;
         return value === undefined || value === false ? [] : `--${kebabCase(name)}${value === true ? "" : ` ${shown}`}`;
       });
-      return ["sauropod chaos", verb, ...targets.map(named), ...flags].join(" ");
+      return ["sauropod chaos", verb, ...targets.map((each) => word(named(each))), ...flags].join(" ");
     }
     case "heal":
     case "resume":
-      return `sauropod chaos ${step.kind} ${step.target ?? ""}`.trim();
+      return `sauropod chaos ${step.kind}${step.target === undefined ? "" : ` ${word(step.target)}`}`;
     case "drain":
-      return `kubectl drain ${named(step.target)} --ignore-daemonsets`;
+      return `kubectl drain ${nodesOf(step.target)} --ignore-daemonsets --delete-emptydir-data`;
     case "uncordon":
-      return `kubectl uncordon ${named(step.target)}`;
+      return `kubectl uncordon ${nodesOf(step.target)}`;
     case "taint":
-      return `kubectl taint node ${named(step.target)} ${step.taint.key}${
+      return `kubectl taint node ${nodesOf(step.target)} ${step.taint.key}${
         step.taint.value ? `=${step.taint.value}` : ""
       }:${step.taint.effect}`;
     case "apply":
-      return `kubectl apply -f ${basename(step.path)}`;
+      return `kubectl apply ${fileFlags(step.objects)}`;
     case "scale":
       return `kubectl scale ${reference(step.object)} --replicas ${step.replicas}`;
     case "restart":

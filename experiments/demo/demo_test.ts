@@ -1,16 +1,19 @@
 import assert from "node:assert/strict";
+import { globSync } from "node:fs";
 import { englishOf } from "../../addons/dashboard/mod.ts";
 import type { Fault } from "../../cluster/host/faults/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { requireSound } from "../engine/pipeline.ts";
-import { commandOf } from "./commands.ts";
+import { readExperiment } from "../engine/file/read.ts";
+import { commandOf, fileFlags } from "./commands.ts";
+import { noRequests } from "./incident.ts";
 import { Narrator } from "./narrator.ts";
 import { adaptTourFile } from "./own_application.ts";
 import { owedRollbacks } from "./tour.ts";
 import { readTour } from "./tour_files.ts";
 
-Deno.test("the demo's narration of a node failure has one line per stage, groups pod events, and ends with totals", () => {
-  const narrator = new Narrator(0);
+Deno.test("the demo's narration has one line per stage, groups pod events, and says whose requests failed", () => {
+  const narrator = new Narrator();
   const kill: Fault = {
     owner: "user",
     verb: "kill",
@@ -18,62 +21,52 @@ Deno.test("the demo's narration of a node failure has one line per stage, groups
     lines: [],
     outages: [{ scope: "node", name: "worker-2", state: "off" }],
   };
-  narrator.faults(0, [kill]);
-  for (const ms of [1_000, 3_200]) narrator.silences(ms, new Map([["worker-2", ms]]), 4_000);
-  for (const [ms, failed] of [[1_000, 14], [4_000, 20], [5_000, 0]] as const) {
-    narrator.requests(ms, "web", { ok: 5, failed });
+  narrator.faults(0, [kill], () => []);
+  for (const ms of [1_000, 3_200]) narrator.silences(ms, new Map([["worker-2", ms]]), 4_000, 50_000);
+  for (const [ms, failed] of [[3_500, 14], [4_000, 20], [7_500, 0]] as const) {
+    const times = failed > 0 ? { failedFromMs: ms - 2_000, failedUntilMs: ms } : {};
+    narrator.requests(ms, "Kubernetes API", { ...noRequests, ...times, ok: 5, failed });
+    narrator.requests(ms, "web", { ...noRequests, ok: 10 });
   }
-  narrator.event({ atMs: 4_100, event: "NotReady", object: "node/worker-2", cause: "" }, "");
-  for (const pod of ["a", "b"]) {
-    narrator.event({ atMs: 6_000, event: "evicted", object: `pod/${pod}`, cause: "" }, "web", "worker-2");
-  }
-  for (const node of ["worker-1", "worker-2"]) {
-    narrator.event({ atMs: 6_000, event: "scheduled", object: "pod/c", cause: "" }, "web", node);
-  }
-  narrator.requests(7_500, "web", { ok: 5, failed: 0 });
-  assert.deepEqual([narrator.conclude(8_000), narrator.conclude(10_000)], [false, true]);
-  // A fault that lasts gets no second summary.
-  narrator.faults(11_000, [kill]);
-  narrator.conclude(20_000);
-  narrator.faults(21_000, []);
+  for (const owner of ["web", "web", "db"]) narrator.pod(8_000, "evicted", owner, "taints");
+  assert.deepEqual([narrator.isQuiet(10_000), narrator.isQuiet(12_000)], [false, true]);
+  narrator.conclude(12_000, { plotted: new Set(["web"]), workloads: [], upstream: undefined });
+  narrator.faults(21_000, [], () => ["worker-2"]);
   assert.deepEqual(narrator.lines.map(englishOf), [
     "worker-2 loses power",
-    "worker-2 has been silent for 3 s; at 4 s it is NotReady",
-    "Requests to web begin to fail",
-    "worker-2 is NotReady",
-    "web: 2 pods are evicted",
-    "web: 2 new pods are placed",
-    "Requests to web succeed again",
-    "Pods moved: 1. Requests failed: 34.",
-    "worker-2 is healed",
+    "worker-2 has been silent for 3 s; the limit is 4 s here, and 50 s in Kubernetes",
+    "Requests to Kubernetes API begin to fail",
+    "Requests to Kubernetes API succeed again",
+    "web, db: 3 pods are evicted (taint eviction controller)",
+    "Kubernetes API: 34 of 49 requests failed, over 3 s.",
+    "web: all 30 requests succeeded.",
+    "One fault of worker-2 has ended, but another still affects worker-2",
   ]);
-});
-
-Deno.test("the demo's narration reports when the store gains or loses quorum, and when a new leader is elected", () => {
-  const narrator = new Narrator(0);
-  for (const [running, leader] of [[3, "store-0"], [2, ""], [2, "store-1"], [1, ""], [3, "store-1"]] as const) {
-    narrator.store(0, { leader, running, members: 3 });
-  }
-  assert.deepEqual(narrator.lines.map(({ sentence }) => sentence), ["majority", "storeLeader", "minority", "majority"]);
 });
 
 Deno.test("each step of the demo tour is a valid experiment, with English and Chinese text and equivalent shell commands", async () => {
   const steps = await readTour(programFile("examples/demo/tour"));
-  await requireSound({ file: "tour" }, steps.map(({ variant }) => ({ name: "", variant, system: "live" })));
+  for (const file of globSync(programFile("examples/demo/tour/*.yaml"))) {
+    const { variants } = await readExperiment(await Deno.readTextFile(file), file);
+    await requireSound({ file }, variants.map((variant) => ({ name: "", variant, system: "live" })));
+  }
   assert.ok(steps.length === 8 && steps.every(({ title, text }) => title.en !== title.zh && text.en !== text.zh));
-  const commands = (index: number) => steps[index]?.variant.steps.flatMap((step) => commandOf(step) ?? []);
-  assert.deepEqual(commands(2), ["kubectl apply -f web-broken.yaml", "kubectl rollout undo deployment/web"]);
+  const commands = (index: number) => steps[index]?.steps.flatMap((step) => commandOf(step) ?? []);
+  assert.deepEqual(commands(2), [
+    `kubectl apply ${fileFlags([{ object: {}, file: programFile("examples/demo/web-broken.yaml") }])}`,
+    "kubectl rollout undo deployment/web",
+  ]);
   assert.deepEqual(commands(6), ["sauropod chaos kill leader --for 10s"]);
 });
 
 Deno.test("the guided demo records a pending rollback if the user quits after its deliberately broken Deployment update", async () => {
-  const { steps = [] } = (await readTour(programFile("examples/demo/tour")))[2]?.variant ?? {};
+  const { steps = [] } = (await readTour(programFile("examples/demo/tour")))[2] ?? {};
   assert.deepEqual([0, 1, 2, 3, 4].map((done) => owedRollbacks(steps, done).length), [0, 1, 1, 0, 0]);
 });
 
 Deno.test("for the user's application, the tour leaves out the steps with manifests and aims the others at its workload", async () => {
   const tourFor = (workload: string) =>
-    readTour(programFile("examples/demo/tour"), (document) => adaptTourFile(document, workload));
+    readTour(programFile("examples/demo/tour"), (document) => adaptTourFile(document, workload, 9_000));
   const steps = await tourFor("statefulset/db");
   assert.deepEqual(steps.map(({ title }) => title.en), [
     "Self-healing",
@@ -83,7 +76,7 @@ Deno.test("for the user's application, the tour leaves out the steps with manife
     "The store loses its leader",
     "Two stores of three, then one",
   ]);
-  assert.deepEqual(steps.map(({ variant }) => variant.traffic.map(({ name }) => name).join()), [
+  assert.deepEqual(steps.map(({ traffic }) => traffic.map(({ name }) => name).join()), [
     "",
     "",
     "",
@@ -91,10 +84,10 @@ Deno.test("for the user's application, the tour leaves out the steps with manife
     "api",
     "api",
   ]);
-  assert.match(JSON.stringify(steps[2]?.variant.steps), /node-of\/statefulset\/db/);
-  assert.doesNotMatch(JSON.stringify(steps.map(({ variant }) => variant)), /deployment\/web|app\.yaml/);
-  assert.ok(steps.every(({ text }) => text.en === "" && text.zh === ""));
-  assert.ok((await tourFor("deployment/shop")).every(({ text }) => text.en !== "" && text.en !== text.zh));
+  assert.match(JSON.stringify(steps[2]?.steps), /node-of\/statefulset\/db/);
+  assert.doesNotMatch(JSON.stringify(steps.map((each) => [each.objects, each.steps])), /deployment\/web|app\.yaml/);
+  // The pod of a StatefulSet is not replaced while its node is lost, so the step cannot wait for that.
+  assert.partialDeepStrictEqual(steps[2]?.steps.at(-1), { kind: "sleep", ms: 9_000 });
 });
 
 Deno.test("a tour refuses a file that would run a command", async () => {

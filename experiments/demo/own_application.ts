@@ -8,27 +8,24 @@ const builtIn = { manifest: "../app.yaml", workload: "deployment/web", service: 
 /**
  * Returns a file of the built-in tour with its steps aimed at `workload`, such as `statefulset/db`. Returns null if the
  * file brings manifests of its own, because those fit only the built-in application.
+ * @param outageMs how long a step watches a lost node, since the workload's pods may never be replaced
  */
-export function adaptTourFile(document: unknown, workload: string): object | null {
+export function adaptTourFile(document: unknown, workload: string, outageMs: number): object | null {
   const steps = items(getPath(document, "steps"));
   const bringsManifests = steps.some((step) => getPath(step, "apply") !== undefined) ||
     items(getPath(document, "cluster", "manifests")).some((path) => path !== builtIn.manifest);
   if (bringsManifests) return null;
 
-  const annotations = fieldsOf(getPath(document, "metadata", "annotations"));
-  if (!workload.startsWith("deployment/")) {
-    // The texts describe how a Deployment behaves.
-    delete annotations["text"];
-    delete annotations["text.zh"];
-  }
+  const losesNodes = steps.some((step) => /^(node|zone)-of\//.test(`${getPath(step, "kill")}`));
   const fields = fieldsOf(document);
   // The cluster's manifests would create the built-in application.
   delete fields["cluster"];
   return {
     ...fields,
-    metadata: { annotations },
     traffic: items(fields["traffic"]).filter((each) => getPath(each, "service") !== builtIn.service),
-    steps: steps.map((step) => aimStep(step, workload)),
+    steps: steps.map((step) =>
+      losesNodes && getPath(step, "wait") ? { sleep: `${outageMs}ms` } : aimStep(step, workload)
+    ),
   };
 }
 

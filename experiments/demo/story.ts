@@ -1,14 +1,24 @@
 /** Follows a running cluster for the map: its timeline, its faults and any traffic, as a running account. */
-import type { StoryView } from "../../addons/dashboard/mod.ts";
-import { timersOf } from "../../cluster/model/mod.ts";
+import type { DemoTimers, Statement } from "../../addons/dashboard/core/account.ts";
+import type { Countdown, StageView } from "../../addons/dashboard/demo_types.ts";
+import type { StoryView } from "../../addons/dashboard/types.ts";
+import type { V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
+import { horizontalPodAutoscalers } from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import { createInformer, type Informer } from "../../client/mod.ts";
+import { lostNodesOf } from "../../cluster/host/faults/mod.ts";
+import { type ClusterTimers, isReady, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { ClusterView } from "../engine/driver/cluster_view.ts";
 import { Timeline } from "../engine/driver/timeline.ts";
-import type { Traffic } from "../engine/file/types.ts";
+import type { TimelineEvent } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { Narrator } from "./narrator.ts";
+import { nodesAndPodsOf, workloadViews } from "./stage_view.ts";
+import { StoryEvents } from "./story_events.ts";
 import { narrateFaults } from "./story_faults.ts";
-import { awaitsEviction, silentNodes, stuckWorkloads, workloadOf } from "./story_symptoms.ts";
+import { StoryStore } from "./story_store.ts";
+import { awaitsEviction, evictionCountdowns, stuckWorkloads } from "./story_symptoms.ts";
 import { type StoryRecorder, StoryTraffic } from "./story_traffic.ts";
 
 const tickMs = 250;
@@ -16,84 +26,186 @@ const tickMs = 250;
 export class Story implements AsyncDisposable {
   readonly view: ClusterView;
   readonly timeline: Timeline;
-  readonly narrator: Narrator;
+  readonly narrator = new Narrator();
+  readonly traffic: StoryTraffic;
   /** While this is set, an incident gets no summary, because more is to come. */
   isHeld = false;
   readonly #subject: Subject;
   readonly #recorder: StoryRecorder | undefined;
-  readonly #originMs: number;
-  readonly #traffic: StoryTraffic;
+  readonly #timers: DemoTimers;
+  /** Kubernetes's own timers, if those of the cluster differ. */
+  readonly #upstream: DemoTimers | undefined;
+  readonly #autoscalers: Informer<V2HorizontalPodAutoscaler>;
+  readonly #events: StoryEvents;
+  readonly #store: StoryStore;
+  readonly #colours = new Map<string, number>();
   readonly #stop = new AbortController();
+  #isTelling = false;
+  /** When a controller manager was last seen to take over. A new one starts its timers anew. */
+  #electedAtMs = -Infinity;
 
   constructor(subject: Subject, recorder?: StoryRecorder) {
-    const { platform, cluster: { spec } } = subject;
+    const { platform, client, cluster } = subject;
+    const timers = timersOf(cluster.spec.timers, cluster.spec.timerOverrides);
+    const upstream = demoTimersOf(timersOf("upstream"));
     this.#subject = subject;
     this.#recorder = recorder;
-    this.#originMs = platform.clock.monotonic();
+    this.#timers = demoTimersOf(timers);
+    this.#upstream = this.#timers.graceMs < upstream.graceMs ? upstream : undefined;
     this.view = new ClusterView(subject);
-    this.narrator = new Narrator(this.#originMs);
-    this.#traffic = new StoryTraffic({
+    this.#autoscalers = createInformer(client, horizontalPodAutoscalers, {}, platform);
+    this.#events = new StoryEvents(this.view, this.narrator);
+    this.#store = new StoryStore(cluster, this.narrator);
+    this.traffic = new StoryTraffic({
       subject,
       view: this.view,
       narrator: this.narrator,
       recorder,
-      originMs: this.#originMs,
       closed: this.#stop.signal,
     });
-    this.timeline = new Timeline(this.view, timersOf(spec.timers, spec.timerOverrides), platform.clock, {
-      systemObjects: "none",
-    });
+    // This subscription comes before the timeline's, so that a pod is created before it is placed.
+    this.view.pods.subscribe({ added: (pod) => this.#isTelling && this.#events.podCreated(this.#nowMs, pod) });
+    this.timeline = new Timeline(this.view, timers, platform.clock, { systemObjects: "none" });
   }
 
-  /** Resolves when the cluster's objects are known. */
+  get #nowMs(): number {
+    return this.#subject.platform.clock.monotonic();
+  }
+
+  /** Begins the account, once the cluster's objects are known. Its times count from the call. */
   async start(): Promise<void> {
+    const { platform } = this.#subject;
+    this.narrator.originMs = this.#nowMs;
+    this.#autoscalers.subscribe({ updated: (old, now) => this.#events.autoscaler(this.#nowMs, old, now) });
+    this.#autoscalers.start();
     await this.view.start();
-    this.timeline.onEvent = (event) => {
-      // The account keeps its own lines, and the timeline would otherwise grow for as long as the cluster runs.
-      this.timeline.events.length = 0;
-      this.#recorder?.event({ ...event, atMs: event.atMs - this.#originMs });
-      const [name = "", namespace = "default"] = event.object.split("/").slice(1).reverse();
-      const pod = this.view.pods.get(`${namespace}/${name}`);
-      this.narrator.event(event, workloadOf(pod) ?? name, pod?.spec?.nodeName);
-    };
+    this.#isTelling = true;
+    this.timeline.onEvent = (event) => this.#onEvent(event);
     const always = { timeoutMs: Infinity, intervalMs: tickMs, signal: this.#stop.signal };
     // A supervisor that does not answer leaves the last faults in place until it does.
-    poll(this.#subject.platform, always, () => narrateFaults(this.#subject, this).catch(() => undefined)).catch(
-      () => {},
-    );
-    poll(this.#subject.platform, always, () => this.#tick()).catch(() => {});
+    poll(platform, always, () => this.#readControlPlane().catch(() => undefined)).catch(() => {});
+    poll(platform, always, () => this.#tick()).catch(() => {});
   }
 
-  sends(name: string): boolean {
-    return this.#traffic.sends(name);
+  #onEvent(event: TimelineEvent): void {
+    // The account keeps its own lines, and the timeline would otherwise grow for as long as the cluster runs.
+    this.timeline.events.length = 0;
+    this.#recorder?.event({ ...event, atMs: event.atMs - this.narrator.originMs });
+    const [kind, ...path] = event.object.split("/");
+    const [name = "", namespace = "default"] = path.reverse();
+    const pod = kind === "pod" ? this.view.pods.get(`${namespace}/${name}`) : undefined;
+    if (pod !== undefined) this.#events.pod(event, pod);
+    if (kind === "node") this.#events.node(event, name, this.#heartbeatOf(name));
+    if (event.event === "leader elected" && name === "kube-controller-manager") this.#electedAtMs = event.atMs;
   }
 
-  /** Starts traffic, which ends at disposal. */
-  send(traffic: Traffic): Promise<AsyncDisposable> {
-    return this.#traffic.send(traffic);
+  async #readControlPlane(): Promise<undefined> {
+    const subject = this.#subject;
+    const [{ table }, states] = await Promise.all([
+      subject.changeFaults(null),
+      subject.cluster.states({ withLeases: false }),
+    ]);
+    if (table.version >= this.view.faults.version) this.view.faults = table;
+    narrateFaults(subject, this);
+    this.#store.update(this.#nowMs, states, this.view.faults, this.traffic.probe.last);
+    this.#events.services(this.#nowMs, this.traffic.services(), this.lostNodes());
   }
 
   #tick(): undefined {
-    const nowMs = this.#subject.platform.clock.monotonic();
-    const { spec, instances } = this.#subject.cluster;
-    const graceMs = timersOf(spec.timers, spec.timerOverrides).node.monitorGraceMs;
-    this.#traffic.count();
-    this.narrator.silences(nowMs, silentNodes(this.view, instances, this.timeline, nowMs), graceMs);
+    const nowMs = this.#nowMs;
+    this.traffic.count();
+    this.narrator.silences(nowMs, this.#silences(), this.#timers.graceMs, this.#upstream?.graceMs);
     this.narrator.stuck(nowMs, stuckWorkloads(this.view));
-    if (!this.isHeld && !awaitsEviction(this.view)) this.narrator.conclude(nowMs);
+    if (!this.isHeld && this.narrator.incident !== null && this.isQuiet() && !awaitsEviction(this.view)) {
+      this.conclude();
+    }
   }
 
-  snapshot(): Omit<StoryView, "tour" | "isSimulated"> {
-    return { account: this.narrator.lines.slice(-30), ...this.#traffic.snapshot() };
+  lostNodes(): ReturnType<typeof lostNodesOf> {
+    return lostNodesOf(this.view.faults, this.#subject.cluster.instances);
+  }
+
+  /** A heartbeat from before the story began is known only by the time in its Lease. */
+  #heartbeatOf(node: string): number | undefined {
+    const renewedAtMs = parseTime(this.view.leases.get(`kube-node-lease/${node}`)?.spec?.renewTime ?? "");
+    return this.timeline.heartbeatOf(node) ??
+      (renewedAtMs && renewedAtMs - this.#subject.platform.clock.now() + this.#nowMs);
+  }
+
+  /** Returns, for each lost node that is still Ready, the milliseconds since its last heartbeat. */
+  #silences(): Map<string, number> {
+    const silences = new Map<string, number>();
+    for (const name of this.lostNodes().keys()) {
+      const node = this.view.nodes.get(name);
+      const heartbeatAtMs = this.#heartbeatOf(name);
+      if (node && isReady(node) && heartbeatAtMs !== undefined) silences.set(name, this.#nowMs - heartbeatAtMs);
+    }
+    return silences;
+  }
+
+  isQuiet(): boolean {
+    return this.narrator.isQuiet(this.#nowMs);
+  }
+
+  /** Ends the open incident with its summary. @returns the summary */
+  conclude(): Statement[] {
+    const isCurrent = this.traffic.probe.last?.isOk !== false;
+    return this.narrator.conclude(this.#nowMs, {
+      plotted: this.traffic.plotted,
+      workloads: isCurrent ? workloadViews(this.view, []) : [],
+      upstream: this.#upstream,
+    });
+  }
+
+  snapshot(): Omit<StoryView, "tour" | "isSimulated" | "stage"> {
+    return { account: this.narrator.lines.slice(-60), ...this.traffic.snapshot() };
+  }
+
+  stage(): StageView {
+    const isApiWorking = this.traffic.probe.last?.isOk ?? null;
+    const colourOf = (owner: string) => this.#colours.getOrInsert(owner, this.#colours.size);
+    return {
+      ...nodesAndPodsOf(this.view, colourOf),
+      workloads: workloadViews(this.view, this.#autoscalers.list()),
+      services: this.traffic.services(),
+      store: this.#store.members,
+      isApiWorking,
+      // No controller can act while the API takes no write.
+      countdowns: isApiWorking ? this.#countdowns() : [],
+      shortened: this.#upstream && { own: this.#timers, upstream: this.#upstream },
+    };
+  }
+
+  #countdowns(): Countdown[] {
+    const { graceMs } = this.#timers;
+    const sinceElectionMs = this.#nowMs - this.#electedAtMs;
+    const wallMs = this.#subject.platform.clock.now();
+    return [
+      ...[...this.#silences()].map(([node, silenceMs]): Countdown => {
+        const leftMs = Math.max(0, graceMs - Math.min(silenceMs, sinceElectionMs));
+        return { node, until: "NotReady", leftMs, totalMs: graceMs };
+      }),
+      ...evictionCountdowns(this.view, wallMs, wallMs - sinceElectionMs),
+    ];
   }
 
   /** Ends the account. Traffic that is disposed of later leaves its objects behind. */
   close(): void {
     this.#stop.abort();
+    this.traffic[Symbol.dispose]();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
+    this.#autoscalers.stop();
     this.view[Symbol.dispose]();
   }
+}
+
+function demoTimersOf({ node, store }: ClusterTimers): DemoTimers {
+  return {
+    graceMs: node.monitorGraceMs,
+    evictionMs: node.podEvictionMs,
+    electionMs: store.tickMs * store.electionTicks,
+  };
 }

@@ -1,30 +1,15 @@
 /** Finds the lasting conditions that a story tells of. The timeline has no event for them. */
-import type { Pod } from "../../api/gen/types.ts";
-import { lostNodesOf } from "../../cluster/host/faults/mod.ts";
+import type { Countdown } from "../../addons/dashboard/demo_types.ts";
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { isMirrorPod, isPodTerminal, tolerates } from "../../api/pods.ts";
+import { parseTime } from "../../api/time.ts";
 import { isReady } from "../../cluster/model/mod.ts";
+import { isLostNodeTaint } from "../engine/analysis/causes.ts";
 import type { ClusterView } from "../engine/driver/cluster_view.ts";
-import type { Timeline } from "../engine/driver/timeline.ts";
-import type { Subject } from "../engine/subjects/subject.ts";
 
 export function workloadOf(pod: Readonly<Pod> | undefined): string | undefined {
   const { name, ownerReferences, labels } = pod?.metadata ?? {};
   return ownerReferences?.[0]?.name.replace(`-${labels?.["pod-template-hash"]}`, "") ?? name;
-}
-
-/** Returns, for each lost node that is still Ready, the milliseconds since its last heartbeat. */
-export function silentNodes(
-  view: ClusterView,
-  instances: Subject["cluster"]["instances"],
-  timeline: Timeline,
-  nowMs: number,
-): Map<string, number> {
-  const silences = new Map<string, number>();
-  for (const name of lostNodesOf(view.faults, instances).keys()) {
-    const node = view.nodes.get(name);
-    const heartbeatAtMs = timeline.heartbeatOf(name);
-    if (node && isReady(node) && heartbeatAtMs !== undefined) silences.set(name, nowMs - heartbeatAtMs);
-  }
-  return silences;
 }
 
 /** Returns the user's workloads that have a container which cannot start, each with the reason. */
@@ -39,11 +24,41 @@ export function stuckWorkloads(view: ClusterView): Map<string, string> {
   return stuck;
 }
 
+/**
+ * Returns, for each tainted node, the toleration of its pods that runs out first.
+ * @param nowMs the time of the wall clock
+ * @param notBeforeMs when the controller manager was elected, since a new one counts from then
+ */
+export function evictionCountdowns(view: ClusterView, nowMs: number, notBeforeMs: number): Countdown[] {
+  const lostTaintOf = ({ spec }: Readonly<Node>) =>
+    spec?.taints?.find(({ key, effect }) => effect === "NoExecute" && isLostNodeTaint(key));
+  return view.nodes.list().filter((node) => !isReady(node)).flatMap((node): Countdown[] => {
+    const name = node.metadata?.name ?? "";
+    const taint = lostTaintOf(node);
+    const addedAtMs = parseTime(taint?.timeAdded ?? "");
+    if (taint === undefined || addedAtMs === undefined) return [];
+    const waits = evictablePodsOn(view, name).flatMap(({ spec }) =>
+      spec?.tolerations?.find((each) => tolerates(each, taint))?.tolerationSeconds ?? []
+    );
+    if (waits.length === 0) return [];
+    const totalMs = 1_000 * Math.min(...waits);
+    const leftMs = Math.max(0, Math.max(addedAtMs, notBeforeMs) + totalMs - nowMs);
+    return [{ node: name, until: "eviction", leftMs, totalMs }];
+  });
+}
+
+function evictablePodsOn(view: ClusterView, node: string): Readonly<Pod>[] {
+  return view.pods.list().filter((pod) =>
+    pod.spec?.nodeName === node && !pod.metadata?.deletionTimestamp && !isPodTerminal(pod) && !isMirrorPod(pod)
+  );
+}
+
 /** Whether a lost node still has a pod to be evicted, which happens a while after the last other event. */
 export function awaitsEviction(view: ClusterView): boolean {
-  return view.pods.list().some(({ metadata, spec }) => {
-    const node = view.nodes.get(spec?.nodeName ?? "");
-    return node && !isReady(node) && metadata?.ownerReferences?.[0]?.kind === "ReplicaSet" &&
-      !metadata.deletionTimestamp;
-  });
+  return view.nodes.list().some((node) =>
+    !isReady(node) &&
+    evictablePodsOn(view, node.metadata?.name ?? "").some(({ metadata }) =>
+      metadata?.ownerReferences?.[0]?.kind === "ReplicaSet"
+    )
+  );
 }

@@ -1,15 +1,17 @@
 /** Sends the traffic of a story, and counts its requests for the map, the narrator and the recorder. */
-import type { StoryView, TrafficView } from "../../addons/dashboard/mod.ts";
+import type { ServiceView } from "../../addons/dashboard/demo_types.ts";
+import type { StoryView } from "../../addons/dashboard/types.ts";
 import { isReady } from "../../cluster/model/mod.ts";
-import { startApplicationTraffic } from "../engine/driver/application_traffic.ts";
+import { servicesBehind, startApplicationTraffic } from "../engine/driver/application_traffic.ts";
 import type { ClusterView } from "../engine/driver/cluster_view.ts";
 import { startRegisterTraffic } from "../engine/driver/register_traffic.ts";
 import { ServiceModel } from "../engine/driver/service_model.ts";
-import type { TrafficSource } from "../engine/driver/traffic_source.ts";
-import type { Traffic } from "../engine/file/types.ts";
+import type { ObjectName, Traffic } from "../engine/file/types.ts";
 import type { RequestRow, TimelineEvent } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
+import { ApiProbe, idlePace } from "./api_probe.ts";
 import type { Narrator } from "./narrator.ts";
+import { RequestTally } from "./request_tally.ts";
 
 /** Receives what the story has seen. Times count from its start. */
 export interface StoryRecorder {
@@ -17,24 +19,24 @@ export interface StoryRecorder {
   event(event: TimelineEvent): void;
 }
 
-/** The plot shows this many seconds. */
-const plotSeconds = 60;
-/** A pod's rate is that of this many last seconds. */
-const rateSeconds = 2;
 /** A traffic that has not succeeded once in this time is reported. */
 const noAnswerMs = 30_000;
 /** One tier may answer before the next is up, so a traffic waits this long for all pods to be ready. */
 const startMs = 10_000;
 
-interface Tally {
+interface Stream {
   readonly name: string;
-  readonly source: TrafficSource;
   readonly startedAtMs: number;
+  readonly tally: RequestTally;
+  readonly traffic?: Traffic;
+  takeRows(): RequestRow[];
+  /** The modelled requests whose outcome is decided, but whose response or timeout is still to come. */
+  inFlight: RequestRow[];
   /** Requests count from the first success, because until then the application is still starting. */
   sinceMs?: number | undefined;
   isReported?: boolean;
-  readonly total: { ok: number; failed: number };
-  readonly bySecond: Map<number, { ok: number; failed: number }>;
+  /** An ended traffic keeps its plot until the next step. */
+  isEnded?: boolean;
 }
 
 interface StoryTrafficDeps {
@@ -42,120 +44,170 @@ interface StoryTrafficDeps {
   readonly view: ClusterView;
   readonly narrator: Narrator;
   readonly recorder: StoryRecorder | undefined;
-  /** The monotonic time at which the story began. */
-  readonly originMs: number;
   /** This signal aborts when the story ends. */
   readonly closed: AbortSignal;
 }
 
+export const apiLabel = "Kubernetes API";
+
 function labelOf(trafficName: string): string {
-  return trafficName === "api" ? "Kubernetes API" : trafficName.replace(/^service\//, "");
+  return trafficName === "api" ? apiLabel : trafficName.replace(/^service\//, "");
 }
 
-export class StoryTraffic {
+export class StoryTraffic implements Disposable {
+  /** It writes only after `startProbe`. */
+  readonly probe: ApiProbe;
   readonly #deps: StoryTrafficDeps;
   readonly #model: ServiceModel;
-  readonly #tallies = new Set<Tally>();
-  #recent: { readonly atMs: number; readonly pod: string }[] = [];
+  readonly #streams = new Set<Stream>();
+  /** The probe has a plot only if the step asks for it, or one of its requests has failed. */
+  #isProbePlotted = false;
+  #plotsSinceMs = 0;
 
   constructor(deps: StoryTrafficDeps) {
     this.#deps = deps;
     this.#model = new ServiceModel(deps.view, deps.subject.platform);
+    this.probe = new ApiProbe(deps.subject);
   }
 
   get #nowMs(): number {
     return this.#deps.subject.platform.clock.monotonic();
   }
 
-  sends(name: string): boolean {
-    return [...this.#tallies].some((each) => each.name === name);
+  startProbe(): void {
+    this.probe.start();
+    this.#add("api", () => this.probe.log.rows.splice(0));
   }
 
-  /** Starts traffic, which ends at disposal. */
+  #add(name: string, takeRows: Stream["takeRows"], traffic?: Traffic): Stream {
+    const stream = { name, takeRows, startedAtMs: this.#nowMs, tally: new RequestTally(), inFlight: [] };
+    const whole = traffic === undefined ? { ...stream, sinceMs: -Infinity } : { ...stream, traffic };
+    this.#streams.add(whole);
+    return whole;
+  }
+
+  /** Starts traffic, which ends at disposal. Traffic of a name that is already being sent is not sent twice. */
   async send(traffic: Traffic): Promise<AsyncDisposable> {
-    if (traffic.kind === "lease" || traffic.kind === "workload" || traffic.kind === "pod") {
+    if (traffic.kind === "api") {
+      this.probe.pace = traffic;
+      this.#isProbePlotted = true;
+      return { [Symbol.asyncDispose]: async () => void (this.probe.pace = idlePace) };
+    }
+    const isSent = this.#streams.values().some(({ name, isEnded }) => name === traffic.name && !isEnded);
+    if (isSent || traffic.kind === "lease" || traffic.kind === "workload" || traffic.kind === "pod") {
       return { [Symbol.asyncDispose]: async () => {} };
     }
     const { subject, view, closed } = this.#deps;
-    const seed = this.#tallies.size + 1;
+    const seed = subject.platform.random.int(2 ** 31);
     const source = "protocol" in traffic
       ? startApplicationTraffic(traffic, { subject, view, model: this.#model, seed })
       : await startRegisterTraffic(traffic, subject, seed);
-    const tally: Tally = {
-      name: traffic.name,
-      source,
-      startedAtMs: this.#nowMs,
-      total: { ok: 0, failed: 0 },
-      bySecond: new Map(),
-    };
-    this.#tallies.add(tally);
+    const stream = this.#add(traffic.name, () => source.takeRows(), traffic);
     return {
       [Symbol.asyncDispose]: async () => {
         await source.stop();
-        this.#count(tally);
-        this.#tallies.delete(tally);
-        // Finishing removes the objects of traffic to the API, which is pointless if the cluster is about to go.
+        this.#count(stream);
+        stream.isEnded = true;
+        // Finishing removes the keys of traffic to the store, which is pointless if the cluster is about to go.
         if (!closed.aborted) await source.finish();
       },
     };
   }
 
+  /** Starts the plots anew, and drops those of traffic that has ended. */
+  beginStep(): void {
+    for (const stream of this.#streams) if (stream.isEnded) this.#streams.delete(stream);
+    this.#isProbePlotted = false;
+    this.#plotsSinceMs = this.#nowMs - this.#deps.narrator.originMs;
+  }
+
   /** Counts the requests that have ended since the last call. */
   count(): void {
-    for (const tally of this.#tallies) this.#count(tally);
-    this.#recent = this.#recent.filter(({ atMs }) => this.#nowMs - atMs < 1_000 * rateSeconds);
+    for (const stream of this.#streams) this.#count(stream);
   }
 
-  #count(tally: Tally): void {
-    const all = tally.source.takeRows();
-    const isStarting = () =>
-      this.#nowMs - tally.startedAtMs < startMs &&
-      this.#deps.view.pods.list().some((pod) => pod.metadata?.namespace !== "kube-system" && !isReady(pod));
-    if (tally.sinceMs === undefined && !isStarting()) tally.sinceMs = all.findLast(({ error }) => error === "")?.dueMs;
-    const { sinceMs } = tally;
-    const label = labelOf(tally.name);
-    if (sinceMs === undefined) {
-      if (tally.isReported || all[0] === undefined || this.#nowMs - tally.startedAtMs < noAnswerMs) return;
-      tally.isReported = true;
-      return void this.#deps.narrator.say(this.#nowMs, {
-        sentence: "noAnswer",
-        values: [label, all[0].error],
-        tone: "warn",
-      });
+  #count(stream: Stream): void {
+    const { narrator, recorder } = this.#deps;
+    const nowMs = this.#nowMs;
+    const { ended = [], inFlight = [] } = Object.groupBy(
+      [...stream.inFlight, ...stream.takeRows()],
+      ({ dueMs, latencyMs }) => dueMs + latencyMs > nowMs ? "inFlight" : "ended",
+    );
+    stream.inFlight = inFlight;
+    const sinceMs = stream.sinceMs ??= this.#firstSuccessOf(stream, ended);
+    if (sinceMs === undefined) return;
+    const rows = ended.filter(({ dueMs }) => dueMs >= sinceMs)
+      .map((row) => ({ ...row, dueMs: row.dueMs - narrator.originMs }));
+    const counts = stream.tally.add(nowMs - narrator.originMs, rows);
+    if (stream.traffic === undefined && counts.failed > 0) this.#isProbePlotted = true;
+    narrator.requests(nowMs, labelOf(stream.name), counts);
+    if (rows.length > 0) recorder?.requests(stream.name, rows);
+  }
+
+  /** Returns the time from which a new traffic counts, if that has come. It tells of one that never succeeds. */
+  #firstSuccessOf(stream: Stream, rows: readonly RequestRow[]): number | undefined {
+    const { view, narrator } = this.#deps;
+    const ageMs = this.#nowMs - stream.startedAtMs;
+    const isStarting = ageMs < startMs &&
+      view.pods.list().some((pod) => pod.metadata?.namespace !== "kube-system" && !isReady(pod));
+    if (isStarting) return undefined;
+    const success = rows.findLast(({ error }) => error === "");
+    if (success === undefined && rows[0] !== undefined && !stream.isReported && ageMs >= noAnswerMs) {
+      stream.isReported = true;
+      narrator.say(this.#nowMs, { sentence: "noAnswer", values: [labelOf(stream.name), rows[0].error], tone: "warn" });
     }
-    const rows = all.filter(({ dueMs }) => dueMs >= sinceMs).map((row) => ({
-      ...row,
-      dueMs: row.dueMs - this.#deps.originMs,
-    }));
-    const counts = { ok: 0, failed: 0 };
-    for (const { dueMs, error, pod } of rows) {
-      const bucket = tally.bySecond.getOrInsert(Math.floor(dueMs / 1_000), { ok: 0, failed: 0 });
-      for (const each of [bucket, tally.total, counts]) each[error === "" ? "ok" : "failed"]++;
-      if (error === "" && pod !== "") this.#recent.push({ atMs: this.#nowMs, pod });
-    }
-    for (const second of tally.bySecond.keys()) if (second < this.#second - plotSeconds) tally.bySecond.delete(second);
-    this.#deps.narrator.requests(this.#nowMs, label, counts);
-    if (rows.length > 0) this.#deps.recorder?.requests(tally.name, rows);
+    return success?.dueMs;
   }
 
-  get #second(): number {
-    return Math.floor((this.#nowMs - this.#deps.originMs) / 1_000);
+  get #plottedStreams(): Stream[] {
+    const counted = [...this.#streams].filter(({ sinceMs }) => sinceMs !== undefined);
+    const probes = counted.filter(({ traffic }) => traffic === undefined && this.#isProbePlotted);
+    return [...counted.filter(({ traffic }) => traffic !== undefined), ...probes];
   }
 
-  snapshot(): Pick<StoryView, "traffic" | "podRates"> {
-    const traffic = [...this.#tallies].filter(({ sinceMs }) => sinceMs !== undefined).map((
-      { name, total, bySecond },
-    ): TrafficView => ({
-      name: labelOf(name),
-      ...total,
-      seconds: Array.from({ length: plotSeconds }, (_, i) => {
-        const { ok = 0, failed = 0 } = bySecond.get(this.#second - plotSeconds + i) ?? {};
-        return [ok, failed];
-      }),
-    }));
-    const rates = [...Map.groupBy(this.#recent, ({ pod }) => pod)].map((
-      [pod, { length }],
-    ) => [pod, length / rateSeconds]);
-    return { traffic, podRates: Object.fromEntries(rates) };
+  /** Whether some traffic to the application has succeeded, or was given up on. */
+  get hasBegun(): boolean {
+    return this.#streams.values().some(({ traffic, sinceMs, isReported }) =>
+      traffic !== undefined && (sinceMs !== undefined || isReported === true)
+    );
+  }
+
+  /** The labels of the traffic that has a plot. */
+  get plotted(): Set<string> {
+    return new Set(this.#plottedStreams.map(({ name }) => labelOf(name)));
+  }
+
+  /** Returns the Services that get requests now, with the pods that they list as ready. */
+  services(): ServiceView[] {
+    const { view } = this.#deps;
+    const sum = (rates: ReadonlyMap<string, number>) => rates.values().reduce((a, b) => a + b, 0);
+    return [...this.#streams].flatMap(({ traffic, tally, isEnded }) => {
+      const service: ObjectName | undefined = traffic && !isEnded ? servicesBehind(traffic, view).backend : undefined;
+      if (service === undefined) return [];
+      const { namespace, name } = service;
+      const pods = view.endpointsOf(`${namespace}/${name}`).filter(({ conditions }) => conditions?.ready !== false)
+        .flatMap((each) => view.podOfEndpoint(each, namespace)?.metadata?.name ?? []);
+      return { namespace, name, pods, okRate: sum(tally.rates("ok")), failureRate: sum(tally.rates("failed")) };
+    });
+  }
+
+  snapshot(): Pick<StoryView, "traffic" | "podRates" | "podFailureRates"> {
+    const nowMs = this.#nowMs - this.#deps.narrator.originMs;
+    const ratesOf = (outcome: "ok" | "failed") => {
+      const all = new Map<string, number>();
+      for (const { tally } of this.#streams) {
+        for (const [pod, rate] of tally.rates(outcome)) if (pod !== "") all.set(pod, (all.get(pod) ?? 0) + rate);
+      }
+      return Object.fromEntries(all);
+    };
+    return {
+      traffic: this.#plottedStreams.map(({ name, tally }) => tally.view(labelOf(name), nowMs, this.#plotsSinceMs)),
+      podRates: ratesOf("ok"),
+      podFailureRates: ratesOf("failed"),
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.probe[Symbol.dispose]();
   }
 }

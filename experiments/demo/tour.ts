@@ -1,25 +1,28 @@
 /** Plays the steps of a tour, one at a time, on the cluster of a story. */
-import type { TourView } from "../../addons/dashboard/mod.ts";
-import { baseName as basename } from "../../base/paths.ts";
+import type { TourView } from "../../addons/dashboard/types.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
 import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/portable.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { StepRunner } from "../engine/driver/steps.ts";
-import type { ObjectName, Step, Variant } from "../engine/file/types.ts";
+import type { ObjectName, Step } from "../engine/file/types.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
-import { commandOf } from "./commands.ts";
+import { healAll, isDisturbed, spreadPods } from "./balance.ts";
+import { commandOf, fileFlags } from "./commands.ts";
+import type { TourStep } from "./plan.ts";
 import type { Story } from "./story.ts";
-import type { TourStep } from "./tour_files.ts";
 
 export interface TourDeps {
   readonly subject: Subject;
   readonly story: Story;
   /** Resolves when the whole control plane runs. The first step waits for that. */
   readonly ready: Promise<unknown>;
-  readonly enableAddOn: (name: AddOn) => Promise<void>;
+  /** It is absent in a simulation, which has what it models of the add-ons from the start. */
+  readonly enableAddOn?: ((name: AddOn) => Promise<void>) | undefined;
 }
 
+/** A step that is left within this time does nothing, so that a presenter can pass it. */
+const startDelayMs = 600;
 /** How long the end of a step waits for the cluster to become quiet, so that its summary is complete. */
 const settleMs = 15_000;
 /** An audience should not wait for the timeout of a misspelt name. */
@@ -33,11 +36,15 @@ export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[]
   return last !== undefined && last.kind !== "rollback" && next?.kind === "rollback" ? [next] : [];
 }
 
+type Position = { -readonly [Field in Exclude<keyof TourView, "steps">]: TourView[Field] };
+
 export class Tour implements AsyncDisposable {
   readonly #steps: readonly TourStep[];
   readonly #deps: TourDeps;
-  #at: Pick<TourView, "index" | "state" | "command"> = { index: -1, state: "done", command: "" };
+  #at: Position = { index: -1, state: "done", command: "", conclusion: [] };
   #playing = { abort: new AbortController(), ended: Promise.resolve() };
+  /** Undoes the last step. That waits for the next one, so that the room can look at what the step has left. */
+  #undo = new AsyncDisposableStack();
   #isClosed = false;
 
   constructor(steps: readonly TourStep[], deps: TourDeps) {
@@ -49,79 +56,107 @@ export class Tour implements AsyncDisposable {
     return { ...this.#at, steps: this.#steps.map(({ title, text }) => ({ title, text })) };
   }
 
-  /** Ends and heals the present step, and then plays this one. @returns whether there is such a step */
+  /** Ends the present step, restores the cluster, and then plays this step. @returns whether there is such a step */
   play(index: number): boolean {
     const step = this.#steps[index];
     if (step === undefined || this.#isClosed) return false;
     const before = this.#playing;
     const abort = new AbortController();
     before.abort.abort();
-    const at = this.#at = { index, state: "running" as TourView["state"], command: "" };
-    const ended = before.ended.then(async () => {
-      const { story, subject: { platform } } = this.#deps;
-      story.isHeld = true;
-      try {
-        await this.#perform(step.variant, abort.signal, (command) => at.command = command);
-        await poll(
-          platform,
-          { timeoutMs: settleMs, intervalMs: 250, signal: abort.signal },
-          () => story.narrator.conclude(platform.clock.monotonic()),
-        );
-        at.state = "done";
-      } catch (error) {
-        at.state = "failed";
-        const said = { sentence: "stepFailed", values: [errorMessage(error)], tone: "bad" } as const;
-        // An abandoned step ends with the abort's reason. Any other error, such as one of its clean-up, is told.
-        if (error !== abort.signal.reason && !this.#isClosed) story.narrator.say(platform.clock.monotonic(), said);
-      }
-      story.narrator.conclude(platform.clock.monotonic(), true);
-      story.isHeld = false;
-    });
-    this.#playing = { abort, ended };
+    const at: Position = { index, state: "running", command: "", conclusion: [] };
+    this.#at = at;
+    this.#playing = { abort, ended: before.ended.then(() => this.#play(step, at, abort.signal)) };
     return true;
   }
 
+  async #play(step: TourStep, at: Position, signal: AbortSignal): Promise<void> {
+    const { story, ready, subject: { platform } } = this.#deps;
+    const { clock } = platform;
+    story.isHeld = true;
+    try {
+      await platform.timers.sleep(startDelayMs, signal);
+      await ready;
+      await this.#restore(signal);
+      story.traffic.beginStep();
+      story.narrator.incident = null;
+      story.narrator.disturb(clock.monotonic());
+      await using duringStep = new AsyncDisposableStack();
+      await this.#perform(step, { signal, duringStep, onCommand: (command) => at.command = command });
+      await this.#settle(signal);
+      at.conclusion = story.conclude();
+      at.state = "done";
+    } catch (error) {
+      at.state = "failed";
+      // An abandoned step ends with the abort's reason, and gets no summary.
+      if (error !== signal.reason && !this.#isClosed) {
+        const failure = { sentence: "stepFailed", values: [errorMessage(error)], tone: "bad" } as const;
+        story.narrator.say(clock.monotonic(), failure);
+        at.conclusion = [...story.conclude(), failure];
+      }
+    }
+    story.isHeld = false;
+  }
+
+  async #settle(signal: AbortSignal): Promise<void> {
+    const { story, subject } = this.#deps;
+    await poll(subject.platform, { timeoutMs: settleMs, intervalMs: 250, signal }, () => story.isQuiet());
+  }
+
+  /** Undoes the last step and what was done by hand, so that every step starts from the same cluster. */
+  async #restore(signal: AbortSignal): Promise<void> {
+    const { subject, story } = this.#deps;
+    signal.throwIfAborted();
+    const wasDisturbed = isDisturbed(story);
+    if (wasDisturbed) {
+      story.narrator.say(subject.platform.clock.monotonic(), { sentence: "preparing", values: [], tone: "plain" });
+    }
+    await healAll(subject, story, signal);
+    await this.#undo.move().disposeAsync();
+    this.#undo = new AsyncDisposableStack();
+    await spreadPods(subject, story.view, signal);
+    // The timeouts of the last step's requests must not count towards this one.
+    if (wasDisturbed) await this.#settle(signal);
+    signal.throwIfAborted();
+  }
+
+  #announce(command: string): void {
+    const { story: { narrator }, subject: { platform: { clock } } } = this.#deps;
+    narrator.say(clock.monotonic(), { sentence: "command", values: [command], tone: "plain" });
+    narrator.disturb(clock.monotonic());
+  }
+
   async #perform(
-    { cluster, containers, traffic, steps }: Variant,
-    signal: AbortSignal,
-    onCommand: (text: string) => void,
+    { addOns, objects, containers, traffic, steps }: TourStep,
+    { signal, duringStep, onCommand }: {
+      signal: AbortSignal;
+      duringStep: AsyncDisposableStack;
+      onCommand(text: string): void;
+    },
   ): Promise<void> {
-    const { subject, story, ready, enableAddOn } = this.#deps;
+    const { subject, story, enableAddOn } = this.#deps;
     const { view, timeline, narrator } = story;
-    const { clock } = subject.platform;
     const announce = (command: string) => {
       onCommand(command);
-      narrator.say(clock.monotonic(), { sentence: "command", values: [command], tone: "plain" });
-      narrator.disturb(clock.monotonic());
+      this.#announce(command);
     };
-    await ready;
-    signal.throwIfAborted();
-    await using undo = new AsyncDisposableStack();
-    for (const name of cluster?.request.addons ?? []) {
-      if (name === "none") continue;
+    for (const name of enableAddOn === undefined ? [] : addOns) {
       announce(`sauropod addons enable ${name}`);
-      await enableAddOn(name);
+      await enableAddOn?.(name);
     }
     const refusals = new Set<string>();
     const onEvictionRefused = (reason: string) => {
       if (!refusals.has(reason)) {
-        narrator.say(clock.monotonic(), { sentence: "refused", values: [reason], tone: "warn" });
+        narrator.say(subject.platform.clock.monotonic(), { sentence: "refused", values: [reason], tone: "warn" });
       }
       refusals.add(reason);
     };
     const runner = new StepRunner({ subject, view, timeline, containers, signal, onEvictionRefused });
-    const added = await this.#missingOf(cluster?.objects ?? []);
-    const files = [...new Set(added.map(({ file }) => `-f ${basename(file)}`))].join(" ");
-    if (added.length > 0) announce(`kubectl apply ${files}`);
-    undo.defer(async () => {
-      if (this.#isClosed || added.length === 0) return;
-      announce(`kubectl delete ${files}`);
-      for (const { object } of added.toReversed()) {
-        const failure = await deleteObject(object, subject.transport);
-        if (failure !== null && !failure.isNotFound) throw new Error(`${object.metadata?.name}: ${failure.message}`);
-      }
-    });
-    await runner.apply(added);
+    const added = await this.#missingOf(objects);
+    if (added.length > 0) {
+      announce(`kubectl apply ${fileFlags(added)}`);
+      this.#undo.defer(() => this.#delete(added));
+      await runner.apply(added);
+    }
     const requireObject = async (object: ObjectName) => {
       const waiting = { timeoutMs: appearMs, intervalMs: 250, signal };
       if (await poll(subject.platform, waiting, () => view.get(object) !== undefined)) return;
@@ -132,7 +167,8 @@ export class Tour implements AsyncDisposable {
       if (each.kind === "service" && !steps.some(({ kind }) => kind === "apply")) {
         await requireObject({ resource: "services", namespace: each.namespace, name: each.target });
       }
-      if (!story.sends(each.name)) undo.use(await story.send(each));
+      // Traffic to the control plane is expensive, and keeps a history, so it does not wait for the next step.
+      (each.kind === "api" || each.kind === "store" ? duringStep : this.#undo).use(await story.traffic.send(each));
     }
     const run = async (given: Step, by = runner) => {
       const step = by.resolved(given);
@@ -142,19 +178,11 @@ export class Tour implements AsyncDisposable {
       // The runner needs the words as they were given, so that a later step can refer to the same target.
       await by.run(given);
     };
-    const cordoned = () =>
-      new Set(view.nodes.list().filter(({ spec }) => spec?.unschedulable).map(({ metadata }) => metadata?.name));
-    const cordonedBefore = cordoned();
     let doneCount = 0;
-    undo.defer(async () => {
-      if (this.#isClosed) return;
+    this.#undo.defer(async () => {
       await runner.healAll();
-      const drained = [...cordoned().difference(cordonedBefore)];
-      if (drained.length > 0 && steps.some(({ kind }) => kind === "drain")) {
-        announce(`kubectl uncordon ${drained.join(" ")}`);
-      }
       await runner.undo();
-      // The step's own signal is aborted by now.
+      // The step's own signal may be aborted by now.
       const cleaner = new StepRunner({ subject, view, timeline, containers, signal: new AbortController().signal });
       for (const step of owedRollbacks(steps, doneCount)) await run(step, cleaner);
     });
@@ -165,14 +193,22 @@ export class Tour implements AsyncDisposable {
     }
   }
 
-  /** Returns the objects that the cluster lacks. A step adds those, and removes them again when it ends. */
+  /** Returns the objects that the cluster lacks. A step adds those, and the next one removes them again. */
   async #missingOf(objects: readonly ManifestObject[]): Promise<ManifestObject[]> {
     const missing: ManifestObject[] = [];
     for (const each of objects) if (await isAbsent(each.object, this.#deps.subject.transport)) missing.push(each);
     return missing;
   }
 
-  /** Abandons the present step. Its faults end with the cluster. */
+  async #delete(objects: readonly ManifestObject[]): Promise<void> {
+    this.#announce(`kubectl delete ${fileFlags(objects)}`);
+    for (const { object } of objects.toReversed()) {
+      const failure = await deleteObject(object, this.#deps.subject.transport);
+      if (failure !== null && !failure.isNotFound) throw new Error(`${object.metadata?.name}: ${failure.message}`);
+    }
+  }
+
+  /** Abandons the present step. Its faults and objects end with the cluster. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     this.#playing.abort.abort();

@@ -1,16 +1,11 @@
 /** Reads the steps of a tour, each of which is an experiment file. */
 import { basename } from "node:path";
-import type { TourStepView } from "../../addons/dashboard/mod.ts";
 import { parseYaml } from "../../api/codec/mod.ts";
 import { getPath, text } from "../../api/json_value.ts";
 import { readUserFile, usageError } from "../../cluster/system/mod.ts";
 import { readExperiment } from "../engine/file/read.ts";
-import type { Variant } from "../engine/file/types.ts";
 import { firstProgramOf } from "../engine/plan/check_commands.ts";
-
-export interface TourStep extends TourStepView {
-  readonly variant: Variant;
-}
+import type { TourStep } from "./plan.ts";
 
 const maxSteps = 100;
 
@@ -55,7 +50,11 @@ export async function readTour(
     const note = (key: string) => text(getPath(parseYaml(source).value, "metadata", "annotations", key));
     const title = note("title") || basename(file).replace(/\.ya?ml$/, "");
     steps.push({
-      variant,
+      addOns: variant.cluster?.request.addons?.filter((name) => name !== "none") ?? [],
+      objects: variant.cluster?.objects ?? [],
+      containers: variant.containers,
+      traffic: variant.traffic,
+      steps: variant.steps,
       title: { en: title, zh: note("title.zh") || title },
       text: { en: note("text"), zh: note("text.zh") || note("text") },
     });

@@ -3,11 +3,18 @@
  * (`prepare`) before packing a checkout or installing from a repository. The manual and the examples ship as they are.
  */
 import { globSync } from "node:fs";
+import { gzipSync } from "node:zlib";
 import { addOnDefinitions } from "../../cluster/host/addons/addon_list.ts";
 import { manualPage } from "../../cli/man.ts";
 import { manualText } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
-import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/host/addons/dashboard_page.ts";
+import {
+  buildPage,
+  buildSite,
+  builtPageDirectory,
+  builtSiteDirectory,
+  pageDirectory,
+} from "../../cluster/host/addons/dashboard_page.ts";
 import { bundleEntries, envtestEntries } from "../../cluster/directory/bundle.ts";
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildIdFile, ownProgram } from "../../cluster/directory/program.ts";
@@ -77,8 +84,14 @@ async function build(root: string): Promise<string> {
   };
   await write("deno.json", JSON.stringify(vendored, null, 2));
   const pageImports = JSON.parse(read(`${pageDirectory}/deno.json`)).imports;
-  await write("vendor/LICENSES.txt", await licencesOf(root, imports));
-  await write(`${builtPageDirectory}.LICENSES.txt`, await licencesOf(`${root}/${pageDirectory}`, pageImports));
+  const licences = await licencesOf(root, imports);
+  const pageLicences = await licencesOf(`${root}/${pageDirectory}`, pageImports);
+  await write("vendor/LICENSES.txt", licences);
+  await write(`${builtPageDirectory}.LICENSES.txt`, pageLicences);
+  const site = new Map(await buildSite());
+  // A site is published without the package, so it carries the licences of everything that it bundles.
+  site.set("LICENSES.txt", new Uint8Array(gzipSync([read("LICENSE"), licences, pageLicences].join("\n\n"))));
+  for (const [name, gzipped] of site) await write(`${builtSiteDirectory}/${name}.gz`, gzipped);
   // Fails if anything that is started would need a download.
   await deno(
     target,

@@ -1,15 +1,23 @@
-/** The sentences of the running account. The page translates them, and a terminal prints them as they are. */
+/**
+ * The sentences of the running account. The page translates them, and a terminal prints them as they are. Each states
+ * something that was observed, and none predicts.
+ */
 export const sentences = {
   off: "{0} loses power",
   cutOff: "{0} is cut off",
   fault: "Fault: {0}",
   healed: "{0} is healed",
-  silent: "{0} has been silent for {1} s; at {2} s it is NotReady",
+  partlyHealed: "One fault of {0} has ended, but another still affects {1}",
+  silent: "{0} has been silent for {1} s; the limit is {2} s",
+  silentShortened: "{0} has been silent for {1} s; the limit is {2} s here, and {3} s in Kubernetes",
   overdue: "{0} has been silent for {1} s, and no controller has marked it NotReady yet",
   stuck: "{0}: a container does not run: {1}",
   notReady: "{0} is NotReady",
   nodeReady: "{0} is Ready again",
   command: "$ {0}",
+  preparing: "Before this step, the demo ends all faults and spreads the pods again",
+  created: "{0}: a new pod is created",
+  createdMany: "{0}: {1} new pods are created",
   evicted: "{0}: a pod is evicted",
   evictedMany: "{0}: {1} pods are evicted",
   terminating: "{0}: a pod is ending",
@@ -18,30 +26,87 @@ export const sentences = {
   scheduledMany: "{0}: {1} new pods are placed",
   podReady: "{0}: a pod is ready",
   podReadyMany: "{0}: {1} pods are ready",
-  unready: "{0}: a pod gets no more requests",
-  unreadyMany: "{0}: {1} pods get no more requests",
+  unready: "{0}: a pod is no longer ready",
+  unreadyMany: "{0}: {1} pods are no longer ready",
   unschedulable: "{0}: a pod finds no node",
   unschedulableMany: "{0}: {1} pods find no node",
+  listsLostPod: "The Service {0} still lists a pod on {1}",
+  dropsLostPod: "The Service {0} no longer lists a pod on {1}",
+  scaled: "{0}: the desired number of pods is now {1}",
   refused: "An eviction is refused: {0}",
-  storeLeader: "{0} is elected to lead the store",
-  majority: "{0} of {1} stores run: a majority, so the API works",
-  minority: "{0} of {1} stores runs: no majority, so the API stops",
+  storeLeader: "{0} is elected to lead the store, in term {1}",
+  noLeader: "The store has no leader",
+  members: "Members of the store that run: {0} of {1}",
+  majority: "The API works: it has accepted a write with {0} of {1} members running",
   failing: "Requests to {0} begin to fail",
   recovered: "Requests to {0} succeed again",
   noAnswer: "{0} does not answer, and is not counted: {1}",
   stepFailed: "This step failed: {0}",
-  summary: "Pods moved: {0}. Requests failed: {1}.",
+  someFailed: "{0}: {1} of {2} requests failed, over {3} s.",
+  noneFailed: "{0}: all {1} requests succeeded.",
+  listedLostPod: "The Service {0} listed a pod on a lost node for {1} s.",
+  wasNotReady: "{0} was NotReady {1} s after its last heartbeat.",
+  wasNotReadyShortened: "{0} was NotReady {1} s after its last heartbeat (Kubernetes waits {2} s).",
+  wasEvicted: "A pod was evicted from it {0} s later.",
+  wasEvictedShortened: "A pod was evicted from it {0} s later (Kubernetes waits {1} s).",
+  wasElected: "{0} became the store's leader, in term {1}.",
+  wasScaled: "The autoscaler took {0} from {1} to {2} pods.",
+  becameReady: "New pods that became ready: {0}.",
+  neverReady: "New pods that did not become ready: {0}.",
+  lacksPods: "{0} has {1} of {2} pods ready.",
 } as const;
 
-export interface AccountLine {
-  readonly id: number;
-  /** Seconds since the account began. */
-  readonly atSeconds: number;
+/** The parts of Kubernetes that a line may name as the one that acted. */
+export const actors = {
+  scheduler: "scheduler",
+  kubelet: "kubelet",
+  nodes: "node controller",
+  taints: "taint eviction controller",
+  eviction: "Eviction API",
+  endpoints: "EndpointSlice controller",
+  autoscaler: "autoscaler",
+  ReplicaSet: "ReplicaSet controller",
+  StatefulSet: "StatefulSet controller",
+  DaemonSet: "DaemonSet controller",
+  Job: "Job controller",
+} as const;
+
+export type Actor = keyof typeof actors;
+
+export interface Statement {
   readonly sentence: keyof typeof sentences;
   readonly values: readonly (string | number)[];
   readonly tone: "good" | "warn" | "bad" | "plain";
+  readonly actor?: Actor | undefined;
 }
 
-export function englishOf({ sentence, values }: AccountLine): string {
-  return sentences[sentence].replace(/\{(\d)\}/g, (_, i) => `${values[Number(i)] ?? ""}`);
+export interface AccountLine extends Statement {
+  readonly id: number;
+  /** Seconds since the account began. */
+  readonly atSeconds: number;
+  /** Whether it is part of the summary of a step or an incident. */
+  readonly isSummary?: boolean;
+}
+
+/** The note of a demo whose timers are not Kubernetes's. Its values are those of {@linkcode timerValuesOf}. */
+export const shortenedTimersNote =
+  "The timers are shortened: NotReady after {0} s (Kubernetes: {1} s), eviction {2} s later ({3} s), election {4} s ({5} s).";
+
+export interface DemoTimers {
+  readonly graceMs: number;
+  readonly evictionMs: number;
+  readonly electionMs: number;
+}
+
+export function timerValuesOf(own: DemoTimers, upstream: DemoTimers): string[] {
+  const names = ["graceMs", "evictionMs", "electionMs"] as const;
+  return names.flatMap((name) => [`${own[name] / 1_000}`, `${upstream[name] / 1_000}`]);
+}
+
+export function fillIn(template: string, values: Statement["values"]): string {
+  return template.replace(/\{(\d)\}/g, (_, i) => `${values[Number(i)] ?? ""}`);
+}
+
+export function englishOf({ sentence, values, actor }: Statement): string {
+  return fillIn(sentences[sentence], values) + (actor === undefined ? "" : ` (${actors[actor]})`);
 }

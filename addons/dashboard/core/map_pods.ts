@@ -24,15 +24,20 @@ function stateOf(pod: Readonly<Pod>): MapPod["state"] {
   return pod.status?.phase === "Running" ? "notReady" : "starting";
 }
 
+/** A rollback gives an old ReplicaSet a new revision, which would make its untouched pods look upgraded. */
+function firstRevisionOf({ metadata }: KubeObject): string | undefined {
+  const annotations = metadata?.annotations ?? {};
+  return annotations["deployment.kubernetes.io/revision-history"]?.split(",")[0] ||
+    annotations["deployment.kubernetes.io/revision"];
+}
+
 /** @param colourOf gives each workload a number that stays the same while others come and go */
 export function mapPodsOf(
   pods: readonly Readonly<Pod>[],
   replicaSets: readonly KubeObject[],
   { showsSystem, colourOf }: { showsSystem: boolean; colourOf(owner: string): number },
 ): MapPod[] {
-  const revisions = new Map(
-    replicaSets.map(({ metadata }) => [metadata?.uid, metadata?.annotations?.["deployment.kubernetes.io/revision"]]),
-  );
+  const revisions = new Map(replicaSets.map((each) => [each.metadata?.uid, firstRevisionOf(each)]));
   const isShown = (pod: Readonly<Pod>) =>
     !isPodTerminal(pod) && (showsSystem || !isMirrorPod(pod) && !pod.metadata?.namespace?.startsWith("kube-"));
   return pods.filter(isShown).map((pod): MapPod => {

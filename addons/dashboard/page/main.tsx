@@ -3,12 +3,9 @@ import type { Identity } from "../types.ts";
 import { codeOf, fetchJson, messageOf, session } from "./data/api.ts";
 import { Shell } from "./shell/shell.tsx";
 import { SignIn, signIn, signOut } from "./shell/sign_in.tsx";
-import { language } from "./ui/words.ts";
+import { applyPreferences } from "./ui/preferences.tsx";
 
-const root = document.documentElement;
-root.lang = language;
-root.dataset.theme = localStorage.getItem("theme") ??
-  (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
+applyPreferences();
 
 function keyInAddress(): string | undefined {
   return /^#key=(.*)/.exec(location.hash)?.[1];

@@ -13,36 +13,47 @@ export const pageDirectory = "addons/dashboard/page";
 export const builtPageDirectory = "addons/dashboard/built";
 
 const entries = ["main.tsx", "census_worker.ts"];
-const styles = ["theme", "layout", "controls", "map", "stage"];
+const styles = ["theme", "layout", "controls", "map", "stage", "demo"];
 
 /** The Web Worker that runs the simulator for the virtual demo. */
-export const workerEntry = "experiments/demo/browser/worker.ts";
+const workerEntry = "experiments/demo/browser/worker.ts";
 
 const workerPrelude = "platform/browser/prelude.ts";
 
-/** The npm package's directory of the worker's prebuilt, gzipped files. */
-export const builtWorkerDirectory = "experiments/demo/built";
+/** The npm package's directory of the static demo's prebuilt, gzipped files. */
+export const builtSiteDirectory = "experiments/demo/built";
 
 /** Bundles the dashboard's page. This is fast enough that the output is not cached. */
 export async function buildPage(): Promise<PageFiles> {
   if (isCompiled()) return await readBuilt(builtPageDirectory);
+  return await bundlePage("index.html", entries);
+}
+
+/** Bundles the page and the worker of the static demo. The site also needs the plan of one demo. */
+export async function buildSite(): Promise<PageFiles> {
+  if (isCompiled()) return await readBuilt(builtSiteDirectory);
+  const [page, worker] = await Promise.all([bundlePage("virtual.html", ["virtual.tsx"]), buildWorker()]);
+  return new Map([...page, ...worker]);
+}
+
+async function bundlePage(html: string, scripts: readonly string[]): Promise<PageFiles> {
   const source = ownProgram.file(pageDirectory);
-  const files = await bundleForBrowser("the dashboard", source, entries);
+  const files = await bundleForBrowser("the dashboard", source, scripts);
   files.set(
     "style.css",
     concatBytes(await Promise.all(styles.map((name) => Deno.readFile(`${source}/styles/${name}.css`)))),
   );
-  for (const name of ["index.html", "icon.svg"]) files.set(name, await Deno.readFile(`${source}/${name}`));
+  files.set("index.html", await Deno.readFile(`${source}/${html}`));
+  files.set("icon.svg", await Deno.readFile(`${source}/icon.svg`));
   return await gzipped(files);
 }
 
 /**
  * Bundles a module worker. Its entry keeps its name, with .js, and loads the other files from beside itself. The
  * scheduler's WebAssembly and all other data are inside these files.
- * @param entry a path in the repository. The npm package has only the default.
+ * @param entry a path in a clone
  */
 export async function buildWorker(entry = workerEntry): Promise<PageFiles> {
-  if (isCompiled()) return await readBuilt(builtWorkerDirectory);
   const project = ownProgram.file("");
   const files = await bundleForBrowser("the simulator", project, [entry]);
   // The prelude has a bundle of its own, because the bundler does not keep the order in which shared chunks are run.

@@ -10,4 +10,4 @@ export {
   delayVolumeBinding,
   requireRunnable,
 } from "./addons.ts";
-export { buildPage, buildWorker } from "./dashboard_page.ts";
+export { buildPage, buildSite, buildWorker } from "./dashboard_page.ts";

@@ -23,7 +23,7 @@ export interface ComponentState {
   readonly role: string;
   readonly pid: number | null;
   readonly state: string;
-  /** What the component says of itself, such as a member's term. */
+  /** The component's own status, such as a member's term. */
   readonly detail?: string;
 }
 

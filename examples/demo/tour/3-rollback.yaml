@@ -3,9 +3,9 @@ kind: Experiment
 metadata:
   annotations:
     title: A bad update is rolled back
-    text: The new version never becomes ready, so it gets no requests, and the old pods stay.
+    text: A version with a broken readiness probe is rolled out, and then undone. Watch whether the Service sends it requests.
     title.zh: 回滚错误的更新
-    text.zh: 新版本始终未就绪，因此收不到请求，旧 Pod 继续运行。
+    text.zh: 先发布一个就绪探针有误的版本，再将其回滚。请留意 Service 是否向它发送请求。
 cluster: { workers: 3, zones: 3, manifests: [../app.yaml] }
 traffic:
   - { service: web, rate: 20rps }

@@ -3,9 +3,9 @@ kind: Experiment
 metadata:
   annotations:
     title: Scaling on load
-    text: One pod of thumbs gets more work than its autoscaler allows, so more are started.
+    text: A new application, thumbs, gets more work than one pod should have. Watch its load and its number of pods.
     title.zh: 按负载扩容
-    text.zh: thumbs 的一个 Pod 负载超过自动扩缩器的目标，于是启动更多 Pod。
+    text.zh: 新应用 thumbs 的负载超过一个 Pod 应承担的量。请留意它的负载和 Pod 数量。
 cluster: { workers: 3, zones: 3, addons: [metrics], manifests: [../app.yaml, ../thumbs.yaml] }
 traffic:
   - { service: web, rate: 20rps }

@@ -3,12 +3,12 @@ kind: Experiment
 metadata:
   annotations:
     title: A node is lost
-    text: Its pods get their share of the requests until it is NotReady. Then they are replaced elsewhere.
+    text: A node (one machine) loses power. Watch how long the Service still sends requests to its pods, and what becomes of those pods.
     title.zh: 节点失效
-    text.zh: 在节点变为 NotReady 之前，它的 Pod 仍会分到请求；之后它们在别处重建。
+    text.zh: 一个节点（一台机器）断电。请留意 Service 还会向它的 Pod 发送多久请求，以及这些 Pod 的去向。
 cluster: { workers: 3, zones: 3, manifests: [../app.yaml] }
 traffic:
   - { service: web, rate: 20rps }
 steps:
-  - { kill: node-of/deployment/web, for: 20s }
-  - { wait: deployment/web }
+  - { kill: node-of/deployment/web }
+  - { wait: deployment/web, timeout: 10m }

@@ -3,12 +3,12 @@ kind: Experiment
 metadata:
   annotations:
     title: A zone is lost
-    text: It takes a third of the control plane with it. The other two zones carry on.
+    text: A zone (one data centre) loses power, with a third of the control plane. Watch the requests, the pods and the store.
     title.zh: 可用区失效
-    text.zh: 三分之一的控制平面随之失效，其余两个可用区继续工作。
+    text.zh: 一个可用区（一个数据中心）连同三分之一的控制平面断电。请留意请求、Pod 和存储。
 cluster: { workers: 3, zones: 3, manifests: [../app.yaml] }
 traffic:
   - { service: web, rate: 20rps }
 steps:
-  - { kill: zone-of/deployment/web, for: 30s }
-  - { wait: deployment/web }
+  - { kill: zone-of/deployment/web }
+  - { wait: deployment/web, timeout: 10m }

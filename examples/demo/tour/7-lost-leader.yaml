@@ -3,9 +3,9 @@ kind: Experiment
 metadata:
   annotations:
     title: The store loses its leader
-    text: The other two members elect a new one. The application does not notice.
+    text: The leader of the store, which holds the cluster's state, is killed. Watch the term and the votes of the other members.
     title.zh: 存储失去领导者
-    text.zh: 其余两个成员选出新的领导者，应用毫无察觉。
+    text.zh: 保存集群状态的存储失去领导者。请留意其余成员的任期和投票。
 cluster: { workers: 3, zones: 3, manifests: [../app.yaml] }
 traffic:
   - { service: web, rate: 20rps }

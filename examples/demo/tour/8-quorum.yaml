@@ -3,9 +3,9 @@ kind: Experiment
 metadata:
   annotations:
     title: Two stores of three, then one
-    text: Two members are a majority, and the API works. With one it stops, but running pods keep serving.
+    text: One member of the store is stopped, and then two. Compare the requests to the Kubernetes API with those to the application.
     title.zh: 三个存储剩两个，再剩一个
-    text.zh: 两个成员仍是多数，API 正常；只剩一个时 API 停止，但运行中的 Pod 继续服务。
+    text.zh: 先停止存储的一个成员，再停止两个。请比较发往 Kubernetes API 与发往应用的请求。
 cluster: { workers: 3, zones: 3, manifests: [../app.yaml] }
 traffic:
   - { service: web, rate: 20rps }

@@ -22,9 +22,9 @@ export async function writeFiles(
  * @param ownStart the start of such a file that may be replaced, or null if none may
  * @throws CliError
  */
-export async function refuseToReplace(path: string, ownStart: string | null): Promise<void> {
+export async function refuseToReplace(path: string, ownStart: string | null, flag = "--out"): Promise<void> {
   using file = await Deno.open(path).catch(() => null);
   const start = new Uint8Array(ownStart?.length ?? 1);
   if (!await file?.read(start).catch(() => null) || new TextDecoder().decode(start) === ownStart) return;
-  throw usageError(`${path} exists, and would be replaced`, { hint: "give another --out, or move the file" });
+  throw usageError(`${path} exists, and would be replaced`, { hint: `give another ${flag}, or move the file` });
 }

@@ -11,6 +11,7 @@ import {
   instancesOf,
   isShapeField,
   memberDetail,
+  memberRole,
   storeClientAddresses,
 } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/portable.ts";
@@ -166,8 +167,9 @@ export async function virtualSubject(
       supervisor.pool.statuses().map((status) => {
         const process = supervisor.processesByInstance.get(status.name);
         const member = process?.current?.member;
-        const detail = member === undefined ? "" : memberDetail(member.status(), member.raftStatus());
-        return { ...status, role: process?.leads ? "leader" : "", detail };
+        if (member === undefined) return { ...status, role: process?.leads ? "leader" : "" };
+        const own = member.status();
+        return { ...status, role: memberRole(own), detail: memberDetail(own, member.raftStatus()) };
       }),
     ...objectListers(client),
   };

@@ -2,11 +2,12 @@ import { useEffect, useState } from "preact/hooks";
 import { useScope } from "../data/hooks.ts";
 import { Events } from "../objects/events.tsx";
 import { count, percent, t } from "../ui/words.ts";
+import { Account } from "./account.tsx";
 import type { NodeUsageFeed } from "./census_feed.ts";
 import { HeatMap } from "./heat_map.tsx";
 import { ControlPlane, Leaders } from "./plane.tsx";
 import { usePlane } from "./plane_feed.ts";
-import { Account, Requests, TourBar } from "./story.tsx";
+import { Stage } from "./stage.tsx";
 import { Zones } from "./zones.tsx";
 
 export function Overview({ feed }: { feed: NodeUsageFeed }) {
@@ -23,14 +24,12 @@ export function Overview({ feed }: { feed: NodeUsageFeed }) {
   return (
     <>
       <h1 class="unseen">{t("Live map")}</h1>
-      <div class="stage">
-        {story?.tour && <TourBar tour={story.tour} plane={plane} />}
-        <Zones feed={feed} plane={plane} />
-        {story && <Account lines={story.account} />}
-        {story?.tour && (
-          <div class="traffic">{story.traffic.map((each) => <Requests key={each.name} traffic={each} />)}</div>
-        )}
-      </div>
+      {story?.stage ? <Stage story={story} stage={story.stage} plane={plane} hasLinks /> : (
+        <div class="stage">
+          <Zones feed={feed} plane={plane} />
+          {story && <Account lines={story.account} />}
+        </div>
+      )}
       <div class="overview">
         <Workers feed={feed} />
         {identity.hasPlane && at === null ? <ControlPlane plane={plane} /> : <Leaders />}

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { controlPlanePermissions, type ControlPlaneView, type Fault } from "../../types.ts";
 import { codeOf, fetchJson, messageOf, pause } from "../data/api.ts";
 import { useAction, useIsAllowed, useScope, useTask } from "../data/hooks.ts";
+import { drain, setCordon } from "./drain.ts";
 
 const pollMs = { calm: 700, story: 300, trial: 150, refused: 5_000 };
 /** A request that takes longer than this has failed, so that the page is marked as stale. */
@@ -14,11 +15,14 @@ export interface PlaneFeed {
   readonly mayInject: boolean;
   /** The error of the last action. */
   readonly actionError: string;
-  run(action: () => Promise<unknown>): void;
+  readonly mayDrain: boolean;
   inject(action: Fault["action"], target: string): void;
+  drain(nodes: readonly string[]): void;
+  /** Ends the faults of a node or a zone, and uncordons these nodes. */
+  heal(target: string, cordoned: readonly string[]): void;
 }
 
-export function postFault(action: Fault["action"], target: string): Promise<unknown> {
+function postFault(action: Fault["action"], target: string): Promise<unknown> {
   return fetchJson("faults", { body: { action, target } satisfies Fault });
 }
 
@@ -27,6 +31,7 @@ export function usePlane(): PlaneFeed {
   const { identity: { hasPlane }, at } = useScope();
   const [state, set] = useState<Pick<PlaneFeed, "view" | "error">>({ view: undefined, error: "" });
   const mayInject = useIsAllowed(controlPlanePermissions.inject);
+  const mayDrain = useIsAllowed({ verb: "patch", resource: "nodes" });
   const action = useAction();
   const isLive = hasPlane && at === null;
   useTask(async (signal) => {
@@ -46,11 +51,20 @@ export function usePlane(): PlaneFeed {
       }
     }
   }, [action.isBusy, isLive]);
+  async function heal(target: string, cordoned: readonly string[]): Promise<void> {
+    try {
+      if (isLive && state.view !== undefined && mayInject) await postFault("heal", target);
+    } finally {
+      for (const name of cordoned) await setCordon(name, null);
+    }
+  }
   return {
     ...isLive ? state : { view: undefined, error: "" },
     mayInject,
     actionError: action.error,
-    run: (work) => void action.run(work),
+    mayDrain,
+    drain: (nodes) => void action.run(() => drain(nodes)),
+    heal: (target, cordoned) => void action.run(() => heal(target, cordoned)),
     inject: (fault, target) => void action.run(() => postFault(fault, target)),
   };
 }

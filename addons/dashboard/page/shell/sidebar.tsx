@@ -4,7 +4,8 @@ import { type Kind, linkTo, mayList } from "../data/kinds.ts";
 import { memberKind } from "../map/federation.tsx";
 import { Button } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
-import { Preferences, signOut } from "./sign_in.tsx";
+import { Preferences } from "../ui/preferences.tsx";
+import { signOut } from "./sign_in.tsx";
 
 /** The most commonly used kinds. All other kinds are listed under their API group. */
 export const sections = [

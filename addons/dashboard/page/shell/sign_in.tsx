@@ -1,8 +1,9 @@
 import type { Identity } from "../../types.ts";
 import { fetchJson, session } from "../data/api.ts";
 import { useAction } from "../data/hooks.ts";
-import { Button, Form, Problem } from "../ui/parts.tsx";
-import { language, t } from "../ui/words.ts";
+import { Form, Problem } from "../ui/parts.tsx";
+import { Preferences } from "../ui/preferences.tsx";
+import { t } from "../ui/words.ts";
 
 /** Opens a session. The ID goes in localStorage because browsers send cookies to every port of 127.0.0.1. */
 export async function signIn(body: { key: string } | { token: string }): Promise<Identity> {
@@ -52,25 +53,5 @@ export function SignIn({ problem }: { problem: string }) {
         </dd>
       </dl>
     </main>
-  );
-}
-
-export function Preferences() {
-  function switchTheme(): void {
-    const { dataset } = document.documentElement;
-    localStorage.setItem("theme", dataset.theme = dataset.theme === "dark" ? "light" : "dark");
-    dispatchEvent(new Event("themechange"));
-  }
-  function switchLanguage(): void {
-    localStorage.setItem("language", language === "en" ? "zh" : "en");
-    location.reload();
-  }
-  return (
-    <>
-      <Button look="quiet" onClick={switchLanguage}>
-        {language === "en" ? <span lang="zh">中文</span> : <span lang="en">English</span>}
-      </Button>
-      <Button look="quiet" icon="moon" label={t("Dark or light")} onClick={switchTheme} />
-    </>
   );
 }

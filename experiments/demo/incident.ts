@@ -1,0 +1,99 @@
+/** Records what was observed during a step of a tour, or after a fault, and writes the summary from that. */
+import type { DemoTimers, Statement } from "../../addons/dashboard/core/account.ts";
+import type { WorkloadView } from "../../addons/dashboard/demo_types.ts";
+
+export interface RequestCounts {
+  readonly ok: number;
+  readonly failed: number;
+  /** When the first and the last of the failed requests were sent. */
+  readonly failedFromMs: number;
+  readonly failedUntilMs: number;
+}
+
+export const noRequests: RequestCounts = { ok: 0, failed: 0, failedFromMs: Infinity, failedUntilMs: -Infinity };
+
+export function addCounts(a: RequestCounts, b: RequestCounts): RequestCounts {
+  return {
+    ok: a.ok + b.ok,
+    failed: a.failed + b.failed,
+    failedFromMs: Math.min(a.failedFromMs, b.failedFromMs),
+    failedUntilMs: Math.max(a.failedUntilMs, b.failedUntilMs),
+  };
+}
+
+/** The state of the cluster at the end of an incident. */
+export interface Ending {
+  /** The traffic whose successes are worth a sentence. Failures always are. */
+  readonly plotted: ReadonlySet<string>;
+  /** It is empty if the API does not answer, since its numbers may then be outdated. */
+  readonly workloads: readonly WorkloadView[];
+  /** Kubernetes's own timers, if the cluster's are shorter. */
+  readonly upstream: DemoTimers | undefined;
+}
+
+const maxWorkloadsNamed = 3;
+
+export class Incident {
+  lastAtMs = 0;
+  readonly requests = new Map<string, RequestCounts>();
+  /** The time for which each Service has listed a pod on a lost node. */
+  readonly lostPodMs = new Map<string, number>();
+  /** Whether each pod that was created has become ready, by its UID. */
+  readonly newPods = new Map<string, boolean>();
+  readonly scalings = new Map<string, { readonly from: number; readonly to: number }>();
+  /** The first node that the node controller found silent, and how much later it lost a pod. */
+  silentNode: { readonly name: string; readonly atMs: number; readonly silenceMs: number; evictionMs?: number } | null =
+    null;
+  election: { readonly leader: string; readonly term: number } | null = null;
+
+  summary({ plotted, workloads, upstream }: Ending): Statement[] {
+    return [
+      ...this.#ofRequests(plotted),
+      ...[...this.lostPodMs].map(([service, ms]) => plain("listedLostPod", service, wholeSeconds(ms))),
+      ...this.#ofSilentNode(upstream),
+      ...this.election === null ? [] : [plain("wasElected", this.election.leader, this.election.term)],
+      ...[...this.scalings].map(([name, { from, to }]) => plain("wasScaled", name, from, to)),
+      ...this.#ofNewPods(),
+      ...workloads.filter(({ ready, desired }) => ready < desired).slice(0, maxWorkloadsNamed)
+        .map(({ name, ready, desired }): Statement => ({ ...plain("lacksPods", name, ready, desired), tone: "warn" })),
+    ];
+  }
+
+  #ofRequests(plotted: ReadonlySet<string>): Statement[] {
+    return [...this.requests].flatMap(([name, { ok, failed, failedFromMs, failedUntilMs }]): Statement[] => {
+      if (failed > 0) {
+        const values = [name, failed, ok + failed, wholeSeconds(failedUntilMs - failedFromMs)];
+        return [{ sentence: "someFailed", values, tone: "bad" }];
+      }
+      return ok > 0 && plotted.has(name) ? [{ sentence: "noneFailed", values: [name, ok], tone: "good" }] : [];
+    });
+  }
+
+  #ofSilentNode(upstream: DemoTimers | undefined): Statement[] {
+    if (this.silentNode === null) return [];
+    const { name, silenceMs, evictionMs } = this.silentNode;
+    const notReady = upstream === undefined
+      ? plain("wasNotReady", name, wholeSeconds(silenceMs))
+      : plain("wasNotReadyShortened", name, wholeSeconds(silenceMs), wholeSeconds(upstream.graceMs));
+    if (evictionMs === undefined) return [notReady];
+    const evicted = upstream === undefined
+      ? plain("wasEvicted", wholeSeconds(evictionMs))
+      : plain("wasEvictedShortened", wholeSeconds(evictionMs), wholeSeconds(upstream.evictionMs));
+    return [notReady, evicted];
+  }
+
+  #ofNewPods(): Statement[] {
+    const ready = [...this.newPods.values()].filter((isReady) => isReady).length;
+    const unready = this.newPods.size - ready;
+    return [...ready > 0 ? [plain("becameReady", ready)] : [], ...unready > 0 ? [plain("neverReady", unready)] : []];
+  }
+}
+
+function plain(sentence: Statement["sentence"], ...values: Statement["values"]): Statement {
+  return { sentence, values, tone: "plain" };
+}
+
+/** Something that happened is never said to have taken no time. */
+function wholeSeconds(ms: number): number {
+  return Math.max(1, Math.round(ms / 1_000));
+}

@@ -1,0 +1,111 @@
+/** Reads the application and the tour of a demo, for a live cluster or a simulated one. */
+import { getPath } from "../../api/json_value.ts";
+import { timersOf } from "../../cluster/model/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { programFile } from "../../platform/program/mod.ts";
+import { experimentFormat } from "../engine/file/fields.ts";
+import { defaultCluster, readExperiment } from "../engine/file/read.ts";
+import { readObjects } from "../engine/input/mod.ts";
+import { prepareCluster } from "../engine/plan/prepare.ts";
+import { assumptionLines } from "../engine/report/assumptions.ts";
+import { applicationOf } from "../survey/application.ts";
+import { adaptTourFile } from "./own_application.ts";
+import type { DemoPlan, TourStep } from "./plan.ts";
+import { readTour } from "./tour_files.ts";
+
+export interface PlanOptions {
+  /** The manifests of the user's own application. */
+  readonly file: readonly string[] | undefined;
+  /** A directory of experiment files, or a single one. */
+  readonly tour: string | undefined;
+  readonly workers: number;
+}
+
+/** Containers and simulated pods run in real time on short timers, and virtual time has Kubernetes's own. */
+export type DemoSystem = "containers" | "simulated pods" | "virtual time";
+
+/** More Services than this would not fit on the page. */
+const maxServices = 2;
+/** A step that loses nodes under the user's application lasts this much longer than the timers, for the new pods. */
+const replacementMs = 20_000;
+
+/** @param onNote gets each assumption about the files @throws CliError for a bad file */
+export async function readPlan(
+  options: PlanOptions,
+  system: DemoSystem,
+  onNote: (line: string) => void,
+): Promise<DemoPlan> {
+  const paths = options.file ?? [programFile("examples/demo/app.yaml")];
+  const input = await readObjects(paths.map((path) => ({ path })));
+  const { services, workloads } = applicationOf(input.objects);
+  if (workloads.length === 0) {
+    throw usageError(`Cannot use ${paths.join(", ")}: it has no Deployment, StatefulSet or DaemonSet`);
+  }
+  const shown = options.file === undefined
+    ? services.filter(({ name }) => name === "service/web")
+    : chooseServices(services.filter(({ port }) => (port.protocol ?? "TCP") === "TCP"), input.objects);
+  if (shown.length === 0) onNote("no Service of the file selects its pods, so there is no traffic");
+  const fields = {
+    ...experimentFormat,
+    // A laptop that also runs a browser and a video call delays some requests by a second.
+    traffic: shown.map(({ traffic }) => ({
+      ...traffic,
+      rate: "20rps",
+      timeout: "2s",
+      ...options.file === undefined && { path: "/" },
+    })),
+    steps: [{ sleep: "1s" }],
+  };
+  const [variant] = (await readExperiment(JSON.stringify(fields), "the demo")).variants;
+  const isVirtual = system === "virtual time";
+  const plain = {
+    name: "demo",
+    controlPlanes: 3,
+    workers: options.workers,
+    zones: 3,
+    hollowNodes: 0,
+    runtime: system === "containers" ? "container" : "hollow",
+    timers: isVirtual ? "upstream" : "fast",
+    port: undefined,
+  } as const;
+  const { node } = timersOf(plain.timers);
+  const workload = (shown[0]?.workloads[0] ?? workloads[0])?.name ?? "";
+  const allSteps = await tourOf(options, workload, node.monitorGraceMs + node.podEvictionMs + replacementMs);
+  const steps = allSteps.filter(({ title, addOns }) => {
+    const isPossible = system !== "simulated pods" || !addOns.includes("metrics");
+    if (!isPossible) onNote(`"${title.en}" is left out of the tour, because simulated pods use no CPU`);
+    return isPossible;
+  });
+  const described = { ...await defaultCluster(), ...input, request: plain };
+  const { request, objects, assumptions } = prepareCluster(described, { isVirtual });
+  if (options.file !== undefined) assumptionLines(assumptions, { isListedElsewhere: false }).forEach(onNote);
+  return {
+    request,
+    // A container finds only those Services in its environment that existed when it started.
+    objects: objects.toSorted((a, b) => Number(b.object.kind === "Service") - Number(a.object.kind === "Service")),
+    traffic: variant?.traffic ?? [],
+    containers: variant?.containers ?? { startMs: 0, stopMs: 0 },
+    steps,
+  };
+}
+
+type Services = ReturnType<typeof applicationOf>["services"];
+
+/** Prefers the Services that are open to the outside, and takes no two of the same workload. */
+function chooseServices(services: Services, objects: DemoPlan["objects"]): Services {
+  const exposed = new Set(objects.flatMap(({ object }) => {
+    const isExposed = object.kind === "Service" &&
+      /^(LoadBalancer|NodePort)$/.test(`${getPath(object, "spec", "type")}`);
+    return isExposed ? [`service/${object.metadata?.name}`] : [];
+  }));
+  const sorted = services.toSorted((a, b) => Number(exposed.has(b.name)) - Number(exposed.has(a.name)));
+  const byWorkload = Map.groupBy(sorted, ({ workloads }) => workloads[0]?.name);
+  return [...byWorkload.values()].flatMap((group) => group.slice(0, 1)).slice(0, maxServices);
+}
+
+function tourOf({ file, tour }: PlanOptions, workload: string, outageMs: number): Promise<TourStep[]> {
+  if (tour !== undefined) return readTour(tour);
+  const builtInTour = programFile("examples/demo/tour");
+  if (file === undefined) return readTour(builtInTour);
+  return readTour(builtInTour, (document) => adaptTourFile(document, workload, outageMs));
+}

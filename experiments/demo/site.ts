@@ -1,0 +1,51 @@
+/** Assembles the static site of a demo, and writes it to a directory. */
+import { gunzipSync, gzipSync } from "node:zlib";
+import type { PageFiles } from "../../addons/dashboard/mod.ts";
+import { stringifyWithBigints } from "../../api/codec/json.ts";
+import { items } from "../../base/json.ts";
+import { buildSite } from "../../cluster/host/addons/mod.ts";
+import { parseObjectOrEmpty, systemFailure, usageError } from "../../cluster/system/mod.ts";
+import { programFile } from "../../platform/program/mod.ts";
+import { refuseToReplace, writeFiles } from "../engine/common/output_files.ts";
+import type { SitePlan } from "./plan.ts";
+import { type PlanOptions, readPlan } from "./read_plan.ts";
+import { sitePlanOf } from "./site_plan.ts";
+
+/** This file lists the others, so that the next export replaces and removes only what an export has written. */
+const listName = "sauropod-site.json";
+
+/** @throws CliError for a bad file */
+export async function readSitePlan(options: PlanOptions, onNote: (line: string) => void): Promise<SitePlan> {
+  const plan = await readPlan(options, "virtual time", onNote);
+  const examples = programFile("examples/demo/");
+  return sitePlanOf(
+    plan,
+    (path) => options.file === undefined && options.tour === undefined || path.startsWith(examples),
+  );
+}
+
+/** Returns the gzipped files of the site. @throws CliError */
+export async function siteOf(options: PlanOptions, onNote: (line: string) => void): Promise<PageFiles> {
+  const plan = await readSitePlan(options, onNote);
+  return new Map([...await buildSite(), ["demo.json", new Uint8Array(gzipSync(stringifyWithBigints(plan)))]]);
+}
+
+/** @throws CliError if that would replace a file which no export has written, or if the directory cannot be written */
+export async function writeSite(directory: string, files: PageFiles): Promise<void> {
+  await refuseToReplace(`${directory}/${listName}`, '{"files":', "--export");
+  const list = parseObjectOrEmpty(await Deno.readFile(`${directory}/${listName}`).catch(() => new Uint8Array()));
+  const earlier = new Set(items(list["files"]).map(String).filter((name) => /^\w[\w.-]*$/.test(name)));
+  const names = new Set(files.keys());
+  for (const name of names.difference(earlier)) await refuseToReplace(`${directory}/${name}`, null, "--export");
+  const writeList = (all: ReadonlySet<string>) =>
+    writeFiles(directory, { [listName]: JSON.stringify({ files: [...all] }) });
+  // The list comes first, so that an export that is killed can be repeated.
+  await writeList(names.union(earlier));
+  try {
+    for (const [name, gzipped] of files) await Deno.writeFile(`${directory}/${name}`, gunzipSync(gzipped));
+  } catch (cause) {
+    throw usageError(`Cannot write to ${directory}: ${systemFailure(cause).reason}`, { cause });
+  }
+  for (const name of earlier.difference(names)) await Deno.remove(`${directory}/${name}`).catch(() => {});
+  await writeList(names);
+}

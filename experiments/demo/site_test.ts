@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { readSitePlan, writeSite } from "./site.ts";
+
+async function temporaryDirectory(): Promise<AsyncDisposable & { readonly path: string }> {
+  const path = await Deno.makeTempDir({ prefix: "sauropod-site-" });
+  return { path, [Symbol.asyncDispose]: () => Deno.remove(path, { recursive: true }) };
+}
+
+const application = `
+apiVersion: v1
+kind: Secret
+metadata: { name: db }
+stringData: { password: hunter2 }
+data: { key: ${btoa("hunter2")} }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: shop, annotations: { url: "https://u:hunter2@example.com" } }
+spec: { selector: { app: shop }, ports: [{ port: 80 }] }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: shop }
+spec:
+  selector: { matchLabels: { app: shop } }
+  template:
+    metadata: { labels: { app: shop }, annotations: { token: hunter2 } }
+    spec:
+      containers:
+        - name: server
+          image: shop:1
+          args: [--password=hunter2]
+          env: [{ name: PASSWORD, value: hunter2 }]
+          readinessProbe: { httpGet: { path: "/ready?token=hunter2", port: 80, httpHeaders: [{ name: a, value: hunter2 }] } }
+`;
+
+const tour = `
+apiVersion: sauropod.dev/v1alpha1
+kind: Experiment
+traffic:
+  - { service: shop, body: hunter2, headers: { authorization: hunter2 } }
+steps:
+  - { apply: ./my app.yaml }
+`;
+
+Deno.test("the plan of an exported site holds no password of the application or the tour, and no path of this machine", async () => {
+  await using directory = await temporaryDirectory();
+  await Deno.writeTextFile(`${directory.path}/my app.yaml`, application);
+  await Deno.writeTextFile(`${directory.path}/tour.yaml`, tour);
+  for (const tour of [undefined, `${directory.path}/tour.yaml`]) {
+    const plan = await readSitePlan({ file: [`${directory.path}/my app.yaml`], tour, workers: 3 }, () => {});
+    const json = JSON.stringify(plan);
+    for (const text of ["hunter2", btoa("hunter2"), directory.path]) assert.ok(!json.includes(text), text);
+    assert.deepEqual(plan.files.map(([name]) => name), ["my-app.yaml"]);
+    assert.match(plan.files[0]?.[1] ?? "", /image: "?shop:1/);
+  }
+});
+
+Deno.test("an export replaces and removes only the files of an earlier export", async () => {
+  await using directory = await temporaryDirectory();
+  const site = (...names: string[]) => new Map(names.map((name) => [name, new Uint8Array(gzipSync(name))]));
+  const list = () => [...Deno.readDirSync(directory.path)].map(({ name }) => name).sort();
+  await Deno.writeTextFile(`${directory.path}/notes.html`, "mine");
+  await writeSite(directory.path, site("index.html", "old.js"));
+  await writeSite(directory.path, site("index.html", "new.js"));
+  assert.deepEqual(list(), ["index.html", "new.js", "notes.html", "sauropod-site.json"]);
+  await assert.rejects(writeSite(directory.path, site("notes.html")), /notes.html exists, and would be replaced/);
+  assert.equal(await Deno.readTextFile(`${directory.path}/notes.html`), "mine");
+});

@@ -1,0 +1,160 @@
+/**
+ * One run of the demo in virtual time. The plan and the script decide everything that happens, however the caller
+ * divides the time, so that going back and opening a link are both a replay.
+ */
+import {
+  type Script,
+  scriptLimits,
+  type TerminalEntry,
+  type UserAction,
+} from "../../../addons/dashboard/demo_types.ts";
+import type { ControlPlaneView } from "../../../addons/dashboard/types.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { describeFaults } from "../../../cluster/host/faults/mod.ts";
+import { CliError } from "../../../cluster/system/portable.ts";
+import { StepRunner } from "../../engine/driver/steps.ts";
+import { type VirtualSubject, virtualSubject } from "../../engine/subjects/virtual.ts";
+import type { runCommand } from "../console/mod.ts";
+import type { SitePlan } from "../plan.ts";
+import { Story } from "../story.ts";
+import type { StoryRecorder } from "../story_traffic.ts";
+import { Tour } from "../tour.ts";
+
+type TimedAction = Script["actions"][number];
+
+/** An application that is not ready by then is shown as it is. */
+const startTimeoutMs = 90_000;
+const maxTerminalEntries = 30;
+
+export class Session {
+  readonly subject: VirtualSubject;
+  readonly story: Story;
+  readonly files: Map<string, string>;
+  script: Script;
+  terminal: readonly TerminalEntry[] = [];
+  readonly #plan: SitePlan;
+  readonly #tour: Tour;
+  /** The time of the world at which the story began. */
+  #originMs = 0;
+  /** How many of the script's actions have been carried out. */
+  #doneCount = 0;
+  #interrupt = new AbortController();
+
+  private constructor(plan: SitePlan, script: Script, subject: VirtualSubject, recorder?: StoryRecorder) {
+    this.#plan = plan;
+    this.script = script;
+    this.subject = subject;
+    this.files = new Map(plan.files);
+    this.story = new Story(subject, recorder);
+    this.#tour = new Tour(plan.steps, { subject, story: this.story, ready: Promise.resolve() });
+  }
+
+  /** Starts a cluster with the application, and returns it at time 0. */
+  static async start(plan: SitePlan, script: Script, recorder?: StoryRecorder): Promise<Session> {
+    const step = plan.steps[script.step];
+    const hasMetrics = step?.addOns.includes("metrics") ?? false;
+    const subject = await virtualSubject(plan.request, step?.steps ?? [], script.seed, { hasMetrics });
+    const session = new Session(plan, script, subject, recorder);
+    await subject.drive(() => session.#begin());
+    return session;
+  }
+
+  async #begin(): Promise<void> {
+    const { subject, story } = this;
+    const { view, timeline } = story;
+    const { objects, containers, traffic } = this.#plan;
+    const runner = new StepRunner({ subject, view, timeline, containers, signal: new AbortController().signal });
+    await view.start();
+    await runner.apply(objects);
+    await runner.awaitReady(view.workloads(), startTimeoutMs).catch((error) => {
+      if (!(error instanceof CliError)) throw error;
+    });
+    await story.start();
+    this.#originMs = subject.world.nowMs;
+    story.traffic.startProbe();
+    for (const each of traffic) await story.traffic.send(each);
+    this.#tour.play(this.script.step);
+  }
+
+  /** The whole virtual milliseconds since the story began. */
+  get atMs(): number {
+    return Math.round(this.subject.world.nowMs - this.#originMs);
+  }
+
+  /** Whether a step, a command or the consequences of a fault are under way. */
+  get isBusy(): boolean {
+    return this.story.isHeld || this.story.narrator.incident !== null || this.isCommandRunning;
+  }
+
+  get isCommandRunning(): boolean {
+    return this.terminal.some(({ exitCode }) => exitCode === null);
+  }
+
+  /** Runs until a time, or to the whole millisecond after `isOver` holds. It carries out the actions on the way. */
+  async advance(untilMs: number, isOver: () => boolean = () => false): Promise<void> {
+    const { world } = this.subject;
+    for (;;) {
+      const next = this.script.actions[this.#doneCount];
+      const stopMs = Math.min(Math.ceil(untilMs), next?.atMs ?? Infinity, scriptLimits.atMs);
+      if (await world.runUntil(isOver, this.#originMs + stopMs)) {
+        const wholeMs = Math.min(stopMs, Math.ceil(world.nowMs - this.#originMs));
+        return void await world.runUntil(() => false, this.#originMs + wholeMs);
+      }
+      if (next === undefined || next.atMs > stopMs) return;
+      // Code is loaded while the world stands still, since the time that it takes is not the same in each run.
+      const run = next.kind === "command" ? (await import("../console/mod.ts")).runCommand : undefined;
+      const id = ++this.#doneCount;
+      world.schedule(0, () => this.#perform(next, id, run));
+    }
+  }
+
+  /** Adds an action for the next millisecond, in the place of those that the script had planned. @throws RangeError */
+  add(action: UserAction): void {
+    if (this.#doneCount >= scriptLimits.actions) {
+      throw new RangeError(`A run takes ${scriptLimits.actions} actions. Choose a step to start a new one.`);
+    }
+    const timed = { ...action, atMs: this.atMs + 1 };
+    this.script = { ...this.script, actions: [...this.script.actions.slice(0, this.#doneCount), timed] };
+  }
+
+  #perform(action: TimedAction, id: number, run: typeof runCommand | undefined): void {
+    if (action.kind === "file") this.files.set(action.name, action.text);
+    if (action.kind === "command" && run !== undefined) void this.#runCommand(action.line, id, run);
+    if (action.kind === "interrupt") {
+      this.#interrupt.abort();
+      this.#interrupt = new AbortController();
+    }
+  }
+
+  async #runCommand(line: string, id: number, run: typeof runCommand): Promise<void> {
+    const { subject, story: { view, narrator }, files } = this;
+    const change = (changed: (entry: TerminalEntry) => Partial<TerminalEntry>) => {
+      this.terminal = this.terminal.map((each) => each.id === id ? { ...each, ...changed(each) } : each);
+    };
+    const print = (text: string) => change(({ output }) => ({ output: `${output}${text}\n` }));
+    this.terminal = [...this.terminal.slice(1 - maxTerminalEntries), { id, line, output: "", exitCode: null }];
+    if (!/^\s*(help|kubectl\s+get)\b/.test(line)) {
+      narrator.say(subject.platform.clock.monotonic(), { sentence: "command", values: [line], tone: "plain" });
+      narrator.disturb(subject.platform.clock.monotonic());
+    }
+    const context = { subject, view, files, print, containers: this.#plan.containers, signal: this.#interrupt.signal };
+    const exitCode = await run(line, context).catch((error) => {
+      print(errorMessage(error));
+      return 1;
+    });
+    change(() => ({ exitCode }));
+  }
+
+  /** Returns what the page shows. It changes nothing in the simulation. */
+  view(): ControlPlaneView {
+    const { story } = this;
+    return {
+      components: [],
+      faults: describeFaults(story.view.faults),
+      scenarios: [],
+      trial: null,
+      lostNodes: Object.fromEntries(story.lostNodes()),
+      story: { ...story.snapshot(), stage: story.stage(), isSimulated: true, tour: this.#tour.view() },
+    };
+  }
+}
