@@ -1,7 +1,7 @@
 /** The demo's console and the real kubectl run the same lines against one cluster, and must print the same. */
 import { deepStrictEqual as equal } from "node:assert/strict";
 import { requireSpec } from "../../cluster/directory/mod.ts";
-import { cliPlatform } from "../../cluster/host/access/mod.ts";
+import { adminTransport, cliPlatform } from "../../cluster/host/access/mod.ts";
 import { manifest, type Outcome, TestConsole, workload } from "../../experiments/demo/console/testing.ts";
 import { withTimes } from "../../experiments/engine/driver/manifests.ts";
 import { liveSubject } from "../../experiments/engine/subjects/live.ts";
@@ -187,15 +187,23 @@ function comparable(line: string, { code, text }: Outcome): Outcome {
     .replaceAll("cannot delete cannot delete", "cannot delete")
     .replaceAll("deleted from default namespace", "deleted")
     .trimEnd().split("\n").map((each) => each.trimEnd());
-  return { code, text: (line.startsWith("drain") ? [...new Set(lines)].sort() : lines).join("\n") };
+  if (!line.startsWith("drain")) return { code, text: lines.join("\n") };
+  // kubectl lists the reasons within a line in the random order of a Go map.
+  const clauses = lines.flatMap((each) => each.split(/^Warning: |[,;] |[[\]]/));
+  return { code, text: [...new Set(clauses)].sort().join("\n") };
 }
 
 Deno.test("the console prints what kubectl prints, and exits as it does", async (t) => {
   await using home = await TestHome.make();
   await home.clusterOk("up", "--all-in-one", "--workers=2", "--runtime=hollow");
   Deno.env.set("SAUROPOD_HOME", `${home.home}/clusters`);
-  await using subject = liveSubject(await requireSpec("default"), cliPlatform());
-  using shell = new TestConsole(subject);
+  const spec = await requireSpec("default");
+  const platform = cliPlatform();
+  await using subject = liveSubject(spec, platform);
+  // A subject leaves its connections open, so the test brings a transport that it can close.
+  const transport = adminTransport(spec, platform);
+  using _connections = { [Symbol.dispose]: () => transport.close() };
+  using shell = new TestConsole({ ...subject, transport });
   for (const [name, text] of files) {
     shell.files.set(name, text);
     await Deno.writeTextFile(`${home.home}/${name}`, text);

@@ -1,5 +1,5 @@
-import { createRestClient, createTransport } from "../../../client/mod.ts";
-import type { RestClient, Transport } from "../../../client/types.ts";
+import { type ClosableTransport, createRestClient, createTransport } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
 import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
 import { scaledTimeout } from "../../system/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
@@ -12,7 +12,7 @@ export function adminClient(spec: ClusterSpec, platform: Platform): RestClient {
   return createRestClient(adminTransport(spec, platform), { encoding: "json", userAgent: "sauropod-cluster" });
 }
 
-export function adminTransport(spec: ClusterSpec, platform: Platform): Transport {
+export function adminTransport(spec: ClusterSpec, platform: Platform): ClosableTransport {
   return createTransport({
     endpoints: [balancerUrl(spec)],
     tls: adminTls(spec),
