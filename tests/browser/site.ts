@@ -104,7 +104,7 @@ try {
     await classmate.page.setViewportSize({ width: 1280, height: 720 });
     assert.equal(await stillPicture(classmate), before);
   }
-  await page.getByLabel("Time").fill("0");
+  await student.find("slider", "Time").fill("0");
   await account.getByText("zone-c is cut off").waitFor({ state: "detached" });
   await student.click("Next event");
   await student.sees("worker-1 loses power", account);
