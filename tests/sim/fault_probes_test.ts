@@ -19,3 +19,14 @@ Deno.test("in virtual time, the pods that a rollout starts inside a partition of
   const { gapMs = 0, hasRecovered } = result.traffic[0] ?? {};
   assert.ok(gapMs > 29_900 && hasRecovered, `${gapMs}`);
 });
+
+Deno.test("in virtual time, wait is not satisfied by a workload's status that its stopped controller has left behind", async () => {
+  const { runs: [result] } = await run({
+    cluster: { controlPlanes: 1, workers: 3, manifests: ["hello.yaml"] },
+    steps: [{ pause: "controller-manager" }, { delete: "pod-of/deploy/hello" }, {
+      wait: "deploy/hello",
+      timeout: "5s",
+    }],
+  });
+  assert.match(`${result?.problems}`, /deployment\/hello is not ready after 5s/);
+});

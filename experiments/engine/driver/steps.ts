@@ -283,7 +283,10 @@ export class StepRunner {
       return ready.length > 0 && pods.every(isRunning);
     }
     if (!parseTarget(`${name.resource}/${name.name}`).isReady(object)) return false;
-    return name.resource === "nodes" ? !lost.has(name.name) : view.podsOf(name).filter(isReady).every(isRunning);
+    if (name.resource === "nodes") return !lost.has(name.name);
+    // A workload's status lags behind its pods, and does so for long if its controller is slow or down.
+    const readyPods = view.podsOf(name).filter(isReady);
+    return readyPods.length >= view.replicasOf(name) && readyPods.every(isRunning);
   }
 
   #whyUnready(name: ObjectName): string {
