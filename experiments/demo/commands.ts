@@ -1,5 +1,6 @@
 import { shellWord } from "../../base/shell.ts";
 import { kebabCase } from "../../base/values/mod.ts";
+import { faultKinds } from "../../cluster/host/faults/mod.ts";
 import { type ManifestObject, zoneLabel } from "../../cluster/model/mod.ts";
 import { timerText } from "../engine/analysis/causes.ts";
 import type { ObjectName, Step } from "../engine/file/types.ts";
@@ -31,7 +32,9 @@ export function commandOf(step: Step): string | null {
     case "fault": {
       const { verb, targets, options } = step.request;
       const flags = Object.entries(options).flatMap(([name, value]) => {
-        const shown = typeof value === "number" && /^(for|by|jitter)$/.test(name) ? timerText(value) : value;
+        const shown = typeof value === "number" && faultKinds[verb].options[name]?.value === "<duration>"
+          ? timerText(value)
+          : value;
         return value === undefined || value === false ? [] : `--${kebabCase(name)}${value === true ? "" : ` ${shown}`}`;
       });
       return ["sauropod chaos", verb, ...targets.map((each) => word(named(each))), ...flags].join(" ");

@@ -33,6 +33,11 @@ export class RequestTally {
     return counts;
   }
 
+  /** Drops the recent requests to these pods from the rates. */
+  forget(pods: ReadonlySet<string>): void {
+    this.#recent = this.#recent.filter(({ row }) => !pods.has(row.pod));
+  }
+
   /** Returns the recent requests a second with that outcome, by their pod. The name is "" where it is not known. */
   rates(outcome: "ok" | "failed"): Map<string, number> {
     const rates = new Map<string, number>();

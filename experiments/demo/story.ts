@@ -1,12 +1,13 @@
 /** Follows a running cluster for the map: its timeline, its faults and any traffic, as a running account. */
 import type { DemoTimers, Statement } from "../../addons/dashboard/core/account.ts";
+import { mapPodsOf } from "../../addons/dashboard/core/map_pods.ts";
 import type { Countdown, StageView } from "../../addons/dashboard/demo_types.ts";
 import type { StoryView } from "../../addons/dashboard/types.ts";
-import type { V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
+import type { Pod, V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
 import { horizontalPodAutoscalers } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { createInformer, type Informer } from "../../client/mod.ts";
-import { lostNodesOf } from "../../cluster/host/faults/mod.ts";
+import { type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, isReady, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { ClusterView } from "../engine/driver/cluster_view.ts";
@@ -22,6 +23,8 @@ import { awaitsEviction, evictionCountdowns, stuckWorkloads } from "./story_symp
 import { type StoryRecorder, StoryTraffic } from "./story_traffic.ts";
 
 const tickMs = 250;
+
+type LostNodes = ReturnType<typeof lostNodesOf>;
 
 export class Story implements AsyncDisposable {
   readonly view: ClusterView;
@@ -41,6 +44,8 @@ export class Story implements AsyncDisposable {
   readonly #colours = new Map<string, number>();
   readonly #stop = new AbortController();
   #isTelling = false;
+  #toldFaults: FaultTable | undefined;
+  #lostNodes: LostNodes = new Map();
   /** When a controller manager was last seen to take over. A new one starts its timers anew. */
   #electedAtMs = -Infinity;
 
@@ -64,7 +69,7 @@ export class Story implements AsyncDisposable {
       closed: this.#stop.signal,
     });
     // This subscription comes before the timeline's, so that a pod is created before it is placed.
-    this.view.pods.subscribe({ added: (pod) => this.#isTelling && this.#events.podCreated(this.#nowMs, pod) });
+    this.view.pods.subscribe({ added: (pod) => this.#onPodAdded(pod) });
     this.timeline = new Timeline(this.view, timers, platform.clock, { systemObjects: "none" });
   }
 
@@ -87,6 +92,16 @@ export class Story implements AsyncDisposable {
     poll(platform, always, () => this.#tick()).catch(() => {});
   }
 
+  #onPodAdded(pod: Readonly<Pod>): void {
+    // A workload gets its colour with its first pod, and not when a page first looks, so that a replay has the same.
+    mapPodsOf([pod], [], { showsSystem: false, colourOf: (owner) => this.#colourOf(owner) });
+    if (this.#isTelling) this.#events.podCreated(this.#nowMs, pod);
+  }
+
+  #colourOf(owner: string): number {
+    return this.#colours.getOrInsert(owner, this.#colours.size);
+  }
+
   #onEvent(event: TimelineEvent): void {
     // The account keeps its own lines, and the timeline would otherwise grow for as long as the cluster runs.
     this.timeline.events.length = 0;
@@ -106,13 +121,24 @@ export class Story implements AsyncDisposable {
       subject.cluster.states({ withLeases: false }),
     ]);
     if (table.version >= this.view.faults.version) this.view.faults = table;
-    narrateFaults(subject, this);
+    this.#followFaults();
     this.#store.update(this.#nowMs, states, this.view.faults, this.traffic.probe.last);
     this.#events.services(this.#nowMs, this.traffic.services(), this.lostNodes());
   }
 
+  #followFaults(): void {
+    if (this.view.faults === this.#toldFaults) return;
+    this.#toldFaults = this.view.faults;
+    narrateFaults(this.#subject, this);
+    const before = this.#lostNodes;
+    this.#lostNodes = lostNodesOf(this.view.faults, this.#subject.cluster.instances);
+    for (const node of this.#lostNodes.keys()) if (!before.has(node)) this.traffic.forgetRatesOn(node);
+  }
+
   #tick(): undefined {
     const nowMs = this.#nowMs;
+    // A step of the tour sets the view's faults itself, and they must be told before their effects.
+    this.#followFaults();
     this.traffic.count();
     this.narrator.silences(nowMs, this.#silences(), this.#timers.graceMs, this.#upstream?.graceMs);
     this.narrator.stuck(nowMs, stuckWorkloads(this.view));
@@ -121,8 +147,8 @@ export class Story implements AsyncDisposable {
     }
   }
 
-  lostNodes(): ReturnType<typeof lostNodesOf> {
-    return lostNodesOf(this.view.faults, this.#subject.cluster.instances);
+  lostNodes(): LostNodes {
+    return this.#lostNodes;
   }
 
   /** A heartbeat from before the story began is known only by the time in its Lease. */
@@ -163,9 +189,8 @@ export class Story implements AsyncDisposable {
 
   stage(): StageView {
     const isApiWorking = this.traffic.probe.last?.isOk ?? null;
-    const colourOf = (owner: string) => this.#colours.getOrInsert(owner, this.#colours.size);
     return {
-      ...nodesAndPodsOf(this.view, colourOf),
+      ...nodesAndPodsOf(this.view, (owner) => this.#colourOf(owner)),
       workloads: workloadViews(this.view, this.#autoscalers.list()),
       services: this.traffic.services(),
       store: this.#store.members,

@@ -126,6 +126,13 @@ export class StoryTraffic implements Disposable {
     for (const stream of this.#streams) this.#count(stream);
   }
 
+  /** Starts the rates of a node's pods anew, so that the map does not show them serving after the node was lost. */
+  forgetRatesOn(node: string): void {
+    this.count();
+    const own = this.#deps.view.pods.list().filter(({ spec }) => spec?.nodeName === node);
+    for (const { tally } of this.#streams) tally.forget(new Set(own.map(({ metadata }) => metadata?.name ?? "")));
+  }
+
   #count(stream: Stream): void {
     const { narrator, recorder } = this.#deps;
     const nowMs = this.#nowMs;

@@ -19,6 +19,8 @@ export interface TourDeps {
   readonly ready: Promise<unknown>;
   /** It is absent in a simulation, which has what it models of the add-ons from the start. */
   readonly enableAddOn?: ((name: AddOn) => Promise<void>) | undefined;
+  /** How long a step shows the sound cluster before it acts. */
+  readonly leadInMs?: number;
 }
 
 /** A step that is left within this time does nothing, so that a presenter can pass it. */
@@ -70,7 +72,7 @@ export class Tour implements AsyncDisposable {
   }
 
   async #play(step: TourStep, at: Position, signal: AbortSignal): Promise<void> {
-    const { story, ready, subject: { platform } } = this.#deps;
+    const { story, ready, leadInMs = 0, subject: { platform } } = this.#deps;
     const { clock } = platform;
     story.isHeld = true;
     try {
@@ -80,6 +82,7 @@ export class Tour implements AsyncDisposable {
       story.traffic.beginStep();
       story.narrator.incident = null;
       story.narrator.disturb(clock.monotonic());
+      await platform.timers.sleep(leadInMs, signal);
       await using duringStep = new AsyncDisposableStack();
       await this.#perform(step, { signal, duringStep, onCommand: (command) => at.command = command });
       await this.#settle(signal);

@@ -24,6 +24,8 @@ type TimedAction = Script["actions"][number];
 
 /** An application that is not ready by then is shown as it is. */
 const startTimeoutMs = 90_000;
+/** Each step has a new cluster, which a viewer should see at work before something happens to it. */
+const leadInMs = 2_000;
 const maxTerminalEntries = 30;
 
 export class Session {
@@ -46,7 +48,7 @@ export class Session {
     this.subject = subject;
     this.files = new Map(plan.files);
     this.story = new Story(subject, recorder);
-    this.#tour = new Tour(plan.steps, { subject, story: this.story, ready: Promise.resolve() });
+    this.#tour = new Tour(plan.steps, { subject, story: this.story, ready: Promise.resolve(), leadInMs });
   }
 
   /** Starts a cluster with the application, and returns it at time 0. */

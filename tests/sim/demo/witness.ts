@@ -29,8 +29,9 @@ export class Witness {
     this.#follow<Node>(resources.nodes, (old, node) => {
       if (old && isReady(old) !== isReady(node)) this.#note(isReady(node) ? "Ready" : "NotReady", node.metadata?.name);
     });
-    this.#follow<Lease>(resources.leases, (_, { metadata, spec }) => {
-      const atMs = Date.parse(spec?.renewTime ?? "") - subject.platform.clock.now() + this.#nowMs;
+    this.#follow<Lease>(resources.leases, (old, { metadata, spec }) => {
+      // A heartbeat counts when it arrives, which after a partition is long after the time that it carries.
+      const atMs = this.#nowMs - (old ? 0 : subject.platform.clock.now() - Date.parse(spec?.renewTime ?? ""));
       this.facts.push({ atMs, what: `heartbeat ${metadata?.name}` });
     });
     this.#follow<ConfigMap>(resources.configMaps, (_, { metadata }) => this.#note("written", metadata?.name));

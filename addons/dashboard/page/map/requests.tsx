@@ -6,7 +6,8 @@ import { clockText } from "./account.tsx";
 type Bar = readonly [ok: number, failed: number];
 
 /** Plots the requests since the step began, with the failed ones at the bottom of each bar. */
-export function Requests({ traffic: { name, plot: { fromSeconds, secondsPerBar, bars } } }: { traffic: TrafficView }) {
+export function Requests({ traffic, isBrief }: { traffic: TrafficView; isBrief: boolean }) {
+  const { name, plot: { fromSeconds, secondsPerBar, bars } } = traffic;
   const most = Math.max(1, ...bars.map(([ok, failed]) => ok + failed));
   const ok = bars.reduce((sum, [ok]) => sum + ok, 0);
   const failed = bars.reduce((sum, [, failed]) => sum + failed, 0);
@@ -17,7 +18,7 @@ export function Requests({ traffic: { name, plot: { fromSeconds, secondsPerBar, 
   return (
     <section class="card requests" aria-label={t("Requests to {0}", name)}>
       <header>
-        <h2>{t("Requests to {0}", name)}</h2>
+        <h2>{isBrief ? name : t("Requests to {0}", name)}</h2>
         <Badge tone="good">{t("{0} succeeded", ok)}</Badge>
         <Badge tone={failed > 0 ? "bad" : "plain"}>{t("{0} failed", failed)}</Badge>
       </header>

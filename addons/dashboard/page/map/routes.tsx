@@ -65,7 +65,10 @@ function routesIn(parent: HTMLElement, { story, stage, lostNodes }: RoutesProps)
     if (client === undefined || service === undefined) return [];
     const toService: Route = {
       key: `${namespace}/${name}`,
-      path: `M${client.right} ${client.middle + lane * laneWidth}H${service.x}`,
+      // On a narrow page the Service is below the client.
+      path: service.y < client.bottom
+        ? `M${client.right} ${client.middle + lane * laneWidth}H${service.x}`
+        : `M${client.centre} ${client.bottom}V${service.y}`,
       dots: okRate > 0 ? "good" : failureRate > 0 ? "bad" : null,
       isBroken: false,
     };

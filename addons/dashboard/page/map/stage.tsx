@@ -59,10 +59,14 @@ export function Stage({ story, stage, plane, hasLinks, panel }: StageProps) {
         {panel}
         <Account lines={story.account} status={apiStatus} />
       </div>
-      <div class="traffic">{story.traffic.map((each) => <Requests key={each.name} traffic={each} />)}</div>
+      <div class="traffic">
+        {story.traffic.map((each) => <Requests key={each.name} traffic={each} isBrief={story.traffic.length > 1} />)}
+      </div>
       <footer class="notes">
         <Stale reason={plane.error || (isApiWorking === false ? t("Kubernetes API: the last write failed") : "")} />
-        {story.isSimulated && <span>{t("Containers and requests are modelled: no container runs.")}</span>}
+        {story.isSimulated && (
+          <span>{t("Containers and requests are modelled: no container runs, and no pod calls another.")}</span>
+        )}
         <span>
           {shortened
             ? t(shortenedTimersNote, ...timerValuesOf(shortened.own, shortened.upstream))

@@ -23,7 +23,7 @@ export function StoreMember({ member, lastIndexOfAll }: { member: MemberView; la
       <p>
         <b>{name}</b>
         <Badge tone={tone}>{words}</Badge>
-        {isCutOff && <Badge tone="bad">{t("Cut off")}</Badge>}
+        {isCutOff && state !== "down" && <Badge tone="bad">{t("Cut off")}</Badge>}
         <span class="log" role="img" aria-label={t("log {0}, committed {1}", lastIndex, commit)}>
           {entries.map((index) => (
             <i key={index} class={index <= commit ? "committed" : index <= lastIndex ? "appended" : ""} />

@@ -44,7 +44,6 @@ export function TourBar({ tour, plane }: { tour: TourView; plane: PlaneFeed }) {
     <section class="card tour" aria-label={t("Tour")}>
       <header>
         <h2>{titles[index] ?? t("How a cluster heals")}</h2>
-        {command && <code>$ {command}</code>}
         {step && <Badge tone={tone}>{words}</Badge>}
         <nav class="row steps" aria-label={t("Steps")}>
           <Button label={t("Back")} disabled={!plane.mayInject || index < 1} onClick={() => go(-1)}>←</Button>
@@ -73,18 +72,21 @@ export function TourBar({ tour, plane }: { tour: TourView; plane: PlaneFeed }) {
           </Button>
         </nav>
       </header>
-      {conclusion.length > 0
-        ? (
-          <p class="conclusion" role="status">
-            {conclusion.map((each, i) => <span key={i} class={each.tone}>{`${statementText(each)} `}</span>)}
-          </p>
-        )
-        : (
-          <p>
-            {step?.text[tongue] ??
-              t("Press → for a tour in {0} steps, or click the name of a node or a zone to break it.", steps.length)}
-          </p>
-        )}
+      <div class="caption">
+        {command && conclusion.length === 0 && <code>$ {command}</code>}
+        {conclusion.length > 0
+          ? (
+            <p class="conclusion" role="status">
+              {conclusion.map((each, i) => <span key={i} class={each.tone}>{`${statementText(each)} `}</span>)}
+            </p>
+          )
+          : (
+            <p>
+              {step?.text[tongue] ??
+                t("Press → for a tour in {0} steps, or click the name of a node or a zone to break it.", steps.length)}
+            </p>
+          )}
+      </div>
     </section>
   );
 }

@@ -287,7 +287,8 @@ export const chinese = {
   "The timers are shortened: NotReady after {0} s (Kubernetes: {1} s), eviction {2} s later ({3} s), election {4} s ({5} s).":
     "计时器已缩短：{0} 秒后 NotReady（Kubernetes：{1} 秒），再过 {2} 秒驱逐（{3} 秒），选举 {4} 秒（{5} 秒）。",
   "The timers are Kubernetes's own.": "计时器与 Kubernetes 相同。",
-  "Containers and requests are modelled: no container runs.": "容器和请求均为模型：没有真实容器在运行。",
+  "Containers and requests are modelled: no container runs, and no pod calls another.":
+    "容器和请求均为模型：没有真实容器在运行，Pod 之间也不互相调用。",
   "Details": "详情",
   "Kubernetes waits for a heartbeat: {0} s left": "Kubernetes 等待心跳：还剩 {0} 秒",
   "Kubernetes waits before it evicts: {0} s left": "Kubernetes 等待驱逐：还剩 {0} 秒",

@@ -10,11 +10,11 @@ export function Terminal({ entries, simulator }: { entries: readonly TerminalEnt
   const input = useRef<HTMLInputElement>(null);
   /** How many commands the arrow keys have gone back. */
   const recalled = useRef(0);
-  const text = entries.map(({ line, output, exitCode }) => `$ ${line}\n${output}${exitCode === null ? "…\n" : ""}`)
-    .join("");
   const isRunning = entries.some(({ exitCode }) => exitCode === null);
   const interrupt = () => simulator.send({ kind: "act", action: { kind: "interrupt" } });
-  useLayoutEffect(() => screen.current?.scrollTo(0, screen.current.scrollHeight), [text]);
+  useLayoutEffect(() => screen.current?.scrollTo(0, screen.current.scrollHeight), [
+    entries.map(({ id, output }) => `${id} ${output.length}`).join(),
+  ]);
   useLayoutEffect(() => input.current?.focus({ preventScroll: true }), []);
 
   function onKeyDown(
@@ -31,7 +31,12 @@ export function Terminal({ entries, simulator }: { entries: readonly TerminalEnt
   }
   return (
     <section class="card commands" aria-label={t("Terminal")}>
-      <pre ref={screen} tabIndex={0} role="log">{text || t("Type help to see the commands.")}</pre>
+      <pre ref={screen} tabIndex={0} role="log">
+{entries.length === 0 && t("Type help to see the commands.")}
+{entries.map(({ id, line, output, exitCode }) => (
+<span key={id} class={exitCode ? "failed" : ""}><b>{`$ ${line}\n`}</b>{output}{exitCode === null && "…\n"}</span>
+))}
+      </pre>
       <div class="row">
         <input
           ref={input}
