@@ -4,7 +4,7 @@ import { writeFiles } from "../experiments/engine/common/output_files.ts";
 import { parseAccepted } from "../experiments/survey/accepted.ts";
 import { surveyFiles } from "../experiments/survey/report/files.ts";
 import { surveyText } from "../experiments/survey/report/text.ts";
-import { survey, type SurveyOptions } from "../experiments/survey/survey.ts";
+import { survey, type SurveyOptions } from "../experiments/survey/of_files.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
 

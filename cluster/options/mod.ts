@@ -8,5 +8,4 @@ export {
   versionNamedBy,
   versionRangeText,
 } from "./kubernetes_version.ts";
-export { loopback, parseListenAddress, parsePortMappings, parseProtocol } from "./port_mappings.ts";
 export * from "./portable.ts";

@@ -41,3 +41,4 @@ export {
   storeOptionNames,
   storeOptions,
 } from "./options.ts";
+export { loopback, parseListenAddress, parsePortMappings, parseProtocol } from "./port_mappings.ts";

@@ -6,7 +6,7 @@ import {
   DocumentError,
   type DocumentNode,
   readDocuments,
-} from "../../cluster/compat/config/mod.ts";
+} from "../../cluster/compat/config/portable.ts";
 import { canonical } from "./selection.ts";
 import { causes, type Weakness } from "./weakness.ts";
 

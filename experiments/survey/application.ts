@@ -16,7 +16,7 @@ import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import { nameOf, namespaceOf, objectText } from "../engine/input/mod.ts";
+import { nameOf, namespaceOf, objectText } from "../engine/input/portable.ts";
 import { groupOf, isBuiltIn } from "../engine/input/objects.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;

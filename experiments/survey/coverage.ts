@@ -1,7 +1,7 @@
 /** Says what a survey has judged, and what it has not. */
 import type { Service } from "../../api/gen/types.ts";
 import { controllerOf } from "../../api/pods.ts";
-import { nameOf } from "../engine/input/mod.ts";
+import { nameOf } from "../engine/input/portable.ts";
 import { grants } from "../engine/input/rights.ts";
 import { counted } from "../engine/report/tables.ts";
 import { hasRollout, mayBringPods, namedOfKind, whyQuorum, type Workload } from "./application.ts";

@@ -3,7 +3,7 @@ import { getPath } from "../../api/json_value.ts";
 import { sortedJson } from "../../api/pods.ts";
 import { zoneAt, zoneLabel } from "../../cluster/model/mod.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import { nodesOf } from "../engine/input/configured_cluster.ts";
+import { nodesOf } from "../engine/input/configured_nodes.ts";
 import type { PodRow } from "../engine/recording/rows.ts";
 import type { Loss } from "./losses.ts";
 

@@ -1,7 +1,7 @@
 /** Installs an application, and decides which losses to run on which of its workloads. */
 import { sortedJson } from "../../api/pods.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
-import type { VirtualPool } from "../engine/driver/virtual_runs.ts";
+import type { VirtualPool } from "../engine/driver/virtual_pool.ts";
 import type { Setup } from "../engine/recording/rows.ts";
 import type { Workload } from "./application.ts";
 import { diagnoseDrains } from "./diagnose/drains.ts";

@@ -1,31 +1,16 @@
-/** Reads what a survey judges, and the cluster on which it does so. */
-import { relative, resolve } from "node:path";
+/** Prepares what a survey judges, and the cluster on which it does so. */
 import type { Service, StorageClass } from "../../api/gen/types.ts";
 import { localProvisioner, storageClassNameOf, zonalParameter } from "../../api/volume_binding.ts";
-import { must } from "../../base/assert.ts";
 import { ValueError } from "../../base/values/mod.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { maxSimWorkers } from "../../cluster/sim/limits.ts";
-import { usageError } from "../../cluster/system/mod.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
-import { readExperiment } from "../engine/file/read.ts";
+import { usageError } from "../../cluster/system/portable.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import {
-  type Assumption,
-  type ClusterSource,
-  dumpText,
-  type Input,
-  nameOf,
-  placeOf,
-  readCluster,
-  readObjects,
-  standardInput,
-} from "../engine/input/mod.ts";
+import type { Assumption, ClusterSource, Input } from "../engine/input/mod.ts";
+import { dumpText, nameOf, placeOf, standardInput } from "../engine/input/portable.ts";
 import { assumption, claimsOf, isBuiltIn, ofKind } from "../engine/input/objects.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
-import { requireSound } from "../engine/pipeline.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
-import { groupsOf } from "../engine/plan/runs.ts";
 import {
   type Application,
   applicationOf,
@@ -34,19 +19,6 @@ import {
   hasRollout,
   quorumAnnotation,
 } from "./application.ts";
-
-export interface InputOptions {
-  /** Files, directories, kustomizations and charts, or `-` for standard input. */
-  readonly paths: readonly string[];
-  /** The cluster whose nodes replace the stand-in ones. Without `paths`, its own workloads are judged. */
-  readonly cluster?: ClusterSource | undefined;
-  readonly controlPlanes: number;
-  readonly workers: number;
-  readonly zones: number;
-  readonly timers: string;
-  /** The directory that the findings' files will be in, to which their paths are relative. */
-  readonly out: string;
-}
 
 /** The part of the input that the runs and the diagnosis need. */
 export interface Subject {
@@ -90,17 +62,24 @@ const defaultDisks: StorageClass = {
   parameters: { [zonalParameter]: "true" },
 };
 
+/** The files of a survey as they were read. */
+export interface ReadInput {
+  readonly paths: readonly string[];
+  /** The objects of `paths`. */
+  readonly read: Input;
+  /** The cluster without objects, and the fields of an experiment that describe it. */
+  readonly plain: ClusterDescription;
+  readonly fields: Fields;
+  readonly source?: ClusterSource | undefined;
+  /** The objects of `source`. */
+  readonly dump?: Input | undefined;
+  /** Returns a path as the findings' experiments must name it. */
+  readonly pathOf: (path: string) => string;
+}
+
 /** @throws CliError */
-export async function readSurveyInput(options: InputOptions): Promise<SurveyInput> {
-  const { controlPlanes, workers, zones, timers, cluster: source } = options;
-  const paths = [...new Set(options.paths)];
+export function surveyInputOf({ paths, read, plain, fields, source, dump, pathOf }: ReadInput): SurveyInput {
   const isPiped = source !== undefined && "file" in source && source.file === standardInput.path;
-  if (isPiped && paths.includes(standardInput.path)) throw usageError("Only one of -f and --cluster can be -");
-  // A real cluster's control plane is not part of its dump, so none is lost.
-  const fields = source === undefined ? { controlPlanes, workers, zones, timers } : { controlPlanes: 1, timers };
-  const plain = await plainCluster(fields);
-  const dump = source && await readCluster(source);
-  const read = await readObjects(paths.map((path) => ({ path })));
   const hasDefaultDisks = source === undefined && needsDefaultDisks(read);
   const manifests = hasDefaultDisks ? withDefaultDisks(read) : read;
   const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
@@ -119,7 +98,6 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
   );
   const appliedKinds = new Set(cluster.objects.map(({ object }) => object.kind));
   const skipped = read.objects.filter(({ object }) => !isBuiltIn(object) || !appliedKinds.has(object.kind));
-  const pathOf = (path: string) => relative(resolve(options.out), resolve(path)) || ".";
   const from = source && ("kubeconfig" in source || isPiped ? clusterCopy : pathOf(source.file));
   // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
   const listed = [
@@ -147,13 +125,6 @@ export async function readSurveyInput(options: InputOptions): Promise<SurveyInpu
     },
     rescaled: new Set(scaled.map(({ object }) => object)),
   };
-}
-
-async function plainCluster(fields: object): Promise<ClusterDescription> {
-  const file = JSON.stringify({ ...experimentFormat, cluster: fields, steps: [{ sleep: "1s" }] });
-  const experiment = await readExperiment(file, "the survey");
-  await requireSound(experiment, groupsOf(experiment, ["virtual"]));
-  return must(experiment.variants[0]?.cluster, "the file has a cluster");
 }
 
 /** The objects of a dump without pods, or of a file of `up`, are installed like manifests. @throws CliError */

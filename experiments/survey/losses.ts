@@ -1,7 +1,7 @@
 /** The losses that a survey tries, and the steps of each. */
 import type { Deployment } from "../../api/gen/types.ts";
 import { zoneAt } from "../../cluster/model/mod.ts";
-import { simulatedStartMs, unlessInvalid } from "../../kubelet/mod.ts";
+import { simulatedStartMs, unlessInvalid } from "../../kubelet/portable.ts";
 import { diskClaimsOf, type Fields, hasRollout, namedOfKind, type Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import { type SurveyNode, zonesOf } from "./nodes.ts";

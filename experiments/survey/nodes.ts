@@ -4,7 +4,7 @@ import { podRequests } from "../../api/pods.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 import { zoneOfLabels } from "../../cluster/model/mod.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import { nodesOf } from "../engine/input/configured_cluster.ts";
+import { nodesOf } from "../engine/input/configured_nodes.ts";
 import { ofKind } from "../engine/input/objects.ts";
 
 /** The amount of each resource, in thousandths of its unit. `pods` is one of them. */

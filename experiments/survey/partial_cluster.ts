@@ -4,7 +4,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { sortedJson } from "../../api/pods.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import { nameOf, namespaceOf, objectText } from "../engine/input/mod.ts";
+import { nameOf, namespaceOf, objectText } from "../engine/input/portable.ts";
 import { applicationOf, owns, type Workload } from "./application.ts";
 import type { Group } from "./groups.ts";
 import { less, requestsOf, type SurveyNode } from "./nodes.ts";

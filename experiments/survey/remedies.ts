@@ -3,7 +3,7 @@ import type { Container, Deployment, Service, ServicePort, StatefulSet } from ".
 import type { KubeObject } from "../../api/meta.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
-import { unknownPortOf } from "../../kubelet/mod.ts";
+import { unknownPortOf } from "../../kubelet/portable.ts";
 import {
   type Budget,
   type Fields,

@@ -2,7 +2,7 @@
 import type { Ingress, ValidatingWebhook, ValidatingWebhookConfiguration } from "../../api/gen/types.ts";
 import { asRecord, getPath, text } from "../../api/json_value.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import { objectText } from "../engine/input/mod.ts";
+import { objectText } from "../engine/input/portable.ts";
 import { groupOf } from "../engine/input/objects.ts";
 import { type Named, named, namedOfKind } from "./application.ts";
 

@@ -1,10 +1,10 @@
 /** Installs the application once, so that every loss can begin from the same pods on the same nodes. */
 import type { Pod, PriorityClass } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { usageError } from "../../cluster/system/mod.ts";
+import { usageError } from "../../cluster/system/portable.ts";
 import { driveRun } from "../engine/driver/run.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import { listCluster, nameOf, namespaceOf } from "../engine/input/mod.ts";
+import { listCluster, nameOf, namespaceOf } from "../engine/input/portable.ts";
 import { ofKind } from "../engine/input/objects.ts";
 import { restoredCluster } from "../engine/input/restored_cluster.ts";
 import type { RunRecording, Setup } from "../engine/recording/rows.ts";
@@ -111,7 +111,7 @@ export async function install(
   let { cluster } = subject;
   if (cluster.objects.length === 0) return { state: new SavedState(cluster, []), setup: null, weaknesses: [] };
   const weaknesses: Weakness[] = [];
-  const variant = await variantOf([], []);
+  const variant = variantOf([], []);
   for (;;) {
     await using simulation = await virtualSubject(cluster.request, [], options.seed, { isAbridged: true });
     const recording = await driveRun(simulation, { ...variant, cluster }, options);
@@ -122,7 +122,7 @@ export async function install(
     // Pods that share a disk have started only if they happen to be on one node, so one of them is moved.
     const sharers = recording.durationMs === 0 ? [] : diskSharersOf(subject, objects);
     if (sharers.length > 0) {
-      const moving = await variantOf([], movingSteps(sharers));
+      const moving = variantOf([], movingSteps(sharers));
       await driveRun(simulation, { ...moving, cluster: { ...cluster, objects: [], restored: [] } }, options);
       if (options.signal.aborted) return null;
       failures = diagnoseStart(subject, (await simulation.drive(() => listCluster(simulation.client))).objects);

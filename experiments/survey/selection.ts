@@ -1,7 +1,7 @@
 /** Reads `--only`, which narrows a survey to some losses, places, workloads or causes. */
-import { usageError } from "../../cluster/system/mod.ts";
+import { usageError } from "../../cluster/system/portable.ts";
 import { parseObjectReference } from "../engine/file/references.ts";
-import { nameOf, objectText } from "../engine/input/mod.ts";
+import { nameOf, objectText } from "../engine/input/portable.ts";
 import type { Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import { type Loss, lossKinds, singleLossesOf } from "./losses.ts";

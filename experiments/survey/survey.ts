@@ -2,10 +2,10 @@
 import { stringify } from "yaml";
 import type { Service } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { ownVersion } from "../../cluster/directory/mod.ts";
-import { usageError } from "../../cluster/system/mod.ts";
-import { VirtualPool } from "../engine/driver/virtual_runs.ts";
-import { type Assumption, nameOf } from "../engine/input/mod.ts";
+import { usageError } from "../../cluster/system/portable.ts";
+import type { VirtualPool } from "../engine/driver/virtual_pool.ts";
+import type { Assumption } from "../engine/input/mod.ts";
+import { nameOf } from "../engine/input/portable.ts";
 import type { Setup } from "../engine/recording/rows.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { namedOfKind } from "./application.ts";
@@ -22,14 +22,14 @@ import {
   outagesOf,
   worseFirst,
 } from "./findings.ts";
-import { type InputOptions, readSurveyInput, type SurveyInput } from "./input.ts";
+import type { SurveyInput } from "./input.ts";
 import { installation } from "./losses.ts";
 import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
 import { selectionOf } from "./selection.ts";
 import type { TrialOptions } from "./trials.ts";
 import type { Severity, Weakness } from "./weakness.ts";
 
-export interface SurveyOptions extends InputOptions, TrialOptions {
+export interface JudgeOptions extends TrialOptions {
   /** The losses, places, objects and causes to look at. By default all are. */
   readonly only?: readonly string[] | undefined;
   readonly accepted?: readonly Accepted[] | undefined;
@@ -97,21 +97,27 @@ export interface SurveyResult extends SurveyReport {
 /** No verdict on a cluster holds without these. The role `view` may list them all. */
 const neededResources = /^(poddisruptionbudgets|deployments|statefulsets|replicasets)$/;
 
-/** A thread is worth its start-up, which compiles the simulator again, for this many pods. */
-const podsPerThread = 50;
+export interface JudgeContext {
+  /** The names of the manifests. */
+  readonly paths: readonly string[];
+  readonly pool: VirtualPool;
+  /** The version of Sauropod, which the report states. */
+  readonly version: string;
+}
 
-/** @throws CliError if the input is invalid, has no workload, or does not become ready */
-export async function survey(options: SurveyOptions): Promise<SurveyResult> {
-  const { paths, seed, signal, only = [], accepted = [], failOn = "error" } = options;
-  const input = await readSurveyInput(options);
+/** @throws CliError if the input has no workload, or does not become ready */
+export async function judge(
+  input: SurveyInput,
+  options: JudgeOptions,
+  { paths, pool, version }: JudgeContext,
+): Promise<SurveyResult> {
+  const { seed, signal, only = [], accepted = [], failOn = "error" } = options;
   const { application, cluster } = input;
   if (!application.workloads.some(({ replicas }) => replicas !== 0)) {
     const source = paths.length > 0 ? paths.join(", ") : cluster.from;
     throw usageError(`A survey needs a Deployment, StatefulSet or DaemonSet with pods, and ${source} has none`);
   }
   const selection = selectionOf(only, input);
-  const pods = application.workloads.reduce((sum, { replicas }) => sum + (replicas ?? 1), 0);
-  using pool = new VirtualPool(options.fullSimulation ? Infinity : Math.floor(pods / podsPerThread));
   const optionsFor = (what: "losses" | "remedies") => (
     { ...options, selection, pool, onProgress: (done: number, all: number) => options.onProgress(done, all, what) }
   );
@@ -165,7 +171,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
     clock: "virtual",
     files: paths,
     cluster: cluster.from ?? null,
-    version: ownVersion(),
+    version,
     seed,
     setup,
     losses: losses.length,

@@ -1,9 +1,9 @@
 /** Runs one loss on some of the workloads, and diagnoses the recording. */
 import { resultOf, type TrafficResult } from "../engine/analysis/run_result.ts";
-import type { VirtualPool } from "../engine/driver/virtual_runs.ts";
+import type { VirtualPool } from "../engine/driver/virtual_pool.ts";
 import { parseObjectReference } from "../engine/file/references.ts";
 import type { ClusterDescription, Step } from "../engine/file/types.ts";
-import { nameOf } from "../engine/input/mod.ts";
+import { nameOf } from "../engine/input/portable.ts";
 import * as limits from "../engine/limits.ts";
 import type { PodRow, RunRecording, Setup } from "../engine/recording/rows.ts";
 import { type Fields, hasRollout, type SurveyedService, type Workload } from "./application.ts";
@@ -131,7 +131,7 @@ export class TrialRunner {
     const services = groups.flatMap((group) => this.servicesOf(group))
       .filter((service) => loss.kind !== "webhook" && service.workloads.some((each) => followed.has(each)))
       .slice(0, limits.maxTraffic);
-    const variant = await variantOf(
+    const variant = variantOf(
       this.#trafficOf(loss, workloads, services),
       lossSteps(loss, targetOf(loss), workloads),
     );

@@ -1,25 +1,36 @@
 import { must } from "../../base/assert.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
-import { readExperiment } from "../engine/file/read.ts";
 import type { Variant } from "../engine/file/types.ts";
 import * as limits from "../engine/limits.ts";
 import type { Fields } from "./application.ts";
+import { ConfigBuilder, type DocumentNode, readDocuments } from "../../cluster/compat/config/portable.ts";
+import { usageError } from "../../cluster/system/portable.ts";
+import { readSteps } from "../engine/file/steps.ts";
+import { readTraffic } from "../engine/file/traffic.ts";
 
 /** Reads the traffic and steps of a run. A large cluster has more of them than one file may, so they are read in parts. */
-export async function variantOf(traffic: readonly Fields[], steps: readonly Fields[]): Promise<Variant> {
-  const size = Math.min(limits.maxTraffic, limits.maxSteps - 1);
-  const parts: Variant[] = [];
-  for (let from = 0; from < Math.max(1, traffic.length, steps.length); from += size) {
-    // A file needs a step, so each part gets a first one, which is dropped again.
-    const fields = {
-      traffic: traffic.slice(from, from + size),
-      steps: [{ sleep: "1s" }, ...steps.slice(from, from + size)],
-    };
-    parts.push(...(await readExperiment(JSON.stringify({ ...experimentFormat, ...fields }), "the survey")).variants);
-  }
+export function variantOf(traffic: readonly Fields[], steps: readonly Fields[]): Variant {
   return {
-    ...must(parts[0], "a file has a variant"),
-    traffic: parts.flatMap((each) => each.traffic),
-    steps: parts.flatMap((each) => each.steps.slice(1)),
+    name: "",
+    cluster: null,
+    containers: limits.defaultContainerTimes,
+    traffic: readInParts(traffic, limits.maxTraffic, readTraffic),
+    steps: readInParts(steps, limits.maxSteps, readSteps),
+    expect: {},
   };
+}
+
+/** @throws CliError */
+function readInParts<T>(
+  items: readonly Fields[],
+  size: number,
+  read: (builder: ConfigBuilder, tree: DocumentNode) => T[],
+): T[] {
+  const builder = new ConfigBuilder({});
+  const all: T[] = [];
+  for (let from = 0; from < items.length; from += size) {
+    const [tree] = readDocuments(JSON.stringify(items.slice(from, from + size)));
+    all.push(...read(builder, must(tree, "a list is a document")));
+  }
+  if (builder.problems.length > 0) throw usageError(`Cannot use the survey: ${builder.problems.join("; ")}`);
+  return all;
 }

@@ -7,7 +7,7 @@ import {
   PortConflictDetector,
   type PortMapping,
 } from "../../model/mod.ts";
-import { parseFlagValue, path, valueTypes } from "../../options/mod.ts";
+import { parseFlagValue, path, valueTypes } from "../../options/portable.ts";
 import type { DocumentNode } from "./document.ts";
 import { ConfigReader } from "./reading.ts";
 

@@ -1,9 +1,6 @@
 /** Configuration files: our own, and those of kind, k3d and kwokctl. */
-export { DocumentError, type DocumentNode, readDocuments } from "./document.ts";
-export { ConfigBuilder } from "./draft.ts";
-export { controlPlaneRole, taintOfText } from "./node_fields.ts";
 export { readSauropodConfig } from "./own_format.ts";
-export { configErrorOf, readConfiguration } from "./read.ts";
+export { readConfiguration } from "./read.ts";
 export {
   ignoredField,
   list,
@@ -15,6 +12,6 @@ export {
   scalarReader,
   text,
 } from "./readers.ts";
-export { ConfigReader, type FieldHandler, ignoreField } from "./reading.ts";
 export { configJsonSchema, schemaOfField } from "./schema.ts";
 export { effectiveValues, renderConfigView } from "./view.ts";
+export * from "./portable.ts";

@@ -1,6 +1,5 @@
 import { closestSpelling } from "../../../base/values/mod.ts";
 import { decodeTextFile, TextFileError } from "../../../base/text_file.ts";
-import { CliError, usageError } from "../../system/mod.ts";
 import { type Configuration, type Flags, maxControlPlanes, maxHollowNodes, maxWorkers } from "../../model/mod.ts";
 import { DocumentError, type DocumentNode, readDocuments } from "./document.ts";
 import { ConfigBuilder } from "./draft.ts";
@@ -8,6 +7,7 @@ import { k3dFormats, readK3dConfig } from "./k3d_format.ts";
 import { kindFormat, readKindConfig } from "./kind_format.ts";
 import { kwokFormat, readKwokConfig } from "./kwok_format.ts";
 import { readSauropodConfig, sauropodFormat } from "./own_format.ts";
+import { configErrorOf } from "./config_error.ts";
 
 interface Format {
   readonly apiVersion: string;
@@ -37,9 +37,6 @@ const formats: readonly Format[] = [
   })),
   { ...kwokFormat, read: (draft, documents) => readKwokConfig(draft, documents), isMany: true },
 ];
-
-/** The maximum number of problems listed in one error. */
-const maxReportedProblems = 20;
 
 /**
  * Reads a cluster configuration in Sauropod's, kind's, k3d's or kwok's format.
@@ -78,16 +75,6 @@ function checkNodeCounts(draft: ConfigBuilder, tree: DocumentNode): void {
     ["simulated nodes", hollow, maxHollowNodes],
   ] as const;
   for (const [what, count, max] of counts) if (count > max) draft.refuse(tree, `too many ${what}: the limit is ${max}`);
-}
-
-/** Builds the error for an invalid file. @param page the documentation page that describes the format */
-export function configErrorOf(file: string, reading: { readonly problems: readonly string[] }, page: string): CliError {
-  const problems = [...new Set(reading.problems)];
-  const more = problems.length > maxReportedProblems ? [`and ${problems.length - maxReportedProblems} more`] : [];
-  const lines = [...problems.slice(0, maxReportedProblems), ...more];
-  return usageError(`Cannot use ${file}${lines.length === 1 ? ", " : ":\n   "}${lines.join("\n   ")}`, {
-    hint: `${page} has the fields`,
-  });
 }
 
 function formatOf(draft: ConfigBuilder, documents: readonly [DocumentNode, ...DocumentNode[]]): Format | undefined {

@@ -2,7 +2,6 @@
 export { filesAt, readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";
-export { objectsIn, parseManifestText } from "./manifest_text.ts";
 export {
   checkListenAddress,
   checkNodeCounts,

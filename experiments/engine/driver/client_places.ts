@@ -1,5 +1,5 @@
 /** Finds the nodes for client pods: those that `from` selects, and those that the steps are going to hit. */
-import { CliError, notReadyError } from "../../../cluster/system/mod.ts";
+import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import type { Step } from "../file/types.ts";
 import type { ClientContext } from "./client_pod.ts";
 import type { FoundTargets } from "./found_targets.ts";

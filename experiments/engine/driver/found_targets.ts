@@ -2,7 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { must } from "../../../base/assert.ts";
-import { CliError, notReadyError } from "../../../cluster/system/mod.ts";
+import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import { foundTarget } from "../file/references.ts";
 import type { Step, UserCommand } from "../file/types.ts";
 import type { ClusterView } from "./cluster_view.ts";

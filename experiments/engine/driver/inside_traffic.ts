@@ -1,12 +1,12 @@
 /** Traffic to a Service or an Ingress with `from`, which a pod of a built-in image sends by name. */
 import { utf8 } from "../../../base/bytes.ts";
-import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/mod.ts";
+import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/portable.ts";
 import type { RequestPlan } from "../../../kubelet/images/requests.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { hidesLostPods, routeOf, servicesBehind } from "./application_traffic.ts";
 import { type ClientContext, RunningClient } from "./client_pod.ts";
-import { describeFailure, headersOf, methodOf } from "../subjects/http_client.ts";
+import { describeFailure, headersOf, methodOf } from "../subjects/http_messages.ts";
 import { failureOf } from "./pod_traffic.ts";
 import { RequestLog } from "./request_log.ts";
 import type { KeptLog } from "./run_logs.ts";

@@ -2,7 +2,7 @@
 import { isPodReady, podCondition } from "../../../api/pods.ts";
 import * as resources from "../../../api/resources.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { notReadyError } from "../../../cluster/system/mod.ts";
+import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { ObjectName, Place } from "../file/types.ts";
 import { namespaceOf } from "../input/objects.ts";

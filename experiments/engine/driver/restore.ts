@@ -7,7 +7,7 @@ import { apiVersionOf, nodes, resources } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
 import { ApiError, isAlreadyExists, keyOf } from "../../../client/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { notReadyError, usageError } from "../../../cluster/system/mod.ts";
+import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { ContainerTimes } from "../file/types.ts";

@@ -4,7 +4,7 @@ import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
 import { describeFaults } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, readTimer, runtimeOf, timerNames, timersOf } from "../../../cluster/model/mod.ts";
-import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/system/mod.ts";
+import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";

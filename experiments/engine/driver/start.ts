@@ -3,7 +3,7 @@ import { findCondition } from "../../../api/conditions.ts";
 import type { CoreV1Event, Deployment, Pod } from "../../../api/gen/types.ts";
 import { isPodReady, podCondition } from "../../../api/pods.ts";
 import { events as eventResource } from "../../../api/resources.ts";
-import { CliError, notReadyError } from "../../../cluster/system/mod.ts";
+import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ObjectName } from "../file/types.ts";
 import { nameOf, objectText } from "../input/objects.ts";

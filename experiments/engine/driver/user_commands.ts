@@ -1,5 +1,4 @@
 /** Runs the user's own checks: a command on this machine, a command in a pod, and a Job. */
-import { join } from "node:path";
 import type { Job, Pod, Status } from "../../../api/gen/types.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { jobs } from "../../../api/resources.ts";
@@ -9,13 +8,12 @@ import { concatBytes, fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
 import { lostNodesOf } from "../../../cluster/host/faults/mod.ts";
-import { hostEnvironment, notReadyError, parseObjectOrEmpty } from "../../../cluster/system/mod.ts";
+import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/portable.ts";
 import { abortAfter, poll, raceTimeout } from "../../../platform/async/mod.ts";
 import { type ChildProcess, ProcessError } from "../../../platform/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ObjectName, Step, UserCommand } from "../file/types.ts";
 import { objectText } from "../input/objects.ts";
-import { runIfKilled } from "../subjects/live.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { LineSplitter, LogFollower } from "./log_follower.ts";
@@ -82,9 +80,9 @@ export class UserCommands {
     stop: AbortSignal,
   ): Promise<number> {
     const { platform, access, cluster } = this.#context.subject;
-    const { kubeconfig } = must(access, "the plan allows run only on a live cluster");
-    const env = { ...hostEnvironment(), KUBECONFIG: kubeconfig, SAUROPOD_NAME: cluster.spec.name };
-    const path = program.includes("/") && !program.startsWith("/") ? join(directory, program) : program;
+    const { kubeconfig, environment, runIfKilled } = must(access, "the plan allows run only on a live cluster");
+    const env = { ...environment(), KUBECONFIG: kubeconfig, SAUROPOD_NAME: cluster.spec.name };
+    const path = program.includes("/") && !program.startsWith("/") ? `${directory}/${program}` : program;
     let child: ChildProcess;
     try {
       child = platform.processes.spawn(path, { args, env, cwd: directory, stdin: "null" });

@@ -1,43 +1,16 @@
 /** Runs simulations, several at once in worker threads if that is worth their start-up. */
 import { pathToFileURL } from "node:url";
-import { mapLimit, Semaphore } from "../../../platform/async/mod.ts";
+import { mapLimit } from "../../../platform/async/mod.ts";
 import { programFile } from "../../../platform/program/mod.ts";
 import { CliError, type ExitCode } from "../../../cluster/system/mod.ts";
-import { must } from "../../../base/assert.ts";
-import { driveRun, type RunOptions } from "./run.ts";
 import type { Variant } from "../file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
-import { NeedsFullSimulation, virtualSubject, whyFileNeedsFull } from "../subjects/virtual.ts";
+import { whyFileNeedsFull } from "../subjects/virtual.ts";
+import { VirtualPool, type VirtualRunOptions, type VirtualThread } from "./virtual_pool.ts";
 
 export type VirtualResponse =
   | { readonly recording: RunRecording }
   | { readonly error: string; readonly code: ExitCode | null };
-
-export interface VirtualRunOptions extends Pick<RunOptions, "seed" | "signal"> {
-  /** Runs the full simulation even where the abridged one would do. */
-  readonly isFull?: boolean | undefined;
-}
-
-/** Runs the abridged simulation, and starts again with the full one if the run turns out to need it. */
-export async function runVirtually(variant: Variant, options: VirtualRunOptions): Promise<RunRecording> {
-  async function run(fullReason: string | null): Promise<RunRecording> {
-    const { request } = must(variant.cluster, "a cluster");
-    await using subject = await virtualSubject(request, variant.steps, options.seed, {
-      isAbridged: fullReason === null,
-    });
-    const recording = await driveRun(subject, variant, options);
-    const simulation = fullReason === null
-      ? { simulation: "abridged" as const }
-      : { simulation: "full" as const, fullReason };
-    return { ...recording, setup: { ...recording.setup, ...simulation } };
-  }
-  try {
-    return await run(options.isFull ? "it was asked for" : whyFileNeedsFull(variant));
-  } catch (error) {
-    if (!(error instanceof NeedsFullSimulation)) throw error;
-    return await run(error.message);
-  }
-}
 
 /** A thread compiles all code anew, which costs as much as twenty small abridged runs, and a few hundred megabytes. */
 const weightPerThread = 40;
@@ -52,7 +25,7 @@ function weightOf({ variant, isFull }: { readonly variant: Variant } & Pick<Virt
 }
 
 /** A worker thread that runs one simulation at a time. */
-class VirtualThread implements Disposable {
+class WorkerThread implements VirtualThread {
   readonly #worker = new Worker(pathToFileURL(programFile("experiments/engine/driver/virtual_thread.ts")), {
     type: "module",
   });
@@ -78,38 +51,10 @@ class VirtualThread implements Disposable {
   }
 }
 
-/** Runs simulations in the order of the calls, in this thread or in several others. */
-export class VirtualPool implements Disposable {
-  readonly size: number;
-  readonly #permits: Semaphore;
-  readonly #threads = new DisposableStack();
-  readonly #idle: VirtualThread[] = [];
-
-  /** @param threads the number that the work is worth, which the machine's cores limit */
-  constructor(threads: number) {
-    this.size = Math.max(1, Math.min(navigator.hardwareConcurrency, threadsMax, threads));
-    this.#permits = new Semaphore(this.size);
-  }
-
-  /** @returns null if an abort or the pool's disposal has prevented the run or interrupted its thread */
-  run(variant: Variant, options: VirtualRunOptions): Promise<RunRecording | null> {
-    return this.#permits.run(async () => {
-      if (options.signal.aborted || this.#threads.disposed) return null;
-      const thread = this.size === 1 ? null : this.#idle.pop() ?? this.#threads.use(new VirtualThread());
-      try {
-        return await (thread?.run(variant, options) ?? runVirtually(variant, options));
-      } catch (error) {
-        if (options.signal.aborted) return null;
-        throw error;
-      } finally {
-        if (thread !== null) this.#idle.push(thread);
-      }
-    });
-  }
-
-  [Symbol.dispose](): void {
-    this.#threads.dispose();
-  }
+/** @param threads the number that the work is worth, which the machine's cores limit */
+export function createThreadPool(threads: number): VirtualPool {
+  const count = Math.min(navigator.hardwareConcurrency, threadsMax, threads);
+  return new VirtualPool(count > 1 ? { count, start: () => new WorkerThread() } : undefined);
 }
 
 /** Runs the simulations in any order, and passes on each recording. Those that an abort interrupts may be missing. */
@@ -119,7 +64,7 @@ export async function runAllVirtually<T extends { readonly variant: Variant } & 
   onRecording: (job: T, recording: RunRecording) => void | Promise<void>,
 ): Promise<void> {
   const weight = jobs.reduce((sum, job) => sum + weightOf(job), 0);
-  using pool = new VirtualPool(Math.min(jobs.length, Math.floor(weight / weightPerThread)));
+  using pool = createThreadPool(Math.min(jobs.length, Math.floor(weight / weightPerThread)));
   // A recording is large, so the next run begins only when the last has been passed on.
   await mapLimit(jobs, pool.size, async (job) => {
     const recording = await pool.run(job.variant, { seed: job.seed, signal, isFull: job.isFull });

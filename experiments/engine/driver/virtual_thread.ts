@@ -1,7 +1,8 @@
 /** The entry point of a worker thread that runs simulations for `virtual_runs.ts`. */
 import { CliError } from "../../../cluster/system/mod.ts";
 import type { Variant } from "../file/types.ts";
-import { runVirtually, type VirtualResponse } from "./virtual_runs.ts";
+import type { VirtualResponse } from "./virtual_runs.ts";
+import { runVirtually } from "./virtual_pool.ts";
 
 /** The types of the main thread lack those of a worker's global scope. */
 declare const self: {

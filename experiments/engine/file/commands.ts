@@ -1,14 +1,13 @@
 /** Reads what an experiment runs of the user's own: commands, the targets that they find, and client pods. */
-import { basename } from "node:path";
-import { trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
-import { type ConfigBuilder, type DocumentNode, ignoreField } from "../../../cluster/compat/config/mod.ts";
+import { trimSpaceAndQuotes } from "../../../base/values/mod.ts";
+import { type ConfigBuilder, type DocumentNode, ignoreField } from "../../../cluster/compat/config/portable.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
-import { readUserBytes, toAbsolutePath } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
 import { chooseKind, namespaceField, readFields } from "./fields.ts";
 import { foundName, parseObjectReference, placedResources } from "./references.ts";
 import type { ClientPod, ObjectName, UserCommand } from "./types.ts";
+import { baseName } from "../../../base/paths.ts";
 
 const timeout = {
   value: "<duration>",
@@ -67,7 +66,7 @@ export function readCommand(
   const readOwnWords = (each: DocumentNode) => void (command = readWords(reader, each));
   if (kind === "run") {
     const given = readFields(reader, item, commandFields.run, { run: readOwnWords });
-    return given && { kind, command, directory: toAbsolutePath(reader.directory || "."), timeoutMs: given.timeout };
+    return given && { kind, command, directory: reader.directory || ".", timeoutMs: given.timeout };
   }
   const given = readFields(reader, item, commandFields.exec, { command: readOwnWords });
   const target = item.kind === "mapping" ? item.entries.get("exec") : undefined;
@@ -106,19 +105,8 @@ export function readClientPod(reader: ConfigBuilder, tree: DocumentNode): Client
     env: (each) => env = readExactTexts(reader, each),
     labels: (each) => labels = reader.texts(each),
   });
-  const files = paths.map((path) => ({ path, name: basename(path), bytes: new Uint8Array() }));
+  const files = paths.map((path) => ({ path, name: baseName(path), bytes: new Uint8Array() }));
   const twice = files.find(({ name }, i) => files.findIndex((other) => other.name === name) < i);
   if (twice !== undefined) return void reader.refuse(tree, `has two files with the name ${twice.name}`);
   return given && { image: given.image, command, files, env, labels, graceMs: given.grace };
-}
-
-/** @throws CliError or ValueError if a file cannot be read, or they do not fit into a ConfigMap */
-export async function withFileContents(pod: ClientPod): Promise<ClientPod> {
-  const files = await Promise.all(
-    pod.files.map(async (file) => ({ ...file, bytes: await readUserBytes(file.path, limits.maxClientFileBytes) })),
-  );
-  if (files.reduce((sum, { bytes }) => sum + bytes.length, 0) > limits.maxClientFileBytes) {
-    throw new ValueError("the files are larger than 1 MiB together; put them into the image");
-  }
-  return { ...pod, files };
 }

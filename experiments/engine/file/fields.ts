@@ -9,7 +9,7 @@ import {
   parseFraction,
   parseObjectName,
   parseWholeNumber,
-} from "../../../cluster/options/mod.ts";
+} from "../../../cluster/options/portable.ts";
 import { rateMax } from "../clients/limits.ts";
 import { defaultContainerTimes, maxRetries } from "../limits.ts";
 

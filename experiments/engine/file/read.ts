@@ -22,7 +22,7 @@ import {
 } from "../../../cluster/options/mod.ts";
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
-import { CliError } from "../../../cluster/system/mod.ts";
+import { CliError, toAbsolutePath } from "../../../cluster/system/mod.ts";
 import { readCluster, readObjects } from "../input/mod.ts";
 import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
 import type { Input } from "../input/types.ts";
@@ -38,7 +38,8 @@ import {
 } from "./fields.ts";
 import { readPlaces } from "./places.ts";
 import { readSteps } from "./steps.ts";
-import { readTraffic, withFiles } from "./traffic.ts";
+import { readTraffic } from "./traffic.ts";
+import { withFiles } from "./named_files.ts";
 import type { ClusterDescription, Experiment, Step, Traffic, UserCommand, Variant } from "./types.ts";
 import { expandVary, type VariedDocument } from "./vary.ts";
 
@@ -85,6 +86,10 @@ function withSubject(
   const withoutApi = { storeOnly: true, workers: 0, hollowNodes: 0, runtime: "hollow" } as const;
   const request = { ...cluster.request, bug, losesPageCache, ...(kind === "store" || kind === "etcd") && withoutApi };
   return { ...cluster, subject: kind, request };
+}
+
+function withAbsoluteDirectory<T extends UserCommand>(command: T): T {
+  return command.kind === "run" ? { ...command, directory: toAbsolutePath(command.directory) } : command;
 }
 
 class FileReader {
@@ -168,7 +173,8 @@ class FileReader {
       cluster: cluster !== null && subject !== undefined ? withSubject(cluster, subject) : cluster,
       containers: { startMs: start, stopMs: stop },
       traffic: withContents.filter((each) => each !== undefined),
-      ...finders.size > 0 && { finders },
+      ...finders.size > 0 &&
+        { finders: new Map([...finders].map(([name, each]) => [name, withAbsoluteDirectory(each)])) },
       steps: Array.from({ length: rounds }, () => round).flat(),
       expect,
     };
@@ -181,6 +187,7 @@ class FileReader {
   }
 
   async #withObjects(step: Step, cluster: ClusterDescription | null): Promise<Step> {
+    if (step.kind === "run") return withAbsoluteDirectory(step);
     if (step.kind !== "apply") return step;
     const sources = [{ path: step.path }];
     // In a cluster that exists, a file may hold only the fields that it changes, which are not valid by themselves.

@@ -1,9 +1,14 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { trimSpaceAndQuotes } from "../../../base/values/mod.ts";
-import { type ConfigBuilder, type DocumentNode, ignoreField, taintOfText } from "../../../cluster/compat/config/mod.ts";
+import {
+  type ConfigBuilder,
+  type DocumentNode,
+  ignoreField,
+  taintOfText,
+} from "../../../cluster/compat/config/portable.ts";
 import { faultKinds, type FaultVerb, faultVerbs, parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
-import { duration, parseWholeNumber } from "../../../cluster/options/mod.ts";
+import { duration, parseWholeNumber } from "../../../cluster/options/portable.ts";
 import * as limits from "../limits.ts";
 import { readCommand } from "./commands.ts";
 import { chooseKind, namespaceField, readFields } from "./fields.ts";

@@ -1,10 +1,8 @@
 import { omitUndefined } from "../../../base/objects.ts";
-import { ValueError } from "../../../base/values/mod.ts";
 import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
-import { readUserFile } from "../../../cluster/system/mod.ts";
 import { objectText } from "../input/objects.ts";
 import * as limits from "../limits.ts";
-import { readClientPod, readExactTexts, withFileContents } from "./commands.ts";
+import { readClientPod, readExactTexts } from "./commands.ts";
 import { chooseKind, type FieldValues, readFields, trafficFields } from "./fields.ts";
 import { parseObjectReference, workloadResources } from "./references.ts";
 import type { ApplicationTraffic, ClientPod, Traffic } from "./types.ts";
@@ -128,16 +126,6 @@ function requestOf(
   const caTree = tree.kind === "mapping" ? tree.entries.get("ca") : undefined;
   const path = caTree && reader.value(caTree, (text) => reader.pathOf(text));
   return { host, headers, ca: path === undefined ? undefined : { path, pem: "" } };
-}
-
-/** Returns the traffic with the contents of the files that it names. @throws CliError or ValueError */
-export async function withFiles(traffic: Traffic): Promise<Traffic> {
-  if (traffic.kind === "pod") return { ...traffic, pod: await withFileContents(traffic.pod) };
-  if (!("protocol" in traffic) || traffic.ca === undefined) return traffic;
-  const { path } = traffic.ca;
-  const pem = await readUserFile(path);
-  if (!pem.includes("-----BEGIN CERTIFICATE-----")) throw new ValueError(`${path} has no certificate in PEM format`);
-  return { ...traffic, ca: { path, pem } };
 }
 
 function flattened(tree: DocumentNode, kind: string): DocumentNode {

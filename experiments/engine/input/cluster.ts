@@ -4,12 +4,12 @@ import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { ApiRules } from "./api_rules.ts";
 import { configuredCluster, isConfiguration } from "./configured_cluster.ts";
-import { listKubeconfig } from "./live_cluster.ts";
+import { listKubeconfig } from "./kubeconfig.ts";
 import { problemText, refuseProblems } from "./manifests.ts";
 import { assumption, groupOf, nameOf } from "./objects.ts";
 import { Redactor } from "./redact.ts";
-import { readSource, type SourceObjects } from "./sources.ts";
-import type { Assumption, Input } from "./types.ts";
+import { readSource } from "./sources.ts";
+import type { Assumption, Input, SourceObjects } from "./types.ts";
 
 export type ClusterSource =
   /** A file or a directory, or `-` for standard input. */

@@ -1,18 +1,7 @@
 /** Lists the objects of a running cluster. It sends nothing but GET requests for lists. */
 import type { KubeObject } from "../../../api/meta.ts";
 import * as resources from "../../../api/resources.ts";
-import {
-  ApiError,
-  createRestClient,
-  createTransport,
-  isExpired,
-  type RestClient,
-  TransportError,
-} from "../../../client/mod.ts";
-import { CredentialPluginError, KubeconfigError, openKubeconfig } from "../../../client/read_kubeconfig.ts";
-import { cliPlatform } from "../../../cluster/host/access/mod.ts";
-import { failedError, mayExist, readUserFileIfPresent, usageError } from "../../../cluster/system/mod.ts";
-import { kubeconfigHost } from "../../../platform/node/mod.ts";
+import { ApiError, isExpired, type RestClient } from "../../../client/mod.ts";
 import type { Assumption } from "./types.ts";
 
 /** The resources that decide where pods run and what they serve. Secrets and ConfigMaps are never requested. */
@@ -54,35 +43,6 @@ export interface ListedCluster {
   readonly objects: readonly KubeObject[];
   /** There is one for each kind that could not be read. */
   readonly assumptions: readonly Assumption[];
-}
-
-/** Finds a cluster as kubectl does. @throws CliError */
-export async function accessFor(
-  path: string | undefined,
-  context: string | undefined,
-): ReturnType<typeof openKubeconfig> {
-  if (path && !await mayExist(path)) throw usageError(`There is no file ${path}`);
-  const host = { ...kubeconfigHost, readFile: readUserFileIfPresent };
-  try {
-    return await openKubeconfig(host, { ...path && { paths: [path] }, ...context && { context } });
-  } catch (cause) {
-    if (cause instanceof CredentialPluginError) throw failedError(cause.message, { cause });
-    throw cause instanceof KubeconfigError ? usageError(cause.message, { hint: cause.hint, cause }) : cause;
-  }
-}
-
-/** @throws CliError if the cluster does not respond, or refuses its nodes or pods */
-export async function listKubeconfig(path: string, context: string | undefined): Promise<ListedCluster> {
-  const access = await accessFor(path, context);
-  const transport = createTransport(access, cliPlatform());
-  try {
-    return await listCluster(createRestClient(transport, { encoding: "json", userAgent: "sauropod-reader" }));
-  } catch (cause) {
-    if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
-    throw failedError(`Cannot read the cluster at ${access.endpoints[0]}: ${cause.message}`, { cause });
-  } finally {
-    transport.close();
-  }
 }
 
 /** @throws ApiError or TransportError, unless a kind other than nodes and pods is forbidden or not served */

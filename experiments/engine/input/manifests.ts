@@ -4,11 +4,12 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject, ManifestSource } from "../../../cluster/model/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
 import { ApiRules } from "./api_rules.ts";
-import { assumption, groupOf, isBuiltIn, nameOf, placeOf } from "./objects.ts";
-import { readSource, standardInput } from "./sources.ts";
-import type { Assumption, Input } from "./types.ts";
+import { assumption, groupOf, isBuiltIn, nameOf, placeOf, standardInput } from "./objects.ts";
+import type { Assumption, Input, SourceObjects } from "./types.ts";
+import { objectsIn } from "../../../cluster/operations/lifecycle/portable.ts";
+import { maxInputBytes } from "../limits.ts";
 
 const maxReportedProblems = 20;
 
@@ -20,7 +21,11 @@ const removedKinds = /^(policy\/v1beta1 PodSecurityPolicy|extensions\/v1beta1 (P
  * does not undo a scaling.
  * @throws CliError that lists each invalid object with its file, line and cause
  */
-export async function readObjects(sources: readonly ManifestSource[], version: VersionSettings = {}): Promise<Input> {
+export async function acceptSources<Source extends ManifestSource>(
+  sources: readonly Source[],
+  readSource: (source: Source) => Promise<SourceObjects>,
+  version: VersionSettings,
+): Promise<Input> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
   const byName = new Map<string, ManifestObject>();
@@ -54,6 +59,18 @@ export async function readObjects(sources: readonly ManifestSource[], version: V
   }
   refuseProblems(problems);
   return { objects: [...byName.values()], assumptions };
+}
+
+/** Reads manifests that are no file, such as pasted ones. @param name what messages call them @throws CliError */
+export async function objectsOfText(text: string, name: string, version: VersionSettings = {}): Promise<Input> {
+  if (text.length > maxInputBytes) throw usageError(`Cannot use ${name}: it is larger than ${maxInputBytes >> 20} MiB`);
+  return await acceptSources([{ name, text }], readText, version);
+}
+
+export async function readText(
+  { name, text }: { readonly name: string; readonly text: string },
+): Promise<SourceObjects> {
+  return { objects: objectsIn(name, () => text), assumptions: [] };
 }
 
 export function problemText(given: ManifestObject, { message }: ValueError): string {

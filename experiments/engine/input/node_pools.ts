@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { compileAffinity, matchesRequiredAffinity } from "../../../api/node_selector.ts";
 import { type NodeSettings, zoneLabel } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import { nodesOf } from "./configured_cluster.ts";
+import { nodesOf } from "./configured_nodes.ts";
 import { assumption, isBuiltIn, podPartOf } from "./objects.ts";
 import type { Assumption } from "./types.ts";
 

@@ -80,3 +80,6 @@ export function claimsOf(object: KubeObject): Pick<PersistentVolumeClaim, "metad
     ...volumes.flatMap(({ ephemeral }) => ephemeral?.volumeClaimTemplate ?? []),
   ];
 }
+
+/** The path that stands for standard input, and the name by which reports call it. */
+export const standardInput = { path: "-", name: "standard input" } as const;

@@ -1,9 +1,9 @@
 /** Finds the objects of files, directories, standard input, kustomizations and charts, as they are written. */
 import { basename, dirname, join, resolve } from "node:path";
 import { apiVersionOf, resources } from "../../../api/resources.ts";
-import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
+import { defaultKubernetesVersion, type VersionSettings } from "../../../api/versions/mod.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
-import type { ManifestObject, ManifestSource } from "../../../cluster/model/mod.ts";
+import type { ManifestSource } from "../../../cluster/model/mod.ts";
 import { filesAt, objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
 import {
   type Command,
@@ -16,23 +16,21 @@ import {
   usageError,
 } from "../../../cluster/system/mod.ts";
 import { maxInputBytes } from "../limits.ts";
-import type { Assumption } from "./types.ts";
-
-/** The path that stands for standard input, and the name by which reports call it. */
-export const standardInput = { path: "-", name: "standard input" } as const;
+import type { Input, SourceObjects } from "./types.ts";
+import { standardInput } from "./objects.ts";
+import { acceptSources, readText } from "./manifests.ts";
 
 const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const chartName = "Chart.yaml";
 
-export interface SourceObjects {
-  /** They are parsed while they are iterated, which may throw a CliError. */
-  readonly objects: Iterable<ManifestObject>;
-  readonly assumptions: readonly Assumption[];
+/** Returns the sources' objects as {@linkcode acceptSources} does. @throws CliError */
+export function readObjects(sources: readonly ManifestSource[], version: VersionSettings = {}): Promise<Input> {
+  return acceptSources(sources, readSource, version);
 }
 
 /** @throws CliError if the source cannot be read or rendered */
 export async function readSource(source: ManifestSource): Promise<SourceObjects> {
-  if ("text" in source) return { objects: objectsIn(source.name, () => source.text), assumptions: [] };
+  if ("text" in source) return await readText(source);
   const { path } = source;
   if (path === standardInput.path) {
     return await readSource({ name: standardInput.name, text: await readStandardInput(maxInputBytes) });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { CliError, exitCode } from "../../../cluster/system/mod.ts";
-import { readObjects } from "./manifests.ts";
+import { readObjects } from "./sources.ts";
 import type { Input } from "./types.ts";
 
 /** @param pod fields of the pod's spec */

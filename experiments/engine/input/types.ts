@@ -14,3 +14,9 @@ export interface Input {
   readonly objects: readonly ManifestObject[];
   readonly assumptions: readonly Assumption[];
 }
+
+export interface SourceObjects {
+  /** They are parsed while they are iterated, which may throw a CliError. */
+  readonly objects: Iterable<ManifestObject>;
+  readonly assumptions: readonly Assumption[];
+}

@@ -1,6 +1,6 @@
 /** Refuses the user's commands and client pods where nothing could run them. */
 import { type ClusterSpec, runtimeOf } from "../../../cluster/model/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
 import { foundTarget } from "../file/references.ts";
 import type { Step, Traffic, UserCommand, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";

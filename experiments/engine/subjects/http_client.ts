@@ -3,13 +3,12 @@ import { Agent, request as httpRequest } from "node:http";
 import { isIP } from "node:net";
 import { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
-import { utf8 } from "../../../base/bytes.ts";
-import { errorMessage } from "../../../base/errors.ts";
 import { abortAfter } from "../../../platform/async/mod.ts";
 import type { ByteConnection, Timers } from "../../../platform/mod.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
 import { requestErrors, type RequestRow } from "../recording/rows.ts";
 import type { Destination, Dial } from "./subject.ts";
+import { describeFailure, headersOf, methodOf } from "./http_messages.ts";
 
 type Result = Pick<RequestRow, "pod" | "error">;
 
@@ -96,24 +95,6 @@ export class HttpClient {
   close(): void {
     for (const agent of this.#agents.values()) agent.destroy();
   }
-}
-
-export function methodOf({ method, body }: ApplicationTraffic): string {
-  return method ?? (body === undefined ? "GET" : "POST");
-}
-
-export function headersOf({ headers, body }: ApplicationTraffic, host: string): Record<string, string> {
-  const length = body === undefined ? {} : { "content-length": `${utf8(body).length}` };
-  return { host, "user-agent": "sauropod-experiment", accept: "*/*", ...headers, ...length };
-}
-
-/** Returns one of a few short texts, so that equal failures are counted together. */
-export function describeFailure(error: unknown): string {
-  const message = errorMessage(error) + (error instanceof Error && error.cause ? `: ${errorMessage(error.cause)}` : "");
-  if (/no route|unreach/i.test(message)) return "no route to host";
-  if (/reset|hang up|aborted|broken pipe/i.test(message)) return "connection closed";
-  if (/refused|Cannot dial/i.test(message)) return requestErrors.refused;
-  return /^Parse Error/i.test(message) ? "not an HTTP response" : message;
 }
 
 /** Wraps a connection in the interface that an agent of node:http needs. */

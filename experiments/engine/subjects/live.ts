@@ -18,7 +18,7 @@ import {
   removeCluster,
   type UpRequest,
 } from "../../../cluster/operations/lifecycle/mod.ts";
-import type { Command } from "../../../cluster/system/mod.ts";
+import { type Command, hostEnvironment } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../../proxy/mod.ts";
 import { apiUsers, reachableApiUrls } from "../clients/api_users.ts";
@@ -69,6 +69,8 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
 function accessOf(spec: ClusterSpec, { network }: Platform): CommandAccess {
   return {
     kubeconfig: `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`,
+    environment: hostEnvironment,
+    runIfKilled,
     connect() {
       const http = network.http.client({ tls: adminTls(spec), http2: false, direct: true });
       const server = balancerUrl(spec).replace(/^https/, "wss");

@@ -14,6 +14,7 @@ import type { StoreConnections } from "../clients/store_users.ts";
 import type { RegisterUsers } from "../clients/users.ts";
 import type { MemberLogEvent, RequestRow, System } from "../recording/rows.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
+import type { Command } from "../../../cluster/system/mod.ts";
 
 export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
 
@@ -21,6 +22,10 @@ export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<
 export interface CommandAccess {
   /** The path of a kubeconfig with the rights of an administrator. */
   readonly kubeconfig: string;
+  /** Returns the variables that a command on this machine inherits. */
+  readonly environment: () => Record<string, string>;
+  /** Runs a command on this machine if this process is killed before the disposal. */
+  readonly runIfKilled: (command: Command) => AsyncDisposable;
   /** Returns a client for streams of the API, such as that of `exec`. Disposal closes them. */
   connect(): Disposable & { webSocket(path: string, protocols: string[]): Promise<WebSocketChannel> };
 }

@@ -2,7 +2,7 @@
 import type { Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import { isMirrorPod, isPodReady, isPodTerminal, staysWithNode } from "../../../api/pods.ts";
-import { nameOf } from "../../engine/input/mod.ts";
+import { nameOf } from "../../engine/input/portable.ts";
 import { inNamespaces, type Named, namedOfKind, owns } from "../application.ts";
 import type { Subject } from "../input.ts";
 import * as remedies from "../remedies.ts";

@@ -1,7 +1,7 @@
 /** Explains routes that lead nowhere, and webhooks that must admit their own pods. */
 import type { Service, ValidatingWebhookConfiguration } from "../../../api/gen/types.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { nameOf } from "../../engine/input/mod.ts";
+import { nameOf } from "../../engine/input/portable.ts";
 import { namedOfKind, type Workload } from "../application.ts";
 import type { Subject } from "../input.ts";
 import type { Loss } from "../losses.ts";

@@ -3,7 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
-import { simulatedProbeKill, simulatedStartMs, unknownPortOf, unlessInvalid } from "../../../kubelet/mod.ts";
+import { simulatedProbeKill, simulatedStartMs, unknownPortOf, unlessInvalid } from "../../../kubelet/portable.ts";
 import { nameOf, ofKind } from "../../engine/input/objects.ts";
 import { diskClaimsOf, type Fields, namedOfKind, owns, type Workload } from "../application.ts";
 import type { Subject } from "../input.ts";

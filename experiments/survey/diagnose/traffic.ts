@@ -1,6 +1,6 @@
 /** Explains requests that failed although the Service had a pod that served, and containers that were cut short. */
 import type { Container } from "../../../api/gen/types.ts";
-import { simulatedStopMs, unlessInvalid } from "../../../kubelet/mod.ts";
+import { simulatedStopMs, unlessInvalid } from "../../../kubelet/portable.ts";
 import * as limits from "../../engine/limits.ts";
 import { requestErrors, type RequestRow } from "../../engine/recording/rows.ts";
 import { isMetricsPort, type SurveyedService, type Workload } from "../application.ts";

@@ -2,8 +2,8 @@
 import type { Container, PodDisruptionBudget, Service, ServicePort } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
-import { probeKillOf, unknownPortOf } from "../../../kubelet/mod.ts";
-import { namespaceOf } from "../../engine/input/mod.ts";
+import { probeKillOf, unknownPortOf } from "../../../kubelet/portable.ts";
+import { namespaceOf } from "../../engine/input/portable.ts";
 import { podPartOf } from "../../engine/input/objects.ts";
 import { grants } from "../../engine/input/rights.ts";
 import {

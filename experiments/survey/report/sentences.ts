@@ -1,6 +1,6 @@
 /** The sentences and tables that every form of the survey's report shares. */
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
-import { placeOf, standardInput } from "../../engine/input/mod.ts";
+import { placeOf, standardInput } from "../../engine/input/portable.ts";
 import { counted, setupText, type Table, timeText } from "../../engine/report/tables.ts";
 import { type Effect, type Impact, type Outage, partialCauses } from "../findings.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
@@ -91,7 +91,7 @@ export function seenText(finding: Finding): string {
   return `Seen in the ${losses[0]}${more}${effect && `: ${effect}`}.`;
 }
 
-export function patchText(finding: Finding, out: string): string {
+export function patchText(finding: Finding, out: string | null): string {
   const { patch, isPatchRejected, cause } = finding;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
   const others = partialCauses.includes(cause) && patch.after.outage?.failed ? ", for other reasons" : "";
@@ -100,7 +100,8 @@ export function patchText(finding: Finding, out: string): string {
   const limit = isPreference
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
     : "";
-  return `With the patch ${out}/${patch.name}, the finding is gone${effect && `: ${effect}`}.${limit}`;
+  const named = out === null ? "the patch below" : `the patch ${out}/${patch.name}`;
+  return `With ${named}, the finding is gone${effect && `: ${effect}`}.${limit}`;
 }
 
 export function repeatText({ experiment: { name, isVirtual } }: Finding, out: string): string {
@@ -109,12 +110,12 @@ export function repeatText({ experiment: { name, isVirtual } }: Finding, out: st
 }
 
 /** Returns all that a report says about one finding, after its name. */
-export function findingLines(finding: Finding, out: string): string[] {
+export function findingLines(finding: Finding, out: string | null): string[] {
   return [
     `${finding.explanation} ${finding.remedy}`,
     seenText(finding),
     patchText(finding, out),
-    repeatText(finding, out),
+    out === null ? "" : repeatText(finding, out),
   ]
     .filter((line) => line !== "");
 }

@@ -8,7 +8,8 @@ import * as words from "./sentences.ts";
 /** A terminal gets this many rows of a table, this many findings of one cause in full, and this many by name. */
 const shown = { rows: 12, clusterRows: 25, inFull: 3, byName: 20 };
 
-export function surveyText(report: SurveyReport, out: string): string {
+/** @param out the directory of the findings' files. Without one, the text holds the patches themselves. */
+export function surveyText(report: SurveyReport, out: string | null): string {
   const { findings, coverage } = report;
   const touched = new Set(findings.map(({ object }) => object));
   const listed = (title: string, items: readonly string[]) =>
@@ -38,11 +39,16 @@ function tableOf({ files, outages, impacts, coverage }: SurveyReport): string {
   return present.length === 0 ? "No loss took a ready pod." : cut(words.impactTable(present), shown.clusterRows);
 }
 
-function groupText({ title, meaning, findings }: words.FindingGroup, out: string): string {
+function groupText({ title, meaning, findings }: words.FindingGroup, out: string | null): string {
   const lines = findings.slice(0, shown.byName).flatMap((finding, i) => {
     const name = `  ${oneLine(`${finding.object} (${words.sourceText(finding)})`)}`;
     if (i >= shown.inFull) return [`${name}: ${oneLine(words.seenText(finding))}`];
-    return [name, ...words.findingLines(finding, out).map((line) => `    ${oneLine(line)}`)];
+    const patch = out === null ? finding.patch?.text.trimEnd().split("\n") ?? [] : [];
+    return [
+      name,
+      ...words.findingLines(finding, out).map((line) => `    ${oneLine(line)}`),
+      ...patch.map((line) => `      ${line}`),
+    ];
   });
   const more = findings.length > shown.byName
     ? [`  and ${findings.length - shown.byName} more, which -o json and --out list`]

@@ -5,7 +5,10 @@ import { prepareCluster } from "../../../experiments/engine/plan/prepare.ts";
 import { must } from "../../../base/assert.ts";
 import { programFile } from "../../../platform/program/mod.ts";
 import type { Scenario } from "./scenario.ts";
+import type { Job } from "./job.ts";
+import { plainCluster } from "../../../experiments/survey/of_files.ts";
 
+const application = programFile("examples/demo/app.yaml");
 const web = { service: "web", rate: "20rps" };
 const ready = [{ wait: "deployment/api" }, { wait: "deployment/web" }];
 
@@ -28,16 +31,24 @@ const experiments = {
   hours: { traffic: [web], steps: [...ready, ...Array.from({ length: 8 }, () => ({ sleep: "15m" }))] },
 };
 
-export type ScenarioName = keyof typeof experiments;
+export const jobNames = ["faults", "survey", "lost-node", "hours"] as const;
+
+export async function readJob(name: typeof jobNames[number], size: { seed: number; workers: number }): Promise<Job> {
+  if (name !== "survey") return await readScenario(name, size);
+  const cluster = await plainCluster({ controlPlanes: 3, workers: size.workers, zones: 3, timers: "upstream" });
+  // With one replica, the survey has findings and remedies to try.
+  const manifests = (await Deno.readTextFile(application)).replace("replicas: 3", "replicas: 1");
+  return JSON.parse(JSON.stringify({ seed: size.seed, manifests, cluster }));
+}
 
 /** Returns the demo's application on three control planes in three zones, with Kubernetes's own timers. */
-export async function readScenario(name: ScenarioName, { seed = 1, workers = 3 } = {}): Promise<Scenario> {
+export async function readScenario(name: keyof typeof experiments, { seed = 1, workers = 3 } = {}): Promise<Scenario> {
   const file = await readExperiment(JSON.stringify({ ...experimentFormat, ...experiments[name] }), name);
   const { traffic, steps, containers } = must(file.variants[0], "a file has a variant");
   const cluster = await defaultCluster();
   const { request, objects } = prepareCluster({
     ...cluster,
-    ...await readObjects([{ path: programFile("examples/demo/app.yaml") }]),
+    ...await readObjects([{ path: application }]),
     request: { ...cluster.request, controlPlanes: 3, workers, zones: 3, timers: "upstream" },
   }, { isVirtual: true });
   return JSON.parse(JSON.stringify({ seed, request, objects, traffic, steps, containers }));

@@ -1,0 +1,62 @@
+/** The survey of files or of a cluster, in several threads. */
+import { relative, resolve } from "node:path";
+import { must } from "../../base/assert.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { experimentFormat } from "../engine/file/fields.ts";
+import { readExperiment } from "../engine/file/read.ts";
+import type { ClusterDescription } from "../engine/file/types.ts";
+import { type ClusterSource, readCluster, readObjects, standardInput } from "../engine/input/mod.ts";
+import { requireSound } from "../engine/pipeline.ts";
+import { groupsOf } from "../engine/plan/runs.ts";
+import type { Fields } from "./application.ts";
+import { type SurveyInput, surveyInputOf } from "./input.ts";
+import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
+import { createThreadPool } from "../engine/driver/virtual_runs.ts";
+import { ownVersion } from "../../cluster/directory/mod.ts";
+
+export interface SurveyOptions extends JudgeOptions {
+  /** Files, directories, kustomizations and charts, or `-` for standard input. */
+  readonly paths: readonly string[];
+  /** The cluster whose nodes replace the stand-in ones. Without `paths`, its own workloads are judged. */
+  readonly cluster?: ClusterSource | undefined;
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly zones: number;
+  readonly timers: string;
+  /** The directory that the findings' files will be in, to which their paths are relative. */
+  readonly out: string;
+}
+
+/** @throws CliError */
+async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
+  const { controlPlanes, workers, zones, timers, cluster: source } = options;
+  const paths = [...new Set(options.paths)];
+  const isPiped = source !== undefined && "file" in source && source.file === standardInput.path;
+  if (isPiped && paths.includes(standardInput.path)) throw usageError("Only one of -f and --cluster can be -");
+  // A real cluster's control plane is not part of its dump, so none is lost.
+  const fields = source === undefined ? { controlPlanes, workers, zones, timers } : { controlPlanes: 1, timers };
+  const plain = await plainCluster(fields);
+  const dump = source && await readCluster(source);
+  const read = await readObjects(paths.map((path) => ({ path })));
+  const pathOf = (path: string) => relative(resolve(options.out), resolve(path)) || ".";
+  return surveyInputOf({ paths, read, plain, fields, source, dump, pathOf });
+}
+
+/** Returns the cluster that these fields of an experiment describe. @throws CliError */
+export async function plainCluster(fields: Fields): Promise<ClusterDescription> {
+  const file = JSON.stringify({ ...experimentFormat, cluster: fields, steps: [{ sleep: "1s" }] });
+  const experiment = await readExperiment(file, "the survey");
+  await requireSound(experiment, groupsOf(experiment, ["virtual"]));
+  return must(experiment.variants[0]?.cluster, "the file has a cluster");
+}
+
+/** A thread is worth its start-up, which compiles the simulator again, for this many pods. */
+const podsPerThread = 50;
+
+/** @throws CliError if the input is invalid, has no workload, or does not become ready */
+export async function survey(options: SurveyOptions): Promise<SurveyResult> {
+  const input = await readSurveyInput(options);
+  const pods = input.application.workloads.reduce((sum, { replicas }) => sum + (replicas ?? 1), 0);
+  using pool = createThreadPool(options.fullSimulation ? Infinity : Math.floor(pods / podsPerThread));
+  return await judge(input, options, { paths: options.paths, pool, version: ownVersion() });
+}
