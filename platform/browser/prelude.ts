@@ -4,6 +4,7 @@
  * Browsers differ in how many microtasks a stream takes, and that decides the order in which components act. So all of
  * them get the same streams, and the same requests and responses.
  */
+import "./polyfills.ts";
 import * as streams from "web-streams-polyfill";
 import { SimRequest, SimResponse } from "./fetch_classes.ts";
 

@@ -14,6 +14,7 @@ import {
   builtPageDirectory,
   builtSiteDirectory,
   pageDirectory,
+  workerPrelude,
 } from "../../cluster/host/addons/dashboard_page.ts";
 import { bundleEntries, envtestEntries } from "../../cluster/directory/bundle.ts";
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
@@ -88,9 +89,14 @@ async function build(root: string): Promise<string> {
   const pageLicences = await licencesOf(`${root}/${pageDirectory}`, pageImports);
   await write("vendor/LICENSES.txt", licences);
   await write(`${builtPageDirectory}.LICENSES.txt`, pageLicences);
+  const preludeEdges = edgesOf(await readGraph(root, [workerPrelude]), root);
+  const preludeLicences = await licencesOf(root, runtimeImports(settings, preludeEdges));
   const site = new Map(await buildSite());
   // A site is published without the package, so it carries the licences of everything that it bundles.
-  site.set("LICENSES.txt", new Uint8Array(gzipSync([read("LICENSE"), licences, pageLicences].join("\n\n"))));
+  site.set(
+    "LICENSES.txt",
+    new Uint8Array(gzipSync([read("LICENSE"), licences, pageLicences, preludeLicences].join("\n\n"))),
+  );
   for (const [name, gzipped] of site) await write(`${builtSiteDirectory}/${name}.gz`, gzipped);
   // Fails if anything that is started would need a download.
   await deno(

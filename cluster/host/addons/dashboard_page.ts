@@ -18,7 +18,14 @@ const styles = ["theme", "layout", "controls", "map", "stage", "demo"];
 /** The Web Worker that runs the simulator for the virtual demo. */
 const workerEntry = "experiments/demo/browser/worker.ts";
 
-const workerPrelude = "platform/browser/prelude.ts";
+/** Safari cannot parse `using`, and `deno bundle` takes no target, so esbuild rewrites the bundles in place. */
+const lowerSyntaxArgs = [
+  ...["run", "--allow-all", "--quiet", "--no-config", "npm:esbuild@0.28.2"],
+  ...["--supported:using=false", "--minify", "--log-level=error", "--outdir=.", "--allow-overwrite"],
+];
+
+/** This module runs in a worker before its entry. */
+export const workerPrelude = "platform/browser/prelude.ts";
 
 /** The npm package's directory of the static demo's prebuilt, gzipped files. */
 export const builtSiteDirectory = "experiments/demo/built";
@@ -55,7 +62,7 @@ async function bundlePage(html: string, scripts: readonly string[]): Promise<Pag
  */
 export async function buildWorker(entry = workerEntry): Promise<PageFiles> {
   const project = ownProgram.file("");
-  const files = await bundleForBrowser("the simulator", project, [entry]);
+  const files = await bundleForBrowser("the simulator", project, [entry], { lowersSyntax: true });
   // The prelude has a bundle of its own, because the bundler does not keep the order in which shared chunks are run.
   const prelude = await bundleForBrowser("the simulator", project, [workerPrelude]);
   const name = baseName(entry).replace(/\.ts$/, ".js");
@@ -68,19 +75,15 @@ async function bundleForBrowser(
   what: string,
   project: string,
   entries: readonly string[],
+  { lowersSyntax = false } = {},
 ): Promise<Map<string, Uint8Array<ArrayBuffer>>> {
   const target = await Deno.makeTempDir({ prefix: "sauropod-page-" });
   try {
     const flags = ["--quiet", "--config=deno.json", "--frozen", "--platform=browser", "--minify", "--code-splitting"];
-    const { success, stderr } = await runWithTimeout(`${what} to be bundled`, downloadTimeoutMs, ownProgram.deno, {
-      args: ["bundle", ...flags, `--outdir=${target}`, ...entries],
-      cwd: project,
-      stdin: "null",
-    });
-    if (!success) {
-      throw failedError(`Cannot build ${what}:\n${new TextDecoder().decode(stderr).trim()}`, {
-        hint: "the npm registry must be reachable the first time",
-      });
+    await runDeno(what, project, ["bundle", ...flags, `--outdir=${target}`, ...entries]);
+    if (lowersSyntax) {
+      const bundles = (await Array.fromAsync(Deno.readDir(target))).map(({ name }) => name);
+      await runDeno(what, target, [...lowerSyntaxArgs, ...bundles]);
     }
     const files = new Map<string, Uint8Array<ArrayBuffer>>();
     for await (const { name } of Deno.readDir(target)) files.set(name, await Deno.readFile(`${target}/${name}`));
@@ -88,6 +91,20 @@ async function bundleForBrowser(
   } finally {
     await Deno.remove(target, { recursive: true });
   }
+}
+
+async function runDeno(what: string, cwd: string, args: string[]): Promise<void> {
+  const options = { args, cwd, stdin: "null" } as const;
+  const { success, stderr } = await runWithTimeout(
+    `${what} to be bundled`,
+    downloadTimeoutMs,
+    ownProgram.deno,
+    options,
+  );
+  if (success) return;
+  throw failedError(`Cannot build ${what}:\n${new TextDecoder().decode(stderr).trim()}`, {
+    hint: "the npm registry must be reachable the first time",
+  });
 }
 
 async function readBuilt(path: string): Promise<PageFiles> {

@@ -62,7 +62,7 @@ for (const name of names) {
   const expected = await runInDeno(job);
   printTable(`${name} in Deno`, expected);
   for (const browser of browsers) {
-    const found = await runInBrowser<Result>(browser, files, { job, measuresMemory: name === "hours" });
+    const found = await runInBrowser<Result>(browser, files, { job, measuresMemory: name === "hour" });
     printTable(`${name} in ${browser}`, found);
     const differing = expected.findIndex(({ message }, i) => !isDeepStrictEqual(message, found[i]?.message));
     if (differing >= 0) {

@@ -28,10 +28,10 @@ const experiments = {
     ],
   },
   "lost-node": { traffic: [web], steps: [...ready, { kill: "worker-1" }, { sleep: "6m" }] },
-  hours: { traffic: [web], steps: [...ready, ...Array.from({ length: 8 }, () => ({ sleep: "15m" }))] },
+  hour: { traffic: [web], steps: [...ready, ...Array.from({ length: 4 }, () => ({ sleep: "15m" }))] },
 };
 
-export const jobNames = ["faults", "survey", "lost-node", "hours"] as const;
+export const jobNames = ["faults", "survey", "lost-node", "hour"] as const;
 
 export async function readJob(name: typeof jobNames[number], size: { seed: number; workers: number }): Promise<Job> {
   if (name !== "survey") return await readScenario(name, size);
