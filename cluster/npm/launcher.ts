@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { engineFlags } from "../model/mod.ts";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { findDeno } from "./find_deno.ts";
+import { forwardInterrupts } from "./interrupts.ts";
 
 /** The npm package's `sauropod` executable, which runs the CLI on the Deno that npm installed. */
 
@@ -29,14 +30,14 @@ const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"
     SAUROPOD_COMMAND: invocationCommand(dirname(file("deno.json")), process.env),
   },
 });
-// The terminal sends Ctrl-C to the child too, which picks the exit code. Other signals must be forwarded.
-process.on("SIGINT", () => {});
+// The child gets every signal, and picks the exit code.
+const stopForwarding = forwardInterrupts(child);
 for (const signal of ["SIGTERM", "SIGHUP"] as const) process.on(signal, () => void child.kill(signal));
 child.on("error", (error) => {
   console.error(` ✖ Cannot run Deno: ${error.message}`);
   process.exit(1);
 });
-child.on("exit", (code) => process.exit(code ?? 1));
+child.on("exit", (code) => void stopForwarding().then(() => process.exit(code ?? 1)));
 
 /**
  * Passes on the standard streams, and the descriptors that arguments name, as `-f <(...)` does. Node closes inherited
