@@ -64,15 +64,22 @@ export function createCrashTestServers(
 }
 
 async function requireFuse(): Promise<void> {
+  const problem = await findFuseProblem();
+  if (problem !== null) throw new Error(`crash-test volumes need FUSE: ${problem.says}; ${problem.way}`);
+}
+
+/** Returns why this user cannot serve crash-test volumes, with the remedy, or null if they can. */
+export async function findFuseProblem(): Promise<{ readonly says: string; readonly way: string } | null> {
   try {
     (await Deno.open("/dev/fuse", { read: true, write: true })).close();
-  } catch (cause) {
-    const reason = cause instanceof Deno.errors.NotFound
-      ? "this machine has no /dev/fuse; root can run modprobe fuse, and a container needs --device /dev/fuse"
-      : cause instanceof Deno.errors.PermissionDenied
-      ? "this user may not open /dev/fuse, to which most distributions give the mode 0666"
-      : errorMessage(cause);
-    throw new Error(`crash-test volumes need FUSE: ${reason}`, { cause });
+    return null;
+  } catch (error) {
+    if (error instanceof Deno.errors.PermissionDenied) {
+      const way = "root can run chmod 666 /dev/fuse, which is its mode in most distributions";
+      return { says: "this user may not open /dev/fuse", way };
+    }
+    const says = error instanceof Deno.errors.NotFound ? "this machine has no /dev/fuse" : errorMessage(error);
+    return { says, way: "root can run modprobe fuse, and a container needs --device /dev/fuse" };
   }
 }
 

@@ -20,6 +20,7 @@ const machine: MachineFacts = {
   endsAtLogout: false,
   programs: new Set(["apt-get", "pasta"]),
   idsProblem: null,
+  fuseProblem: null,
   inotifyInstances: 8_192,
   openFiles: 1_048_576,
   disk: { path: "/home/me", freeBytes: 50e9 },
@@ -49,6 +50,12 @@ interface Case<Facts> {
 
 const process = { runtime: "process", ...free } as const;
 const machineCases: readonly Case<MachineFacts>[] = [
+  {
+    check: "FUSE",
+    lacks: { fuseProblem: { says: "this user may not open /dev/fuse", way: "chmod 666 /dev/fuse" } },
+    state: "limited",
+    says: /crash-test volumes cannot start/,
+  },
   {
     check: "runtime",
     lacks: { choice: { ...process, obstacles: ["modprobe overlay"] } },

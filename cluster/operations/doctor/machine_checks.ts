@@ -21,6 +21,8 @@ export interface MachineFacts {
   readonly programs: ReadonlySet<string>;
   /** Why rootless containers are limited to one user ID, with the fix, or null if they are not. */
   readonly idsProblem: string | null;
+  /** Why crash-test volumes cannot be served, with the fix, or null if they can. */
+  readonly fuseProblem: { readonly says: string; readonly way: string } | null;
   /** The per-user limit on inotify instances, or null if there is none. */
   readonly inotifyInstances: number | null;
   readonly openFiles: number | null;
@@ -133,6 +135,14 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
       if (idsProblem === null) return ok("containers can run as any user that their images name");
       const [says = "", way = ""] = idsProblem.split(". More users: ");
       return limitedFinding(says, way);
+    },
+  },
+  {
+    name: "FUSE",
+    judge({ choice, fuseProblem }) {
+      if (!runtimeOf(choice).managesContainers) return [];
+      if (fuseProblem === null) return ok("crash-test volumes may open /dev/fuse");
+      return limitedFinding(`Pods with crash-test volumes cannot start: ${fuseProblem.says}`, fuseProblem.way);
     },
   },
   {

@@ -21,6 +21,7 @@ import {
   tryRead,
 } from "../../system/mod.ts";
 import { findIdMappings } from "../../host/rootless/mod.ts";
+import { findFuseProblem } from "../../host/volumes/mod.ts";
 import { homeDirectory } from "../../directory/mod.ts";
 import { reservedPorts, runtimeOf } from "../../model/mod.ts";
 import { findCriAddress, type UpRequest } from "../lifecycle/mod.ts";
@@ -57,6 +58,7 @@ export async function readMachineFacts(asked: UpRequest["runtime"], platform: Pl
     ...runtimeOf(choice).managesContainers ? await probeLimits(choice.isRootless, platform) : noLimits,
     programs: new Set(found.flat()),
     idsProblem: isRoot || !isLinux ? null : (await findIdMappings()).problem,
+    fuseProblem: isLinux ? await findFuseProblem() : null,
     inotifyInstances: instances === "" ? null : Number(instances),
     openFiles: parseOpenFilesLimit(limits),
     disk: { path: home, freeBytes: (await disk.space(home)).freeBytes },
