@@ -5,6 +5,8 @@ export interface Example {
   readonly file: string;
   /** An `exec` step that prints `CLIENT ID` for every write, with the database's own tool. */
   readonly listing?: { readonly exec: string; readonly command: string };
+  /** The object that must be ready before the listing, if `wait` cannot take that of its `exec`. */
+  readonly listed?: string;
   /** @param runs those of one seed, in the order of the variants @returns each claim, with whether it holds */
   claims(runs: readonly RunResult[], latencyOf: (run: RunResult) => LatencyShift): Readonly<Record<string, boolean>>;
 }
@@ -31,6 +33,7 @@ export const examples: Readonly<Record<string, Example>> = {
       exec: "found/primary",
       command: 'for key in $(redis-cli keys "*"); do redis-cli smembers $key | sed "s/^/$key /"; done',
     },
+    listed: "statefulset/redis",
     claims: ([plain, guarded]) => ({
       "writes are lost": lostIn(plain) > 0,
       "two primaries write": (plain?.twoWriters?.length ?? 0) > 0,

@@ -23,6 +23,7 @@ const chosen = (positionals.length > 0 ? positionals : Object.keys(examples)).ma
 
 /** A deposed primary needs this long to give its writes up, before which the database's own list would mislead. */
 const convergeTime = "15s";
+const readyTime = "3m";
 const runMs = 30 * 60_000;
 
 // The stand-in gets the names of public images, so it must stay out of the user's own store.
@@ -56,15 +57,26 @@ async function wordsOf(out: string, { logs }: RunResult, isSource: (source: stri
   return lines.map((line) => line.trim().split(/\s+/));
 }
 
-/** Counts the writes that were acknowledged before the database listed its own, and are not in that list. */
-async function countLost(out: string, result: RunResult, client: string): Promise<number | null> {
+/**
+ * Compares the writes that were acknowledged before the database listed its own: those that are not in the list, and
+ * those of `lost.csv`. A later write may be lost too, but the list cannot show it. @returns null without a list
+ */
+async function lostBeforeListing(
+  out: string,
+  result: RunResult,
+  client: string,
+): Promise<{ readonly lacking: Set<string>; readonly reported: Set<string> } | null> {
   const step = result.steps.find(({ kind }) => kind === "exec");
   if (step === undefined || !result.checks.some((each) => each.includes(step.text))) return null;
   const listed = await wordsOf(out, result, (source) => source === step.text);
   const present = new Set(listed.filter(([, owner]) => owner?.startsWith(client)).map(([, , id]) => id));
   const operations = await wordsOf(out, result, (source) => source === `${client} operations`);
-  return operations.filter(([at, word, id]) => word === "ok" && 1_000 * Number(at) < step.atMs && !present.has(id))
-    .length;
+  const earlier = new Set(
+    operations.filter(([at, word]) => word === "ok" && 1_000 * Number(at) < step.atMs).map(([, , id = ""]) => id),
+  );
+  const rows = (await Deno.readTextFile(`${out}/lost.csv`)).split("\n").map((line) => line.split(","));
+  const lost = rows.filter(([run, traffic]) => Number(run) === result.run && traffic === client).map(([, , id]) => id);
+  return { lacking: earlier.difference(present), reported: earlier.intersection(new Set(lost)) };
 }
 
 function latencyShiftOf(requests: readonly string[][], { run, timeline }: RunResult): LatencyShift {
@@ -79,9 +91,11 @@ function latencyShiftOf(requests: readonly string[][], { run, timeline }: RunRes
   return { beforeMs: medianOf(0, timeOf("fault")), duringMs: medianOf(timeOf("fault"), timeOf("healed")) };
 }
 
-async function tryExample(name: string, { file, listing, claims }: Example, seed: number): Promise<void> {
+async function tryExample(name: string, { file, listing, listed, claims }: Example, seed: number): Promise<void> {
   const experiment = parse(await Deno.readTextFile(`${home}/examples/${file}`));
-  if (listing !== undefined) experiment.steps.push({ sleep: convergeTime }, listing);
+  if (listing !== undefined) {
+    experiment.steps.push({ sleep: convergeTime }, { wait: listed ?? listing.exec, timeout: readyTime }, listing);
+  }
   const path = `${home}/examples/${file}`.replace(/\.yaml$/, "-counted.yaml");
   await Deno.writeTextFile(path, stringify(experiment));
   const out = `${flags.keep ?? home}/${name}-${seed}`;
@@ -95,8 +109,15 @@ async function tryExample(name: string, { file, listing, claims }: Example, seed
     const twoWritersMs = result.twoWriters?.reduce((sum, { durationMs }) => sum + durationMs, 0);
     console.log(`       ${title}: ${JSON.stringify({ beforeMs, duringMs, twoWritersMs, problems: result.problems })}`);
     for (const { name: client, lost, gapMs } of listing === undefined ? [] : result.traffic) {
-      const counted = await countLost(out, result, client);
-      check(`${title}: ${client} has lost ${lost}, the database lacks ${counted}; gap ${gapMs} ms`, lost === counted);
+      const before = await lostBeforeListing(out, result, client);
+      // A database that did not come back has no list, and the report must not claim a count either.
+      const agrees = before === null
+        ? lost === null
+        : lost !== null && before.lacking.symmetricDifference(before.reported).size === 0;
+      const counts = before === null
+        ? "the database gave no list"
+        : `${before.reported.size} before the list, which lacks ${before.lacking.size}`;
+      check(`${title}: ${client} has lost ${lost}, ${counts}; gap ${gapMs} ms`, agrees);
     }
   }
   for (const [claim, holds] of Object.entries(claims(runs, (result) => latencyShiftOf(requests, result)))) {
