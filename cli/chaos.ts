@@ -79,11 +79,17 @@ export async function chaosHeal(spec: ClusterSpec, target?: string, namespace?: 
   for (const line of describeFaults({ faults: remaining })) printNote(`still broken: ${line}`);
 }
 
-/** Removes the cordons and taints that killed experiments have left. It needs the API only if there are any. */
+/** Removes the cordons, taints and client pods that killed experiments have left. It needs the API only if there are any. */
 async function undoExperiments(spec: ClusterSpec, platform: Platform): Promise<string[]> {
   if (await platform.disk.stat(`${dataDirectory(spec.name)}/${clusterPaths.experimentUndo}`) === null) return [];
   const { undoJournalledChanges } = await import("../experiments/engine/driver/node_changes.ts");
-  return await undoJournalledChanges(dataDirectory(spec.name), adminClient(spec, platform), platform);
+  const { removeAbandonedClients } = await import("../experiments/engine/driver/client_records.ts");
+  const directory = dataDirectory(spec.name);
+  const client = adminClient(spec, platform);
+  return [
+    ...await undoJournalledChanges(directory, client, platform),
+    ...await removeAbandonedClients(directory, client, platform.disk),
+  ];
 }
 
 function noteSilence(silent: readonly string[]): void {

@@ -111,6 +111,8 @@ function onProgress(progress: ExperimentProgress): void {
     if (shownEvents.includes(event)) {
       printProgress(`   ${timeText(atMs).padStart(8)}  ${oneLine(`${event} ${object}`)}`);
     }
+  } else if (progress.kind === "waiting") {
+    printNote(oneLine(`waiting for ${progress.what}`));
   } else if (progress.kind === "checked") {
     printNote(`${checksText(progress.checks)}, ${Math.round(residentBytes(Deno.pid) / 2 ** 20)} MB`);
   } else if (progress.kind === "finished") {

@@ -27,7 +27,7 @@ export const clusterPaths = {
   config: "config",
   /** One directory for each PVC that the cluster provisions itself. */
   volumes: "volumes",
-  /** The cordons and taints that running or killed experiments have not undone, one file for each run. */
+  /** The cordons, taints and client pods that running or killed experiments have not undone. */
   experimentUndo: "experiment-undo",
   /** The files of a `backup restore`, until the cluster has started from them. */
   restore: "restore",

@@ -53,6 +53,7 @@ export type ExperimentProgress =
     readonly seed: number;
   }
   | { readonly kind: "event"; readonly event: TimelineEvent }
+  | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "operation"; readonly record: LoadRecord }
   | { readonly kind: "checked"; readonly checks: WindowChecks }
   | { readonly kind: "finished"; readonly runs: number; readonly result: RunResult };
@@ -120,6 +121,7 @@ export async function runPipeline(
         signal,
         keepsLogs: out !== undefined && system === "live",
         onEvent: (event) => onProgress({ kind: "event", event }),
+        onWaiting: (what) => onProgress({ kind: "waiting", what }),
         onOperation: (record) => onProgress({ kind: "operation", record }),
         onChecked: (checks) => onProgress({ kind: "checked", checks }),
       }),

@@ -5,7 +5,7 @@ export interface Caveat {
   readonly text: string;
   /** The traffic whose figures say nothing about the step, so that an expectation of it cannot be met. */
   readonly inconclusive: readonly string[];
-  /** An outage of clients inside the cluster, which the figures of this traffic leave out. */
+  /** An outage that this traffic's requests leave out: one of clients inside the cluster, or a client pod's silence. */
   readonly unmeasured?: { readonly traffic: string; readonly durationMs: number };
 }
 
@@ -55,6 +55,7 @@ export function caveatsOf({ steps, traffic, faultProblems, caveats = [] }: RunRe
     ...steps.flatMap(keptWritesCaveat),
     ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
+    ...traffic.flatMap(silenceCaveat),
     ...steps.some(({ kind, reach }) => kind === "fault" && reach?.servingPods) ? traffic.flatMap(retryCaveat) : [],
     ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
   ];
@@ -87,6 +88,13 @@ function cutOffCaveat({ name, cutOff }: TrafficRecording): Caveat[] {
   const text =
     `For ${(durationMs / 1_000).toFixed(1)} s, a partition lay between ${shown} and every ready endpoint of ` +
     `${name}. Pods there could not reach it in that time, which the figures leave out.`;
+  return [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
+}
+
+function silenceCaveat({ name, finalSilenceMs: durationMs }: TrafficRecording): Caveat[] {
+  if (durationMs === undefined) return [];
+  const text = `${name} printed no operation in the last ${(durationMs / 1_000).toFixed(1)} s of the run. That is an ` +
+    "outage, but at most one failed request. A client should give every call a timeout.";
   return [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
 }
 

@@ -46,3 +46,8 @@ Deno.test("at a low rate, a new fault begins a new outage, but a heal does not, 
   assert.equal(outagesAt(1, 20, fails, [step(1, "fault"), step(8, "heal")]).length, 1);
   assert.equal(outagesAt(1, 20, (second) => second < 15, [step(0, "fault"), step(10, "fault")]).length, 1);
 });
+
+Deno.test("an outage is attributed to the fault that lasts, and not to a command that ran during it", () => {
+  const steps: StepRow[] = [step(1, "fault"), { ...step(3, "run"), isCheckInFault: true }];
+  assert.deepEqual(outagesAt(10, 9, (second) => second > 5, steps).map(({ step }) => step), ["fault at 1"]);
+});

@@ -15,7 +15,7 @@ import { type Caveat, caveatsOf } from "./caveats.ts";
 import { type Failover, failoverOf } from "./failover.ts";
 import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } from "./history.ts";
 import { excerptsOf, type LogExcerpt, plainText } from "./log_excerpts.ts";
-import { type Outage, outagesOf } from "./outages.ts";
+import { type Outage, type OutageEdge, outagesOf } from "./outages.ts";
 import { type TwoWriters, twoWritersOf } from "./two_writers.ts";
 
 export interface TrafficResult {
@@ -67,7 +67,7 @@ export interface RunResult {
   readonly setup: Setup;
   readonly durationMs: number;
   readonly traffic: readonly TrafficResult[];
-  readonly steps: readonly Omit<StepRow, "reach">[];
+  readonly steps: readonly Omit<StepRow, "reach" | "isCheckInFault">[];
   readonly timeline: readonly TimelineEvent[];
   /** The caveats say what the run did not test, and the notes how its traffic treated the Services. */
   readonly caveats: readonly Caveat[];
@@ -139,7 +139,8 @@ function trafficResult(
   { name, rate, requests, isFailing, isModelled = false, history, windows, client, lostWrites = [] }: TrafficRecording,
   { durationMs, steps, faults = [] }: RunRecording,
 ): TrafficResult {
-  const outages = outagesOf(requests, steps).map(({ outage }) => outage);
+  const found = outagesOf(requests, steps);
+  const outages = found.map(({ outage }) => outage);
   const failures = requests.filter(hasFailed);
   const bucketMs = 10 ** Math.ceil(Math.log10(Math.max(100, 2_000 / (rate || 1), durationMs / bucketsMax / 3)));
   const counts = (rows: readonly RequestRow[]) => {
@@ -154,11 +155,11 @@ function trafficResult(
     rate,
     requests: requests.length,
     failed: failures.length,
-    outageMs: Math.round((failures.at(-1)?.dueMs ?? 0) - (failures[0]?.dueMs ?? 0)),
+    outageMs: Math.round((found.at(-1)?.last.atMs ?? 0) - (found[0]?.first.atMs ?? 0)),
     outages,
     outageSumMs: outages.reduce((sum, { durationMs }) => sum + durationMs, 0),
     isModelled,
-    hasRecovered: !isFailing || failures.length === 0,
+    hasRecovered: !isFailing || outages.length === 0,
     gapMs: Math.round(longestGap(requests, durationMs)),
     latencyMs: supportedOnly(percentiles(requests.map(({ latencyMs }) => latencyMs))),
     errors: Object.fromEntries(
@@ -241,13 +242,14 @@ function longestGap(requests: readonly RequestRow[], durationMs: number): number
 }
 
 function failureEvents({ name, requests, isFailing }: TrafficRecording, steps: readonly StepRow[]): TimelineEvent[] {
-  const causeOf = ({ error, pod }: RequestRow) => pod === "" ? error : `${error} (${pod})`;
+  const causeOf = ({ error, pod, blockedMs = 0 }: OutageEdge) =>
+    (error || `no operation for ${(blockedMs / 1_000).toFixed(1)} s`) + (pod === "" ? "" : ` (${pod})`);
   return outagesOf(requests, steps).flatMap(({ first, last }, i, all): TimelineEvent[] => {
     const isLast = i === all.length - 1;
     return [
-      { atMs: first.dueMs, event: i === 0 ? "first failure" : "failures resume", object: name, cause: causeOf(first) },
+      { atMs: first.atMs, event: i === 0 ? "first failure" : "failures resume", object: name, cause: causeOf(first) },
       {
-        atMs: last.dueMs,
+        atMs: last.atMs,
         event: isLast ? "last failure" : "failures end",
         object: name,
         cause: causeOf(last) + (isLast && isFailing ? "; the run ended before they did" : ""),

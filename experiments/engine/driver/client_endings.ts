@@ -48,18 +48,33 @@ export function rowsFrom(originMs: number, rows: readonly RequestRow[]): Request
   return rows.map((row) => ({ ...row, dueMs: row.dueMs - originMs })).sort((a, b) => a.dueMs - b.dueMs);
 }
 
+/** Leaves out a row from before the run, but keeps the part of a client's outage that lies within it. */
+function partSince(originMs: number, row: RequestRow): RequestRow[] {
+  if (row.blockedMs === undefined) return row.dueMs >= originMs ? [row] : [];
+  const withinMs = row.dueMs + row.latencyMs - originMs;
+  if (withinMs <= 0) return [];
+  return [{
+    ...row,
+    dueMs: Math.max(row.dueMs, originMs),
+    latencyMs: Math.min(row.latencyMs, withinMs),
+    blockedMs: Math.min(row.blockedMs, withinMs),
+  }];
+}
+
 /** A pod has gone on sending after the end, and a fault may have held its last results back until it was healed. */
 export function figuresOfPod(
   { kind, rate }: Traffic,
   all: readonly RequestRow[],
   { originMs, quietFromMs, endMs }: RunSpan,
 ): Pick<TrafficRecording, "rate" | "isFailing" | "requests" | "lostWrites"> {
-  const own = all.filter(({ dueMs }) => dueMs >= originMs && dueMs < endMs);
+  const own = all.filter(({ dueMs }) => dueMs < endMs).flatMap((row) => partSince(originMs, row));
   const last = own.filter(({ dueMs, latencyMs }) => dueMs + latencyMs >= quietFromMs);
   return {
     rate: kind === "pod" ? Math.round(own.length * 10_000 / Math.max(1, endMs - originMs)) / 10 : rate,
     // A slow client may have had no operation in the quiet time, so its last one decides.
-    isFailing: (last.length > 0 ? last : own.slice(-1)).some(({ error }) => error !== ""),
+    isFailing: (last.length > 0 ? last : own.slice(-1)).some(({ error, blockedMs, dueMs, latencyMs }) =>
+      error !== "" || blockedMs !== undefined && dueMs + latencyMs >= endMs
+    ),
     requests: rowsFrom(originMs, own),
     lostWrites: rowsFrom(originMs, all.filter(({ lostId }) => lostId !== undefined)),
   };

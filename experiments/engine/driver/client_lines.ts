@@ -13,20 +13,62 @@ export type ClientLine =
   };
 
 const reasonLengthMax = 80;
+const quotedLengthMax = 120;
 
-/** Returns undefined for a line that is only output. A sentence that begins with `ok` or `has` has too many words. */
+/** Go prints a duration in the unit that suits it, such as `800µs` or `1m2.5s`. */
+const unitsMs: Readonly<Record<string, number>> = {
+  ns: 1e-6,
+  us: 1e-3,
+  "\u00b5s": 1e-3,
+  "\u03bcs": 1e-3,
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+};
+const durationPart = /(\d{1,12}(?:\.\d+)?(?:e-\d+)?)(ns|[u\u00b5\u03bc]s|ms|s|m|h)/gy;
+
+/** Returns undefined unless the whole word is a duration. */
+function latencyOf(word = ""): number | undefined {
+  const parts = [...word.matchAll(durationPart)];
+  if (parts.length === 0 || parts.map(([text]) => text).join("") !== word) return undefined;
+  return parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (unitsMs[unit] ?? 0), 0);
+}
+
+/** Returns undefined for a line outside the protocol. A sentence that begins with `ok` or `has` has too many words. */
 export function parseClientLine(text: string): ClientLine | undefined {
   if (!/^\s*(ok|fail|unknown|has)\s/.test(text)) return undefined;
   const [word, id, ...rest] = text.trim().split(/\s+/);
   if (id === undefined) return undefined;
   if (word === "has") return rest.length === 0 ? { word, id } : undefined;
-  const latencyMs = /^\d{1,9}(\.\d+)?ms$/.test(rest.at(-1) ?? "") ? parseFloat(rest.pop() ?? "") : undefined;
+  const latencyMs = latencyOf(rest.at(-1));
+  if (latencyMs !== undefined) rest.pop();
   if (word === "ok") return rest.length > 1 ? undefined : { word, id, detail: rest[0] ?? "", latencyMs };
   return { word: word === "fail" ? word : "unknown", id, detail: rest.join(" ").slice(0, reasonLengthMax), latencyMs };
 }
 
+/** Capitals count only in an `OK` with a number, because tools print `OK` and `Unknown host` of their own accord. */
+function resemblesProtocol(text: string): boolean {
+  return /^\s*(ok|fail|unknown|has)([\s:,=]|$)/.test(text) || /^\s*ok[\s:,=]+[^\s\d:,=]*\d/i.test(text);
+}
+
+/** Counts the lines of one kind, and keeps the first for a message. */
+export class LineTally {
+  count = 0;
+  #first = "";
+
+  add(text: string): void {
+    if (this.count++ === 0) this.#first = text.trim().slice(0, quotedLengthMax);
+  }
+
+  /** Returns words such as `5 lines (the first is "ok")`. */
+  get text(): string {
+    return this.count === 1 ? `1 line ("${this.#first}")` : `${this.count} lines (the first is "${this.#first}")`;
+  }
+}
+
 /** The kubelet stamps the lines of a followed log in batches this far apart. */
-const batchMs = 100;
+export const batchMs = 100;
 
 export interface Operation extends Omit<Extract<ClientLine, { detail: string }>, "word"> {
   readonly word: "ok" | "fail" | "unknown";
@@ -39,15 +81,25 @@ export class ClientHistory {
   readonly operations: Operation[] = [];
   /** When each ID was last read back. */
   readonly #foundAtMs = new Map<string, number>();
+  /** The lines that begin as those of the protocol do, and were not understood. */
+  readonly unclear = new LineTally();
+  /** The `ok` lines with too many words, which count without a server. */
+  readonly wordy = new LineTally();
   lastOk: Operation | undefined;
   lastFailure: Operation | undefined;
+  /** The time of the first `has`. */
+  firstFoundAtMs = Infinity;
 
   /** @returns whether the line belongs to the protocol */
   add({ atMs, text }: LogLine): boolean {
-    const line = parseClientLine(text);
-    if (line === undefined) return false;
+    const line = parseClientLine(text) ?? this.#parseWordy(text);
+    if (line === undefined) {
+      if (resemblesProtocol(text)) this.unclear.add(text);
+      return false;
+    }
     if (line.word === "has") {
       this.#foundAtMs.set(line.id, atMs);
+      this.firstFoundAtMs = Math.min(this.firstFoundAtMs, atMs);
       return true;
     }
     const operation = { ...line, atMs };
@@ -55,6 +107,18 @@ export class ClientHistory {
     if (line.word === "ok") this.lastOk = operation;
     else this.lastFailure = operation;
     return true;
+  }
+
+  /**
+   * Reads `ok 21 db-1 after retry` as a write. That needs a digit in the ID and an earlier operation, because
+   * `ok so far so good` is a sentence, and `ok 1 - it connects` is how a test in TAP's format begins.
+   */
+  #parseWordy(text: string): ClientLine | undefined {
+    if (this.operations.length === 0 || !/^\s*ok\s/.test(text)) return undefined;
+    const [, id = "", ...rest] = text.trim().split(/\s+/);
+    if (!/\d/.test(id)) return undefined;
+    this.wordy.add(text);
+    return { word: "ok", id, detail: "", latencyMs: latencyOf(rest.at(-1)) };
   }
 
   get foundCount(): number {
@@ -68,10 +132,12 @@ export class ClientHistory {
 
   /**
    * Returns a row for each operation. The lines of a batch are spread over its time, and an operation without a latency of
-   * its own is taken to have begun when the one before it ended. @param isLost is asked for each acknowledged ID
+   * its own is taken to have begun when the one before it ended. A lost ID marks only its first `ok`.
+   * @param isLost is asked for each acknowledged ID
    */
   rows(isLost: (id: string) => boolean): RequestRow[] {
     const rows: RequestRow[] = [];
+    const marked = new Set<string>();
     let previousMs = -Infinity;
     for (const batch of batchesOf(this.operations)) {
       const atMs = Math.max(batch[0]?.atMs ?? 0, previousMs);
@@ -81,12 +147,14 @@ export class ClientHistory {
         const endMs = fromMs + (atMs - fromMs) * (i + 1) / batch.length;
         const latencyMs = own ?? endMs - (previousMs === -Infinity ? fromMs : previousMs);
         previousMs = endMs;
+        const isMarked = word === "ok" && !marked.has(id) && isLost(id);
+        if (isMarked) marked.add(id);
         rows.push({
           dueMs: endMs - latencyMs,
           latencyMs,
           pod: word === "ok" ? detail : "",
           error: word === "ok" ? "" : errorOf({ word, detail }),
-          ...word === "ok" && isLost(id) && { lostId: id },
+          ...isMarked && { lostId: id },
         });
       }
     }

@@ -13,6 +13,7 @@ import type { ClientPod } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import type { LogLine } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
+import { type ClientRecord, deleteClient, recordClient } from "./client_records.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { LogFollower } from "./log_follower.ts";
 
@@ -24,6 +25,10 @@ const pollMs = 100;
 const reportMs = 60_000;
 /** A container that waits for one of these reasons is not going to start soon. */
 const lastingObstacles = /^(ErrImage|ImagePullBackOff|InvalidImageName|CreateContainer|RunContainerError)/;
+const rotated = "its log was rotated, as it is every 10 MiB, while the connection to its node was broken. " +
+  "Print less, with shorter IDs or fewer writes";
+const overrun = "its log got more than 32 MiB ahead of the run's reading, and its node keeps little more. " +
+  "Print shorter IDs, or pause for a second after every 20,000 lines";
 
 export function isClientPod({ metadata }: Readonly<Pod>): boolean {
   return metadata?.labels?.[clientLabel] !== undefined;
@@ -50,7 +55,13 @@ export interface ClientRequest {
 
 /** A client either exited, perhaps after it was asked to, or its end could not be observed. */
 export type ClientEnd =
-  | { readonly exitCode: number; readonly wasAsked: boolean; readonly isKilledLate: boolean; readonly atMs: number }
+  | {
+    readonly exitCode: number;
+    /** When the run asked for its SIGTERM, or undefined if it had exited by then. */
+    readonly askedAtMs: number | undefined;
+    readonly isKilledLate: boolean;
+    readonly atMs: number;
+  }
   | { readonly failure: string };
 
 export class RunningClient {
@@ -60,6 +71,7 @@ export class RunningClient {
   readonly #name: string;
   #follower: LogFollower | null = null;
   #exitedAtMs: number | undefined;
+  #record: ClientRecord | null = null;
 
   private constructor(request: ClientRequest, node: string, context: ClientContext) {
     this.#request = request;
@@ -108,6 +120,9 @@ export class RunningClient {
   async #create(onLine: (line: LogLine) => void): Promise<void> {
     const { subject, signal, view } = this.#context;
     const { name, namespace, pod: { files } } = this.#request;
+    if (subject.isShared && subject.directory !== undefined) {
+      this.#record = await recordClient(subject.directory, { namespace, name: this.#name }, subject.platform.disk);
+    }
     if (files.length > 0) {
       await subject.client.create<ConfigMap>(configMaps, {
         apiVersion: "v1",
@@ -144,13 +159,15 @@ export class RunningClient {
       const end = await this.#awaitExit();
       if ("failure" in end) return end;
       const { subject: { platform }, signal } = this.#context;
+      await this.#follower?.catchUp(signal);
       const isRead = await poll(
         platform,
         { timeoutMs: reportMs, intervalMs: 1_000, signal },
         () => this.#follower?.readRest(),
       );
       if (!isRead) return { failure: `its output could not be read from ${this.node}` };
-      return this.#follower?.hasGap ? { failure: "its node rotated a part of its output away during a fault" } : end;
+      if (this.#follower?.hasGap) return { failure: rotated };
+      return this.#follower?.wasOverrun ? { failure: overrun } : end;
     } catch (error) {
       if (!this.#context.signal.aborted) throw error;
       return { failure: "the run was interrupted" };
@@ -176,7 +193,7 @@ export class RunningClient {
     if (exit === undefined) return { failure: `${this.node} has not reported its exit` };
     const atMs = this.#exitedAtMs ?? askedAtMs;
     const isKilledLate = wasAsked && exit.exitCode === 137 && atMs - askedAtMs >= graceMs;
-    return { exitCode: exit.exitCode, wasAsked, isKilledLate, atMs };
+    return { exitCode: exit.exitCode, askedAtMs: wasAsked ? askedAtMs : undefined, isKilledLate, atMs };
   }
 
   /** Removes the pod and its files. A cluster that was created for the run goes as a whole. */
@@ -184,9 +201,8 @@ export class RunningClient {
     await this.#follower?.stop();
     const { client, isShared } = this.#context.subject;
     if (!isShared) return;
-    const { namespace } = this.#request;
-    await client.delete(pods, this.#name, namespace, { gracePeriodSeconds: 0 }).catch(falseIfUnavailable);
-    await client.delete(configMaps, this.#name, namespace).catch(falseIfUnavailable);
+    const isRemoved = await deleteClient({ namespace: this.#request.namespace, name: this.#name }, client);
+    await this.#record?.close({ isRemoved });
   }
 }
 

@@ -5,9 +5,9 @@ import type { RequestPlan } from "../../../kubelet/images/requests.ts";
 import type { ApplicationTraffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { hidesLostPods, routeOf, servicesBehind } from "./application_traffic.ts";
+import { failureOf } from "./client_outcome.ts";
 import { type ClientContext, RunningClient } from "./client_pod.ts";
 import { describeFailure, headersOf, methodOf } from "../subjects/http_messages.ts";
-import { failureOf } from "./pod_traffic.ts";
 import { RequestLog } from "./request_log.ts";
 import type { KeptLog } from "./run_logs.ts";
 import type { ServiceModel } from "./service_model.ts";
@@ -42,13 +42,13 @@ export async function startInsideTraffic(
     stop: async () => {},
     async finish() {
       const end = await client.terminate().finally(() => client.remove());
-      const failure = failureOf(end, { pod }, { hasOperations: false, hasReadBack: false });
+      const failure = failureOf(end, { pod }, { hasOperations: false, hasReadBack: false, tail: output.tailText() });
       return {
         requests: log.rows,
         isInside: true,
         hidesLostPods: hidesLostPods(traffic, context),
         notes: [`${traffic.name} was sent from a pod on ${client.node}.`],
-        ...failure !== undefined && { problem: `its sender on ${client.node} failed: ${failure}${output.tailText()}` },
+        ...failure !== undefined && { problem: `its sender on ${client.node} failed: ${failure}` },
       };
     },
   });

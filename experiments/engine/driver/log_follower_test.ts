@@ -43,3 +43,28 @@ Deno.test("a LogFollower delivers each line once, wherever its connection breaks
 Deno.test("a LogFollower notices lines that were rotated away while it could not read", async () => {
   assert.equal((await readBroken(500, 40)).hasGap, true);
 });
+
+/** Follows the log of an exited container, of which a new request would get only the last line. */
+async function readBurst(chunks: number): Promise<{ count: number; follower: LogFollower }> {
+  const platform = cliPlatform();
+  const lineAt = (atMs: number) => `${new Date(atMs).toISOString()} ${"x".repeat(2 ** 19)}\n`;
+  async function* burst(signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
+    for (let i = 0; i < chunks; i++) {
+      await platform.timers.sleep(0, signal);
+      yield utf8(lineAt(1e12 + i));
+    }
+  }
+  const transport: Transport = async (path, { signal }) =>
+    new Response(path.includes("follow") ? ReadableStream.from(burst(signal)) : lineAt(1e12 + chunks - 1));
+  let count = 0;
+  const follower = new LogFollower({ transport, platform }, {}, "main", () => count++);
+  await follower.catchUp(new AbortController().signal);
+  assert.ok(await follower.readRest());
+  return { count, follower };
+}
+
+Deno.test("a LogFollower reads a burst across rotations, and notices when it was further behind than a kubelet keeps", async () => {
+  const { count, follower } = await readBurst(40);
+  assert.deepEqual([count, follower.hasGap, follower.wasOverrun], [40, false, false]);
+  assert.ok((await readBurst(70)).follower.wasOverrun);
+});

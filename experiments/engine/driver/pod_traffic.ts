@@ -1,15 +1,13 @@
 /** Traffic that the user's own client sends from a pod, and the count of the writes that it did not find again. */
-import { timerText } from "../analysis/causes.ts";
 import type { PodTraffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import type { ClientRecording } from "../recording/rows.ts";
 import { ClientHistory, errorOf } from "./client_lines.ts";
-import { type ClientContext, type ClientEnd, RunningClient } from "./client_pod.ts";
+import { outcomeOf } from "./client_outcome.ts";
+import { type ClientContext, RunningClient } from "./client_pod.ts";
+import { withSilences } from "./client_silences.ts";
 import type { KeptLog } from "./run_logs.ts";
 import type { TrafficSource } from "./traffic_source.ts";
-
-/** A shell that leaves its trap with a bare `exit` has the code of the SIGTERM that it handled. */
-const sigtermExitCode = 143;
 
 export interface PodTrafficOptions {
   /** They get the lines of the protocol, and all others. */
@@ -17,13 +15,14 @@ export interface PodTrafficOptions {
   readonly output: KeptLog;
   /** Whether a limit on `lost` can only be meant for this client, so that the steps must wait for the first operation. */
   readonly expectsWrites: boolean;
+  readonly hasLimitOnLost: boolean;
 }
 
 /** @throws CliError or ApiError if the client cannot start */
 export async function startPodTraffic(
   traffic: PodTraffic,
   context: ClientContext,
-  { operations, output, expectsWrites }: PodTrafficOptions,
+  { operations, output, expectsWrites, hasLimitOnLost }: PodTrafficOptions,
 ): Promise<TrafficSource> {
   const { stepTimes, subject: { platform: { clock } } } = context;
   const history = new ClientHistory();
@@ -33,19 +32,25 @@ export async function startPodTraffic(
     (line) => (history.add(line) ? operations : output).add(line),
   );
   const startedAtMs = clock.monotonic();
+  /** When the run ended, unless the client had ended before. */
+  let stoppedAtMs: number | undefined;
 
   function troubleAtStart(): string | null {
     const last = history.operations.at(-1);
     if (last !== undefined) return last.word === "ok" || client.hasEnded ? null : errorOf(last);
     if (client.hasEnded) return null;
     const mayBeSilent = !expectsWrites && clock.monotonic() - startedAtMs > limits.firstOperationMs;
-    return mayBeSilent ? null : `it has printed no line such as "ok 1"${output.tailText()}`;
+    if (mayBeSilent) return null;
+    const tail = output.tailText();
+    return `it has printed no line such as "ok 1"${tail === "" ? "" : `. Its last output was${tail}`}`;
   }
 
   function troubleInLines(atMs: number): string | null {
     const { lastOk, lastFailure, operations } = history;
     if (lastFailure !== undefined && lastFailure.atMs >= atMs) return errorOf(lastFailure);
-    return operations.length === 0 || (lastOk?.atMs ?? -Infinity) >= atMs ? null : "no response";
+    const last = operations.at(-1);
+    if (last === undefined || (lastOk?.atMs ?? -Infinity) >= atMs) return null;
+    return `no operation for ${Math.round((clock.monotonic() - last.atMs) / 1_000)} s`;
   }
 
   return {
@@ -64,50 +69,28 @@ export async function startPodTraffic(
       return client.isOutOfSight ? null : troubleInLines(atMs);
     },
     // The client goes on until the faults are healed, and it can read back.
-    stop: async () => {},
+    async stop() {
+      if (!client.hasEnded) stoppedAtMs = clock.monotonic();
+    },
     async finish() {
       const end = await client.terminate().finally(() => client.remove());
-      const found = history.foundSince(stepTimes.endedAtMs === Infinity ? -Infinity : stepTimes.endedAtMs);
-      const acknowledged = new Set(history.operations.values().filter(({ word }) => word === "ok").map(({ id }) => id));
-      const hasOperations = history.operations.length > 0;
-      const failure = failureOf(end, traffic, { hasOperations, hasReadBack: found.size > 0 });
-      const isKnown = hasOperations && failure === undefined;
+      const { acknowledged, lost, failure, caveats } = outcomeOf(history, end, {
+        traffic,
+        stepTimes,
+        hasLimitOnLost,
+        tail: output.tailText(),
+      });
       const recording: ClientRecording = {
         node: client.node,
         exitCode: "exitCode" in end ? end.exitCode : null,
-        hasOperations,
-        acknowledged: acknowledged.size,
-        lost: isKnown ? acknowledged.difference(found).size : null,
-        failure: failure === undefined ? null : failure + output.tailText(),
+        hasOperations: history.operations.length > 0,
+        acknowledged,
+        lost: lost?.size ?? null,
+        failure: failure ?? null,
         timesItself: history.operations.every(({ latencyMs }) => latencyMs !== undefined),
       };
-      const isEarly = !hasOperations && "atMs" in end && end.atMs < stepTimes.endedAtMs && failure === undefined;
-      const isLate = (history.operations[0]?.atMs ?? -Infinity) > stepTimes.beganAtMs;
-      return {
-        requests: history.rows((id) => isKnown && !found.has(id)),
-        client: recording,
-        caveats: [
-          ...isEarly
-            ? [`${traffic.name} exited before the last step had ended, so it did not see all of the steps.`]
-            : [],
-          ...isLate ? [`${traffic.name} printed its first operation only after the first step had begun.`] : [],
-        ],
-      };
+      const { rows, finalMs } = withSilences(history.rows((id) => lost?.has(id) ?? false), stoppedAtMs);
+      return { requests: rows, client: recording, caveats, ...finalMs > 0 && { finalSilenceMs: finalMs } };
     },
   };
-}
-
-/** Says why a client has not passed. One that prints operations must read back, and any other must exit with 0. */
-export function failureOf(
-  end: ClientEnd,
-  { pod: { graceMs } }: { readonly pod: Pick<PodTraffic["pod"], "graceMs"> },
-  { hasOperations, hasReadBack }: { readonly hasOperations: boolean; readonly hasReadBack: boolean },
-): string | undefined {
-  if ("failure" in end) return end.failure;
-  const { exitCode, wasAsked, isKilledLate } = end;
-  if (isKilledLate) return `it was killed, because it had not exited ${timerText(graceMs)} after SIGTERM (pod.grace)`;
-  const isClean = exitCode === 0 || hasReadBack && wasAsked && exitCode === sigtermExitCode;
-  if (!isClean) return `it ${wasAsked ? `exited with ${exitCode} after SIGTERM` : `ended with exit code ${exitCode}`}`;
-  if (!hasOperations || hasReadBack) return undefined;
-  return wasAsked ? 'it printed no line "has ID" after SIGTERM' : "it exited before it was asked to read back";
 }

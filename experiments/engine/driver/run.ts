@@ -19,13 +19,15 @@ import { startApplicationTraffic } from "./application_traffic.ts";
 import { figuresOfPod, rowsFrom, WritingServers } from "./client_endings.ts";
 import { clientPlacesOf } from "./client_places.ts";
 import type { ClientContext } from "./client_pod.ts";
-import { ClusterView } from "./cluster_view.ts";
+import { removeAbandonedClients } from "./client_records.ts";
+import { ClusterView, dnsService } from "./cluster_view.ts";
 import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { FoundTargets } from "./found_targets.ts";
 import { startInsideTraffic } from "./inside_traffic.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
 import { applyWithPlaces } from "./place.ts";
 import { startPodTraffic } from "./pod_traffic.ts";
+import { withProbeKills } from "./probe_kills.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { restore } from "./restore.ts";
@@ -47,6 +49,8 @@ export interface RunOptions {
   /** Follows the logs of the pods. The output of commands and client pods is always kept. */
   readonly keepsLogs?: boolean;
   readonly onEvent?: ((event: TimelineEvent) => void) | undefined;
+  /** Is called now and then while the run waits for a workload or for its traffic. */
+  readonly onWaiting?: ((what: string) => void) | undefined;
   /** Is called with each operation on the API or the store, unless its traffic is checked in windows. */
   readonly onOperation?: ((record: LoadRecord) => void) | undefined;
   /** Is called now and then with what the checks in windows have found so far. */
@@ -58,6 +62,9 @@ const pollMs = 250;
 const virtualWorkloadGapMs = 200;
 /** How long the traffic may fail after its workloads are ready, and a shared cluster may take to recover. */
 const settleMs = 30_000;
+/** A wait is first announced when it has lasted this long, and then at the longer interval. */
+const waitNoticeMs = { first: 10_000, repeated: 30_000 };
+const dnsDeployment = { resource: "deployments", namespace: dnsService.namespace, name: "coredns" } as const;
 
 /** @throws CliError if the cluster rejects the manifests */
 export function driveRun(subject: Subject, variant: Variant, options: RunOptions): Promise<RunRecording> {
@@ -93,6 +100,7 @@ class Run {
   /** The monotonic time from which the run is recorded. */
   #originMs = Infinity;
   #podsBefore: PodRow[] | undefined;
+  #waitNoticedAtMs = -Infinity;
   /** It is null until the first step. */
   #writers: WritingServers | null = null;
 
@@ -132,6 +140,9 @@ class Run {
 
   async record(): Promise<RunRecording> {
     const setup = this.#setup();
+    const { isShared, directory, client, platform } = this.#subject;
+    // The client of a killed run would go on writing to the application under test.
+    if (isShared && directory !== undefined) await removeAbandonedClients(directory, client, platform.disk);
     const { cluster, containers } = this.#variant;
     const caveats = await restore(cluster?.restored ?? [], {
       subject: this.#subject,
@@ -159,7 +170,8 @@ class Run {
     }
     const originMs = Math.min(this.#originMs, end.atMs);
     // The last heartbeat or renewal before a fault may precede the run.
-    const timeline = this.#timeline.events.filter(({ atMs }) => atMs <= end.atMs)
+    const events = this.#timeline.events.filter(({ atMs }) => atMs <= end.atMs);
+    const timeline = (this.#subject.dial === null ? events : await withProbeKills(events, originMs, this.#subject))
       .map((event) => ({ ...event, atMs: event.atMs - originMs })).toSorted((a, b) => a.atMs - b.atMs);
     return {
       setup,
@@ -188,7 +200,8 @@ class Run {
       const isExpected = [CliError, ApiError, TransportError].some((kind) => error instanceof kind);
       if (!isExpected && !this.#signal.aborted) throw error;
       const isAbort = this.#signal.aborted && (!isExpected || error === this.#signal.reason);
-      this.#problems.push(isAbort ? errorMessage(this.#signal.reason) : `${what}: ${errorMessage(error)}`);
+      const hint = error instanceof CliError && error.hint !== undefined ? ` (${error.hint})` : "";
+      this.#problems.push(isAbort ? errorMessage(this.#signal.reason) : `${what}: ${errorMessage(error)}${hint}`);
       return false;
     }
   }
@@ -202,7 +215,7 @@ class Run {
     await awaitStart(
       this.#workloads(),
       (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
-      { subject: this.#subject, view: this.#view, steps: this.#steps },
+      { subject: this.#subject, view: this.#view, steps: this.#steps, onWaiting: (what) => this.#noteWaiting(what) },
     );
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     const clients = await this.#clientContext();
@@ -257,7 +270,11 @@ class Run {
     const mayStayUnready = this.#view.faults.faults.length > 0 || this.#variant.cluster?.from !== undefined;
     const existing = mayStayUnready ? [] : this.#view.workloads();
     const placed = this.#variant.cluster?.places?.map(({ object }) => object) ?? [];
+    // A client that starts before the DNS does cannot look its server up, and one like wrk then gives up.
+    const awaitsDns = !mayStayUnready && this.#variant.traffic.some(isSentByPod) &&
+      this.#view.replicasOf(dnsDeployment) > 0;
     return [
+      ...awaitsDns ? [dnsService] : [],
       ...applied,
       ...placed,
       ...existing.filter((each) => this.#view.podsOf(each).some((pod) => served.has(pod))),
@@ -289,6 +306,7 @@ class Run {
         return startPodTraffic(traffic, clients, {
           operations: this.#logs.of("operations", `${traffic.name} operations`),
           output: this.#logs.of("client", traffic.name),
+          hasLimitOnLost: this.#variant.expect.lost !== undefined,
           expectsWrites: this.#variant.expect.lost !== undefined &&
             this.#variant.traffic.filter(({ kind }) => kind === "pod").length === 1,
         });
@@ -313,12 +331,24 @@ class Run {
   /** Waits until no request has failed for `quietMs`. @returns the last failure if that does not happen in time */
   async #awaitQuiet(quietMs: number, timeoutMs: number): Promise<string | null> {
     let trouble: string | null = null;
+    const beganAtMs = this.#nowMs;
     await poll(this.#subject.platform, { timeoutMs, intervalMs: pollMs, signal: this.#signal }, () => {
       const troubles = this.#sources.map((source) => [source.name, source.troubleSince(this.#nowMs - quietMs)]);
-      trouble = troubles.find(([, why]) => why !== null)?.join(" fails with: ") ?? null;
+      const found = troubles.find(([, why]) => why !== null);
+      trouble = found?.join(" fails with: ") ?? null;
+      if (found !== undefined && this.#nowMs - beganAtMs >= waitNoticeMs.first) {
+        const leftSeconds = Math.ceil((beganAtMs + timeoutMs - this.#nowMs) / 1_000);
+        this.#noteWaiting(`${found[0]} to succeed, for up to ${leftSeconds} s more: ${found[1]}`);
+      }
       return trouble === null;
     });
     return trouble;
+  }
+
+  #noteWaiting(what: string): void {
+    if (this.#nowMs - this.#waitNoticedAtMs < waitNoticeMs.repeated) return;
+    this.#waitNoticedAtMs = this.#nowMs;
+    this.#options.onWaiting?.(what);
   }
 
   /** A request takes its timeout to fail, and a slow traffic needs some requests to meet a bad pod. */

@@ -14,11 +14,14 @@ import type { StepRunner } from "./steps.ts";
 /** An obstacle that two checks this far apart both find does not go away by itself among simulated pods. */
 const checkMs = 10_000;
 const namedMax = 10;
+/** No Job or operator can give a machine what it lacks. */
+const incurable = /crash-test volumes need /;
 
 interface StartContext {
   readonly subject: Subject;
   readonly view: ClusterView;
   readonly steps: StepRunner;
+  readonly onWaiting?: (what: string) => void;
 }
 
 /** @throws CliError that says what each workload lacks */
@@ -27,18 +30,19 @@ export async function awaitStart(
   timeoutMs: number,
   context: StartContext,
 ): Promise<void> {
-  const { subject, steps } = context;
-  // With real containers, a Job or an operator may still create what is missing.
-  const sliceMs = subject.dial === null ? checkMs : timeoutMs;
+  const { subject, steps, onWaiting } = context;
   let earlier: ReadonlyMap<string, string> = new Map();
-  for (let waitedMs = sliceMs;; waitedMs += sliceMs) {
+  for (let waitedMs = checkMs;; waitedMs += checkMs) {
     try {
-      return await steps.awaitReady(workloads, sliceMs);
+      return await steps.awaitReady(workloads, checkMs);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       const isLast = waitedMs >= timeoutMs;
       const obstacles = await obstaclesOf(workloads, context);
-      const lasting = [...obstacles].filter(([name, why]) => isLast || earlier.get(name) === why);
+      // With real containers, a Job or an operator may still create what is missing.
+      const lasting = [...obstacles].filter(([name, why]) =>
+        isLast || incurable.test(why) || subject.dial === null && earlier.get(name) === why
+      );
       earlier = obstacles;
       if (lasting.length > 0) {
         const sentences = lasting.slice(0, namedMax).map(([name, why]) => `${name} cannot start: ${why}`);
@@ -46,8 +50,12 @@ export async function awaitStart(
         throw notReadyError([...sentences, ...more].join("; "));
       }
       if (isLast) {
-        throw notReadyError(error.message.replace(`after ${timerText(sliceMs)}`, `after ${timerText(timeoutMs)}`));
+        throw notReadyError(error.message.replace(`after ${timerText(checkMs)}`, `after ${timerText(timeoutMs)}`));
       }
+      const [first] = obstacles;
+      onWaiting?.(
+        first?.join(": ") ?? error.message.replace(` is not ready after ${timerText(checkMs)}`, " to be ready"),
+      );
     }
   }
 }

@@ -101,7 +101,15 @@ export class StepRunner {
   async run(given: Step): Promise<void> {
     const step = given.kind === "delete" ? this.resolved(given) : given;
     const { subject: { client, platform }, timeline, signal } = this.#context;
-    this.rows.push({ atMs: platform.clock.monotonic(), kind: step.kind, line: step.line, text: step.text });
+    const isCheckInFault = (step.kind === "run" || step.kind === "exec") &&
+      this.#context.view.faults.faults.some(({ owner }) => owner === this.#owner);
+    this.rows.push({
+      atMs: platform.clock.monotonic(),
+      kind: step.kind,
+      line: step.line,
+      text: step.text,
+      ...isCheckInFault && { isCheckInFault },
+    });
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     // A write to an apiserver that has just died is not repeated. A read is, and moves the client to one that responds.
     if (writingSteps.has(step.kind) && this.#context.view.faults.faults.length > 0) await client.raw("/version");
@@ -352,6 +360,7 @@ export class StepRunner {
       faults,
       kept,
     );
+    const firstEvent = timeline.events.length;
     for (const { targets, lines, outages = [], shutdown } of faults) {
       timeline.add(
         "fault",
@@ -373,6 +382,7 @@ export class StepRunner {
     coming.injected(appliedAtMs);
     const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
     if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
+    if (subject.system !== "virtual") timeline.noteInEffect("fault", firstEvent);
     await awaitShutdowns(faults, { subject, view, timeline, signal });
     const forMs = request.options.for;
     if (typeof forMs !== "number") return;
@@ -463,6 +473,7 @@ export class StepRunner {
   async #end(faults: readonly Fault[], cause: string): Promise<void> {
     const { subject, view, timeline } = this.#context;
     const atMs = subject.platform.clock.monotonic();
+    const firstEvent = timeline.events.length;
     this.faultLog.noteHealing();
     for (const [verb, some] of Map.groupBy(faults, ({ verb }) => verb)) {
       const change = { kind: "heal", owner: this.#owner, verb } as const;
@@ -472,6 +483,7 @@ export class StepRunner {
       for (const each of changes) view.faults = (await subject.changeFaults(each)).table;
       for (const { targets } of some) timeline.add("healed", targets[0] ?? "", cause, atMs);
     }
+    if (subject.system !== "virtual") timeline.noteInEffect("healed", firstEvent);
   }
 
   /** Ends the run's faults. */

@@ -12,6 +12,9 @@ import { objectText } from "../input/objects.ts";
 
 const nodeLeases = "kube-node-lease";
 
+/** The lines of a log are stamped no more exactly than this. */
+const promptMs = 100;
+
 const controllerManagerLease = "lease/kube-system/kube-controller-manager";
 
 /** The system's own pods and Services that a timeline shows. Real pods depend on the DNS and on the API's Service. */
@@ -65,6 +68,14 @@ export class Timeline {
   add(event: EventName, object: string, cause: string, atMs = this.#clock.monotonic()): void {
     this.events.push({ atMs, event, object, cause });
     this.onEvent({ atMs, event, object, cause });
+  }
+
+  /** Says of the events of a fault or a healing, from the one at `index` on, that it is only now in full effect. */
+  noteInEffect(name: "fault" | "healed", index: number): void {
+    for (const [i, event] of this.events.slice(index).entries()) {
+      const tookMs = Math.round(this.#clock.monotonic() - event.atMs);
+      if (event.event === name && tookMs > promptMs) this.events[index + i] = { ...event, tookMs };
+    }
   }
 
   /** Returns when a node's last heartbeat was seen. */
@@ -168,19 +179,20 @@ export class Timeline {
     const isApi = key === "default/kubernetes";
     const isDns = namespace === dnsService.namespace && name === dnsService.name;
     if (!this.#isShown(isApi || namespace === "kube-system", isApi || isDns)) return;
+    // With publishNotReadyAddresses, an endpoint is ready although its pod is not.
+    const isUnready = ({ conditions }: Endpoint) => conditions?.serving === false;
     const add = (event: EventName, changes: readonly string[]) => {
-      const cause = `${changes.join(", ")}; ${ready.size} ready`;
-      if (changes.length > 0) this.add(event, objectText("service", { namespace, name }), cause);
+      if (changes.length === 0) return;
+      const unready = [...ready.values()].filter(isUnready).length;
+      const published = unready === 0 ? "" : ` of ${ready.size} published`;
+      const cause = `${changes.join(", ")}; ${ready.size - unready} ready${published}`;
+      this.add(event, objectText("service", { namespace, name }), cause);
     };
     const removed = [...before].filter(([id]) => !ready.has(id));
     const added = [...ready].filter(([id]) => !before.has(id));
     if (this.#view.hasSelector(key)) {
       add("endpoints removed", podCounts(removed.map(([id]) => this.#whyRemoved(`${namespace}/${id}`, all.get(id)))));
-      // With publishNotReadyAddresses, an endpoint is ready although its pod is not.
-      add(
-        "endpoints added",
-        podCounts(added.map(([, each]) => each.conditions?.serving === false ? "published" : "ready")),
-      );
+      add("endpoints added", podCounts(added.map(([, each]) => isUnready(each) ? "published" : "ready")));
     } else {
       const names = (changed: typeof added) =>
         changed.slice(0, 3).map(([id]) => id).join(", ") + (changed.length > 3 ? ", ..." : "");

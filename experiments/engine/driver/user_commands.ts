@@ -5,7 +5,6 @@ import { jobs } from "../../../api/resources.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
 import { must } from "../../../base/assert.ts";
 import { concatBytes, fromUtf8 } from "../../../base/bytes.ts";
-import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
 import { lostNodesOf } from "../../../cluster/host/faults/mod.ts";
 import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/portable.ts";
@@ -22,6 +21,8 @@ import { KeptLog, type RunLogs } from "./run_logs.ts";
 const pollMs = 250;
 /** A daemon that has left the command's process group may hold its output open for ever. */
 const drainOutputMs = 1_000;
+/** How long the API may take to say why it refuses a command. */
+const refusalMs = 10_000;
 /** The channels of the exec protocol. */
 const channels = { stdout: 1, stderr: 2, status: 3 } as const;
 
@@ -118,7 +119,8 @@ export class UserCommands {
 
   /** @returns the exit code, or null if `stop` came first */
   async #exec(command: UserCommand & { kind: "exec" }, onOutput: OnOutput, stop: AbortSignal): Promise<number | null> {
-    const { metadata, spec } = this.#podOf(command.object);
+    const pod = this.#podOf(command.object);
+    const { metadata, spec } = pod;
     const container = command.container ?? metadata?.annotations?.["kubectl.kubernetes.io/default-container"] ??
       spec?.containers[0]?.name ?? "";
     const query = new URLSearchParams({ container, stdout: "true", stderr: "true" });
@@ -149,11 +151,40 @@ export class UserCommands {
           );}
       };
       return channel;
-    }, (cause) => void reject(notReadyError(`cannot run a command in ${shown}: ${errorMessage(cause)}`, { cause })));
+    }, async (cause) => {
+      const why = await this.#whyRefused(pod, container, stop);
+      reject(notReadyError(`cannot run a command in ${shown}: ${why}`, { cause }));
+      return undefined;
+    });
     return await promise.finally(() => {
       stop.removeEventListener("abort", onStop);
       void opening.then((channel) => channel?.close());
     });
+  }
+
+  /** A WebSocket hides the response that refused it. A request for the container's log meets the same obstacles. */
+  async #whyRefused(pod: Readonly<Pod>, container: string, signal: AbortSignal): Promise<string> {
+    const { subject: { transport, platform }, view } = this.#context;
+    const { metadata, spec, status } = pod;
+    if (view.runningSince(pod, container) === undefined) {
+      const { state } = [...status?.containerStatuses ?? [], ...status?.initContainerStatuses ?? []]
+        .find(({ name }) => name === container) ?? {};
+      if (state?.running) return `its node ${spec?.nodeName} lost power, and has not started it again yet`;
+      const reason = (state?.waiting ?? state?.terminated)?.reason;
+      return `its container ${container} is not running${reason ? ` (${reason})` : ""}`;
+    }
+    using deadline = abortAfter(platform.timers, refusalMs);
+    const path =
+      `/api/v1/namespaces/${metadata?.namespace}/pods/${metadata?.name}/log?tailLines=0&container=${container}`;
+    try {
+      const request = { method: "GET", headers: {}, signal: AbortSignal.any([signal, deadline.signal]) };
+      const response = await transport(path, request);
+      const { message } = parseObjectOrEmpty(await response.text());
+      if (response.ok) return "the API did not open a session, although it reaches the pod now";
+      return `the API responds with ${response.status}${typeof message === "string" ? `: ${message}` : ""}`;
+    } catch {
+      return `the API, or through it the node ${spec?.nodeName}, does not respond`;
+    }
   }
 
   /** Returns a pod of the object that can be reached, and if possible one that is ready. */
@@ -161,10 +192,11 @@ export class UserCommands {
     const { view, subject } = this.#context;
     const lost = lostNodesOf(view.faults, subject.cluster.instances);
     const all = view.podsOf(object).filter(({ status }) => status?.phase === "Running");
+    // The status of a pod whose node has just got its power back may still be the one from before.
+    const fitnessOf = (pod: Readonly<Pod>) =>
+      view.runningSince(pod, pod.spec?.containers[0]?.name ?? "") === undefined ? 0 : isPodReady(pod) ? 2 : 1;
     const [pod] = all.filter(({ spec }) => !lost.has(spec?.nodeName ?? ""))
-      .sort((a, b) =>
-        Number(isPodReady(b)) - Number(isPodReady(a)) || (a.metadata?.name ?? "").localeCompare(b.metadata?.name ?? "")
-      );
+      .sort((a, b) => fitnessOf(b) - fitnessOf(a) || (a.metadata?.name ?? "").localeCompare(b.metadata?.name ?? ""));
     const shown = objectText(object.resource.slice(0, -1), object);
     if (pod === undefined) {
       throw notReadyError(all.length === 0 ? `${shown} has no running pod` : `a fault has taken the nodes of ${shown}`);

@@ -21,6 +21,8 @@ export interface RequestRow {
   readonly isRead?: true;
   /** The ID of a write that was acknowledged to a client pod, which did not find it again. */
   readonly lostId?: string;
+  /** For an operation of a client pod that failed or hung, how long before its end the client was without service. */
+  readonly blockedMs?: number;
 }
 
 export interface LogLine {
@@ -101,6 +103,8 @@ export interface TimelineEvent {
   readonly object: string;
   /** The timer, probe or setting that explains the wait for this event, or else what was observed. It may be empty. */
   readonly cause: string;
+  /** For a fault or its healing in real time, how long after `atMs` it was in full effect, unless that was at once. */
+  readonly tookMs?: number;
 }
 
 export interface Setup {
@@ -132,6 +136,8 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
   readonly atMs: number;
   /** The reach of a fault, a drain or a NoExecute taint. */
   readonly reach?: StepReach;
+  /** Whether it is a command of the user's that ran while a fault of the run lasted. */
+  readonly isCheckInFault?: true;
 }
 
 export interface StepReach {
@@ -164,6 +170,8 @@ export interface TrafficRecording {
   readonly client?: ClientRecording;
   /** For a client pod, its lost writes, including those from before and after the time of the run. */
   readonly lostWrites?: readonly RequestRow[];
+  /** For a client pod that hung when the run ended, how long it had printed no operation. */
+  readonly finalSilenceMs?: number;
   /** For a workload, its ready pods. */
   readonly replicas?: Replicas;
   /** For a Lease or a workload, whether it belongs to the application rather than to the control plane. */

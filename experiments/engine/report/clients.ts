@@ -2,7 +2,7 @@
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { escapeHtml } from "../common/page.ts";
-import { counted, runTitle, type Table, timeText, zeroOf } from "./tables.ts";
+import { causeText, counted, runTitle, type Table, timeText, zeroOf } from "./tables.ts";
 
 const outputLinesMax = 30;
 
@@ -50,9 +50,9 @@ export function logsHtml({ logs, timeline }: RunResult): string[] {
   );
   if (lines.length === 0) return [];
   const zeroMs = zeroOf(timeline);
-  const events = timeline.map(({ atMs, event, object, cause }) => ({
-    atMs,
-    cells: [object, cause === "" ? event : `${event}: ${cause}`],
+  const events = timeline.map((each) => ({
+    atMs: each.atMs,
+    cells: [each.object, each.cause === "" ? each.event : `${each.event}: ${causeText(each)}`],
     kind: "event",
   }));
   const rows = [...events, ...lines].sort((a, b) => a.atMs - b.atMs).map(({ atMs, cells, kind }) =>

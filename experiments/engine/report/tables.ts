@@ -182,6 +182,12 @@ const burstMs = 1_000;
 const separateNodesMax = 10;
 const nodeBurstMs = 60_000;
 
+/** Returns an event's cause, and for a fault or a healing that was slow, how long it took. */
+export function causeText({ event, cause, tookMs }: TimelineEvent): string {
+  if (tookMs === undefined) return cause;
+  return `${cause}; ${event === "fault" ? "taking effect" : "healing"} took up to ${timeText(tookMs)}`;
+}
+
 /** Returns a timeline with times that count from the first fault or step. */
 export function timelineTable(timeline: readonly TimelineEvent[]): Table {
   const zeroMs = zeroOf(timeline);
@@ -207,9 +213,9 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
       const objects = [...new Set([first, ...others].map(({ object }) => object))].sort();
       const more = objects.length - 1;
       const gapMs = first.atMs - (bursts[i - 1]?.[0].atMs ?? first.atMs);
-      const causes = [...new Set([first, ...others].map(({ cause }) => cause))];
+      const causes = [...new Set([first, ...others].map(causeText))];
       const cause = more === 0
-        ? (others.at(-1) ?? first).cause
+        ? causeText(others.at(-1) ?? first)
         : causes.slice(0, 3).join(", ") + (causes.length > 3 ? ", ..." : "");
       const lastAtMs = (others.at(-1) ?? first).atMs;
       const until = lastAtMs - first.atMs < burstMs ? "" : `, until ${timeText(lastAtMs - zeroMs)}`;

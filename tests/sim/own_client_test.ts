@@ -1,0 +1,236 @@
+/** Runs experiments with a client pod in the simulator. No container runs there, so a script stands for its output. */
+import assert from "node:assert/strict";
+import type { Pod } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { deployments, pods } from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import type { RestClient, Transport } from "../../client/mod.ts";
+import { type ExperimentReport, reportOf } from "../../experiments/engine/analysis/report.ts";
+import { resultOf } from "../../experiments/engine/analysis/run_result.ts";
+import { driveRun } from "../../experiments/engine/driver/run.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { deployment } from "../../experiments/engine/input/testing.ts";
+import { groupsOf } from "../../experiments/engine/plan/runs.ts";
+import type { RunRecording } from "../../experiments/engine/recording/rows.ts";
+import { experimentText } from "../../experiments/engine/report/text.ts";
+import type { Subject } from "../../experiments/engine/subjects/subject.ts";
+import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
+
+interface Script {
+  /** Returns what the client prints in its nth tenth of a second. */
+  tick(n: number): string[];
+  /** Returns what it prints at once after SIGTERM, when it has had `ticks` of them. */
+  readBack(ticks: number): string[];
+}
+
+interface Outcome {
+  readonly report: ExperimentReport;
+  readonly recording: RunRecording;
+  readonly text: string;
+  readonly waits: readonly string[];
+}
+
+const found = (ticks: number) => Array.from({ length: ticks }, (_, i) => `has ${i + 1}`);
+const steady: Script = { tick: (n) => [`ok ${n}`], readBack: found };
+
+/** Serves the script's output as the log of every pod. */
+function scriptedTransport({ transport, client, platform: { clock, timers } }: Subject, script: Script): Transport {
+  const log: string[] = [];
+  const stamped = (texts: string[]) => texts.map((text) => `${new Date(clock.now()).toISOString()} ${text}\n`);
+  async function* follow(signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
+    for (let ticks = 0, isAsked = false; !isAsked; ticks++) {
+      await timers.sleep(100, signal);
+      const { items } = await client.list<Pod>(pods, { labelSelector: "sauropod.dev/client" });
+      isAsked = items[0]?.spec?.activeDeadlineSeconds !== undefined;
+      const lines = stamped(isAsked ? script.readBack(ticks) : script.tick(ticks + 1));
+      log.push(...lines);
+      yield new TextEncoder().encode(lines.join(""));
+    }
+  }
+  return async (path, request) => {
+    if (!path.includes("/log?")) return await transport(path, request);
+    const isFirst = path.includes("follow=true") && log.length === 0;
+    return new Response(isFirst ? ReadableStream.from(follow(request.signal)) : log.join(""));
+  };
+}
+
+interface Setting {
+  /** Returns the parts of the subject that stand for those of a live cluster. */
+  readonly replace?: (simulated: Subject) => Partial<Subject>;
+  readonly prepare?: (client: RestClient) => Promise<unknown>;
+}
+
+async function run(script: Script, fields: object = {}, { replace, prepare }: Setting = {}): Promise<Outcome> {
+  const source = JSON.stringify({
+    ...experimentFormat,
+    cluster: { controlPlanes: 1, workers: 2 },
+    traffic: [{ name: "c", pod: { image: "a" } }],
+    steps: [{ sleep: "4s" }, { settle: "1s" }],
+    expect: { lost: 0 },
+    ...fields,
+  });
+  const experiment = await readExperiment(source, "a.yaml");
+  const groups = groupsOf(experiment, ["virtual"]);
+  const { variant, name } = must(groups[0], "a variant");
+  await using simulated = await virtualSubject(must(variant.cluster, "a cluster").request, [], 1, { isAbridged: true });
+  const subject = { ...simulated, transport: scriptedTransport(simulated, script), ...replace?.(simulated) };
+  await simulated.drive(async () => await prepare?.(simulated.client));
+  const waits: string[] = [];
+  const options = { seed: 1, signal: new AbortController().signal, onWaiting: (what: string) => void waits.push(what) };
+  const recording = await driveRun(subject, variant, options);
+  const report = reportOf(
+    {
+      file: "",
+      source,
+      seed: 1,
+      repeat: 1,
+      version: "",
+      clock: "virtual",
+      cores: 1,
+      loadAverage: 0,
+      interrupted: false,
+      assumptions: [],
+    },
+    groups,
+    [{ result: resultOf({ run: 1, variant: name, seed: 1 }, recording), latenciesMs: [] }],
+  );
+  return { report, recording, text: experimentText(report), waits };
+}
+
+function trafficOf({ report }: Outcome) {
+  return must(report.runs[0]?.traffic[0], "a client");
+}
+
+Deno.test("a client's ok line with too many words counts, a lost ID has one row, and Go's units are no servers", async () => {
+  const outcome = await run({
+    tick: (
+      n,
+    ) => [n >= 21 && n <= 25 ? `ok ${n} db-1 after retry` : `ok ${n} ${800 + n % 2}µs`, ...n === 30 ? ["ok 21"] : []],
+    readBack: (ticks) => found(ticks).toSpliced(20, 5),
+  });
+  assert.equal(trafficOf(outcome).lost, 5);
+  assert.deepEqual(outcome.recording.traffic[0]?.lostWrites?.map(({ lostId }) => lostId), [
+    "21",
+    "22",
+    "23",
+    "24",
+    "25",
+  ]);
+  assert.equal(outcome.report.runs[0]?.twoWriters, undefined);
+  assert.match(outcome.report.caveats.join(), /5 lines \(the first is "ok 21 db-1 after retry"\)/);
+});
+
+Deno.test("a client's line that resembles the protocol and is not understood makes lost unknown", async () => {
+  const outcome = await run({ ...steady, tick: (n) => [n === 30 ? "ok: 30" : `ok ${n}`, "# still here"] });
+  assert.equal(trafficOf(outcome).lost, null);
+  assert.match(
+    outcome.report.runs[0]?.problems[0] ?? "",
+    /^c: lost is unknown, because it printed 1 line \("ok: 30"\) .*ID"$/,
+  );
+});
+
+Deno.test("only what a client reads back after SIGTERM counts, and IDs that it never wrote get a caveat", async () => {
+  const outcome = await run(
+    { tick: (n) => [`ok ${n}`, `has ${n}`], readBack: () => ["has 1", "has w:2", "has w:3"] },
+    { steps: [{ sleep: "1s" }] },
+  );
+  const { lost, client } = trafficOf(outcome);
+  // The last tick before SIGTERM lies within the accuracy of the stamps.
+  assert.ok(
+    lost !== null && client !== undefined && client.acknowledged - lost <= 3 && lost < client.acknowledged,
+    `${lost}`,
+  );
+  assert.match(outcome.report.caveats.join(), /"has" before it was asked to.*2 IDs .* such as "w:2"/);
+});
+
+Deno.test("a client that falls silent is in an outage that has not ended, and the run says that it waits for it", async () => {
+  const outcome = await run({ tick: (n) => n <= 40 ? [`ok ${n}`] : [], readBack: () => found(40) }, {
+    steps: [{ sleep: "3s" }],
+    expect: { outage: "1h", failed: "20%", lost: 0 },
+  });
+  const verdicts = Object.fromEntries(outcome.report.expectations.map(({ figure, verdict }) => [figure, verdict]));
+  assert.deepEqual(verdicts, { outage: "red", failed: "inconclusive", lost: "green" });
+  const { outageMs, gapMs } = trafficOf(outcome);
+  assert.ok(outageMs > 60_000 && Math.abs(outageMs - gapMs) < 200, `${outageMs} and ${gapMs}`);
+  assert.match(outcome.waits[0] ?? "", /^c to succeed, for up to \d+ s more: no operation for \d+ s$/);
+});
+
+Deno.test("a client's write that hangs is an outage of that length, whether it then fails or succeeds", async () => {
+  const tick = (n: number) => n > 40 && n < 70 || n > 100 && n < 115 ? [] : [n === 115 ? "unknown 115" : `ok ${n}`];
+  const outcome = await run({ ...steady, tick }, { steps: [{ sleep: "12s" }, { settle: "1s" }] });
+  const { outages, hasRecovered } = trafficOf(outcome);
+  assert.deepEqual(outages.map(({ durationMs, failed }) => [Math.round(durationMs / 500) / 2, failed]), [[3, 0], [
+    1.5,
+    1,
+  ]]);
+  assert.ok(hasRecovered);
+});
+
+Deno.test("a live timeline says how long a fault and its healing took, and a failed step keeps its hint", async () => {
+  const steps = [{ partition: "worker-2", for: "2s" }, { "slow-disk": "sauropod.dev/client=true", by: "1s" }];
+  const { text, report } = await run(steady, { steps }, {
+    replace: ({ changeFaults, platform }) => ({
+      system: "live",
+      async changeFaults(change) {
+        if (change !== null) await platform.timers.sleep(700);
+        return await changeFaults(change);
+      },
+    }),
+  });
+  assert.match(text, /fault .*; taking effect took up to 7\d\d ms/);
+  assert.match(text, /healed .*for 2s; healing took up to 7\d\d ms/);
+  assert.match(report.runs[0]?.problems[0] ?? "", /has no disk of its own \(name a component/);
+});
+
+const createWeb = (client: RestClient) => client.create(deployments, inNamespace("default", deployment("web")));
+const dial = () => Promise.reject(new Error("nothing may dial a simulated pod"));
+
+function inNamespace<T extends KubeObject>(namespace: string, object: T): T {
+  return { ...object, metadata: { ...object.metadata, namespace } };
+}
+
+Deno.test("an exec step that the API refuses says why, and not how the WebSocket failed", async () => {
+  const http = { webSocket: () => Promise.reject(new Error("Cannot open wss://a")), [Symbol.dispose]() {} };
+  async function problemAfter(...steps: object[]): Promise<string> {
+    const { report } = await run(steady, {
+      traffic: [],
+      expect: {},
+      steps: [{ wait: "deployment/web" }, ...steps, { exec: "deployment/web", command: "true" }],
+    }, {
+      prepare: createWeb,
+      replace: () => ({
+        dial,
+        access: {
+          kubeconfig: "",
+          connect: () => http,
+          environment: () => ({}),
+          runIfKilled: () => new AsyncDisposableStack(),
+        },
+        transport: async () => Response.json({ message: "error dialing backend" }, { status: 502 }),
+      }),
+    });
+    return report.runs[0]?.problems[0] ?? "";
+  }
+  assert.match(await problemAfter(), /in pod\/web-\S+: the API responds with 502: error dialing backend$/);
+  assert.match(await problemAfter({ kill: "worker-1,worker-2", for: "1s" }), /its node worker-\d lost power/);
+});
+
+Deno.test("a wait step does not believe a workload's status that counts a pod which is gone", async () => {
+  const steps = [
+    { wait: "deployment/web" },
+    { pause: "controller-manager" },
+    { delete: "pod-of/deployment/web" },
+    { wait: "deployment/web", timeout: "5s" },
+  ];
+  const { report } = await run(steady, { traffic: [], expect: {}, steps }, { prepare: createWeb });
+  assert.match(report.runs[0]?.problems[0] ?? "", /deployment\/web is not ready after 5s/);
+});
+
+Deno.test("a run with a client waits for the cluster's DNS, and says so", async () => {
+  const { report, waits } = await run(steady, {}, {
+    prepare: (client) => client.create(deployments, inNamespace("kube-system", deployment("coredns"))),
+  });
+  assert.equal(waits[0], "service/kube-system/kube-dns to be ready: it does not exist");
+  assert.match(report.runs[0]?.problems[0] ?? "", /^nothing was measured: service\/kube-system\/kube-dns/);
+});
