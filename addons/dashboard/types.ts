@@ -88,7 +88,7 @@ export interface TourView {
 /** A static page sends these to its worker. The plan is the text of the site's `demo.json`. */
 export type WorkerRequest =
   | { readonly kind: "plan"; readonly json: string }
-  | { readonly kind: "survey"; readonly name: string; readonly text: string }
+  | { readonly kind: "survey"; readonly plan: string; readonly name: string; readonly text: string }
   | PlayerRequest;
 
 export type WorkerMessage =

@@ -10,8 +10,6 @@ import { requestErrors } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 
 export const idlePace = { rate: 1, timeoutMs: 2_000 };
-/** A faster pace would only load the cluster that the room is watching. */
-const maxRate = 50;
 
 export class ApiProbe implements Disposable {
   pace = idlePace;
@@ -27,7 +25,7 @@ export class ApiProbe implements Disposable {
   }
 
   start(): void {
-    this.#timer = this.#subject.platform.timers.schedule(1_000 / Math.min(maxRate, this.pace.rate), () => this.start());
+    this.#timer = this.#subject.platform.timers.schedule(1_000 / this.pace.rate, () => this.start());
     void this.#send();
   }
 

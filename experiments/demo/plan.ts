@@ -3,6 +3,7 @@ import type { TourStepView } from "../../addons/dashboard/types.ts";
 import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
 import type { UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
 import type { ContainerTimes, Step, Traffic } from "../engine/file/types.ts";
+import type { surveyOfText } from "../survey/of_text.ts";
 
 export interface DemoPlan {
   readonly request: UpRequest;
@@ -22,6 +23,8 @@ export interface TourStep extends TourStepView {
 }
 
 export interface SitePlan extends DemoPlan {
+  /** The cluster on which a pasted manifest is surveyed, and the version that the report names. */
+  readonly survey: Pick<Parameters<typeof surveyOfText>[1], "cluster" | "version">;
   /** The manifests that a visitor can edit and apply, each with its name. */
   readonly files: readonly (readonly [name: string, text: string])[];
 }

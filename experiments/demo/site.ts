@@ -1,12 +1,15 @@
 /** Assembles the static site of a demo, and writes it to a directory. */
+import { resolve, sep } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { PageFiles } from "../../addons/dashboard/mod.ts";
 import { stringifyWithBigints } from "../../api/codec/json.ts";
 import { items } from "../../base/json.ts";
+import { ownVersion } from "../../cluster/directory/mod.ts";
 import { buildSite } from "../../cluster/host/addons/mod.ts";
 import { parseObjectOrEmpty, systemFailure, usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { refuseToReplace, writeFiles } from "../engine/common/output_files.ts";
+import { plainCluster } from "../survey/of_files.ts";
 import type { SitePlan } from "./plan.ts";
 import { type PlanOptions, readPlan } from "./read_plan.ts";
 import { sitePlanOf } from "./site_plan.ts";
@@ -17,11 +20,10 @@ const listName = "sauropod-site.json";
 /** @throws CliError for a bad file */
 export async function readSitePlan(options: PlanOptions, onNote: (line: string) => void): Promise<SitePlan> {
   const plan = await readPlan(options, "virtual time", onNote);
-  const examples = programFile("examples/demo/");
-  return sitePlanOf(
-    plan,
-    (path) => options.file === undefined && options.tour === undefined || path.startsWith(examples),
-  );
+  const examples = resolve(programFile("examples/demo")) + sep;
+  const publicTextOf = (path: string) => path.startsWith(examples) ? Deno.readTextFileSync(path) : undefined;
+  const cluster = await plainCluster({ controlPlanes: 3, workers: 6, zones: 3, timers: "upstream" });
+  return { ...sitePlanOf(plan, publicTextOf), survey: { cluster, version: ownVersion() } };
 }
 
 /** Returns the gzipped files of the site. @throws CliError */

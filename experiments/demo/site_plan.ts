@@ -1,4 +1,5 @@
 /** Turns a plan into one that may be published: it holds no value that may be a password, and no path of this machine. */
+import { resolve } from "node:path";
 import { encodeYaml } from "../../api/codec/yaml.ts";
 import { asRecord, clone, isRecord, items } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -10,22 +11,40 @@ import type { DemoPlan, SitePlan } from "./plan.ts";
 /** The annotations that the simulation reads. Others may hold anything, such as a password in a URL. */
 const keptAnnotation = /^sauropod\.dev\/|^storageclass\.kubernetes\.io\/|^controller\.kubernetes\.io\//;
 
-/** @param isPublic whether a file is one of Sauropod's own examples, which need no redaction */
-export function sitePlanOf(plan: DemoPlan, isPublic: (path: string) => boolean): SitePlan {
+const dataFields = /^(apiVersion|kind|metadata|data|stringData|binaryData|immutable)$/;
+/** The fields that may hold a path, a host or a credential, and what replaces them. The simulation reads none. */
+const replacedFields = [
+  ["hostPath", "path", "/redacted"],
+  ["local", "path", "/redacted"],
+  ["nfs", "path", "/redacted"],
+  ["nfs", "server", "redacted"],
+  ["gitRepo", "repository", "redacted"],
+  ["httpGet", "path", "/"],
+  ["clientConfig", "url", "https://redacted.invalid/"],
+] as const;
+
+/** @param publicTextOf returns the text of a file that is one of Sauropod's own examples, which need no redaction */
+export function sitePlanOf(
+  plan: DemoPlan,
+  publicTextOf: (path: string) => string | undefined,
+): Omit<SitePlan, "survey"> {
   const redactor = new Redactor();
   /** The name in the site of each path. */
   const names = new Map<string, string>();
   const files = new Map<string, string>();
 
   function publish(objects: readonly ManifestObject[]): ManifestObject[] {
-    const published = objects.map(({ object, file }) => ({
-      object: isPublic(file) ? object : redacted(object, redactor),
-      file: names.getOrInsertComputed(file, () => freeFileName(file, new Set(names.values()))),
-    }));
-    for (const [name, own] of Map.groupBy(published, ({ file }) => file)) {
+    const all = objects.map(({ object, file }) => {
+      const path = resolve(file);
+      const text = publicTextOf(path);
+      const name = names.getOrInsertComputed(path, () => freeFileName(file, new Set(names.values())));
+      if (text !== undefined) files.set(name, text);
+      return { object: text === undefined ? redacted(object, redactor) : object, file: name };
+    });
+    for (const [name, own] of Map.groupBy(all, ({ file }) => file)) {
       if (!files.has(name)) files.set(name, own.map(({ object }) => encodeYaml(object)).join("---\n"));
     }
-    return published;
+    return all;
   }
 
   function publishStep(step: Step): Step {
@@ -49,17 +68,23 @@ function redacted(object: KubeObject, redactor: Redactor): KubeObject {
   const copy = clone(object);
   redactor.redact(copy);
   removeFreeText(copy);
+  delete asRecord(copy)["status"];
+  if (copy.kind !== "Secret" && copy.kind !== "ConfigMap") return copy;
+  // A value may stand under a field whose name is misspelt.
+  for (const name of Object.keys(copy)) if (!dataFields.test(name)) delete asRecord(copy)[name];
   return copy;
 }
 
-/** Removes the annotations and the queries of probes, which a dump of a cluster keeps, but a public page must not. */
+/** Removes the annotations, paths and URLs, which a dump of a cluster keeps, but a public page must not. */
 function removeFreeText(value: unknown): void {
   for (const item of items(value)) removeFreeText(item);
   if (!isRecord(value)) return;
   const annotations = asRecord(value["annotations"]);
   for (const name of Object.keys(annotations)) if (!keptAnnotation.test(name)) delete annotations[name];
-  const httpGet = asRecord(value["httpGet"]);
-  if (typeof httpGet["path"] === "string") httpGet["path"] = httpGet["path"].replace(/\?.*/s, "");
+  for (const [parent, name, replacement] of replacedFields) {
+    const fields = asRecord(value[parent]);
+    if (typeof fields[name] === "string") fields[name] = replacement;
+  }
   for (const field of Object.values(value)) removeFreeText(field);
 }
 

@@ -27,12 +27,13 @@ spec:
   template:
     metadata: { labels: { app: shop }, annotations: { token: hunter2 } }
     spec:
+      volumes: [{ name: a, hostPath: { path: /home/hunter2 } }]
       containers:
         - name: server
           image: shop:1
           args: [--password=hunter2]
           env: [{ name: PASSWORD, value: hunter2 }]
-          readinessProbe: { httpGet: { path: "/ready?token=hunter2", port: 80, httpHeaders: [{ name: a, value: hunter2 }] } }
+          readinessProbe: { httpGet: { path: "/hunter2?token=hunter2", port: 80, httpHeaders: [{ name: a, value: hunter2 }] } }
 `;
 
 const tour = `
@@ -55,6 +56,12 @@ Deno.test("the plan of an exported site holds no password of the application or 
     assert.deepEqual(plan.files.map(([name]) => name), ["my-app.yaml"]);
     assert.match(plan.files[0]?.[1] ?? "", /image: "?shop:1/);
   }
+});
+
+Deno.test("the built-in site offers each of its manifests once, unredacted", async () => {
+  const { files } = await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {});
+  assert.deepEqual(files.map(([name]) => name), ["app.yaml", "web-broken.yaml", "thumbs.yaml"]);
+  assert.doesNotMatch(`${files}`, /redacted/);
 });
 
 Deno.test("an export replaces and removes only the files of an earlier export", async () => {

@@ -19,10 +19,13 @@ import { nodesAndPodsOf, workloadViews } from "./stage_view.ts";
 import { StoryEvents } from "./story_events.ts";
 import { narrateFaults } from "./story_faults.ts";
 import { StoryStore } from "./story_store.ts";
-import { awaitsEviction, evictionCountdowns, stuckWorkloads } from "./story_symptoms.ts";
+import { evictionCountdowns, stuckWorkloads } from "./story_symptoms.ts";
 import { type StoryRecorder, StoryTraffic } from "./story_traffic.ts";
 
 const tickMs = 250;
+/** A summary waits this long for a taint or an eviction that is due, and this long for a new pod. */
+const controllerMs = 12_000;
+const podStartMs = 120_000;
 
 type LostNodes = ReturnType<typeof lostNodesOf>;
 
@@ -142,9 +145,21 @@ export class Story implements AsyncDisposable {
     this.traffic.count();
     this.narrator.silences(nowMs, this.#silences(), this.#timers.graceMs, this.#upstream?.graceMs);
     this.narrator.stuck(nowMs, stuckWorkloads(this.view));
-    if (!this.isHeld && this.narrator.incident !== null && this.isQuiet() && !awaitsEviction(this.view)) {
-      this.conclude();
-    }
+    if (!this.isHeld && this.narrator.incident !== null && this.isQuiet() && !this.#isMoreToCome()) this.conclude();
+  }
+
+  /** Whether the quiet incident still awaits an eviction or the start of a pod. */
+  #isMoreToCome(): boolean {
+    const { incident } = this.narrator;
+    if (incident === null) return false;
+    const quietMs = this.#nowMs - incident.lastAtMs;
+    const wallMs = this.#subject.platform.clock.now();
+    const electedAtMs = wallMs - this.#nowMs + this.#electedAtMs;
+    const isStarting = ({ metadata }: Readonly<Pod>) =>
+      incident.newPods.get(metadata?.uid ?? "") === false && !metadata?.deletionTimestamp;
+    return incident.silentNode !== null && incident.silentNode.evictionMs === undefined && quietMs < controllerMs ||
+      evictionCountdowns(this.view, wallMs - controllerMs, electedAtMs).some(({ leftMs }) => leftMs > 0) ||
+      quietMs < podStartMs && this.view.pods.list().some(isStarting);
   }
 
   lostNodes(): LostNodes {
@@ -175,7 +190,7 @@ export class Story implements AsyncDisposable {
 
   /** Ends the open incident with its summary. @returns the summary */
   conclude(): Statement[] {
-    const isCurrent = this.traffic.probe.last?.isOk !== false;
+    const isCurrent = this.traffic.probe.last?.isOk ?? this.#store.hasLeader;
     return this.narrator.conclude(this.#nowMs, {
       plotted: this.traffic.plotted,
       workloads: isCurrent ? workloadViews(this.view, []) : [],

@@ -52,7 +52,8 @@ export class StoryEvents {
     // The cast is safe, because the kind is a key of the table.
     const actor = Object.hasOwn(actors, kind) ? kind as Actor : undefined;
     this.#narrator.pod(atMs, "created", workloadOf(pod) ?? "", actor);
-    this.#narrator.incident?.newPods.set(pod.metadata?.uid ?? "", isReady(pod));
+    // A Job's pod may complete without ever having been ready.
+    if (kind !== "Job") this.#narrator.incident?.newPods.set(pod.metadata?.uid ?? "", isReady(pod));
   }
 
   pod({ atMs, event }: TimelineEvent, pod: Readonly<Pod>): void {

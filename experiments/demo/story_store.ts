@@ -8,9 +8,10 @@ import type { Narrator } from "./narrator.ts";
 
 export class StoryStore {
   members: readonly MemberView[] = [];
+  /** Whether a member leads, or a member of this machine follows one on another. */
+  hasLeader = false;
   readonly #cluster: Subject["cluster"];
   readonly #narrator: Narrator;
-  #hasLeader = false;
   #leaderTerm: number | undefined;
   #running: number | undefined;
   /** When the number of running members fell, until a later write has shown whether the API works. */
@@ -21,10 +22,15 @@ export class StoryStore {
     this.#narrator = narrator;
   }
 
+  /** A cluster of several machines has members whose state this machine does not know. */
+  get #seesAllMembers(): boolean {
+    return this.#cluster.spec.roster === undefined;
+  }
+
   /** @param lastWrite the outcome of the latest write to the API, if the story sends any */
   update(nowMs: number, states: readonly ComponentState[], faults: FaultTable, lastWrite: ApiProbe["last"]): void {
     this.members = this.#membersOf(states, faults);
-    this.#tellOfCount(nowMs);
+    if (this.#seesAllMembers) this.#tellOfCount(nowMs);
     this.#tellOfLeader(nowMs);
     if (this.#reducedAtMs === undefined || !lastWrite?.isOk || lastWrite.sentAtMs <= this.#reducedAtMs) return;
     this.#narrator.say(nowMs, {
@@ -40,9 +46,11 @@ export class StoryStore {
     const [leader] = this.members.filter(({ state }) => state === "leader").toSorted((a, b) => b.term - a.term);
     // A member on another machine may lead, and then all of these are followers.
     const hasLeader = leader !== undefined ||
-      this.#cluster.spec.roster !== undefined && this.members.some(({ state }) => state === "follower");
-    if (this.#hasLeader && !hasLeader) this.#narrator.say(nowMs, { sentence: "noLeader", values: [], tone: "bad" });
-    this.#hasLeader = hasLeader;
+      !this.#seesAllMembers && this.members.some(({ state }) => state === "follower");
+    if (this.hasLeader && !hasLeader && this.#seesAllMembers) {
+      this.#narrator.say(nowMs, { sentence: "noLeader", values: [], tone: "bad" });
+    }
+    this.hasLeader = hasLeader;
     if (leader === undefined) return;
     if (this.#leaderTerm !== undefined && leader.term > this.#leaderTerm) {
       this.#narrator.say(nowMs, { sentence: "storeLeader", values: [leader.name, leader.term], tone: "good" });
@@ -59,7 +67,7 @@ export class StoryStore {
     if (this.#running !== undefined && running !== this.#running) {
       const tone = running === length ? "good" : 2 * running > length ? "warn" : "bad";
       this.#narrator.say(nowMs, { sentence: "members", values: [running, length], tone });
-      this.#reducedAtMs = running < length ? nowMs : undefined;
+      this.#reducedAtMs = running < length && 2 * running > length ? nowMs : undefined;
     }
     this.#running = running;
   }

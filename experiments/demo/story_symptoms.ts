@@ -52,13 +52,3 @@ function evictablePodsOn(view: ClusterView, node: string): Readonly<Pod>[] {
     pod.spec?.nodeName === node && !pod.metadata?.deletionTimestamp && !isPodTerminal(pod) && !isMirrorPod(pod)
   );
 }
-
-/** Whether a lost node still has a pod to be evicted, which happens a while after the last other event. */
-export function awaitsEviction(view: ClusterView): boolean {
-  return view.nodes.list().some((node) =>
-    !isReady(node) &&
-    evictablePodsOn(view, node.metadata?.name ?? "").some(({ metadata }) =>
-      metadata?.ownerReferences?.[0]?.kind === "ReplicaSet"
-    )
-  );
-}

@@ -1,12 +1,13 @@
 /** Sends the traffic of a story, and counts its requests for the map, the narrator and the recorder. */
 import type { ServiceView } from "../../addons/dashboard/demo_types.ts";
 import type { StoryView } from "../../addons/dashboard/types.ts";
+import { isPodTerminal } from "../../api/pods.ts";
 import { isReady } from "../../cluster/model/mod.ts";
 import { servicesBehind, startApplicationTraffic } from "../engine/driver/application_traffic.ts";
 import type { ClusterView } from "../engine/driver/cluster_view.ts";
 import { startRegisterTraffic } from "../engine/driver/register_traffic.ts";
 import { ServiceModel } from "../engine/driver/service_model.ts";
-import type { ObjectName, Traffic } from "../engine/file/types.ts";
+import type { Traffic } from "../engine/file/types.ts";
 import type { RequestRow, TimelineEvent } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { ApiProbe, idlePace } from "./api_probe.ts";
@@ -21,6 +22,8 @@ export interface StoryRecorder {
 
 /** A traffic that has not succeeded once in this time is reported. */
 const noAnswerMs = 30_000;
+/** Traffic to the API up to this rate is only a faster probe, which keeps no history. */
+const maxProbeRate = 50;
 /** One tier may answer before the next is up, so a traffic waits this long for all pods to be ready. */
 const startMs = 10_000;
 
@@ -88,12 +91,12 @@ export class StoryTraffic implements Disposable {
 
   /** Starts traffic, which ends at disposal. Traffic of a name that is already being sent is not sent twice. */
   async send(traffic: Traffic): Promise<AsyncDisposable> {
-    if (traffic.kind === "api") {
+    if (traffic.kind === "api" && traffic.probe === undefined && traffic.rate <= maxProbeRate) {
       this.probe.pace = traffic;
       this.#isProbePlotted = true;
       return { [Symbol.asyncDispose]: async () => void (this.probe.pace = idlePace) };
     }
-    const isSent = this.#streams.values().some(({ name, isEnded }) => name === traffic.name && !isEnded);
+    const isSent = this.#streams.values().some((each) => each.traffic?.name === traffic.name && !each.isEnded);
     if (isSent || traffic.kind === "lease" || traffic.kind === "workload" || traffic.kind === "pod") {
       return { [Symbol.asyncDispose]: async () => {} };
     }
@@ -153,10 +156,11 @@ export class StoryTraffic implements Disposable {
 
   /** Returns the time from which a new traffic counts, if that has come. It tells of one that never succeeds. */
   #firstSuccessOf(stream: Stream, rows: readonly RequestRow[]): number | undefined {
-    const { view, narrator } = this.#deps;
+    const { view, narrator, subject } = this.#deps;
     const ageMs = this.#nowMs - stream.startedAtMs;
-    const isStarting = ageMs < startMs &&
-      view.pods.list().some((pod) => pod.metadata?.namespace !== "kube-system" && !isReady(pod));
+    // A simulated cluster has waited for its application before the story began, and its step acts at once.
+    const isStarting = subject.system !== "virtual" && ageMs < startMs &&
+      view.pods.list().some((pod) => pod.metadata?.namespace !== "kube-system" && !isReady(pod) && !isPodTerminal(pod));
     if (isStarting) return undefined;
     const success = rows.findLast(({ error }) => error === "");
     if (success === undefined && rows[0] !== undefined && !stream.isReported && ageMs >= noAnswerMs) {
@@ -168,7 +172,8 @@ export class StoryTraffic implements Disposable {
 
   get #plottedStreams(): Stream[] {
     const counted = [...this.#streams].filter(({ sinceMs }) => sinceMs !== undefined);
-    const probes = counted.filter(({ traffic }) => traffic === undefined && this.#isProbePlotted);
+    const isProbePlotted = this.#isProbePlotted && !counted.some(({ traffic }) => traffic?.name === "api");
+    const probes = counted.filter(({ traffic }) => traffic === undefined && isProbePlotted);
     return [...counted.filter(({ traffic }) => traffic !== undefined), ...probes];
   }
 
@@ -188,14 +193,24 @@ export class StoryTraffic implements Disposable {
   services(): ServiceView[] {
     const { view } = this.#deps;
     const sum = (rates: ReadonlyMap<string, number>) => rates.values().reduce((a, b) => a + b, 0);
-    return [...this.#streams].flatMap(({ traffic, tally, isEnded }) => {
-      const service: ObjectName | undefined = traffic && !isEnded ? servicesBehind(traffic, view).backend : undefined;
-      if (service === undefined) return [];
+    const services = new Map<string, ServiceView>();
+    for (const { traffic, tally, isEnded } of this.#streams) {
+      const service = traffic && !isEnded ? servicesBehind(traffic, view).backend : undefined;
+      if (service === undefined) continue;
       const { namespace, name } = service;
-      const pods = view.endpointsOf(`${namespace}/${name}`).filter(({ conditions }) => conditions?.ready !== false)
-        .flatMap((each) => view.podOfEndpoint(each, namespace)?.metadata?.name ?? []);
-      return { namespace, name, pods, okRate: sum(tally.rates("ok")), failureRate: sum(tally.rates("failed")) };
-    });
+      const key = `${namespace}/${name}`;
+      // Several traffics may end at one Service, as one to its Ingress does.
+      const { okRate = 0, failureRate = 0 } = services.get(key) ?? {};
+      services.set(key, {
+        namespace,
+        name,
+        pods: view.endpointsOf(key).filter(({ conditions }) => conditions?.ready !== false)
+          .flatMap((each) => view.podOfEndpoint(each, namespace)?.metadata?.name ?? []),
+        okRate: okRate + sum(tally.rates("ok")),
+        failureRate: failureRate + sum(tally.rates("failed")),
+      });
+    }
+    return [...services.values()];
   }
 
   snapshot(): Pick<StoryView, "traffic" | "podRates" | "podFailureRates"> {

@@ -114,8 +114,9 @@ export class Tour implements AsyncDisposable {
       story.narrator.say(subject.platform.clock.monotonic(), { sentence: "preparing", values: [], tone: "plain" });
     }
     await healAll(subject, story, signal);
-    await this.#undo.move().disposeAsync();
+    const undo = this.#undo;
     this.#undo = new AsyncDisposableStack();
+    await undo.disposeAsync();
     await spreadPods(subject, story.view, signal);
     // The timeouts of the last step's requests must not count towards this one.
     if (wasDisturbed) await this.#settle(signal);

@@ -10,22 +10,30 @@ function post(message: WorkerMessage): void {
   postMessage(message);
 }
 
-async function survey(name: string, _text: string): Promise<void> {
-  throw new Error(`The survey of ${name} needs the installed version of Sauropod.`);
+/** The cast is safe, because the same export wrote the plan and this worker. */
+function planOf(json: string): SitePlan {
+  return parseWithBigints(json) as SitePlan;
+}
+
+async function survey({ name, text, plan }: WorkerRequest & { kind: "survey" }): Promise<void> {
+  const { surveyOfText } = await import("../../survey/of_text.ts");
+  const report = await surveyOfText(text, {
+    ...planOf(plan).survey,
+    name,
+    seed: 1,
+    signal: new AbortController().signal,
+    onProgress: (done, all, what) => post({ kind: "survey", text: `${done}/${all} ${what}`, isDone: false }),
+  });
+  post({ kind: "survey", text: report, isDone: true });
 }
 
 function serve(): void {
   let player: Player | undefined;
   addEventListener("message", ({ data: request }: MessageEvent<WorkerRequest>) => {
     if (request.kind === "survey") {
-      survey(request.name, request.text).catch((error) => post({ kind: "error", message: errorMessage(error) }));
+      survey(request).catch((error) => post({ kind: "error", message: errorMessage(error) }));
     } else if (request.kind === "plan") {
-      // The cast is safe, because the same export wrote the plan and this worker.
-      player = new Player(parseWithBigints(request.json) as SitePlan, {
-        now: realTime.monotonic,
-        sleep: realTime.sleep,
-        post,
-      });
+      player = new Player(planOf(request.json), { now: realTime.monotonic, sleep: realTime.sleep, post });
       void player.run(new AbortController().signal);
     } else player?.request(request);
   });

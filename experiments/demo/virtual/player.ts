@@ -69,7 +69,7 @@ export class Player {
           const awaitsConclusion = this.#speed > 1 && session.story.isHeld;
           const isConcluded = () => awaitsConclusion && !session.story.isHeld;
           await session.advance(session.atMs + Math.max(1, dueMs), () => isConcluded() || now() > endsAtMs);
-          if (isConcluded()) this.#isPaused = true;
+          if (isConcluded() || session.atMs >= scriptLimits.atMs) this.#isPaused = true;
           this.#show();
           if (now() < endsAtMs) await sleep(endsAtMs - now());
         }

@@ -54,8 +54,7 @@ export class Session {
   /** Starts a cluster with the application, and returns it at time 0. */
   static async start(plan: SitePlan, script: Script, recorder?: StoryRecorder): Promise<Session> {
     const step = plan.steps[script.step];
-    const hasMetrics = step?.addOns.includes("metrics") ?? false;
-    const subject = await virtualSubject(plan.request, step?.steps ?? [], script.seed, { hasMetrics });
+    const subject = await virtualSubject(plan.request, step?.steps ?? [], script.seed, { hasMetrics: true });
     const session = new Session(plan, script, subject, recorder);
     await subject.drive(() => session.#begin());
     return session;
@@ -112,8 +111,10 @@ export class Session {
 
   /** Adds an action for the next millisecond, in the place of those that the script had planned. @throws RangeError */
   add(action: UserAction): void {
-    if (this.#doneCount >= scriptLimits.actions) {
-      throw new RangeError(`A run takes ${scriptLimits.actions} actions. Choose a step to start a new one.`);
+    if (this.#doneCount >= scriptLimits.actions || this.atMs >= scriptLimits.atMs) {
+      throw new RangeError(
+        `A run ends after ${scriptLimits.actions} actions or 24 hours. Choose a step to start a new one.`,
+      );
     }
     const timed = { ...action, atMs: this.atMs + 1 };
     this.script = { ...this.script, actions: [...this.script.actions.slice(0, this.#doneCount), timed] };

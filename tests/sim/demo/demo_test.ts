@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { englishOf, type WorkerMessage } from "../../../addons/dashboard/mod.ts";
 import { readSitePlan } from "../../../experiments/demo/site.ts";
 import { Player } from "../../../experiments/demo/virtual/player.ts";
+import { Session } from "../../../experiments/demo/virtual/session.ts";
+import { programFile } from "../../../platform/program/mod.ts";
 import { pressAtRandom } from "./presses.ts";
 
 const plan = JSON.parse(JSON.stringify(await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {})));
@@ -42,4 +44,14 @@ Deno.test("going back in the virtual demo replays the same moment, and the API i
   assert.deepEqual(first.plane.lostNodes, { "worker-1": "cut off", "worker-2": "off" });
   assert.equal(first.plane.story?.stage?.isApiWorking, false);
   assert.doesNotMatch(`${first.plane.story?.account.map(englishOf)}`, /API works/);
+});
+
+Deno.test("the demo counts the first requests beside a finished Job, and waits for a slow pod before its summary", async () => {
+  const file = [programFile("tests/sim/demo/testdata/with_job.yaml")];
+  const own = await readSitePlan({ file, tour: undefined, workers: 3 }, () => {});
+  const actions = [{ kind: "command", line: "kubectl delete pods -l app=shop --wait=false", atMs: 1_000 }] as const;
+  const session = await Session.start(own, { seed: 1, step: -1, actions });
+  await session.advance(20_000);
+  const summary = session.story.narrator.lines.filter(({ isSummary }) => isSummary).map(englishOf).join(" ");
+  assert.match(summary, /^shop: \d+ of \d+ requests failed, over \d+ s\. New pods that became ready: 1\.$/);
 });

@@ -15,6 +15,8 @@ export function Controls({ simulator: { send, script }, player }: { simulator: S
   const [link, setLink] = useState("");
   /** The time under the slider's handle while it is held. */
   const [draggedMs, setDraggedMs] = useState<number | null>(null);
+  // After going back, the script still has the later actions, which a link must not give away.
+  const pastScript = { ...script, actions: script.actions.filter((each) => each.atMs <= atMs) };
   const togglePause = useRef(() => {});
   togglePause.current = () => send({ kind: "pause", isPaused: !isPaused });
   useTask((signal) =>
@@ -49,7 +51,7 @@ export function Controls({ simulator: { send, script }, player }: { simulator: S
         }}
       />
       <time class="now">{clockText((draggedMs ?? atMs) / 1_000)}</time>
-      <Button onClick={() => setLink(new URL(`#${encodeLink({ script, atMs })}`, location.href).href)}>
+      <Button onClick={() => setLink(new URL(`#${encodeLink({ script: pastScript, atMs })}`, location.href).href)}>
         {t("Link")}
       </Button>
       {link && (

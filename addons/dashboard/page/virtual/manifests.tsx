@@ -18,11 +18,11 @@ interface ManifestsProps {
   onApply(): void;
 }
 
-export function Manifests({ simulator: { files, send, run }, onClose, onApply }: ManifestsProps) {
+export function Manifests({ simulator: { plan, files, send, run }, onClose, onApply }: ManifestsProps) {
   const names = [...new Set([...files.keys(), ownName])];
   const [name, setName] = useState(lastName ?? names[0] ?? ownName);
   const [, setEdit] = useState("");
-  const survey = useSurvey();
+  const survey = useSurvey(plan);
   const text = drafts.get(name) ?? files.get(name) ?? "";
   const onChange = useCallback((edited: string) => {
     drafts.set(name, edited);
@@ -57,7 +57,7 @@ export function Manifests({ simulator: { files, send, run }, onClose, onApply }:
 }
 
 /** Runs `chaos survey` in a worker of its own, so that the cluster on the page carries on. */
-function useSurvey() {
+function useSurvey(plan: string) {
   const [state, set] = useState({ isRunning: false, text: "", error: "" });
   const worker = useRef<ReturnType<typeof startWorker>>(undefined);
   useEffect(() => () => worker.current?.stop(), []);
@@ -68,7 +68,7 @@ function useSurvey() {
       if (message.kind === "error") set({ isRunning: false, text: "", error: message.message });
       if (message.kind !== "survey" || message.isDone) worker.current?.stop();
     });
-    worker.current.send({ kind: "survey", name, text });
+    worker.current.send({ kind: "survey", plan, name, text });
   }
   return { ...state, start };
 }

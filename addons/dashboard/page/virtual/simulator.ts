@@ -11,6 +11,8 @@ import { t } from "../ui/words.ts";
 interface SimulatorState {
   readonly plane?: ControlPlaneView;
   readonly player?: PlayerView;
+  /** The text of the site's plan. */
+  readonly plan: string;
   readonly script: Script;
   readonly files: ReadonlyMap<string, string>;
   /** The share of a replay that is done. It is null while the cluster starts, and undefined once it runs. */
@@ -40,7 +42,13 @@ export function startWorker(onMessage: (message: WorkerMessage) => void) {
 }
 
 export function useSimulator(): Simulator {
-  const [state, set] = useState<SimulatorState>({ script: firstScript, files: new Map(), progress: null, error: "" });
+  const [state, set] = useState<SimulatorState>({
+    plan: "",
+    script: firstScript,
+    files: new Map(),
+    progress: null,
+    error: "",
+  });
   const update = (change: Partial<SimulatorState>) => set((before) => ({ ...before, ...change }));
   const worker = useMemo(() =>
     startWorker((message) => {
@@ -53,14 +61,16 @@ export function useSimulator(): Simulator {
   function openAddress(): void {
     const fragment = location.hash.slice(1);
     const moment = fragment === "" ? undefined : decodeLink(fragment);
-    if (moment === null) update({ error: t("This link is damaged, so the demo starts at its beginning.") });
+    update({ error: moment === null ? t("This link is damaged, so the demo starts at its beginning.") : "" });
     worker.send({ kind: "open", script: moment?.script ?? firstScript, atMs: moment?.atMs ?? 0, isPaused: !!moment });
   }
   useTask(async (signal) => {
     try {
       const response = await fetch("demo.json");
       if (!response.ok) throw new Error(`demo.json: ${response.status} ${response.statusText}`);
-      worker.send({ kind: "plan", json: await response.text() });
+      const plan = await response.text();
+      update({ plan });
+      worker.send({ kind: "plan", json: plan });
       addEventListener("hashchange", openAddress, { signal });
       openAddress();
     } catch (error) {
