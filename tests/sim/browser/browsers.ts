@@ -1,6 +1,7 @@
 /** Starts a headless browser on one page. The page reports to its own server, so no automation protocol is needed. */
 import { rm } from "node:fs/promises";
 import { findOnPath } from "../../../cluster/system/mod.ts";
+import { runIfKilled } from "../../../experiments/engine/subjects/live.ts";
 
 export const browserNames = ["chromium", "firefox"] as const;
 export type BrowserName = typeof browserNames[number];
@@ -55,6 +56,11 @@ export async function startBrowser(name: BrowserName, url: string): Promise<Runn
     stdout: "null",
     stderr: "null",
   }).spawn();
+  // The browser has a process group of its own, which Ctrl-C does not reach.
+  const watcher = runIfKilled({
+    program: "/bin/sh",
+    args: ["-c", 'kill -s KILL -- "-$0"; rm -rf "$1"', `${child.pid}`, profile],
+  });
   return {
     exited: child.status,
     cpuSeconds: () => cpuTicksOfGroup(child.pid) / ticksPerSecond,
@@ -65,6 +71,7 @@ export async function startBrowser(name: BrowserName, url: string): Promise<Runn
         if (!(error instanceof Deno.errors.NotFound)) throw error;
       }
       await child.status;
+      await watcher[Symbol.asyncDispose]();
       await rm(profile, { recursive: true, force: true, maxRetries: 5 });
     },
   };
