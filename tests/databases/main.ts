@@ -88,7 +88,9 @@ function latencyShiftOf(requests: readonly string[][], { run, timeline }: RunRes
       .map(([, , , latency]) => Number(latency)).sort((a, b) => a - b);
     return sorted[sorted.length >> 1] ?? NaN;
   };
-  return { beforeMs: medianOf(0, timeOf("fault")), duringMs: medianOf(timeOf("fault"), timeOf("healed")) };
+  // On a busy machine a delay takes seconds to be in effect.
+  const tookMs = timeline.find(({ event }) => event === "fault")?.tookMs ?? 0;
+  return { beforeMs: medianOf(0, timeOf("fault")), duringMs: medianOf(timeOf("fault") + tookMs, timeOf("healed")) };
 }
 
 async function tryExample(name: string, { file, listing, listed, claims }: Example, seed: number): Promise<void> {
