@@ -64,7 +64,7 @@ export async function startDemo(
       // A fault that is injected by hand keeps components down, and the first step ends it.
       (view.faults.faults.length > 0 ||
         (await subject.cluster.states({ withLeases: false })).every(({ state }) => state === "ready")) &&
-      (plan.traffic.length === 0 || story.traffic.hasBegun),
+      story.traffic.hasBegun,
   ).catch(() => {});
   const tour = stack.use(
     new Tour(plan.steps, { subject, story, ready, enableAddOn: (name) => enableAddOn(spec, name) }),

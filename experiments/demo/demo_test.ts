@@ -30,7 +30,7 @@ Deno.test("the demo's narration has one line per stage, groups pod events, and s
   }
   for (const owner of ["web", "web", "db"]) narrator.pod(8_000, "evicted", owner, "taints");
   assert.deepEqual([narrator.isQuiet(10_000), narrator.isQuiet(12_000)], [false, true]);
-  narrator.conclude(12_000, { plotted: new Set(["web"]), workloads: [], upstream: undefined });
+  narrator.conclude(12_000, { plotted: new Set(["web"]), uncounted: [], workloads: [], upstream: undefined });
   narrator.faults(21_000, [], () => ["worker-2"]);
   assert.deepEqual(narrator.lines.map(englishOf), [
     "worker-2 loses power",

@@ -25,6 +25,8 @@ export function addCounts(a: RequestCounts, b: RequestCounts): RequestCounts {
 export interface Ending {
   /** The traffic whose successes are worth a sentence. Failures always are. */
   readonly plotted: ReadonlySet<string>;
+  /** The traffic that has never succeeded. */
+  readonly uncounted: readonly string[];
   /** It is empty if the API does not answer, since its numbers may then be outdated. */
   readonly workloads: readonly WorkloadView[];
   /** Kubernetes's own timers, if the cluster's are shorter. */
@@ -46,9 +48,10 @@ export class Incident {
     null;
   election: { readonly leader: string; readonly term: number } | null = null;
 
-  summary({ plotted, workloads, upstream }: Ending): Statement[] {
+  summary({ plotted, uncounted, workloads, upstream }: Ending): Statement[] {
     return [
       ...this.#ofRequests(plotted),
+      ...uncounted.map((name): Statement => ({ ...plain("neverAnswered", name), tone: "warn" })),
       ...[...this.lostPodMs].map(([service, ms]) => plain("listedLostPod", service, wholeSeconds(ms))),
       ...this.#ofSilentNode(upstream),
       ...this.election === null ? [] : [plain("wasElected", this.election.leader, this.election.term)],

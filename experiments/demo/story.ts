@@ -193,6 +193,7 @@ export class Story implements AsyncDisposable {
     const isCurrent = this.traffic.probe.last?.isOk ?? this.#store.hasLeader;
     return this.narrator.conclude(this.#nowMs, {
       plotted: this.traffic.plotted,
+      uncounted: this.traffic.uncounted,
       workloads: isCurrent ? workloadViews(this.view, []) : [],
       upstream: this.#upstream,
     });

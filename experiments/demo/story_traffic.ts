@@ -177,10 +177,17 @@ export class StoryTraffic implements Disposable {
     return [...counted.filter(({ traffic }) => traffic !== undefined), ...probes];
   }
 
-  /** Whether some traffic to the application has succeeded, or was given up on. */
+  /** Whether each traffic has succeeded once, or was given up on. Until then a fault's failures would not be counted. */
   get hasBegun(): boolean {
-    return this.#streams.values().some(({ traffic, sinceMs, isReported }) =>
-      traffic !== undefined && (sinceMs !== undefined || isReported === true)
+    return this.#streams.values().every(({ sinceMs, isReported, isEnded }) =>
+      sinceMs !== undefined || isReported || isEnded
+    );
+  }
+
+  /** The labels of the traffic that has never succeeded, and so is not counted. */
+  get uncounted(): string[] {
+    return [...this.#streams].filter(({ sinceMs, isEnded }) => sinceMs === undefined && !isEnded).map(({ name }) =>
+      labelOf(name)
     );
   }
 

@@ -29,6 +29,8 @@ const startDelayMs = 600;
 const settleMs = 15_000;
 /** An audience should not wait for the timeout of a misspelt name. */
 const appearMs = 5_000;
+/** A step waits this long for its traffic to succeed once, as an experiment does. */
+const trafficMs = 35_000;
 
 /** Returns the rollback that an abandoned step still needs, because it has made the update and would leave it in place. */
 export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[] {
@@ -166,13 +168,19 @@ export class Tour implements AsyncDisposable {
       if (await poll(subject.platform, waiting, () => view.get(object) !== undefined)) return;
       throw new Error(`There is no ${object.name} among the ${object.resource}`);
     };
+    let awaitsTraffic = true;
     for (const each of traffic) {
-      // A later step may bring the Service.
-      if (each.kind === "service" && !steps.some(({ kind }) => kind === "apply")) {
-        await requireObject({ resource: "services", namespace: each.namespace, name: each.target });
+      if (each.kind === "service") {
+        const service = { resource: "services", namespace: each.namespace, name: each.target } as const;
+        // A later step may bring the Service.
+        if (!steps.some(({ kind }) => kind === "apply")) await requireObject(service);
+        else if (view.get(service) === undefined) awaitsTraffic = false;
       }
       // Traffic to the control plane is expensive, and keeps a history, so it does not wait for the next step.
       (each.kind === "api" || each.kind === "store" ? duringStep : this.#undo).use(await story.traffic.send(each));
+    }
+    if (awaitsTraffic) {
+      await poll(subject.platform, { timeoutMs: trafficMs, intervalMs: 250, signal }, () => story.traffic.hasBegun);
     }
     const run = async (given: Step, by = runner) => {
       const step = by.resolved(given);

@@ -44,6 +44,7 @@ export const sentences = {
   stepFailed: "This step failed: {0}",
   someFailed: "{0}: {1} of {2} requests failed, over {3} s.",
   noneFailed: "{0}: all {1} requests succeeded.",
+  neverAnswered: "{0} has not answered a request yet, and is not counted.",
   listedLostPod: "The Service {0} listed a pod on a lost node for {1} s.",
   wasNotReady: "{0} was NotReady {1} s after its last heartbeat.",
   wasNotReadyShortened: "{0} was NotReady {1} s after its last heartbeat (Kubernetes waits {2} s).",

@@ -102,13 +102,13 @@ export type NodeLoss = "off" | "paused" | "cut off";
 /** Returns the nodes that faults have taken from the cluster, whatever their status still says. */
 export function lostNodesOf(table: FaultTable, instances: readonly Instance[]): Map<string, NodeLoss> {
   // A slow or lossy node is still there.
-  const cutsOf = (links: FaultTable["links"] = []) => ({ ...noFaults, links: links.filter(({ cut }) => cut) });
-  const cuts = cutsOf(table.links);
+  const cutsOf = ({ links }: FaultTable) => ({ ...noFaults, links: links.filter(({ cut }) => cut) });
+  const cuts = cutsOf(table);
   // Without a quorum, a zone's own apiserver is as good as any, but the zone that a fault has cut off is still lost.
   const hasQuorum = apiServersWithQuorum(connectionConditionOf(cuts), instances).length > 0;
   const single = hasQuorum
     ? []
-    : table.faults.map(({ links }) => cutsOf(links)).filter(({ links }) => links.length > 0);
+    : table.faults.filter(({ links = [] }) => links.length > 0).map((fault) => cutsOf(withFaults(noFaults, [fault])));
   const silent = new Set([
     ...[cuts, ...single].flatMap((each) => [...impairedComponents(each, instances)]),
     ...namesIn(table, "component", "down", "off", "paused"),

@@ -125,6 +125,7 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
     case "noneFailed":
       return counted(lastSummaryAtMs, false) === 0 && counted(lastSummaryAtMs, true) >= Number(second);
     case "noAnswer":
+    case "neverAnswered":
       return counted(-Infinity, true) === 0;
     case "listedLostPod":
       return 1_000 * Number(second) <= atMs - lastSummaryAtMs + 1_000 && counted(lastSummaryAtMs, false) > 0;

@@ -260,6 +260,7 @@ export const chinese = {
   "The API works: it has accepted a write with {0} of {1} members running":
     "API 正常：{1} 个成员中有 {0} 个运行时，它接受了一次写入",
   "{0}: {1} of {2} requests failed, over {3} s.": "{0}：{2} 个请求中 {1} 个失败，历时 {3} 秒。",
+  "{0} has not answered a request yet, and is not counted.": "{0} 尚未响应过任何请求，不计入统计。",
   "{0}: all {1} requests succeeded.": "{0}：{1} 个请求全部成功。",
   "The Service {0} listed a pod on a lost node for {1} s.": "Service {0} 有 {1} 秒仍列有失效节点上的 Pod。",
   "{0} was NotReady {1} s after its last heartbeat.": "{0} 在最后一次心跳 {1} 秒后变为 NotReady。",
