@@ -3,9 +3,9 @@ kind: Experiment
 metadata:
   annotations:
     title: Two stores of three, then one
-    text: One member of the store is stopped, and then two. Compare the requests to the Kubernetes API with those to the application.
+    text: The Kubernetes API saves each write on a majority of the store's three members. One is stopped, and then two. Compare the requests to the API with those to the application.
     title.zh: 三个存储剩两个，再剩一个
-    text.zh: 先停止存储的一个成员，再停止两个。请比较发往 Kubernetes API 与发往应用的请求。
+    text.zh: Kubernetes API 的每次写入都要保存到存储三个成员中的多数。先停止一个，再停止两个。请比较发往 Kubernetes API 与发往应用的请求。
 cluster: { workers: 3, zones: 3, manifests: [../app.yaml] }
 traffic:
   - { service: web, rate: 20rps }

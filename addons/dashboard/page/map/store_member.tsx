@@ -20,6 +20,7 @@ export function StoreMember({ member, lastIndexOfAll }: { member: MemberView; la
   const entries = Array.from({ length: drawnEntries }, (_, i) => lastIndexOfAll - drawnEntries + 1 + i);
   return (
     <div class={`member ${tone}`} role="group" aria-label={name}>
+      <small>{t("Control plane")}</small>
       <p>
         <b>{name}</b>
         <Badge tone={tone}>{words}</Badge>

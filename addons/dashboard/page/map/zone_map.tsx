@@ -175,13 +175,17 @@ function Pods({ pods, isLost, plane, hasLinks }: PodsProps) {
 /** A pod of a lost node keeps its status until Kubernetes notices, so the node's loss overrides that status. */
 function PodBox({ pod, rate, isLost, hasLink }: { pod: MapPod; rate: number; isLost: boolean; hasLink: boolean }) {
   const { name, namespace, owner, revision, colour, state } = pod;
-  const isUnreachable = isLost && state !== "ending" && rate === 0;
-  const words = isUnreachable ? t("node lost") : podStates[state] || (rate > 0 ? t("{0} req/s", rate) : t("ready"));
+  const isUnreachable = isLost && rate === 0;
+  const words = isUnreachable && state !== "ending"
+    ? t("node lost")
+    : podStates[state] || (rate > 0 ? t("{0} req/s", rate) : t("ready"));
   const Box = hasLink ? "a" : "div";
   return (
     <li>
       <Box
-        class={`pod colour-${colour} ${isUnreachable ? "failing" : state} ${rate > 0 ? "serving" : ""}`}
+        class={`pod colour-${colour} ${isUnreachable ? `failing ${state === "ending" ? state : ""}` : state} ${
+          rate > 0 ? "serving" : ""
+        }`}
         href={hasLink ? linkTo("pods", { namespace, name }) : undefined}
         title={name}
         data-pod={`${namespace}/${name}`}

@@ -266,8 +266,8 @@ export const chinese = {
   "{0} was NotReady {1} s after its last heartbeat.": "{0} 在最后一次心跳 {1} 秒后变为 NotReady。",
   "{0} was NotReady {1} s after its last heartbeat (Kubernetes waits {2} s).":
     "{0} 在最后一次心跳 {1} 秒后变为 NotReady（Kubernetes 等待 {2} 秒）。",
-  "A pod was evicted from it {0} s later.": "{0} 秒后其上的 Pod 被驱逐。",
-  "A pod was evicted from it {0} s later (Kubernetes waits {1} s).":
+  "The eviction of its pods began {0} s later.": "{0} 秒后其上的 Pod 被驱逐。",
+  "The eviction of its pods began {0} s later (Kubernetes waits {1} s).":
     "{0} 秒后其上的 Pod 被驱逐（Kubernetes 等待 {1} 秒）。",
   "{0} became the store's leader, in term {1}.": "{0} 成为存储的领导者，任期 {1}。",
   "The autoscaler took {0} from {1} to {2} pods.": "自动扩缩器将 {0} 从 {1} 个 Pod 调整为 {2} 个。",
