@@ -13,6 +13,11 @@ export const demo = defineVerb({
       help: "your own application: a file, directory, kustomization or chart, or - for standard input; repeatable",
       parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
     },
+    service: {
+      value: "<name>",
+      help: "a Service of your application that gets the requests; at most twice",
+      parse: (text: string, before: readonly string[] = []) => [...before, text.replace(/^(service|svc)\//, "")],
+    },
     tour: { value: "<directory>", help: "experiment files that replace the built-in tour", parse: path },
     virtual: { help: "run a simulated cluster in the browser, with pause, speed and Kubernetes's own timers" },
     export: { value: "<directory>", help: "write the page of --virtual as a static site, and exit", parse: path },

@@ -36,12 +36,25 @@ Deno.test("the demo's narration has one line per stage, groups pod events, and s
     "worker-2 loses power",
     "worker-2 has been silent for 3 s; the limit is 4 s here, and 50 s in Kubernetes",
     "Requests to Kubernetes API begin to fail",
-    "Requests to Kubernetes API succeed again",
+    "Requests to Kubernetes API succeed again: the last to fail was sent 4 s ago",
     "web, db: 3 pods are evicted (taint eviction controller)",
-    "Kubernetes API: 34 of 49 requests failed, over 3 s.",
+    "Kubernetes API: 34 of 49 requests failed, within 3 s.",
     "web: all 30 requests succeeded.",
     "One fault of worker-2 has ended, but another still affects worker-2",
   ]);
+});
+
+Deno.test("a summary says that failures have not ended, and the next one counts their time from the start", () => {
+  const narrator = new Narrator();
+  const fail = (ms: number) => narrator.requests(ms, "db", { ok: 0, failed: 10, failedFromMs: ms, failedUntilMs: ms });
+  const conclude = (ms: number) =>
+    narrator.conclude(ms, { plotted: new Set(), uncounted: [], workloads: [], upstream: undefined }).map(englishOf);
+  for (const ms of [0, 100_000]) fail(ms);
+  assert.deepEqual(conclude(101_000), [
+    "db: 20 of 20 requests have failed, and the failures have not ended after 100 s.",
+  ]);
+  fail(110_000);
+  assert.deepEqual(conclude(120_000), ["db: 10 more requests failed, and the failures ended after 110 s in all."]);
 });
 
 Deno.test("each step of the demo tour is a valid experiment, with English and Chinese text and equivalent shell commands", async () => {

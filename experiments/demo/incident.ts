@@ -25,6 +25,8 @@ export function addCounts(a: RequestCounts, b: RequestCounts): RequestCounts {
 export interface Ending {
   /** The traffic whose successes are worth a sentence. Failures always are. */
   readonly plotted: ReadonlySet<string>;
+  /** The traffic whose failures have not been seen to end. */
+  readonly failing: ReadonlySet<string>;
   /** The traffic that has never succeeded. */
   readonly uncounted: readonly string[];
   /** It is empty if the API does not answer, since its numbers may then be outdated. */
@@ -38,6 +40,8 @@ const maxWorkloadsNamed = 3;
 export class Incident {
   lastAtMs = 0;
   readonly requests = new Map<string, RequestCounts>();
+  /** When the failures began, for each traffic that was still failing at the previous summary. */
+  readonly earlierFailures = new Map<string, number>();
   /** The time for which each Service has listed a pod on a lost node. */
   readonly lostPodMs = new Map<string, number>();
   /** Whether each pod that was created has become ready, by its UID. */
@@ -48,9 +52,9 @@ export class Incident {
     null;
   election: { readonly leader: string; readonly term: number } | null = null;
 
-  summary({ plotted, uncounted, workloads, upstream }: Ending): Statement[] {
+  summary({ plotted, failing, uncounted, workloads, upstream }: Ending): Statement[] {
     return [
-      ...this.#ofRequests(plotted),
+      ...this.#ofRequests(plotted, failing),
       ...uncounted.map((name): Statement => ({ ...plain("neverAnswered", name), tone: "warn" })),
       ...[...this.lostPodMs].map(([service, ms]) => plain("listedLostPod", service, wholeSeconds(ms))),
       ...this.#ofSilentNode(upstream),
@@ -62,11 +66,13 @@ export class Incident {
     ];
   }
 
-  #ofRequests(plotted: ReadonlySet<string>): Statement[] {
+  #ofRequests(plotted: Ending["plotted"], failing: Ending["failing"]): Statement[] {
     return [...this.requests].flatMap(([name, { ok, failed, failedFromMs, failedUntilMs }]): Statement[] => {
       if (failed > 0) {
-        const values = [name, failed, ok + failed, wholeSeconds(failedUntilMs - failedFromMs)];
-        return [{ sentence: "someFailed", values, tone: "bad" }];
+        const earlierFromMs = this.earlierFailures.get(name);
+        const seconds = Math.max(1, Math.ceil((failedUntilMs - (earlierFromMs ?? failedFromMs)) / 1_000));
+        const sentence = failing.has(name) ? "stillFailing" : earlierFromMs === undefined ? "someFailed" : "moreFailed";
+        return [{ sentence, values: [name, failed, ok + failed, seconds], tone: "bad" }];
       }
       return ok > 0 && plotted.has(name) ? [{ sentence: "noneFailed", values: [name, ok], tone: "good" }] : [];
     });

@@ -29,6 +29,15 @@ interface MergedLine {
   readonly owners: readonly string[];
 }
 
+interface Outage {
+  /** When its first and last failed requests were sent, as the account counts time. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** When a failure was last seen. */
+  readonly seenAtMs: number;
+  readonly hasSummary: boolean;
+}
+
 export class Narrator {
   lines: readonly AccountLine[] = [];
   /** The number of lines so far, which is also the ID of the latest. */
@@ -40,8 +49,7 @@ export class Narrator {
   readonly #merging = new Map<string, MergedLine>();
   /** The ID of the line that counts each silent node's seconds. */
   readonly #silences = new Map<string, number>();
-  /** When a failure of each failing traffic was last seen. */
-  readonly #failing = new Map<string, number>();
+  readonly #failing = new Map<string, Outage>();
   #faults = new Map<string, Fault>();
   #stuck: ReadonlyMap<string, string> = new Map();
 
@@ -128,7 +136,7 @@ export class Narrator {
     for (const [node, ms] of [...silentMs].slice(0, maxNodesNamed)) {
       const limits = [graceMs, ...upstreamGraceMs === undefined ? [] : [upstreamGraceMs]];
       const sentence = ms > graceMs + 2 * quietMs ? "overdue" : limits.length > 1 ? "silentShortened" : "silent";
-      const values = [node, Math.floor(ms / 1_000), ...limits.map((each) => Math.round(each / 1_000))];
+      const values = [node, Math.round(ms / 1_000), ...limits.map((each) => Math.round(each / 1_000))];
       this.disturb(nowMs);
       const before = this.lines.find(({ id }) => id === this.#silences.get(node));
       if (before?.values[1] === values[1]) continue;
@@ -149,14 +157,22 @@ export class Narrator {
 
   /** Takes the requests of one traffic that have ended since the last call. */
   requests(nowMs: number, traffic: string, counts: RequestCounts): void {
-    const failedAtMs = this.#failing.get(traffic);
+    const outage = this.#failing.get(traffic);
     if (counts.failed > 0) {
-      if (failedAtMs === undefined) this.say(nowMs, { sentence: "failing", values: [traffic], tone: "bad" });
-      this.#failing.set(traffic, nowMs);
-      this.disturb(nowMs);
-    } else if (counts.ok > 0 && failedAtMs !== undefined && nowMs - failedAtMs >= quietMs) {
+      if (outage === undefined) this.say(nowMs, { sentence: "failing", values: [traffic], tone: "bad" });
+      const { fromMs = counts.failedFromMs, untilMs = -Infinity, hasSummary = false } = outage ?? {};
+      this.#failing.set(traffic, {
+        fromMs,
+        untilMs: Math.max(untilMs, counts.failedUntilMs),
+        seenAtMs: nowMs,
+        hasSummary,
+      });
+      const incident = this.disturb(nowMs);
+      if (hasSummary) incident.earlierFailures.set(traffic, fromMs);
+    } else if (counts.ok > 0 && outage !== undefined && nowMs - outage.seenAtMs >= quietMs) {
       this.#failing.delete(traffic);
-      this.say(nowMs, { sentence: "recovered", values: [traffic], tone: "good" });
+      const seconds = Math.round((nowMs - this.originMs - outage.untilMs) / 1_000);
+      this.say(nowMs, { sentence: "recovered", values: [traffic, seconds], tone: "good" });
     }
     this.incident?.requests.set(traffic, addCounts(this.incident.requests.get(traffic) ?? noRequests, counts));
   }
@@ -166,8 +182,10 @@ export class Narrator {
   }
 
   /** Ends the incident, and tells its summary. @returns the summary */
-  conclude(nowMs: number, ending: Ending): Statement[] {
-    const summary = this.incident?.summary(ending) ?? [];
+  conclude(nowMs: number, ending: Omit<Ending, "failing">): Statement[] {
+    const failing = [...this.#failing].filter(([, { seenAtMs }]) => nowMs - seenAtMs < quietMs);
+    for (const [traffic, outage] of failing) this.#failing.set(traffic, { ...outage, hasSummary: true });
+    const summary = this.incident?.summary({ ...ending, failing: new Set(failing.map(([traffic]) => traffic)) }) ?? [];
     for (const each of summary) this.say(nowMs, { ...each, isSummary: true });
     this.incident = null;
     return summary;

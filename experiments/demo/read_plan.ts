@@ -1,5 +1,4 @@
 /** Reads the application and the tour of a demo, for a live cluster or a simulated one. */
-import { getPath } from "../../api/json_value.ts";
 import { timersOf } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
@@ -9,6 +8,7 @@ import { readObjects } from "../engine/input/mod.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { assumptionLines } from "../engine/report/assumptions.ts";
 import { applicationOf } from "../survey/application.ts";
+import { chooseServices, namedServices } from "./choose_services.ts";
 import { adaptTourFile } from "./own_application.ts";
 import type { DemoPlan, TourStep } from "./plan.ts";
 import { readTour } from "./tour_files.ts";
@@ -18,14 +18,14 @@ export interface PlanOptions {
   readonly file: readonly string[] | undefined;
   /** A directory of experiment files, or a single one. */
   readonly tour: string | undefined;
+  /** The Services that get the demo's own requests. Without it, the demo chooses. */
+  readonly service?: readonly string[] | undefined;
   readonly workers: number;
 }
 
 /** Containers and simulated pods run in real time on short timers, and virtual time has Kubernetes's own. */
 export type DemoSystem = "containers" | "simulated pods" | "virtual time";
 
-/** More Services than this would not fit on the page. */
-const maxServices = 2;
 /** A step that loses nodes under the user's application lasts this much longer than the timers, for the new pods. */
 const replacementMs = 20_000;
 
@@ -41,10 +41,17 @@ export async function readPlan(
   if (workloads.length === 0) {
     throw usageError(`Cannot use ${paths.join(", ")}: it has no Deployment, StatefulSet or DaemonSet`);
   }
-  const shown = options.file === undefined
-    ? services.filter(({ name }) => name === "service/web")
-    : chooseServices(services.filter(({ port }) => (port.protocol ?? "TCP") === "TCP"), input.objects);
+  const ownTour = options.tour === undefined ? undefined : await readTour(options.tour);
+  const tcp = services.filter(({ port }) => (port.protocol ?? "TCP") === "TCP");
+  const shown = options.service !== undefined
+    ? namedServices(tcp, options.service)
+    : options.file === undefined
+    ? namedServices(tcp, ["web"])
+    : chooseServices(tcp, input.objects, ownTour ?? []);
   if (shown.length === 0) onNote("no Service of the file selects its pods, so there is no traffic");
+  else if (options.file !== undefined && options.service === undefined) {
+    onNote(`requests go to ${shown.map(({ name }) => name).join(" and ")}; --service chooses others`);
+  }
   const fields = {
     ...experimentFormat,
     // A laptop that also runs a browser and a video call delays some requests by a second.
@@ -70,7 +77,8 @@ export async function readPlan(
   } as const;
   const { node } = timersOf(plain.timers);
   const workload = (shown[0]?.workloads[0] ?? workloads[0])?.name ?? "";
-  const allSteps = await tourOf(options, workload, node.monitorGraceMs + node.podEvictionMs + replacementMs);
+  const allSteps = ownTour ??
+    await builtInTourOf(options, workload, node.monitorGraceMs + node.podEvictionMs + replacementMs);
   const steps = allSteps.filter(({ title, addOns }) => {
     const isPossible = system !== "simulated pods" || !addOns.includes("metrics");
     if (!isPossible) onNote(`"${title.en}" is left out of the tour, because simulated pods use no CPU`);
@@ -89,22 +97,7 @@ export async function readPlan(
   };
 }
 
-type Services = ReturnType<typeof applicationOf>["services"];
-
-/** Prefers the Services that are open to the outside, and takes no two of the same workload. */
-function chooseServices(services: Services, objects: DemoPlan["objects"]): Services {
-  const exposed = new Set(objects.flatMap(({ object }) => {
-    const isExposed = object.kind === "Service" &&
-      /^(LoadBalancer|NodePort)$/.test(`${getPath(object, "spec", "type")}`);
-    return isExposed ? [`service/${object.metadata?.name}`] : [];
-  }));
-  const sorted = services.toSorted((a, b) => Number(exposed.has(b.name)) - Number(exposed.has(a.name)));
-  const byWorkload = Map.groupBy(sorted, ({ workloads }) => workloads[0]?.name);
-  return [...byWorkload.values()].flatMap((group) => group.slice(0, 1)).slice(0, maxServices);
-}
-
-function tourOf({ file, tour }: PlanOptions, workload: string, outageMs: number): Promise<TourStep[]> {
-  if (tour !== undefined) return readTour(tour);
+function builtInTourOf({ file }: PlanOptions, workload: string, outageMs: number): Promise<TourStep[]> {
   const builtInTour = programFile("examples/demo/tour");
   if (file === undefined) return readTour(builtInTour);
   return readTour(builtInTour, (document) => adaptTourFile(document, workload, outageMs));

@@ -10,6 +10,7 @@ import { parseObjectOrEmpty, systemFailure, usageError } from "../../cluster/sys
 import { programFile } from "../../platform/program/mod.ts";
 import { refuseToReplace, writeFiles } from "../engine/common/output_files.ts";
 import { plainCluster } from "../survey/of_files.ts";
+import { requirePlayable } from "./check_tour.ts";
 import type { SitePlan } from "./plan.ts";
 import { type PlanOptions, readPlan } from "./read_plan.ts";
 import { sitePlanOf } from "./site_plan.ts";
@@ -20,6 +21,7 @@ const listName = "sauropod-site.json";
 /** @throws CliError for a bad file */
 export async function readSitePlan(options: PlanOptions, onNote: (line: string) => void): Promise<SitePlan> {
   const plan = await readPlan(options, "virtual time", onNote);
+  if (options.tour !== undefined) await requirePlayable(plan);
   const examples = resolve(programFile("examples/demo")) + sep;
   const publicTextOf = (path: string) => path.startsWith(examples) ? Deno.readTextFileSync(path) : undefined;
   const cluster = await plainCluster({ controlPlanes: 3, workers: 6, zones: 3, timers: "upstream" });

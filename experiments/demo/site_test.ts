@@ -64,6 +64,23 @@ Deno.test("the built-in site offers each of its manifests once, unredacted", asy
   assert.doesNotMatch(`${files}`, /redacted/);
 });
 
+Deno.test("an export refuses a tour that names what its cluster will not have, and a Service that is not there", async () => {
+  await using directory = await temporaryDirectory();
+  const options = { file: undefined, tour: `${directory.path}/tour.yaml`, workers: 3 };
+  const mistakes = {
+    "node-of/deployment/shop/web": /no deployment web in namespace shop, but there is one in namespace default/,
+    "worker-9": /step 1 of the tour.*worker-9/,
+  };
+  for (const [target, message] of Object.entries(mistakes)) {
+    await Deno.writeTextFile(
+      options.tour,
+      `{ apiVersion: sauropod.dev/v1alpha1, kind: Experiment, steps: [{ kill: ${target} }] }`,
+    );
+    await assert.rejects(readSitePlan(options, () => {}), message);
+  }
+  await assert.rejects(readSitePlan({ ...options, service: ["shop"] }, () => {}), /No Service .* named "shop"/);
+});
+
 Deno.test("an export replaces and removes only the files of an earlier export", async () => {
   await using directory = await temporaryDirectory();
   const site = (...names: string[]) => new Map(names.map((name) => [name, new Uint8Array(gzipSync(name))]));

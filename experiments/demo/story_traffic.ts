@@ -57,6 +57,10 @@ function labelOf(trafficName: string): string {
   return trafficName === "api" ? apiLabel : trafficName.replace(/^service\//, "");
 }
 
+function targetOf(traffic: Traffic): string {
+  return traffic.kind === "service" ? `service/${traffic.namespace}/${traffic.target}` : traffic.name;
+}
+
 export class StoryTraffic implements Disposable {
   /** It writes only after `startProbe`. */
   readonly probe: ApiProbe;
@@ -89,14 +93,16 @@ export class StoryTraffic implements Disposable {
     return whole;
   }
 
-  /** Starts traffic, which ends at disposal. Traffic of a name that is already being sent is not sent twice. */
+  /** Starts traffic, which ends at disposal. A target that already gets traffic gets no second one. */
   async send(traffic: Traffic): Promise<AsyncDisposable> {
     if (traffic.kind === "api" && traffic.probe === undefined && traffic.rate <= maxProbeRate) {
       this.probe.pace = traffic;
       this.#isProbePlotted = true;
       return { [Symbol.asyncDispose]: async () => void (this.probe.pace = idlePace) };
     }
-    const isSent = this.#streams.values().some((each) => each.traffic?.name === traffic.name && !each.isEnded);
+    const isSent = this.#streams.values().some((each) =>
+      each.traffic !== undefined && !each.isEnded && targetOf(each.traffic) === targetOf(traffic)
+    );
     if (isSent || traffic.kind === "lease" || traffic.kind === "workload" || traffic.kind === "pod") {
       return { [Symbol.asyncDispose]: async () => {} };
     }

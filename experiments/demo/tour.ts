@@ -166,7 +166,7 @@ export class Tour implements AsyncDisposable {
     const requireObject = async (object: ObjectName) => {
       const waiting = { timeoutMs: appearMs, intervalMs: 250, signal };
       if (await poll(subject.platform, waiting, () => view.get(object) !== undefined)) return;
-      throw new Error(`There is no ${object.name} among the ${object.resource}`);
+      throw new Error(`There is no ${object.resource.slice(0, -1)} ${object.name} in namespace ${object.namespace}`);
     };
     let awaitsTraffic = true;
     for (const each of traffic) {

@@ -39,10 +39,12 @@ export const sentences = {
   members: "Members of the store that run: {0} of {1}",
   majority: "The API works: it has accepted a write with {0} of {1} members running",
   failing: "Requests to {0} begin to fail",
-  recovered: "Requests to {0} succeed again",
+  recovered: "Requests to {0} succeed again: the last to fail was sent {1} s ago",
   noAnswer: "{0} does not answer, and is not counted: {1}",
   stepFailed: "This step failed: {0}",
-  someFailed: "{0}: {1} of {2} requests failed, over {3} s.",
+  someFailed: "{0}: {1} of {2} requests failed, within {3} s.",
+  stillFailing: "{0}: {1} of {2} requests have failed, and the failures have not ended after {3} s.",
+  moreFailed: "{0}: {1} more requests failed, and the failures ended after {3} s in all.",
   noneFailed: "{0}: all {1} requests succeeded.",
   neverAnswered: "{0} has not answered a request yet, and is not counted.",
   listedLostPod: "The Service {0} listed a pod on a lost node for {1} s.",
@@ -54,7 +56,7 @@ export const sentences = {
   wasScaled: "The autoscaler took {0} from {1} to {2} pods.",
   becameReady: "New pods that became ready: {0}.",
   neverReady: "New pods that did not become ready: {0}.",
-  lacksPods: "{0} has {1} of {2} pods ready.",
+  lacksPods: "At the end, {0} had {1} of {2} pods ready.",
 } as const;
 
 /** The parts of Kubernetes that a line may name as the one that acted. */

@@ -7,6 +7,6 @@ export function helpText({ files, subject }: ConsoleContext): string {
     kubectlHelp(),
     files.size === 0 ? "There are no files for -f." : `The files for -f are ${[...files.keys()].join(", ")}.`,
     chaosHelp(subject),
-    "Add --help to a command to see its flags. Every other command needs the installed version of Sauropod.",
+    "The examples use the names of the built-in application. Add --help to a command to see its flags. Every other command needs the installed version of Sauropod.",
   ].join("\n\n");
 }

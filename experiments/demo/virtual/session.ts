@@ -27,6 +27,9 @@ const startTimeoutMs = 90_000;
 /** Each step has a new cluster, which a viewer should see at work before something happens to it. */
 const leadInMs = 2_000;
 const maxTerminalEntries = 30;
+/** The account lists only the commands that can change the cluster. */
+const actingCommand =
+  /^\s*(kubectl\s.*\b(apply|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
 
 export class Session {
   readonly subject: VirtualSubject;
@@ -136,7 +139,7 @@ export class Session {
     };
     const print = (text: string) => change(({ output }) => ({ output: `${output}${text}\n` }));
     this.terminal = [...this.terminal.slice(1 - maxTerminalEntries), { id, line, output: "", exitCode: null }];
-    if (!/^\s*(help|kubectl\s+get)\b/.test(line)) {
+    if (actingCommand.test(line)) {
       narrator.say(subject.platform.clock.monotonic(), { sentence: "command", values: [line], tone: "plain" });
       narrator.disturb(subject.platform.clock.monotonic());
     }

@@ -33,6 +33,12 @@ export class StepTargets {
       const names = pods.map(({ metadata, spec }) => (kind === "pod" ? metadata?.name : spec?.nodeName) ?? "").sort();
       const places = Map.groupBy(names, (name) => kind === "zone" ? this.#view.zoneOf(name) : name);
       const [place] = [...places].toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [];
+      if (this.#view.get(object) === undefined) {
+        const { resource, namespace, name } = object;
+        throw notReadyError(
+          `${whole} selects nothing: there is no ${resource.slice(0, -1)} ${name} in namespace ${namespace}`,
+        );
+      }
       if (!place) {
         throw notReadyError(`${whole} selects nothing: it has no pod ${kind === "zone" ? "in a zone" : "on a node"}`);
       }

@@ -53,7 +53,7 @@ Deno.test("the demo counts the first requests beside a finished Job, and waits f
   const session = await Session.start(own, { seed: 1, step: -1, actions });
   await session.advance(20_000);
   const summary = session.story.narrator.lines.filter(({ isSummary }) => isSummary).map(englishOf).join(" ");
-  assert.match(summary, /^shop: \d+ of \d+ requests failed, over \d+ s\. New pods that became ready: 1\.$/);
+  assert.match(summary, /^shop: \d+ of \d+ requests failed, within \d+ s\. New pods that became ready: 1\.$/);
 });
 
 Deno.test("a step of a tour lets its own traffic succeed before its fault, so that the whole outage is counted", async () => {
@@ -62,5 +62,8 @@ Deno.test("a step of a tour lets its own traffic succeed before its fault, so th
   const own = await readSitePlan({ file, tour, workers: 3 }, () => {});
   const session = await Session.start({ ...own, traffic: [] }, { seed: 1, step: 0, actions: [] });
   await session.advance(25_000);
-  assert.match(`${session.view().story?.tour?.conclusion.map(englishOf)}`, /^shop: \d{3} of \d{3} requests failed/);
+  assert.match(
+    `${session.view().story?.tour?.conclusion.map(englishOf)}`,
+    /^shop: \d{3} of \d{3} requests have failed/,
+  );
 });

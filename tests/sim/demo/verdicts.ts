@@ -119,6 +119,8 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
     case "recovered":
       return counted(atMs - pollMs, true) > 0 && counted(atMs - 2_500, false) === 0 &&
         (name !== "Kubernetes API" || lately("faults").some(hasQuorum));
+    case "stillFailing":
+    case "moreFailed":
     case "someFailed":
       return counted(lastSummaryAtMs, false) === Number(second) &&
         counted(lastSummaryAtMs, true) >= Number(third) - Number(second);

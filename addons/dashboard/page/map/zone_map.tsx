@@ -41,7 +41,7 @@ export function ZoneMap({ nodes: allNodes, pods, plane, hasLinks, headerOf, foot
   const lossOf = ({ name }: MapNode) => Object.hasOwn(lostNodes, name) ? lostNodes[name] : undefined;
   const isDense = zones.some(([, { length }]) => length > roomy.nodesOfZone) ||
     [...podsByNode.values()].some(({ length }) => length > roomy.podsOfNode) ||
-    pods?.some(({ owner }) => owner.length > roomy.nameLength);
+    pods?.some((pod) => labelOf(pod).length > roomy.nameLength);
 
   const chooser = (name: string, target: string) => (
     <button
@@ -172,6 +172,11 @@ function Pods({ pods, isLost, plane, hasLinks }: PodsProps) {
   );
 }
 
+/** The pods of a StatefulSet differ by their ordinals, and those of other workloads are interchangeable. */
+function labelOf({ name, owner }: MapPod): string {
+  return name.startsWith(owner) && /^-\d{1,3}$/.test(name.slice(owner.length)) ? name : owner;
+}
+
 /** A pod of a lost node keeps its status until Kubernetes notices, so the node's loss overrides that status. */
 function PodBox({ pod, rate, isLost, hasLink }: { pod: MapPod; rate: number; isLost: boolean; hasLink: boolean }) {
   const { name, namespace, owner, revision, colour, state } = pod;
@@ -191,7 +196,7 @@ function PodBox({ pod, rate, isLost, hasLink }: { pod: MapPod; rate: number; isL
         data-pod={`${namespace}/${name}`}
       >
         <b>
-          <bdi>{owner}</bdi> <small>{revision}</small>
+          <bdi>{labelOf(pod)}</bdi> <small>{revision}</small>
         </b>
         <span>{words}</span>
       </Box>

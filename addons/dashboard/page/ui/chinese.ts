@@ -206,7 +206,8 @@ export const chinese = {
   "{0}: a pod finds no node": "{0}：一个 Pod 找不到节点",
   "{0}: {1} pods find no node": "{0}：{1} 个 Pod 找不到节点",
   "Requests to {0} begin to fail": "发往 {0} 的请求开始失败",
-  "Requests to {0} succeed again": "发往 {0} 的请求恢复成功",
+  "Requests to {0} succeed again: the last to fail was sent {1} s ago":
+    "发往 {0} 的请求恢复成功：最后一个失败的请求发于 {1} 秒前",
   "{0} does not answer, and is not counted: {1}": "{0} 没有响应，不计入统计：{1}",
   "This step failed: {0}": "此步骤失败：{0}",
   "{0} has been silent for {1} s, and no controller has marked it NotReady yet":
@@ -259,8 +260,14 @@ export const chinese = {
   "Members of the store that run: {0} of {1}": "运行中的存储成员：{0} / {1}",
   "The API works: it has accepted a write with {0} of {1} members running":
     "API 正常：{1} 个成员中有 {0} 个运行时，它接受了一次写入",
-  "{0}: {1} of {2} requests failed, over {3} s.": "{0}：{2} 个请求中 {1} 个失败，历时 {3} 秒。",
+  "{0}: {1} of {2} requests failed, within {3} s.": "{0}：{2} 个请求中 {1} 个失败，历时 {3} 秒。",
   "{0} has not answered a request yet, and is not counted.": "{0} 尚未响应过任何请求，不计入统计。",
+  "{0}: {1} of {2} requests have failed, and the failures have not ended after {3} s.":
+    "{0}：{2} 个请求中已有 {1} 个失败，{3} 秒后失败仍未结束。",
+  "{0}: {1} more requests failed, and the failures ended after {3} s in all.":
+    "{0}：又有 {1} 个请求失败，失败共持续 {3} 秒后结束。",
+  "The flags that this report names belong to the installed command, sauropod chaos survey.":
+    "报告中提到的参数属于已安装版本的命令 sauropod chaos survey。",
   "{0}: all {1} requests succeeded.": "{0}：{1} 个请求全部成功。",
   "The Service {0} listed a pod on a lost node for {1} s.": "Service {0} 有 {1} 秒仍列有失效节点上的 Pod。",
   "{0} was NotReady {1} s after its last heartbeat.": "{0} 在最后一次心跳 {1} 秒后变为 NotReady。",
@@ -273,7 +280,7 @@ export const chinese = {
   "The autoscaler took {0} from {1} to {2} pods.": "自动扩缩器将 {0} 从 {1} 个 Pod 调整为 {2} 个。",
   "New pods that became ready: {0}.": "已就绪的新 Pod：{0}。",
   "New pods that did not become ready: {0}.": "未就绪的新 Pod：{0}。",
-  "{0} has {1} of {2} pods ready.": "{0} 的 {2} 个 Pod 中 {1} 个就绪。",
+  "At the end, {0} had {1} of {2} pods ready.": "结束时，{0} 的 {2} 个 Pod 中 {1} 个就绪。",
   "scheduler": "调度器",
   "kubelet": "kubelet",
   "node controller": "节点控制器",

@@ -50,7 +50,12 @@ export function Manifests({ simulator: { plan, files, send, run }, onClose, onAp
       </div>
       <Problem text={isTooLong ? t("A manifest may have {0} characters.", scriptLimits.textLength) : survey.error} />
       {survey.isRunning && <progress aria-label={t("Running…")} />}
-      {survey.text && <pre class="survey" tabIndex={0} role="status">{survey.text}</pre>}
+      {survey.text && (
+        <pre class="survey" tabIndex={0} role="status">
+{survey.text.split(/(?<=\n\n)/).map((part, i) => <span key={i} class={part.startsWith("LOSS") ? "table" : ""}>{part}</span>)}
+{!survey.isRunning && `\n\n${t("The flags that this report names belong to the installed command, sauropod chaos survey.")}`}
+        </pre>
+      )}
       <Editor key={name} text={text} onChange={onChange} />
     </Dialog>
   );

@@ -34,7 +34,7 @@ export function Terminal({ entries, simulator }: { entries: readonly TerminalEnt
       <pre ref={screen} tabIndex={0} role="log">
 {entries.length === 0 && t("Type help to see the commands.")}
 {entries.map(({ id, line, output, exitCode }) => (
-<span key={id} class={exitCode ? "failed" : ""}><b>{`$ ${line}\n`}</b>{output}{exitCode === null && "…\n"}</span>
+<span key={id} class={exitCode || /\bhelp\b/.test(line) ? "prose" : ""}><b>{`$ ${line}\n`}</b>{output}{exitCode === null && "…\n"}</span>
 ))}
       </pre>
       <div class="row">

@@ -1,0 +1,50 @@
+/** Finds the mistakes of a tour before it is published, since its author may never play the site. */
+import { usageError } from "../../cluster/system/mod.ts";
+import { hostTarget, parseObjectReference, placedResources } from "../engine/file/references.ts";
+import type { ObjectName, Step } from "../engine/file/types.ts";
+import { expectedCluster, problemsOf } from "../engine/plan/check.ts";
+import type { DemoPlan, TourStep } from "./plan.ts";
+
+/** Controllers create the objects of other kinds, so only a run can tell whether those exist. */
+const declaredResources: readonly string[] = ["deployments", "statefulsets", "daemonsets", "services"];
+
+/** Each step gets a new cluster in virtual time, so what it names must be in its own files. @throws CliError */
+export async function requirePlayable(plan: DemoPlan): Promise<void> {
+  const cluster = expectedCluster(plan.request, "virtual");
+  for (const [i, step] of plan.steps.entries()) {
+    const variant = { ...step, name: "", cluster: null, expect: {} };
+    const problems = [...await problemsOf(variant, cluster, "virtual"), ...missingObjects(step, plan)];
+    if (problems.length > 0) {
+      throw usageError(
+        `Cannot use step ${i + 1} of the tour, "${step.title.en}": ${[...new Set(problems)].join("; ")}`,
+      );
+    }
+  }
+}
+
+function missingObjects({ objects, steps, traffic }: TourStep, plan: DemoPlan): string[] {
+  const declared = [...plan.objects, ...objects, ...steps.flatMap((each) => each.kind === "apply" ? each.objects : [])];
+  const named: ObjectName[] = [
+    ...steps.flatMap(objectsNamedBy),
+    ...traffic.flatMap((each) =>
+      each.kind === "service" ? [{ resource: "services", namespace: each.namespace, name: each.target } as const] : []
+    ),
+  ];
+  return named.filter(({ resource }) => declaredResources.includes(resource)).flatMap(
+    ({ resource, namespace, name }) => {
+      const namespaces = declared
+        .filter(({ object }) => `${object.kind?.toLowerCase()}s` === resource && object.metadata?.name === name)
+        .map(({ object }) => object.metadata?.namespace ?? "default");
+      if (namespaces.includes(namespace)) return [];
+      const elsewhere = namespaces[0] === undefined ? "" : `, but there is one in namespace ${namespaces[0]}`;
+      return [`there is no ${resource.slice(0, -1)} ${name} in namespace ${namespace}${elsewhere}`];
+    },
+  );
+}
+
+function objectsNamedBy(step: Step): ObjectName[] {
+  if ("object" in step) return [step.object];
+  const words = step.kind === "fault" ? step.request.targets.join(",") : "target" in step ? step.target ?? "" : "";
+  return [...words.matchAll(hostTarget)]
+    .map(([, , reference = ""]) => parseObjectReference(reference, "default", placedResources));
+}
