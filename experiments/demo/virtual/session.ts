@@ -26,6 +26,9 @@ type TimedAction = Script["actions"][number];
 const startTimeoutMs = 90_000;
 /** Each step has a new cluster, which a viewer should see at work before something happens to it. */
 const leadInMs = 2_000;
+/** The store's disks are in the tab's memory, so it keeps five minutes of history, as Kubernetes does, and a short log. */
+const autoCompactionRetention = "5m";
+const snapshotEntries = 1_000;
 const maxTerminalEntries = 30;
 /** The account lists only the commands that can change the cluster. */
 const actingCommand =
@@ -57,7 +60,10 @@ export class Session {
   /** Starts a cluster with the application, and returns it at time 0. */
   static async start(plan: SitePlan, script: Script, recorder?: StoryRecorder): Promise<Session> {
     const step = plan.steps[script.step];
-    const subject = await virtualSubject(plan.request, step?.steps ?? [], script.seed, { hasMetrics: true });
+    const subject = await virtualSubject({ ...plan.request, autoCompactionRetention }, step?.steps ?? [], script.seed, {
+      hasMetrics: true,
+      snapshotEntries,
+    });
     const session = new Session(plan, script, subject, recorder);
     await subject.drive(() => session.#begin());
     return session;

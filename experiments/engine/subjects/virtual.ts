@@ -114,20 +114,25 @@ function needsFaultyDisks(steps: readonly Step[]): boolean {
   );
 }
 
+export interface VirtualOptions {
+  readonly isAbridged?: boolean | undefined;
+  /** Lets autoscalers see the usage that the pods' annotations state. */
+  readonly hasMetrics?: boolean;
+  /** The entries between two snapshots of the store, which free its log. */
+  readonly snapshotEntries?: number;
+}
+
 export interface VirtualSubject extends Subject {
   /** A caller that paces virtual time runs this instead of calling `drive`. */
   readonly world: World;
 }
 
-/**
- * The faults of an abridged subject may throw {@linkcode NeedsFullSimulation}.
- * @param options.hasMetrics lets autoscalers see the usage that the pods' annotations state
- */
+/** The faults of an abridged subject may throw {@linkcode NeedsFullSimulation}. */
 export async function virtualSubject(
   request: UpRequest,
   steps: readonly Step[],
   seed: number,
-  { isAbridged = false, hasMetrics = false } = {},
+  { isAbridged = false, hasMetrics = false, snapshotEntries }: VirtualOptions = {},
 ): Promise<VirtualSubject> {
   const world = createWorld({ seed });
   const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
@@ -135,7 +140,7 @@ export async function virtualSubject(
   const fleet: SimMachineSet = new SimMachineSet(world, {
     ...storedOptions(request),
     ...resolveVersionSettings(request),
-    ...omitUndefined({ schedulerProfiles, workerNames: request.workerNames }),
+    ...omitUndefined({ schedulerProfiles, snapshotEntries, workerNames: request.workerNames }),
     workerOptions: Object.fromEntries(nodes.flatMap(({ options }, i) => options ? [[i + 1, options]] : [])),
     workerLabels: nodes.map(({ labels }) => labels),
     controlPlanes,
