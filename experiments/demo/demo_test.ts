@@ -57,6 +57,21 @@ Deno.test("a summary says that failures have not ended, and the next one counts 
   assert.deepEqual(conclude(120_000), ["db: 10 more requests failed, and the failures ended after 110 s in all."]);
 });
 
+Deno.test("a summary adds up separate outages, and leaves out the time between them", () => {
+  const narrator = new Narrator();
+  for (const fromMs of [0, 140_000]) {
+    narrator.requests(fromMs + 20_000, "web", {
+      ok: 0,
+      failed: 10,
+      failedFromMs: fromMs,
+      failedUntilMs: fromMs + 20_000,
+    });
+    narrator.requests(fromMs + 25_000, "web", { ...noRequests, ok: 10 });
+  }
+  const summary = narrator.conclude(170_000, { plotted: new Set(), uncounted: [], workloads: [], upstream: undefined });
+  assert.deepEqual(summary.map(englishOf), ["web: 20 of 40 requests failed, in 2 outages of 40 s together."]);
+});
+
 Deno.test("each step of the demo tour is a valid experiment, with English and Chinese text and equivalent shell commands", async () => {
   const steps = await readTour(programFile("examples/demo/tour"));
   for (const file of globSync(programFile("examples/demo/tour/*.yaml"))) {

@@ -25,8 +25,8 @@ export function addCounts(a: RequestCounts, b: RequestCounts): RequestCounts {
 export interface Ending {
   /** The traffic whose successes are worth a sentence. Failures always are. */
   readonly plotted: ReadonlySet<string>;
-  /** The traffic whose failures have not been seen to end. */
-  readonly failing: ReadonlySet<string>;
+  /** When the present outage began, for each traffic whose failures have not been seen to end. */
+  readonly failing: ReadonlyMap<string, number>;
   /** The traffic that has never succeeded. */
   readonly uncounted: readonly string[];
   /** It is empty if the API does not answer, since its numbers may then be outdated. */
@@ -42,6 +42,11 @@ export class Incident {
   readonly requests = new Map<string, RequestCounts>();
   /** When the failures began, for each traffic that was still failing at the previous summary. */
   readonly earlierFailures = new Map<string, number>();
+  /** The length of each outage that has ended, by its traffic. */
+  readonly outagesMs = new Map<string, number[]>();
+  readonly notReadyNodes = new Set<string>();
+  /** The times at which a controller manager has taken over. */
+  readonly takeovers: number[] = [];
   /** The time for which each Service has listed a pod on a lost node. */
   readonly lostPodMs = new Map<string, number>();
   /** Whether each pod that was created has become ready, by its UID. */
@@ -53,16 +58,20 @@ export class Incident {
   election: { readonly leader: string; readonly term: number } | null = null;
 
   summary({ plotted, failing, uncounted, workloads, upstream }: Ending): Statement[] {
+    const lacking = workloads.filter(({ ready, desired }) => ready < desired);
     return [
       ...this.#ofRequests(plotted, failing),
       ...uncounted.map((name): Statement => ({ ...plain("neverAnswered", name), tone: "warn" })),
       ...[...this.lostPodMs].map(([service, ms]) => plain("listedLostPod", service, wholeSeconds(ms))),
       ...this.#ofSilentNode(upstream),
+      ...this.silentNode && this.notReadyNodes.size > 1 ? [plain("moreNotReady", this.notReadyNodes.size - 1)] : [],
+      ...this.#wasProlongedByTakeover() ? [plain("wasTakenOver")] : [],
       ...this.election === null ? [] : [plain("wasElected", this.election.leader, this.election.term)],
       ...[...this.scalings].map(([name, { from, to }]) => plain("wasScaled", name, from, to)),
       ...this.#ofNewPods(),
-      ...workloads.filter(({ ready, desired }) => ready < desired).slice(0, maxWorkloadsNamed)
+      ...lacking.slice(0, maxWorkloadsNamed)
         .map(({ name, ready, desired }): Statement => ({ ...plain("lacksPods", name, ready, desired), tone: "warn" })),
+      ...lacking.length > maxWorkloadsNamed ? [plain("moreLackPods", lacking.length - maxWorkloadsNamed)] : [],
     ];
   }
 
@@ -70,7 +79,19 @@ export class Incident {
     return [...this.requests].flatMap(([name, { ok, failed, failedFromMs, failedUntilMs }]): Statement[] => {
       if (failed > 0) {
         const earlierFromMs = this.earlierFailures.get(name);
-        const seconds = Math.max(1, Math.ceil((failedUntilMs - (earlierFromMs ?? failedFromMs)) / 1_000));
+        const outages = this.outagesMs.get(name) ?? [];
+        if (outages.length > 1 && !failing.has(name)) {
+          const together = wholeSeconds(outages.reduce((a, b) => a + b));
+          return [{
+            sentence: "failedSeveralTimes",
+            values: [name, failed, ok + failed, outages.length, together],
+            tone: "bad",
+          }];
+        }
+        const seconds = Math.max(
+          1,
+          Math.ceil((failedUntilMs - (failing.get(name) ?? earlierFromMs ?? failedFromMs)) / 1_000),
+        );
         const sentence = failing.has(name) ? "stillFailing" : earlierFromMs === undefined ? "someFailed" : "moreFailed";
         return [{ sentence, values: [name, failed, ok + failed, seconds], tone: "bad" }];
       }
@@ -89,6 +110,13 @@ export class Incident {
       ? plain("wasEvicted", wholeSeconds(evictionMs))
       : plain("wasEvictedShortened", wholeSeconds(evictionMs), wholeSeconds(upstream.evictionMs));
     return [notReady, evicted];
+  }
+
+  /** Whether a takeover fell into one of the waits that the summary reports. */
+  #wasProlongedByTakeover(): boolean {
+    if (this.silentNode === null) return false;
+    const { atMs, silenceMs, evictionMs = 0 } = this.silentNode;
+    return this.takeovers.some((each) => each > atMs - silenceMs && each < atMs + evictionMs);
   }
 
   #ofNewPods(): Statement[] {

@@ -147,6 +147,11 @@ export class Narrator {
     }
   }
 
+  /** Removes the line that counts a node's silence, whose last count is older than the event that ends it. */
+  endSilence(node: string): void {
+    this.lines = this.lines.filter(({ id }) => id !== this.#silences.get(node));
+  }
+
   /** Tells each reason once, for as long as it lasts. @param reasons why a container of each workload does not run */
   stuck(nowMs: number, reasons: ReadonlyMap<string, string>): void {
     for (const [owner, reason] of reasons) {
@@ -171,6 +176,7 @@ export class Narrator {
       if (hasSummary) incident.earlierFailures.set(traffic, fromMs);
     } else if (counts.ok > 0 && outage !== undefined && nowMs - outage.seenAtMs >= quietMs) {
       this.#failing.delete(traffic);
+      this.incident?.outagesMs.getOrInsert(traffic, []).push(outage.untilMs - outage.fromMs);
       const seconds = Math.round((nowMs - this.originMs - outage.untilMs) / 1_000);
       this.say(nowMs, { sentence: "recovered", values: [traffic, seconds], tone: "good" });
     }
@@ -185,7 +191,10 @@ export class Narrator {
   conclude(nowMs: number, ending: Omit<Ending, "failing">): Statement[] {
     const failing = [...this.#failing].filter(([, { seenAtMs }]) => nowMs - seenAtMs < quietMs);
     for (const [traffic, outage] of failing) this.#failing.set(traffic, { ...outage, hasSummary: true });
-    const summary = this.incident?.summary({ ...ending, failing: new Set(failing.map(([traffic]) => traffic)) }) ?? [];
+    const summary = this.incident?.summary({
+      ...ending,
+      failing: new Map(failing.map(([traffic, { fromMs }]) => [traffic, fromMs])),
+    }) ?? [];
     for (const each of summary) this.say(nowMs, { ...each, isSummary: true });
     this.incident = null;
     return summary;

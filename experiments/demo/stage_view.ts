@@ -33,7 +33,9 @@ export function workloadViews(
 function loadOf({ spec, status }: Readonly<V2HorizontalPodAutoscaler>): WorkloadView["load"] {
   const { name, target } = spec?.metrics?.[0]?.resource ?? {};
   if (target === undefined) return undefined;
-  const current = status?.currentMetrics?.[0]?.resource?.current;
+  // An autoscaler that gets no metrics keeps the last ones in its status.
+  const isActive = status?.conditions?.some(({ type, status }) => type === "ScalingActive" && status === "True");
+  const current = isActive ? status?.currentMetrics?.[0]?.resource?.current : undefined;
   const text = (value: typeof current) =>
     target.averageUtilization === undefined ? `${value?.averageValue ?? "?"}` : `${value?.averageUtilization ?? "?"}%`;
   return { current: `${name} ${text(current)}`, target: text(target) };

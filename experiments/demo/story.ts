@@ -6,7 +6,7 @@ import type { StoryView } from "../../addons/dashboard/types.ts";
 import type { Pod, V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
 import { horizontalPodAutoscalers } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { createInformer, type Informer } from "../../client/mod.ts";
+import { createInformer, type Informer, type LeaseObject } from "../../client/mod.ts";
 import { type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, isReady, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
@@ -51,6 +51,9 @@ export class Story implements AsyncDisposable {
   #lostNodes: LostNodes = new Map();
   /** When a controller manager was last seen to take over. A new one starts its timers anew. */
   #electedAtMs = -Infinity;
+  /** When the Lease of the controller manager was last seen to be renewed, and how long its holder may go without. */
+  #renewedAtMs = -Infinity;
+  readonly #renewDeadlineMs: number;
 
   constructor(subject: Subject, recorder?: StoryRecorder) {
     const { platform, client, cluster } = subject;
@@ -59,6 +62,7 @@ export class Story implements AsyncDisposable {
     this.#subject = subject;
     this.#recorder = recorder;
     this.#timers = demoTimersOf(timers);
+    this.#renewDeadlineMs = timers.leaderElection.renewDeadlineMs;
     this.#upstream = this.#timers.graceMs < upstream.graceMs ? upstream : undefined;
     this.view = new ClusterView(subject);
     this.#autoscalers = createInformer(client, horizontalPodAutoscalers, {}, platform);
@@ -88,6 +92,8 @@ export class Story implements AsyncDisposable {
     this.#autoscalers.start();
     await this.view.start();
     this.#isTelling = true;
+    this.#renewedAtMs = this.#nowMs;
+    this.view.leases.subscribe({ updated: (old, lease) => this.#onLease(old, lease) });
     this.timeline.onEvent = (event) => this.#onEvent(event);
     const always = { timeoutMs: Infinity, intervalMs: tickMs, signal: this.#stop.signal };
     // A supervisor that does not answer leaves the last faults in place until it does.
@@ -99,6 +105,22 @@ export class Story implements AsyncDisposable {
     // A workload gets its colour with its first pod, and not when a page first looks, so that a replay has the same.
     mapPodsOf([pod], [], { showsSystem: false, colourOf: (owner) => this.#colourOf(owner) });
     if (this.#isTelling) this.#events.podCreated(this.#nowMs, pod);
+  }
+
+  /** A controller manager that has missed its deadline starts again, even if it gets its own Lease back. */
+  #onLease(old: Readonly<LeaseObject>, { metadata, spec }: Readonly<LeaseObject>): void {
+    const holder = spec?.holderIdentity;
+    if (metadata?.name !== "kube-controller-manager" || !holder || spec.renewTime === old.spec?.renewTime) return;
+    const gapMs = (parseTime(spec.renewTime ?? "") ?? 0) - (parseTime(old.spec?.renewTime ?? "") ?? 0);
+    if (holder !== old.spec?.holderIdentity || gapMs > this.#renewDeadlineMs) {
+      this.#electedAtMs = this.#nowMs;
+      this.#events.controllersTakenOver(this.#nowMs, holder);
+    }
+    this.#renewedAtMs = this.#nowMs;
+  }
+
+  get #hasControllers(): boolean {
+    return this.#nowMs - this.#renewedAtMs <= this.#renewDeadlineMs;
   }
 
   #colourOf(owner: string): number {
@@ -114,15 +136,13 @@ export class Story implements AsyncDisposable {
     const pod = kind === "pod" ? this.view.pods.get(`${namespace}/${name}`) : undefined;
     if (pod !== undefined) this.#events.pod(event, pod);
     if (kind === "node") this.#events.node(event, name, this.#heartbeatOf(name));
-    if (event.event === "leader elected" && name === "kube-controller-manager") this.#electedAtMs = event.atMs;
   }
 
   async #readControlPlane(): Promise<undefined> {
     const subject = this.#subject;
-    const [{ table }, states] = await Promise.all([
-      subject.changeFaults(null),
-      subject.cluster.states({ withLeases: false }),
-    ]);
+    // The faults are read last, so that a member is never found down before its fault is known.
+    const states = await subject.cluster.states({ withLeases: false });
+    const { table } = await subject.changeFaults(null);
     if (table.version >= this.view.faults.version) this.view.faults = table;
     this.#followFaults();
     this.#store.update(this.#nowMs, states, this.view.faults, this.traffic.probe.last);
@@ -211,8 +231,8 @@ export class Story implements AsyncDisposable {
       services: this.traffic.services(),
       store: this.#store.members,
       isApiWorking,
-      // No controller can act while the API takes no write.
-      countdowns: isApiWorking ? this.#countdowns() : [],
+      // No timer runs while no controller can act.
+      countdowns: isApiWorking && this.#hasControllers ? this.#countdowns() : [],
       shortened: this.#upstream && { own: this.#timers, upstream: this.#upstream },
     };
   }

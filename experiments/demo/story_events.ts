@@ -39,11 +39,22 @@ export class StoryEvents {
     if (event !== "NotReady") return;
     const condition = this.#view.nodes.get(name)?.status?.conditions?.find(({ type }) => type === "Ready");
     const isSilent = condition?.status === "Unknown";
-    narrator.say(atMs, { sentence: "notReady", values: [name], tone: "bad", actor: isSilent ? "nodes" : "kubelet" });
     const incident = narrator.disturb(atMs);
-    if (isSilent && heartbeatAtMs !== undefined) {
-      incident.silentNode ??= { name, atMs, silenceMs: atMs - heartbeatAtMs };
+    incident.notReadyNodes.add(name);
+    narrator.endSilence(name);
+    if (!isSilent || heartbeatAtMs === undefined) {
+      narrator.say(atMs, { sentence: "notReady", values: [name], tone: "bad", actor: isSilent ? "nodes" : "kubelet" });
+      return;
     }
+    const silenceMs = atMs - heartbeatAtMs;
+    const values = [name, Math.round(silenceMs / 1_000)];
+    narrator.say(atMs, { sentence: "notReadyAfter", values, tone: "bad", actor: "nodes" });
+    incident.silentNode ??= { name, atMs, silenceMs };
+  }
+
+  controllersTakenOver(atMs: number, holder: string): void {
+    this.#narrator.say(atMs, { sentence: "tookOver", values: [holder], tone: "warn" });
+    if (this.#narrator.incident !== null) this.#narrator.disturb(atMs).takeovers.push(atMs);
   }
 
   podCreated(atMs: number, pod: Readonly<Pod>): void {

@@ -12,7 +12,7 @@ const steps: readonly (readonly [title: string, moment: RegExp, summary: RegExp]
   ["2/8 A rolling update", /web: .* ending/, /became ready: 3/],
   ["3/8 A bad update is rolled back", /^(starting|not ready)$/, /did not become ready: 1/],
   ["4/8 Scaling on load", /^thumbs v1$/, /took thumbs from 1 to 3 pods/],
-  ["5/8 A node is lost", /silent for [23] s; the limit is 4 s here/, /web: \d+ of .* failed.*Kubernetes waits 300 s/],
+  ["5/8 A node is lost", /silent for \d s; the limit is 4 s here/, /web: \d+ of .* failed.*Kubernetes waits 300 s/],
   ["6/8 A zone is lost", /^down$/, /web: \d+ of .* failed.*Kubernetes waits 50 s/],
   ["7/8 The store loses its leader", /^down$/, /became the store's leader/],
   ["8/8 Two stores of three, then one", /that run: 1 of 3/, /Kubernetes API: \d+ of .* failed/],

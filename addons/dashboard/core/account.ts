@@ -13,6 +13,8 @@ export const sentences = {
   overdue: "{0} has been silent for {1} s, and no controller has marked it NotReady yet",
   stuck: "{0}: a container does not run: {1}",
   notReady: "{0} is NotReady",
+  notReadyAfter: "{0} is NotReady, after {1} s without a heartbeat",
+  tookOver: "{0} takes over the controllers, whose timers start anew",
   nodeReady: "{0} is Ready again",
   command: "$ {0}",
   preparing: "Before this step, the demo ends all faults and spreads the pods again",
@@ -45,6 +47,7 @@ export const sentences = {
   someFailed: "{0}: {1} of {2} requests failed, within {3} s.",
   stillFailing: "{0}: {1} of {2} requests have failed, and the failures have not ended after {3} s.",
   moreFailed: "{0}: {1} more requests failed, and the failures ended after {3} s in all.",
+  failedSeveralTimes: "{0}: {1} of {2} requests failed, in {3} outages of {4} s together.",
   noneFailed: "{0}: all {1} requests succeeded.",
   neverAnswered: "{0} has not answered a request yet, and is not counted.",
   listedLostPod: "The Service {0} listed a pod on a lost node for {1} s.",
@@ -52,11 +55,14 @@ export const sentences = {
   wasNotReadyShortened: "{0} was NotReady {1} s after its last heartbeat (Kubernetes waits {2} s).",
   wasEvicted: "The eviction of its pods began {0} s later.",
   wasEvictedShortened: "The eviction of its pods began {0} s later (Kubernetes waits {1} s).",
+  moreNotReady: "Other nodes that became NotReady: {0}.",
+  wasTakenOver: "A new controller manager started the timers anew.",
   wasElected: "{0} became the store's leader, in term {1}.",
   wasScaled: "The autoscaler took {0} from {1} to {2} pods.",
   becameReady: "New pods that became ready: {0}.",
   neverReady: "New pods that did not become ready: {0}.",
   lacksPods: "At the end, {0} had {1} of {2} pods ready.",
+  moreLackPods: "Other workloads that lacked pods: {0}.",
 } as const;
 
 /** The parts of Kubernetes that a line may name as the one that acted. */

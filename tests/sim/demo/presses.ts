@@ -17,6 +17,8 @@ const pressCount = 6;
 const pausesMs = [200, 1_000, 3_000, 10_000, 20_000, 65_000];
 const evictionPauseMs = 370_000;
 const lookMs = 250;
+/** The node controller checks every five seconds, and two nodes may run out one after the other. */
+const overdueMs = 16_000;
 
 function randomCommand(random: Prng): string {
   const pick = <T>(list: readonly T[]) => list[random.int(list.length)] as T;
@@ -52,10 +54,11 @@ export async function pressAtRandom(plan: SitePlan, seed: number): Promise<Outco
   const falsehoods: string[] = [];
   let known = new Set<AccountLine>();
   let countdowns: readonly Countdown[] = [];
+  let runningAtMs = 0;
   const summaryTimes = [nowMs()];
 
   function checkCountdown({ sentence, values, actor }: AccountLine): void {
-    const until = sentence === "notReady" ? "NotReady" : actor === "taints" ? "eviction" : undefined;
+    const until = sentence === "notReadyAfter" ? "NotReady" : actor === "taints" ? "eviction" : undefined;
     const own = countdowns.filter((each) => each.until === until && (until === "eviction" || each.node === values[0]));
     // Several nodes may count down to an eviction, and the line does not name the node.
     if (own.length > 0 && own.every(({ leftMs }) => leftMs > 2_000)) {
@@ -82,6 +85,11 @@ export async function pressAtRandom(plan: SitePlan, seed: number): Promise<Outco
     for (const untilMs = session.atMs + ms; session.atMs < untilMs;) {
       await session.advance(Math.min(untilMs, session.atMs + lookMs), lookIfChanged);
       countdowns = session.story.stage().countdowns;
+      if (!countdowns.some(({ leftMs }) => leftMs === 0)) runningAtMs = nowMs();
+      else if (nowMs() - runningAtMs > overdueMs) {
+        falsehoods.push(`${(nowMs() / 1_000).toFixed(1)} s: a countdown has stood at 0 for ${overdueMs} ms`);
+        runningAtMs = nowMs();
+      }
     }
   }
 

@@ -68,6 +68,16 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
         (sentence === "silent" ? third === "50" : Number(second) > 50);
     case "notReady":
       return near(`NotReady ${name}`) > 0;
+    case "notReadyAfter":
+      return near(`NotReady ${name}`) > 0 &&
+        isClose(atMs - Math.max(...witness.timesOf(`heartbeat ${name}`, -Infinity, atMs - 5_000)), second);
+    case "moreNotReady":
+      return ["worker-1", "worker-2", "worker-3"].filter((node) => inIncident(`NotReady ${node}`).length > 0).length >
+        Number(name);
+    case "tookOver":
+      return near(`controllers started ${name}`) > 0;
+    case "wasTakenOver":
+      return [0, 1, 2].some((number) => inIncident(`controllers started controller-manager-${number}`).length > 0);
     case "nodeReady":
       return near(`Ready ${name}`) > 0;
     case "created":
@@ -121,6 +131,7 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
         (name !== "Kubernetes API" || lately("faults").some(hasQuorum));
     case "stillFailing":
     case "moreFailed":
+    case "failedSeveralTimes":
     case "someFailed":
       return counted(lastSummaryAtMs, false) === Number(second) &&
         counted(lastSummaryAtMs, true) >= Number(third) - Number(second);
@@ -155,10 +166,11 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
     case "refused":
     case "stepFailed":
       return true;
-    // The timers are Kubernetes's own, and no container of the application fails.
+    // The timers are Kubernetes's own, and the application has three workloads at most, none of whose containers fails.
     case "silentShortened":
     case "wasNotReadyShortened":
     case "wasEvictedShortened":
+    case "moreLackPods":
     case "stuck":
       return false;
   }

@@ -79,7 +79,16 @@ export class Witness {
         "faults",
         table.faults.map(({ verb, targets }) => `${verb} ${targets[0]?.replace(/^(zone=|node\/)/, "")}`),
       );
-      const members = (await cluster.states({ withLeases: false })).filter(({ name }) => name.startsWith("store-"));
+      const states = await cluster.states({ withLeases: false });
+      const managers = states.filter(({ name, role }) => name.startsWith("controller-manager") && role === "leader")
+        .map(({ name }) => name);
+      for (
+        const name of new Set(managers).difference(new Set(this.states("managers", this.#nowMs, this.#nowMs).flat()))
+      ) {
+        this.#note("controllers started", name);
+      }
+      this.#set("managers", managers);
+      const members = states.filter(({ name }) => name.startsWith("store-"));
       const running = members.filter(({ detail }) => detail);
       this.#set("members", running.map(({ name }) => name));
       this.#set("leaders", running.filter(({ role }) => role === "leader").map(({ name }) => name));

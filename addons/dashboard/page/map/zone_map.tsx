@@ -181,7 +181,9 @@ function labelOf({ name, owner }: MapPod): string {
 function PodBox({ pod, rate, isLost, hasLink }: { pod: MapPod; rate: number; isLost: boolean; hasLink: boolean }) {
   const { name, namespace, owner, revision, colour, state } = pod;
   const isUnreachable = isLost && rate === 0;
-  const words = isUnreachable && state !== "ending"
+  const words = pod.node === "" && state === "starting"
+    ? t("Pending")
+    : isUnreachable && state !== "ending"
     ? t("node lost")
     : podStates[state] || (rate > 0 ? t("{0} req/s", rate) : t("ready"));
   const Box = hasLink ? "a" : "div";

@@ -268,6 +268,13 @@ export const chinese = {
     "{0}：又有 {1} 个请求失败，失败共持续 {3} 秒后结束。",
   "The flags that this report names belong to the installed command, sauropod chaos survey.":
     "报告中提到的参数属于已安装版本的命令 sauropod chaos survey。",
+  "{0} is NotReady, after {1} s without a heartbeat": "{0} 在 {1} 秒没有心跳后变为 NotReady",
+  "{0} takes over the controllers, whose timers start anew": "{0} 接管了控制器，其计时器重新开始",
+  "{0}: {1} of {2} requests failed, in {3} outages of {4} s together.":
+    "{0}：{2} 个请求中 {1} 个失败，共 {3} 次中断，合计 {4} 秒。",
+  "Other nodes that became NotReady: {0}.": "其他变为 NotReady 的节点：{0}。",
+  "Other workloads that lacked pods: {0}.": "其他缺少 Pod 的工作负载：{0}。",
+  "A new controller manager started the timers anew.": "新的控制器管理器重新开始了计时。",
   "{0}: all {1} requests succeeded.": "{0}：{1} 个请求全部成功。",
   "The Service {0} listed a pod on a lost node for {1} s.": "Service {0} 有 {1} 秒仍列有失效节点上的 Pod。",
   "{0} was NotReady {1} s after its last heartbeat.": "{0} 在最后一次心跳 {1} 秒后变为 NotReady。",
