@@ -81,9 +81,10 @@ function screenOf(demo: Demo, notes: readonly string[]): string[] {
     "",
     ...alignColumns(plots),
     "",
-    ...notes,
-    "",
     ...lines.toReversed(),
+    "",
+    // A screen that is too tall loses its end, where the notes matter least.
+    ...notes,
   ];
 }
 
