@@ -1,5 +1,6 @@
 import { errorMessage } from "../../../base/errors.ts";
 import type { DialHttp2 } from "../../../platform/grpc/mod.ts";
+import { KeyedMutex } from "../../../platform/async/mod.ts";
 import type { Address, ByteConnection, HttpClient, Platform, Timer } from "../../../platform/mod.ts";
 import type { RuntimeStats } from "../host_types.ts";
 import {
@@ -83,6 +84,7 @@ export class CriRuntime implements ContainerRuntime {
   readonly #builtIn: CriBuiltInImages | null;
   #sandboxes: Sandboxes;
   readonly #watch: ContainerWatch;
+  readonly #stops = new KeyedMutex();
   readonly #logs = new Map<string, LogFiles>();
   readonly #attached = new Map<string, AttachedInput>();
   #rotation: Timer | null = null;
@@ -138,7 +140,8 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   stopPodSandbox(id: string): Promise<void> {
-    return this.#ignoreNotFound(this.#client.call("StopPodSandbox", { pod_sandbox_id: id }));
+    // containerd tears a sandbox's network down in each concurrent call, and all but the first may then fail.
+    return this.#stops.run(id, () => this.#ignoreNotFound(this.#client.call("StopPodSandbox", { pod_sandbox_id: id })));
   }
 
   async removePodSandbox(id: string): Promise<void> {
