@@ -34,6 +34,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:oracle": { args: ["2"], prints: /"agrees":1\b/ },
   // The shortest run of this task starts two browsers, so it only loads its jobs and refuses another.
   "soak:browsers": { args: ["none"], prints: /There is no job "none".*survey/s, exitCodes: [2] },
+  "soak:demo": { args: ["4"], prints: /^1 passed, 0 failed$/m },
   "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
   "soak:scheduler": { args: ["--filter", "floating-point shortcuts"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
   // CI runs the first seeds of this task's file with `test:long`.
