@@ -7,7 +7,7 @@ import type { Pod, V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
 import { horizontalPodAutoscalers } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../client/mod.ts";
-import { type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
+import { type ComponentState, type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, isReady, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { ClusterView } from "../engine/driver/cluster_view.ts";
@@ -54,6 +54,7 @@ export class Story implements AsyncDisposable {
   /** When the Lease of the controller manager was last seen to be renewed, and how long its holder may go without. */
   #renewedAtMs = -Infinity;
   readonly #renewDeadlineMs: number;
+  #leadingManagers: ReadonlySet<string> | undefined;
 
   constructor(subject: Subject, recorder?: StoryRecorder) {
     const { platform, client, cluster } = subject;
@@ -93,7 +94,7 @@ export class Story implements AsyncDisposable {
     await this.view.start();
     this.#isTelling = true;
     this.#renewedAtMs = this.#nowMs;
-    this.view.leases.subscribe({ updated: (old, lease) => this.#onLease(old, lease) });
+    this.view.leases.subscribe({ updated: (_, lease) => this.#onLease(lease) });
     this.timeline.onEvent = (event) => this.#onEvent(event);
     const always = { timeoutMs: Infinity, intervalMs: tickMs, signal: this.#stop.signal };
     // A supervisor that does not answer leaves the last faults in place until it does.
@@ -107,16 +108,19 @@ export class Story implements AsyncDisposable {
     if (this.#isTelling) this.#events.podCreated(this.#nowMs, pod);
   }
 
-  /** A controller manager that has missed its deadline starts again, even if it gets its own Lease back. */
-  #onLease(old: Readonly<LeaseObject>, { metadata, spec }: Readonly<LeaseObject>): void {
-    const holder = spec?.holderIdentity;
-    if (metadata?.name !== "kube-controller-manager" || !holder || spec.renewTime === old.spec?.renewTime) return;
-    const gapMs = (parseTime(spec.renewTime ?? "") ?? 0) - (parseTime(old.spec?.renewTime ?? "") ?? 0);
-    if (holder !== old.spec?.holderIdentity || gapMs > this.#renewDeadlineMs) {
+  #onLease({ metadata, spec }: Readonly<LeaseObject>): void {
+    if (metadata?.name === "kube-controller-manager" && spec?.holderIdentity) this.#renewedAtMs = this.#nowMs;
+  }
+
+  /** A controller manager that has missed its deadline starts again even if it gets its own Lease back, so its role counts. */
+  #followControllers(states: readonly ComponentState[]): void {
+    const before = this.#leadingManagers;
+    const leading = states.filter(({ name, role }) => name.startsWith("controller-manager") && role === "leader");
+    this.#leadingManagers = new Set(leading.map(({ name }) => name));
+    for (const name of before === undefined ? [] : this.#leadingManagers.difference(before)) {
       this.#electedAtMs = this.#nowMs;
-      this.#events.controllersTakenOver(this.#nowMs, holder);
+      this.#events.controllersTakenOver(this.#nowMs, name);
     }
-    this.#renewedAtMs = this.#nowMs;
   }
 
   get #hasControllers(): boolean {
@@ -145,6 +149,7 @@ export class Story implements AsyncDisposable {
     const { table } = await subject.changeFaults(null);
     if (table.version >= this.view.faults.version) this.view.faults = table;
     this.#followFaults();
+    this.#followControllers(states);
     this.#store.update(this.#nowMs, states, this.view.faults, this.traffic.probe.last);
     this.#events.services(this.#nowMs, this.traffic.services(), this.lostNodes());
   }
