@@ -11,7 +11,8 @@ import { type Counts, countsOf, failureOf } from "./report.ts";
 import { runJob } from "./run_job.ts";
 import { fetchApiTypings } from "../../cluster/directory/api_typings.ts";
 
-const timeoutMs = 600_000;
+/** The tests that build the package need ten minutes on a busy machine. */
+const timeoutMs = 900_000;
 /** At its low priority, a CPU-bound file may get only a tenth of a core. */
 const cpuBoundTimeoutMs = 1_800_000;
 /** A job's files are listed individually only if they take at least this long. */
