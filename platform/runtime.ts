@@ -13,6 +13,7 @@ interface Globals {
 }
 
 interface BuiltinModules {
+  "node:crypto": { createHash(name: "sha1"): { update(text: string): { digest(as: "base64"): string } } };
   "node:timers": { setImmediate(callback: () => void): unknown };
   "node:zlib": { crc32(bytes: Uint8Array, previous: number): number };
 }

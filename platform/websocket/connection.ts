@@ -1,6 +1,7 @@
-import { sha1 } from "@noble/hashes/legacy.js";
+import { must } from "../../base/assert.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { ByteConnection } from "../mod.ts";
+import { builtinModule } from "../runtime.ts";
 import { encodeMessage, type Message, MessageReader, opcodes, WebSocketError } from "./frames.ts";
 import { readBytes } from "./limits.ts";
 
@@ -8,7 +9,9 @@ const guid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
 /** Returns Sec-WebSocket-Accept for the client's Sec-WebSocket-Key (RFC 6455 4.2.2). */
 export function acceptKey(key: string): string {
-  return sha1(utf8(key + guid)).toBase64();
+  // No library can do this, because the add-ons that run as processes load this file without the npm packages.
+  const { createHash } = must(builtinModule("node:crypto"), "a browser serves no WebSocket");
+  return createHash("sha1").update(key + guid).digest("base64");
 }
 
 /** Messages are pulled one at a time, which provides the backpressure that the standard WebSocket lacks. */
