@@ -179,7 +179,7 @@ function labelOf({ name, owner }: MapPod): string {
 
 /** A pod of a lost node keeps its status until Kubernetes notices, so the node's loss overrides that status. */
 function PodBox({ pod, rate, isLost, hasLink }: { pod: MapPod; rate: number; isLost: boolean; hasLink: boolean }) {
-  const { name, namespace, owner, revision, colour, state } = pod;
+  const { name, namespace, revision, colour, state } = pod;
   const isUnreachable = isLost && rate === 0;
   const words = pod.node === "" && state === "starting"
     ? t("Pending")
