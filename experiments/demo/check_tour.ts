@@ -22,6 +22,11 @@ export async function requirePlayable(plan: DemoPlan): Promise<void> {
   }
 }
 
+/** The cluster brings the objects of its own namespace, and the Service of its API. */
+function isDeclared({ resource, namespace, name }: ObjectName): boolean {
+  return declaredResources.includes(resource) && namespace !== "kube-system" && name !== "kubernetes";
+}
+
 function missingObjects({ objects, steps, traffic }: TourStep, plan: DemoPlan): string[] {
   const declared = [...plan.objects, ...objects, ...steps.flatMap((each) => each.kind === "apply" ? each.objects : [])];
   const named: ObjectName[] = [
@@ -30,7 +35,7 @@ function missingObjects({ objects, steps, traffic }: TourStep, plan: DemoPlan): 
       each.kind === "service" ? [{ resource: "services", namespace: each.namespace, name: each.target } as const] : []
     ),
   ];
-  return named.filter(({ resource }) => declaredResources.includes(resource)).flatMap(
+  return named.filter(isDeclared).flatMap(
     ({ resource, namespace, name }) => {
       const namespaces = declared
         .filter(({ object }) => `${object.kind?.toLowerCase()}s` === resource && object.metadata?.name === name)

@@ -4,6 +4,7 @@ import { usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { defaultCluster, readExperiment } from "../engine/file/read.ts";
+import type { Traffic } from "../engine/file/types.ts";
 import { readObjects } from "../engine/input/mod.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { assumptionLines } from "../engine/report/assumptions.ts";
@@ -91,10 +92,18 @@ export async function readPlan(
     request,
     // A container finds only those Services in its environment that existed when it started.
     objects: objects.toSorted((a, b) => Number(b.object.kind === "Service") - Number(a.object.kind === "Service")),
-    traffic: variant?.traffic ?? [],
+    traffic: (variant?.traffic ?? []).map((each) => asTourSends(each, ownTour ?? [])),
     containers: variant?.containers ?? { startMs: 0, stopMs: 0 },
     steps,
   };
+}
+
+/** A Service gets only one traffic, so the demo's own must have the port, the path and the rate that a tour gives it. */
+function asTourSends(own: Traffic, tour: readonly TourStep[]): Traffic {
+  const isSame = (other: Traffic) =>
+    own.kind === "service" && other.kind === "service" && other.namespace === own.namespace &&
+    other.target === own.target;
+  return tour.flatMap(({ traffic }) => traffic).find(isSame) ?? own;
 }
 
 function builtInTourOf({ file }: PlanOptions, workload: string, outageMs: number): Promise<TourStep[]> {

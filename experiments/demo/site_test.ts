@@ -51,6 +51,7 @@ Deno.test("the plan of an exported site holds no password of the application or 
   await Deno.writeTextFile(`${directory.path}/tour.yaml`, tour);
   for (const tour of [undefined, `${directory.path}/tour.yaml`]) {
     const plan = await readSitePlan({ file: [`${directory.path}/my app.yaml`], tour, workers: 3 }, () => {});
+    assert.deepEqual(plan.traffic.map(({ rate }) => rate), [tour === undefined ? 20 : 50]);
     const json = JSON.stringify(plan);
     for (const text of ["hunter2", btoa("hunter2"), directory.path]) assert.ok(!json.includes(text), text);
     assert.deepEqual(plan.files.map(([name]) => name), ["my-app.yaml"]);
