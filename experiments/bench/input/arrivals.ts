@@ -19,13 +19,14 @@ export interface Pacing {
 /** Returns the pods of `list` at the given indexes. */
 function select(list: PodList, indexes: ArrayLike<number>): PodList {
   const through = <T>(at: (i: number) => T) => (i: number) => at(indexes[i] ?? 0);
-  const { podAt, nameAt, arrivalAt, lifetimeAt } = list;
+  const { podAt, nameAt, arrivalAt, lifetimeAt, rowAt } = list;
   return {
     count: indexes.length,
     podAt: through(podAt),
     ...nameAt && { nameAt: through(nameAt) },
     ...arrivalAt && { arrivalAt: through(arrivalAt) },
     ...lifetimeAt && { lifetimeAt: through(lifetimeAt) },
+    ...rowAt && { rowAt: through(rowAt) },
   };
 }
 

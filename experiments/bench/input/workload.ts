@@ -24,6 +24,20 @@ export interface Workload {
   readonly profiles?: readonly ProfileSettings[] | undefined;
 }
 
+/** The facts that a trace has about a pod, beside its requests and its times. */
+export interface TraceRow {
+  /** The name of the job, which all pods of a gang share. */
+  readonly job: string;
+  /** It is empty if the trace names no user. */
+  readonly user: string;
+  /** The duration that the user asked for, such as Slurm's time limit. */
+  readonly estimateMs: number | undefined;
+  /** The time that the job waited in the cluster on which the trace was recorded. */
+  readonly recordedWaitMs: number | undefined;
+  /** Returns the cells of the row, by the titles of their columns. Only plug-ins need them, so they are built on demand. */
+  columns(): Readonly<Record<string, string>>;
+}
+
 /** Pods by index. Equal pods should be the same object, so that what is derived from one is reused. */
 export interface PodList {
   readonly count: number;
@@ -33,6 +47,7 @@ export interface PodList {
   readonly arrivalAt?: ((index: number) => number) | undefined;
   /** Milliseconds from a pod's binding to its end, which may be Infinity. */
   readonly lifetimeAt?: ((index: number) => number) | undefined;
+  readonly rowAt?: ((index: number) => TraceRow) | undefined;
 }
 
 export function copiesOf(pod: Pod, count: number): PodList {
