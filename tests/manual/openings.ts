@@ -33,6 +33,7 @@ export const runOnTutorialCluster: readonly string[] = [
   "security.md",
   "chaos.md",
   "input.md",
+  "traces.md",
 ];
 
 /** The first command of these pages is, word for word, a command of a tutorial. */

@@ -91,7 +91,7 @@ export function openTable<Field extends string>(
     return { columns, others, delimiter, forEach: (onRow) => readRows(rows, onRow) };
   }
   throw usageError(`Cannot use ${file}: no line names a column for ${needed.join(" or ")}`, {
-    hint: `name yours with --columns ${needed[0]}=COLUMN; docs/bench.md lists the fields`,
+    hint: `name yours with --columns ${needed[0]}=COLUMN; docs/traces.md lists the fields`,
   });
 }
 
