@@ -52,7 +52,7 @@ export const promises: Readonly<Record<string, string>> = {
     it removes the cluster that this call created, and never another => cluster/operations/lifecycle/bring_up_test.ts => leaves the cluster of that name alone
     images; scheduled backups; => tests/long/promises_test.ts => keeps images and scheduled backups
     a directory that is not a cluster's => cluster/operations/lifecycle/bring_up_test.ts => do not touch a directory that is not a cluster's
-    the context of another home's cluster of the same name => cluster/operations/lifecycle/bring_up_test.ts => keeps the context of another home's cluster
+    the kubeconfig context of a cluster of the same name in another SAUROPOD_HOME => cluster/operations/lifecycle/bring_up_test.ts => keeps the context of another home's cluster
     volumes of claims, static pod manifests => tests/long/promises_test.ts => node remove keeps volumes
     your objects, and the CRDs that it installed => tests/long/promises_test.ts => addons disable leaves the user's object
     the store's former content, once the new one is complete => tests/commands/interruptions.ts => snapshot restore --replace
@@ -165,7 +165,7 @@ export const promises: Readonly<Record<string, string>> = {
     each refuse all others => tests/e2e/isolation_steps.ts => can do no more there than under runc
     also to RUN in builds => containers/build/run_test.ts => restricts its devices
     CPU, memory, processes | its limits => tests/e2e/containers_test.ts => are reachable, obey limits
-    watched, and evicted => kubelet/eviction/eviction_manager_test.ts => exceeds its emptyDir sizeLimit
+    its usage is watched, and the pod is evicted => kubelet/eviction/eviction_manager_test.ts => exceeds its emptyDir sizeLimit
     cannot read the cluster's directory => tests/long/promises_test.ts => other users can read neither
     The API, the kubelets => kubelet/server/server_test.ts => unless the caller is the apiserver
     etcd's port need credentials => tests/long/etcd_test.ts => nobody without its certificate
