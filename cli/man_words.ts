@@ -6,7 +6,7 @@ export const manualText: Omit<ManualText, "version"> = {
   summary: "a highly available Kubernetes-compatible cluster on this machine",
   description: [
     "Sauropod runs a whole Kubernetes-compatible cluster as processes of this machine: a replicated store, apiservers, schedulers, controller managers and workers with isolated containers. kubectl, helm and other clients work against it.",
-    '"sauropod up" makes a cluster and kubectl\'s current context; "sauropod down" takes both away. Every verb takes --name: any number of clusters run side by side.',
+    '"sauropod up" creates a cluster and makes it kubectl\'s current context, and "sauropod down" removes both. --name selects a cluster, so any number of clusters run side by side.',
     '"sauropod examples" writes the files that this page names under examples/, and says where the pages under docs/ are.',
   ],
   exitCodes: [
@@ -14,15 +14,18 @@ export const manualText: Omit<ManualText, "version"> = {
     ["1", "Something failed."],
     ["2", "The command line is wrong."],
     ["3", "There is no such cluster, or it was not ready in time."],
-    ["4", "Acknowledged writes were lost, or an invariant was violated (chaos run)."],
+    [
+      "4",
+      "A check failed: an experiment is red or inconclusive, a survey found an error, bench failed or found no room, or explore found a bug.",
+    ],
   ],
   environment: [
-    ["SAUROPOD_HOME", "Where clusters and images are kept."],
+    ["SAUROPOD_HOME", "The directory in which clusters and images are kept; by default ~/.sauropod."],
     ["SAUROPOD_RUNTIME", `The runtime that "up --runtime auto" uses: one of ${workerRuntimes.join(", ")}.`],
     ["KUBECONFIG", "The file that gets the cluster's context."],
   ],
   files: [
-    ["~/.sauropod/NAME", "A cluster: its spec, certificates, data and logs."],
+    ["~/.sauropod/NAME", "A cluster's settings, certificates, data and logs."],
     ["~/.sauropod/.images", "The container images that all clusters share."],
   ],
 };

@@ -24,10 +24,14 @@ export function referencePage(): string {
   const everywhere = repeatedRows(ungrouped);
   const common = { label: "[Common flags](#common-flags)", meanings: new Map(everywhere) };
   const up = ungrouped.find(({ name }) => name === "up");
-  const ofUp = { label: "As for [up](#up), without the variables", meanings: new Map(up && rowsOf(up)) };
+  const ofUp = {
+    label: "It takes these flags of [up](#up), but not their environment variables",
+    meanings: new Map(up && rowsOf(up)),
+  };
   const sections = [
     "# Command reference",
-    "`deno task gen` makes this page from the definitions of the verbs. `sauropod VERB --help` adds examples.",
+    "This page lists every command with its arguments. `sauropod COMMAND --help` shows the same with examples.",
+    "`deno task gen` generates the page from the definitions of the commands.",
     "## Common flags",
     table("flag", everywhere),
     ...verbs.flatMap((each) => "verbs" in each ? groupSections(each, common, ofUp) : section(each, "", [common])),
@@ -45,9 +49,11 @@ function groupSections({ name, verbs }: VerbGroup, common: SharedArguments, ofUp
   const repeated = repeatedRows(verbs).filter(([term, meaning]) => common.meanings.get(term) !== meaning);
   // A section for a single argument would be longer than its repeats.
   const rows = repeated.length > 1 ? repeated : [];
-  const ofGroup = { label: `As for [${name}](#${name})`, meanings: new Map(rows) };
+  const ofGroup = { label: `[Shared arguments of ${name}](#${name})`, meanings: new Map(rows) };
   return [
-    ...rows.length === 0 ? [] : [`## ${name}`, "Several of its verbs take these.", table("argument", rows)],
+    ...rows.length === 0
+      ? []
+      : [`## ${name}`, "Several of this command's subcommands share these arguments.", table("argument", rows)],
     ...verbs.flatMap((verb) => section(verb, `${name} `, [common, ofGroup, ofUp])),
   ];
 }
@@ -101,7 +107,9 @@ function variablesNote(verb: Verb): string[] {
   if (implied.length === 0) return [];
   const others = Object.keys(verb.flags).filter((flag) => !implied.includes(flag));
   const exceptions = others.map((flag) => `\`--${kebabCase(flag)}\``).join(", ");
-  return [`Every flag but ${exceptions} has a variable of its name: \`SAUROPOD_ALL_IN_ONE\` for \`--all-in-one\`.`];
+  return [
+    `Every flag but ${exceptions} can also be set by an environment variable, such as \`SAUROPOD_ALL_IN_ONE\` for \`--all-in-one\`.`,
+  ];
 }
 
 /** Returns each argument that several of the verbs take, with its most frequent meaning. */

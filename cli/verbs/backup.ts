@@ -17,7 +17,7 @@ const restore = defineVerb({
   takes: { file: { help: "the backup file", parse: path } },
   flags: {
     name: { ...nameFlag, defaultText: "the name in the backup" },
-    replace: { help: "also replace a cluster of that name that the backup was not taken of" },
+    replace: { help: "replace an existing cluster of that name even if the backup is of another cluster" },
     listen: {
       value: "<address>",
       help: "the address of this machine at which others can join",
@@ -27,7 +27,7 @@ const restore = defineVerb({
     wait: waitFlag,
   },
   examples: ["deno task cluster backup restore prepared.backup"],
-  notes: "In place, all that the cluster has stored since the backup is deleted.",
+  notes: "Restoring over the existing cluster deletes everything that it has stored since the backup.",
   async run({ file, name, replace, listen, wait }, sources) {
     const options = { name: sources.has("name") ? name : undefined, replace, listen, waitMs: wait };
     await (await import("../backup.ts")).restore(file, options);
@@ -46,8 +46,14 @@ const schedule = defineClusterVerb({
       default: 12 * 3_600_000,
       defaultText: "12h",
     },
-    keep: { value: "<n>", help: "how many backups stay", parse: positiveIntegerParser(1_000), max: 1_000, default: 5 },
-    off: { help: "save no more; the files stay" },
+    keep: {
+      value: "<n>",
+      help: "number of backups to keep",
+      parse: positiveIntegerParser(1_000),
+      max: 1_000,
+      default: 5,
+    },
+    off: { help: "end the schedule; existing backups are kept" },
   },
   async run(cluster, { every, keep, off }) {
     await (await import("../backup_schedule.ts")).setBackupSchedule(cluster, off ? null : { everyMs: every, keep });

@@ -7,7 +7,7 @@ const rotate = defineClusterVerb({
   summary: "replace the CAs, the ServiceAccount key and everything that they signed",
   destroys: true,
   flags: {
-    dropOldKeys: { help: "then refuse the former keys; after a rotation without this flag, do only that" },
+    dropOldKeys: { help: "afterwards stop trusting the former keys; if an earlier rotation kept them, only drop them" },
     wait: waitFlag,
   },
   notes: "The components restart one at a time, and pods keep running. If it is interrupted, run it again.",

@@ -10,7 +10,8 @@ const targetsHelp =
 const targetArguments = {
   targets: { help: `comma-separated targets: ${targetsHelp}`, many: true },
   sides: {
-    help: "two sides as A B or 'A|B', or one side against all others; a side is a list of targets, as for kill",
+    help:
+      "the two sides, as A B or 'A|B'; with one side, the other is everything else; each side is a list of targets, as for kill",
     many: true,
   },
 } as const satisfies Record<string, Argument>;
@@ -34,7 +35,7 @@ function faultVerb(verb: FaultVerb): Verb {
 
 const chaosResume = defineClusterVerb({
   name: "resume",
-  summary: "SIGCONT one target, or every one that is paused",
+  summary: "resume one paused target (SIGCONT), or all of them",
   takes: { target: { help: "a target, as for pause; default: all that are paused", optional: true } },
   flags: { namespace: namespaceOption },
   run: async (cluster, { target, namespace }) => (await import("../chaos.ts")).chaosResume(cluster, target, namespace),

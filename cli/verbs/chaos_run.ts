@@ -23,7 +23,7 @@ export const chaosRun = defineVerb({
   summary: "run an experiment: inject faults under load, and report what the clients observed",
   takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path, suggests: builtIn } },
   flags: {
-    virtual: { help: "run in the simulator, on virtual time" },
+    virtual: { help: "simulate the cluster on a virtual clock, which is much faster; no container runs" },
     fullSimulation: { help: "with --virtual: simulate every apiserver, message and disk, which is slower" },
     out: { value: "<directory>", help: "write the report as HTML, JSON, JUnit and CSV", parse: path },
     name: {
@@ -33,7 +33,7 @@ export const chaosRun = defineVerb({
     },
     repeat: {
       value: "<n>",
-      help: `number of runs of a file, or of faults of a scenario; at most ${maxRounds}`,
+      help: `how often to run an experiment file, or how many faults a scenario injects; at most ${maxRounds}`,
       parse: positiveIntegerParser(maxRounds),
       default: 5,
       defaultText: "the file's repeat, or 1; for a scenario, 5",
@@ -64,7 +64,7 @@ export const chaosRun = defineVerb({
     },
     against: {
       value: "<whom>",
-      help: "also run a scenario on etcd, or a file on Kubernetes's control plane, and compare",
+      help: "for comparison, also run a scenario on real etcd, or an experiment file on the real Kubernetes",
       choices: ["etcd", "kubernetes"],
     },
     for: {

@@ -8,7 +8,8 @@ const workersMax = 30;
 
 export const chaosSurvey = defineVerb({
   name: "survey",
-  summary: "try every single loss on an application or a cluster in virtual time, and name the causes of its outages",
+  summary:
+    "simulate each node loss, zone loss, drain and rollout under an application, and name the causes of its outages",
   flags: {
     file: {
       value: "<path>",
@@ -18,15 +19,16 @@ export const chaosSurvey = defineVerb({
     },
     cluster: {
       value: "<file>",
-      help: "a dump of a cluster, or a file of up; judge its workloads, or with -f the manifests on its nodes",
+      help:
+        "the output of kubectl get, or a configuration file for up; survey that cluster's workloads, or with -f your manifests on its nodes",
       parse: path,
     },
     kubeconfig: {
       value: "<file>",
-      help: "a running cluster in the place of --cluster; it is only listed",
+      help: "like --cluster, but read a running cluster, without changing it",
       parse: path,
     },
-    context: { value: "<name>", help: "the context in it" },
+    context: { value: "<name>", help: "the context of that kubeconfig to use" },
     failOn: {
       value: "<severity>",
       help: "the lowest severity that gives exit code 4",
@@ -35,12 +37,12 @@ export const chaosSurvey = defineVerb({
     },
     accept: {
       value: "<file>",
-      help: "findings that do not fail the survey: a list of object, cause and reason",
+      help: "a YAML list of findings that do not fail the survey, each with object, cause and reason",
       parse: path,
     },
     only: {
       value: "<words>",
-      help: "only these kinds of losses, nodes, zones, workloads, namespaces or causes; repeatable",
+      help: "limit the survey to these kinds of losses, nodes, zones, workloads, namespaces or causes; repeatable",
       parse: (
         text: string,
         before: readonly string[] = [],
@@ -54,11 +56,16 @@ export const chaosSurvey = defineVerb({
     },
     workers: {
       value: "<n>",
-      help: `number of stand-in workers; at most ${workersMax}`,
+      help: `number of simulated workers, if no cluster is given; at most ${workersMax}`,
       parse: positiveIntegerParser(workersMax),
       defaultText: "6",
     },
-    zones: { value: "<n>", help: "number of their zones", parse: positiveIntegerParser(workersMax), defaultText: "3" },
+    zones: {
+      value: "<n>",
+      help: "number of zones of those workers",
+      parse: positiveIntegerParser(workersMax),
+      defaultText: "3",
+    },
     controlPlanes: {
       value: "<n>",
       help: "number of control planes",
@@ -69,11 +76,14 @@ export const chaosSurvey = defineVerb({
     timers: { ...clusterOptions.timers, default: "upstream" },
     seed: {
       value: "<n>",
-      help: "seed, which decides among equally good placements, and so changes the figures",
+      help: "random seed, which breaks ties between nodes and so changes the figures a little",
       parse: parseWholeNumber,
       default: 1,
     },
-    fullSimulation: { help: "install everything anew for each loss, in the full simulation, which is much slower" },
+    fullSimulation: {
+      help:
+        "take no shortcuts: simulate every component and install everything anew for each loss, which is much slower",
+    },
     output: outputFlag,
   },
   examples: [
@@ -81,7 +91,7 @@ export const chaosSurvey = defineVerb({
     "helm template shop ./chart | deno task cluster chaos survey -f - --accept accepted.yaml --out survey",
     "deno task cluster chaos survey --kubeconfig ~/.kube/config --only zone,drain",
   ],
-  notes: "Exit code 4: there is an error that is not accepted, or a loss could not be tried.",
+  notes: "Exit code 4: the survey found an error that --accept does not list, or could not try a loss.",
   run: async ({ file = [], ...given }) => (await import("../chaos_survey.ts")).chaosSurvey({ ...given, paths: file }),
 });
 

@@ -5,7 +5,7 @@ import { defineVerb } from "../verb.ts";
 
 export const demo = defineVerb({
   name: "demo",
-  summary: "show how a cluster heals: three zones, an application under traffic, the map and a guided tour",
+  summary: "show how a cluster heals, in a guided tour of failures under a running application",
   flags: {
     file: {
       value: "<path>",
@@ -15,14 +15,18 @@ export const demo = defineVerb({
     },
     service: {
       value: "<name>",
-      help: "a Service of your application that gets the requests; at most twice",
+      help: "a Service of your application to send requests to; give the flag twice for two Services",
       parse: (text: string, before: readonly string[] = []) => [...before, text.replace(/^(service|svc)\//, "")],
     },
-    tour: { value: "<directory>", help: "experiment files that replace the built-in tour", parse: path },
-    virtual: { help: "run a simulated cluster in the browser, with pause, speed and Kubernetes's own timers" },
+    tour: {
+      value: "<directory>",
+      help: "a directory of experiment files to play instead of the built-in tour",
+      parse: path,
+    },
+    virtual: { help: "simulate the cluster in the browser, where you can pause it and speed it up" },
     export: { value: "<directory>", help: "write the page of --virtual as a static site, and exit", parse: path },
-    terminal: { help: "show it in this terminal instead of a browser" },
-    simulated: { help: "simulate the pods, also where containers could run" },
+    terminal: { help: "show the demo in this terminal instead of a browser" },
+    simulated: { help: "simulate the pods, even if this machine can run containers" },
     workers: {
       value: "<n>",
       help: "number of nodes, 3 to 12",
@@ -40,8 +44,7 @@ export const demo = defineVerb({
     "deno task cluster demo --export site",
     "deno task cluster demo -f app.yaml --terminal",
   ],
-  notes:
-    "It creates a cluster of its own, which Ctrl-C removes. --virtual and --export create none, and work on any system.",
+  notes: "The demo creates a cluster of its own, which Ctrl-C removes. --virtual and --export create no cluster.",
   async run({ wait, virtual, export: directory, ...given }) {
     if (virtual || directory !== undefined) {
       const unused = {

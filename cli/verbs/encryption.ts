@@ -4,7 +4,7 @@ import { defineClusterVerb, type VerbGroup } from "../verb.ts";
 
 const rotate = defineClusterVerb({
   name: "rotate",
-  summary: "encrypt with a new key, on every control-plane machine",
+  summary: "replace the key for encryption at rest, on every control-plane machine",
   destroys: true,
   flags: {
     dropOldKeys: { help: "then remove the former keys, without which earlier snapshots cannot be read" },

@@ -93,7 +93,7 @@ const up = defineVerb({
     name: hubFlag,
     members: {
       value: "<n>",
-      help: "number of members to run on this machine; it never removes one",
+      help: "number of member clusters to run on this machine; a smaller number removes none",
       parse: parseWholeNumber,
       max: maxManagedMembers,
       defaultText: "3",
@@ -101,7 +101,7 @@ const up = defineVerb({
     kubernetesVersion: {
       ...clusterOptions.kubernetesVersion,
       value: "<versions>",
-      help: "version of Kubernetes, or a comma-separated one for each member; the hub gets the newest",
+      help: "version of Kubernetes, or a comma-separated list with one for each member; the hub gets the newest",
       parse: parseKubernetesVersions,
     },
     ha: { help: "give every cluster three control planes and a process per component, instead of one process" },
@@ -174,7 +174,7 @@ const kubeconfig = hubVerb({
 
 const why = hubVerb({
   name: "why",
-  summary: "explain which policy selects an object of the hub, and why it is in which members",
+  summary: "explain which policy selects an object of the hub, and why it is placed in its members",
   takes: { object: { help: "KIND/NAME, e.g. deployment/web", parse: trimSpaceAndQuotes } },
   flags: { namespace: { ...namespaceFlag, help: "namespace of the object" } },
   run: async (hub, { object, namespace }) =>

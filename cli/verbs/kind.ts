@@ -2,11 +2,11 @@ import { defineVerb } from "../verb.ts";
 
 export const kind = defineVerb({
   name: "kind",
-  summary: "answer as kind does: create cluster, delete cluster, get, export, load, version",
+  summary: "run kind's commands without Docker: create cluster, delete cluster, get, export, load, version",
   flags: {
     quiet: { help: "write nothing to standard error", short: "-q" },
     verbosity: { value: "<n>", help: "accepted and ignored", short: "-v" },
-    version: { help: "print the version of kind that it answers as" },
+    version: { help: "print the version of kind that is imitated" },
   },
   takes: { args: { help: "kind's command and flags", optional: true, many: true } },
   passesThrough: true,

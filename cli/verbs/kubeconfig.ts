@@ -11,7 +11,7 @@ export const kubeconfig = defineClusterVerb({
     path: { help: "print the path of the cluster's own kubeconfig file" },
     outside: {
       help:
-        "print a kubeconfig for other machines, with up's --virtual-ip, or else its first --tls-san or its --listen",
+        "print a kubeconfig for other machines; its server is up's --virtual-ip, else its first --tls-san, else its --listen",
     },
     merge: { help: "merge the cluster's context into $KUBECONFIG or ~/.kube/config" },
   },

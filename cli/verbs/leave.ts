@@ -2,9 +2,9 @@ import { defineClusterVerb } from "../verb.ts";
 
 export const leave = defineClusterVerb({
   name: "leave",
-  summary: "take this machine out of its cluster, and delete what it has of the cluster",
+  summary: "take this machine out of its cluster, and delete the cluster's data on it",
   destroys: true,
   onWorkers: true,
-  notes: "A control-plane machine hands its share of the store over first, and refuses if that would cost the quorum.",
+  notes: "A control-plane machine first leaves the store, and refuses if the store would then lose its quorum.",
   run: async (cluster) => (await import("../join.ts")).leave(cluster),
 });

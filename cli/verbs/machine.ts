@@ -3,17 +3,17 @@ import { defineClusterVerb, type VerbGroup } from "../verb.ts";
 
 const machineRemove = defineClusterVerb({
   name: "remove",
-  summary: "remove a lost control-plane machine from the cluster: its store members and its Nodes",
+  summary: "remove a lost control-plane machine from the cluster, with its store members and its Nodes",
   destroys: true,
   takes: { machine: { help: "machine name, as status shows it" } },
   flags: { wait: waitFlag },
-  notes: "It refuses what would cost the store its quorum. A machine that still runs is taken out by leave, there.",
+  notes: "The command refuses if the store would lose its quorum. If the machine still runs, run leave on it instead.",
   run: async (cluster, { machine, wait }) => (await import("../machine.ts")).machineRemove(cluster, machine, wait),
 });
 
 const machineAddress = defineClusterVerb({
   name: "address",
-  summary: "give this machine a new address, or tell it those of control-plane machines",
+  summary: "give this machine a new address, or tell it the new addresses of control-plane machines",
   onWorkers: true,
   takes: { addresses: { help: "this machine's ADDRESS, or MACHINE=ADDRESS", many: true } },
   flags: { wait: waitFlag },

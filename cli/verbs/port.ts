@@ -19,7 +19,7 @@ const portAdd = defineClusterVerb({
     "deno task cluster port add 8080:30080",
     "deno task cluster port add 0.0.0.0:5353:53/udp --node worker-2",
   ],
-  notes: "ADDRESS is 127.0.0.1 by default. The mappings are kept over stop and start.",
+  notes: "ADDRESS is 127.0.0.1 by default. The mappings survive stop and start.",
   run: async (cluster, { mappings, node }) => (await import("../port.ts")).portAdd(cluster, mappings, node),
 });
 

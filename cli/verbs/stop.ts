@@ -9,7 +9,7 @@ export const stop = defineClusterVerb({
   flags: {
     gracePeriod: {
       value: "<duration>",
-      help: "time for the pods' preStop hooks and exits, of which the last third is for critical pods",
+      help: "time that pods get to run preStop hooks and exit; the last third is reserved for critical pods",
       parse: parseGracePeriod,
       default: 15_000,
       defaultText: "15s",

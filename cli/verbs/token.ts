@@ -11,7 +11,9 @@ const tokenCreate = defineClusterVerb({
       parse: duration,
       defaultText: "24h; with --control-plane 2h",
     },
-    controlPlane: { help: "admit machines with a control plane; the first time, this restarts the control plane here" },
+    controlPlane: {
+      help: "let machines join as control planes; the first such token restarts this machine's control plane",
+    },
     description: { value: "<text>", help: "a note on the token's purpose", default: "" },
     wait: waitFlag,
     output: outputFlag,

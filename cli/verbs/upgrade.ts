@@ -8,7 +8,7 @@ export const upgrade = defineClusterVerb({
   summary: "upgrade a running cluster to this version, one process at a time",
   onWorkers: true,
   flags: {
-    all: { help: "also restart the balancer, which closes every connection to the API" },
+    all: { help: "also restart the API's load balancer, which closes every connection to the API" },
     kubernetesVersion: {
       value: "<version>",
       help: "also move up to this version of Kubernetes, which must be the next minor one",
@@ -21,6 +21,6 @@ export const upgrade = defineClusterVerb({
   examples: ["deno task cluster upgrade --kubernetes-version 1.37 --dry-run"],
   notes:
     "A stopped cluster needs no upgrade: start runs this version on its data, and keeps its version of Kubernetes. " +
-    "With several machines, run it on each, control planes first.",
+    "With several machines, run upgrade on each, control planes first.",
   run: async (spec, given) => (await import("../upgrade.ts")).upgradeCluster(spec, given),
 });

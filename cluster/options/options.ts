@@ -170,7 +170,7 @@ export const clusterOptions = {
   },
   zones: {
     value: "<n>",
-    help: "number of zones, named zone-a, zone-b and so on, which nodes and control planes are dealt to in turn",
+    help: "number of zones, named zone-a, zone-b and so on, over which nodes and control planes are spread evenly",
     parse: parseWholeNumber,
     max: maxZones,
   },
@@ -218,18 +218,17 @@ export const clusterOptions = {
   nodeCpus: {
     value: "<cpus>",
     help:
-      "CPUs of each worker, such as 2 or 500m: its capacity, and the limit of its pods together; with --workers 0, of each simulated node",
+      "CPUs of each worker, such as 2 or 500m, which its pods share; with --workers 0 it applies to simulated nodes",
     parse: parseCpuMillis,
     defaultText: "the machine's; 32 for --hollow-nodes",
   },
   nodeMemory: {
     value: "<size>",
-    help:
-      "memory of each worker, such as 2Gi: its capacity, and the limit of its pods together; with --workers 0, of each simulated node",
+    help: "memory of each worker, such as 2Gi, which its pods share; with --workers 0 it applies to simulated nodes",
     parse: parseMemoryBytes,
     defaultText: "the machine's; 256Gi for --hollow-nodes",
   },
-  nodePods: { value: "<n>", help: "number of pods that each node takes", parse: parsePodCount, defaultText: "110" },
+  nodePods: { value: "<n>", help: "maximum number of pods on each node", parse: parsePodCount, defaultText: "110" },
   nodeResources: {
     value: "<resources>",
     help: "comma-separated extended resources that each node advertises, e.g. nvidia.com/gpu=8",
@@ -284,7 +283,7 @@ export const clusterOptions = {
   },
   featureGates: {
     value: "<names>",
-    help: "comma-separated feature gates of that version: NAME enables one and NAME=false disables it",
+    help: "comma-separated feature gates: NAME enables one and NAME=false disables it",
     parse: parseFeatureGates,
   },
   traceSampling: {

@@ -84,12 +84,12 @@ const commonOptions = {
     value: "<duration>",
     help: "heal the fault after this time",
     parse: parseFaultDuration,
-    defaultText: "chaos heal does",
+    defaultText: "it lasts until chaos heal",
   },
   namespace: namespaceOption,
 } as const satisfies Flags;
 
-const leader = { help: "choose the current leader of that kind" } as const satisfies Flag;
+const leader = { help: "if the target is a kind such as store, choose its current leader" } as const satisfies Flag;
 const oneWay = { help: "affect only the traffic from the first side to the second" } as const satisfies Flag;
 
 interface Definition<F> {
@@ -299,9 +299,13 @@ export const faultKinds = {
     },
   }),
   clock: onTargets({
-    summary: "step the wall clock of a component, or let its clocks drift",
+    summary: "shift the wall clock of a component, or let its clocks drift",
     options: {
-      by: { value: "<duration>", help: "step of the wall clock, e.g. 5m or -90s", parse: signed(duration) },
+      by: {
+        value: "<duration>",
+        help: "amount by which to shift the wall clock, e.g. 5m or -90s",
+        parse: signed(duration),
+      },
       drift: {
         value: "<share>",
         help: "share by which clocks and timers run fast, e.g. 10% or -10%",
@@ -329,7 +333,7 @@ export const faultKinds = {
     options: {
       share: {
         value: "<share>",
-        help: "share of the time in which it runs",
+        help: "share of the time in which the target may run",
         parse: parseFraction,
         default: 0.1,
         defaultText: "10%",
