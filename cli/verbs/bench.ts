@@ -3,6 +3,7 @@ import { kebabCase, parseIntegerBetween } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { parseColumnMapping } from "../../experiments/bench/input/columns.ts";
 import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/bench/input/flag_values.ts";
+import { formatNames } from "../../experiments/bench/input/formats/mod.ts";
 import * as limits from "../../experiments/bench/limits.ts";
 import { parsePolicy, policyChoices } from "../../experiments/bench/policy_names.ts";
 import {
@@ -38,7 +39,7 @@ export const bench = defineVerb({
     "benchmark a scheduler on your own workload, or ask what fits in your cluster; `bench record` writes a cluster's trace and dump",
   takes: {
     input: {
-      help: "a cluster's dump, manifests with pods, a trace as CSV, a scheduler_perf file, or the word record",
+      help: "a cluster's dump, manifests with pods, a trace, a scheduler_perf file, or the word record",
       optional: true,
       parse: path,
       suggests: ["record"],
@@ -127,9 +128,16 @@ export const bench = defineVerb({
     nodesFile: { value: "<file>", help: "nodes as CSV or as manifests", parse: path },
     columns: {
       value: "<map>",
-      help: "a trace's own columns, such as cpu=plan_cpu:percent,memory=mem:GiB",
+      help: "a trace's own columns, such as cpu=plan_cpu:percent,memory=4:GiB; group= ignores one",
       parse: parseColumnMapping,
     },
+    format: { value: "<name>", help: "a trace's format, if it is not recognised", choices: formatNames },
+    header: {
+      value: "<titles>",
+      help: "the titles of a trace without a header, such as name,cpu,,duration",
+      parse: (text: string) => text.split(/[,|]/),
+    },
+    skipBadRows: { help: "leave out the rows of a table that cannot be read, and count them" },
     speed: { value: "<factor>", help: "play a trace this much faster", parse: parseFactor },
     inflate: {
       value: "<factor>",
@@ -172,7 +180,17 @@ export const bench = defineVerb({
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
-    "A trace or another file as input": ["nodesFile", "columns", "speed", "inflate", "only", "labels"],
+    "A trace or another file as input": [
+      "nodesFile",
+      "format",
+      "columns",
+      "header",
+      "skipBadRows",
+      "speed",
+      "inflate",
+      "only",
+      "labels",
+    ],
     "Your own scheduler": ["schedulerConfig", "schedulerCommand", "schedulerName"],
     "The cluster": ["zones", "kubernetesVersion", "controlPlanes", "allInOne", "warmUp"],
     "bench record": ["for"],

@@ -16,6 +16,7 @@ export {
   decodeUserText,
   readBounded,
   readStandardInput,
+  readStandardInputBytes,
   readUserBytes,
   readUserFile,
   readUserFileIfPresent,

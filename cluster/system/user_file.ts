@@ -30,9 +30,14 @@ export async function readBounded(
 
 /** Reads standard input as a user's text file. @throws CliError if it is a terminal */
 export async function readStandardInput(maxBytes = maxUserFileBytes): Promise<string> {
+  return decodeUserText(await readStandardInputBytes(maxBytes), "standard input");
+}
+
+/** @throws CliError if standard input is a terminal */
+export async function readStandardInputBytes(maxBytes = maxUserFileBytes): Promise<Uint8Array> {
   const name = "standard input";
   if (Deno.stdin.isTerminal()) throw usageError(`Cannot read ${name}: nothing is piped in`);
-  return decodeUserText(await readBounded(Deno.stdin.readable, name, maxBytes), name);
+  return await readBounded(Deno.stdin.readable, name, maxBytes);
 }
 
 /** Reads a user-specified text file. @throws CliError with the path, the line and the reason */

@@ -1,10 +1,17 @@
-/** The limits and fixed times of `bench`. docs/bench.md states those that users meet. */
+/** The limits and fixed times of `bench`. docs/bench.md and docs/traces.md state those that users meet. */
 export const maxVirtualPods = 2_000_000;
 export const maxLivePods = 200_000;
 export const maxNodes = 50_000;
 /** The pods of a cluster that a question is asked of, with those of `--add`. Kubernetes supports 150,000. */
 export const maxClusterPods = 200_000;
 export const maxTraceBytes = 256 * 2 ** 20;
+/** A table's header must be among this many lines, not counting empty ones and comments, and at most this long. */
+export const maxTitleLines = 50;
+export const maxHeaderLength = 2 ** 16;
+/** The cells of free text in one row of sacct may hold this many delimiters. */
+export const maxDelimitersInText = 64;
+/** The report tells this many reasons for leaving out rows apart. */
+export const maxLeftOutReasons = 12;
 export const maxRuns = 1_000;
 /** A live run whose last pod would arrive later than this is refused. */
 export const maxLiveMs = 12 * 3_600_000;

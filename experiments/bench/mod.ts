@@ -9,7 +9,7 @@ type Names = string | readonly string[];
 
 /** The argument and the flags of `bench`, in camel case. Resources, columns and durations are written as in a flag. */
 export interface BenchmarkOptions {
-  /** A cluster's dump, manifests with pods, a trace as CSV, or a scheduler_perf file. */
+  /** A cluster's dump, manifests with pods, a trace, or a scheduler_perf file. */
   readonly input?: string;
   readonly kubeconfig?: string;
   readonly context?: string;
@@ -33,6 +33,9 @@ export interface BenchmarkOptions {
   readonly zones?: number;
   readonly nodesFile?: string;
   readonly columns?: string;
+  readonly format?: string;
+  readonly header?: Names;
+  readonly skipBadRows?: boolean;
   readonly speed?: number;
   readonly inflate?: number;
   readonly only?: Names;

@@ -143,6 +143,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     schedulers: contenders,
     skipped,
     notes: [...new Set([...input.notes, ...notes, ...question ? [] : notesOn(runs, contenders, options)])],
+    tables: input.tables ?? [],
     summaries,
     comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),
     runs,

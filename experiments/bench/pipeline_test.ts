@@ -186,7 +186,7 @@ Deno.test("the benchmark fails if the user's pods stay unschedulable, and reject
     /no file has a column g/,
   );
   await assert.rejects(
-    bench({ "pods.csv": "cpu,arrival\n1,9000000" }, { nodes: 1, virtual: false }),
+    bench({ "pods.csv": "cpu,arrival\n1,0\n1,9000000" }, { nodes: 1, virtual: false }),
     /104.2 days; use --virtual/,
   );
 });

@@ -72,7 +72,7 @@ import { Arguments } from "../../experiments/demo/console/arguments.ts";
 import { CommandError } from "../../experiments/demo/console/types.ts";
 import { splitCommandLine } from "../../experiments/demo/console/words.ts";
 import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
-import { readPodTrace } from "../../experiments/bench/input/trace.ts";
+import { openTrace } from "../../experiments/bench/input/trace.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
 import { expandVariables, WordError } from "../../containers/build/dockerfile/words.ts";
@@ -428,8 +428,8 @@ const texts: readonly Target[] = [
       { minLength: 1, maxLength: 3 },
     ).map((rows) => rows.join("\n")),
     (input) => {
-      const reading = { file: "a.csv", mapping: {}, onHeader: () => {} };
-      const { count, podAt } = readPodTrace(`cpu,memory,gpu,arrival,end,group,priority\n${input}`, reading);
+      const text = `cpu,memory,gpu,arrival,end,group,priority\n${input}`;
+      const { count, podAt } = openTrace(text, { file: "a.csv" }).read([]).pods;
       for (let i = 0; i < count; i++) podInfo(podAt(i));
     },
     [CliError],

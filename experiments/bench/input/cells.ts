@@ -1,7 +1,6 @@
 /** Parses the amounts and times of a trace. A value that has two readings is refused. */
 import { integerValue, milliValue, tryParseQuantity } from "../../../api/quantity.ts";
 import { normalizeToAscii, parseDurationMs, ValueError } from "../../../base/values/mod.ts";
-import type { Column } from "./table.ts";
 
 /** The factor of each unit to millicores, bytes, thousandths of a GPU and milliseconds. "" is the default. */
 export const units = {
@@ -59,8 +58,10 @@ function timeOf(text: string): number {
     if (new Date(`${year}-${month}-${day}`).getUTCDate() !== Number(day)) return NaN;
     return Date.parse(`${year}-${month}-${day}T${clock}${zone.toUpperCase().replace("UTC", "Z")}`);
   }
-  const [, hours, minutes, seconds] = /^(\d+):(\d\d):(\d\d(?:\.\d+)?)$/.exec(text) ?? [];
-  if (hours !== undefined) return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
+  const [, days = 0, hours, minutes, seconds] = /^(?:(\d+)-)?(\d+):(\d\d):(\d\d(?:\.\d+)?)$/.exec(text) ?? [];
+  if (hours !== undefined) {
+    return (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
+  }
   try {
     return parseDurationMs(text);
   } catch {
@@ -76,8 +77,11 @@ const expected: Readonly<Record<Dimension, string>> = {
   count: "a whole number",
 };
 
-/** @throws ValueError whose message continues the cell's text */
-export function parseAmount(given: string, dimension: Dimension, unit = "", delimiter = ","): number {
+/** This many seconds are over 3,000 years, and this many milliseconds after 1970 are in 1973. */
+const maxSeconds = 1e11;
+
+/** @param isSigned whether the amount may be negative @throws ValueError whose message continues the cell's text */
+export function parseAmount(given: string, dimension: Dimension, unit = "", delimiter = ",", isSigned = false): number {
   const factors: Readonly<Record<string, number>> = units[dimension];
   const factor = factors[unit] ?? 1;
   const text = plainNumber.test(given) ? given : normalizeToAscii(given);
@@ -86,30 +90,28 @@ export function parseAmount(given: string, dimension: Dimension, unit = "", deli
   if (dimension === "memory" && unit === "" && number !== undefined && number > 0 && number < 2 ** 20) {
     throw new ValueError(`has no unit: write ${number}Mi, or name the column's, as in --columns memory=COLUMN:GiB`);
   }
+  if (isSigned && unit === "" && number !== undefined && number >= maxSeconds) {
+    throw new ValueError("is too large for seconds: name the column's unit, as in --columns arrival=COLUMN:ms");
+  }
   let amount = (number ?? NaN) * factor;
   if (number === undefined && dimension === "time") amount = timeOf(text);
-  else if (number === undefined && unit === "" && dimension !== "count") {
+  else if (number === undefined && unit === "" && dimension !== "count" && /\d/.test(text)) {
+    // The test for a digit is needed, because Kubernetes takes a bare suffix such as `Mi` for 0.
     const quantity = tryParseQuantity(text.replace(" ", "").replace(/(?<=[kKMGT]i?)B$/, ""));
     if (quantity !== undefined) amount = dimension === "memory" ? integerValue(quantity) : milliValue(quantity);
   }
-  const isValid = dimension === "count" ? Number.isSafeInteger(amount) : amount >= 0 && amount <= 2 ** 53;
-  if (!isValid) throw new ValueError(`is not ${unit === "" ? expected[dimension] : "a number of 0 or more"}`);
+  const isInRange = (isSigned || amount >= 0) && Math.abs(amount) <= 2 ** 53;
+  const isValid = dimension === "count" ? Number.isSafeInteger(amount) : isInRange;
+  if (!isValid) {
+    throw new ValueError(`is not ${unit === "" || isSigned ? expected[dimension] : "a number of 0 or more"}`);
+  }
   return dimension === "time" ? amount : Math.round(amount);
 }
 
-/** Returns a function that reads a column's amount from a row. It gives undefined for an empty cell or no column. */
-export function amountReader(
-  column: Column | undefined,
-  dimension: Dimension,
-  delimiter: string,
-): (cells: readonly string[]) => number | undefined {
-  return (cells) => {
-    const text = column === undefined ? "" : textOf(cells[column.index]);
-    try {
-      return text === "" ? undefined : parseAmount(text, dimension, column?.unit, delimiter);
-    } catch (cause) {
-      if (!(cause instanceof ValueError)) throw cause;
-      throw new ValueError(`${column?.title} "${text.slice(0, 60)}" ${cause.message}`);
-    }
-  };
+const unitWords = /^(v?cpus?|gpus?|cores?|millicores?|bytes|sec(ond)?s?|min(ute)?s?|hours?|days?|count|%)$/;
+
+/** Returns whether a cell is the name of a unit, such as `GiB` or `[s]`. */
+export function isUnitName(cell: string): boolean {
+  const word = cell.replace(/^[[(]|[\])]$/g, "").toLowerCase();
+  return word !== "" && (unitWords.test(word) || Object.values(units).some((names) => Object.hasOwn(names, word)));
 }

@@ -1,56 +1,65 @@
-/** The fields of a trace, and the titles that their columns may have. Those of Alibaba's openb trace are among them. */
+/** The fields of a trace's tables, and the flag that says which column holds each. */
 import { closestSpelling, ValueError } from "../../../base/values/mod.ts";
 import { type Dimension, units } from "./cells.ts";
-import type { ColumnMapping } from "./table.ts";
 
-const plain = (...names: string[]) => Object.fromEntries(names.map((name) => [name, ""]));
-/** Adds each unit as a suffix to each name, such as `memory_mib`. */
-const withUnits = (dimension: Dimension, ...names: string[]) =>
-  Object.fromEntries(
-    names.flatMap((name) => Object.keys(units[dimension]).map((unit) => [unit ? `${name}_${unit}` : name, unit])),
-  );
+export interface FieldInfo {
+  /** The report's words for the field. */
+  readonly meaning: string;
+  /** A field without a dimension is a text. */
+  readonly dimension?: Dimension;
+  /** Whether the field is a point in time, which may lie before the zero of the trace's clock. */
+  readonly isInstant?: boolean;
+}
 
-export const sharedColumns = {
-  name: plain("name", "sn", "pod_name", "job_name", "hostname"),
-  cpu: { ...withUnits("cpu", "cpu", "cpu_request"), ...plain("cpus", "cores") },
-  memory: { ...withUnits("memory", "memory", "mem", "memory_request"), memory_bytes: "b" },
-  gpu: plain("gpu", "gpus", "num_gpu", "gpu_request", "gpu_count", "nvidia_com_gpu"),
-  gpu_model: plain("gpu_model", "gpu_spec", "gpu_type", "model"),
-  count: plain("count"),
-};
-export const podColumns = {
-  ...sharedColumns,
-  gpu_milli: plain("gpu_milli"),
-  arrival: withUnits("time", "arrival", "arrival_time", "creation_time", "submit_time"),
-  duration: withUnits("time", "duration", "lifetime", "runtime"),
-  end: withUnits("time", "end", "end_time", "deletion_time"),
-  priority: plain("priority"),
-  group: plain("group", "gang"),
-  pinned_node: plain("pinned_node"),
-  tolerations: plain("tolerations"),
-};
-export const nodeColumns = {
-  ...sharedColumns,
-  name: { ...sharedColumns.name, node: "" },
-  pods: plain("pods"),
-  zone: plain("zone"),
-  taints: plain("taints"),
-};
-const dimensions: Readonly<Record<string, Dimension>> = {
-  cpu: "cpu",
-  memory: "memory",
-  gpu: "gpu",
-  arrival: "time",
-  duration: "time",
-  end: "time",
-};
+const sharedFields = {
+  name: { meaning: "name" },
+  cpu: { meaning: "CPU", dimension: "cpu" },
+  memory: { meaning: "memory", dimension: "memory" },
+  gpu: { meaning: "GPUs", dimension: "gpu" },
+  gpu_model: { meaning: "GPU model" },
+  count: { meaning: "copies of the row", dimension: "count" },
+} as const satisfies Record<string, FieldInfo>;
 
-/** Parses `cpu=plan_cpu:percent,arrival=start`. @throws ValueError */
+export const podFields = {
+  ...sharedFields,
+  gpu_model: { meaning: "the GPU models that will do" },
+  gpu_milli: { meaning: "thousandths of each GPU", dimension: "count" },
+  nodes: { meaning: "pods of a gang", dimension: "count" },
+  user: { meaning: "user" },
+  arrival: { meaning: "arrival", dimension: "time", isInstant: true },
+  start: { meaning: "recorded start", dimension: "time", isInstant: true },
+  wait: { meaning: "recorded wait", dimension: "time" },
+  duration: { meaning: "duration", dimension: "time" },
+  end: { meaning: "end", dimension: "time", isInstant: true },
+  estimate: { meaning: "estimate", dimension: "time" },
+  priority: { meaning: "priority, which preempts", dimension: "count" },
+  group: { meaning: "gang, whose pods start together" },
+  pinned_node: { meaning: "the only node that will do" },
+  tolerations: { meaning: "tolerations" },
+} as const satisfies Record<string, FieldInfo>;
+
+export const nodeFields = {
+  ...sharedFields,
+  pods: { meaning: "most pods", dimension: "count" },
+  zone: { meaning: "zone" },
+  taints: { meaning: "taints" },
+} as const satisfies Record<string, FieldInfo>;
+
+export type SharedField = keyof typeof sharedFields;
+export type PodField = keyof typeof podFields;
+export type NodeField = keyof typeof nodeFields;
+
+/** The user's choice of columns, by field. A column is a title, a number from 1, or "" if the field is to have none. */
+export type ColumnMapping = Readonly<Record<string, { readonly column: string; readonly unit: string }>>;
+
+/** Parses `cpu=plan_cpu:percent,arrival=3,group=`. @throws ValueError */
 export function parseColumnMapping(text: string): ColumnMapping {
-  const fields = Object.keys({ ...podColumns, ...nodeColumns });
+  const infos: Readonly<Record<string, FieldInfo>> = { ...podFields, ...nodeFields };
+  const fields = Object.keys(infos);
   return Object.fromEntries(
     text.split(",").map((pair) => {
-      const [, field = "", column = "", given = ""] = /^\s*([^=]*?)\s*=([^:]+)(?::(.*))?$/.exec(pair) ?? [];
+      const [, word = "", column = "", given = ""] = /^([^=]*)=([^:]*)(?::(.*))?$/.exec(pair) ?? [];
+      const field = word.trim();
       if (!fields.includes(field)) {
         const guess = closestSpelling(field, fields);
         throw new ValueError(
@@ -58,8 +67,8 @@ export function parseColumnMapping(text: string): ColumnMapping {
         );
       }
       const unit = given.trim().toLowerCase();
-      const known = Object.keys(units[dimensions[field] ?? "count"]);
-      if (known.includes(unit)) return [field, { column, unit }];
+      const known = Object.keys(units[infos[field]?.dimension ?? "count"]);
+      if (known.includes(unit)) return [field, { column: column.trim(), unit }];
       throw new ValueError(
         known.length > 1 ? `The units of ${field}: ${known.slice(1).join(", ")}.` : `${field} has no unit.`,
       );

@@ -1,8 +1,17 @@
 /** Reads a file of `bench`, and tells its format. */
-import { decodeUserText, listDirectory, readStandardInput, readUserBytes } from "../../../cluster/system/mod.ts";
+import { gunzipSync } from "node:zlib";
+import {
+  decodeUserText,
+  listDirectory,
+  readStandardInputBytes,
+  readUserBytes,
+  usageError,
+} from "../../../cluster/system/mod.ts";
 import type { ClusterSource, Input } from "../../engine/input/mod.ts";
 import { maxInputBytes } from "../../engine/limits.ts";
 import * as limits from "../limits.ts";
+import { unsupportedBinaryOf, type UnsupportedFormat, unsupportedTextOf } from "./formats/unsupported.ts";
+import { isJsonTrace } from "./trace.ts";
 
 export type InputFile =
   | { readonly format: "table"; readonly file: string; readonly text: string }
@@ -15,18 +24,41 @@ async function readManifests(file: string, source: ClusterSource): Promise<Input
   return { format: "manifests", file, cluster: await readCluster(source) };
 }
 
-/** @param path a file, a directory of manifests, or `-` @throws CliError */
-export async function readInputFile(path: string): Promise<InputFile> {
+/** Stops at the limit, so that a small file cannot unpack to a large one. @throws CliError */
+function gunzip(bytes: Uint8Array, file: string): Uint8Array {
+  try {
+    return gunzipSync(bytes, { maxOutputLength: limits.maxTraceBytes });
+  } catch (cause) {
+    const why = cause instanceof RangeError
+      ? `it unpacks to more than ${limits.maxTraceBytes / 2 ** 20} MiB`
+      : "it is compressed with gzip, and is damaged or incomplete";
+    throw usageError(`Cannot read ${file}: ${why}`, { cause });
+  }
+}
+
+function refuseFormat(file: string, format: UnsupportedFormat | undefined): void {
+  if (format) throw usageError(`Cannot use ${file}: it is ${format.what}, which bench does not read`, format);
+}
+
+/** @param path a file, a directory of manifests, or `-` @param isTable whether a flag says so @throws CliError */
+export async function readInputFile(path: string, isTable = false): Promise<InputFile> {
   if (await listDirectory(path).catch(() => null) !== null) return await readManifests(path, { file: path });
-  const isManifestName = /\.(ya?ml|json)$/i.test(path);
+  const plainPath = path.replace(/\.gz$/i, "");
+  const isManifestName = /\.(ya?ml|json)$/i.test(plainPath);
   const file = path === "-" ? "standard input" : path;
-  const text = path === "-"
-    ? await readStandardInput(maxInputBytes)
-    : decodeUserText(await readUserBytes(path, isManifestName ? maxInputBytes : limits.maxTraceBytes), path);
-  const head = /\.[ct]sv$/i.test(file) ? "" : text.slice(0, 2 ** 16);
+  const stored = path === "-"
+    ? await readStandardInputBytes(maxInputBytes)
+    : await readUserBytes(path, isManifestName ? maxInputBytes : limits.maxTraceBytes);
+  const bytes = stored[0] === 0x1f && stored[1] === 0x8b ? gunzip(stored, file) : stored;
+  refuseFormat(file, unsupportedBinaryOf(bytes));
+  const text = decodeUserText(bytes, file);
+  const head = /\.[ct]sv$/i.test(plainPath) ? "" : text.slice(0, limits.maxHeaderLength);
+  if (isTable) return { format: "table", file, text };
   if (/\bworkloadTemplate"?\s*:/.test(head)) return { format: "scheduler_perf", file };
-  if (isManifestName || /\bapiVersion"?\s*:/.test(head)) return await readManifests(file, { file, text });
-  return { format: "table", file, text };
+  if (/\bapiVersion"?\s*:/.test(head)) return await readManifests(file, { file, text });
+  if (!isManifestName || isJsonTrace(head)) return { format: "table", file, text };
+  if (/^\s*[[{]/.test(head)) refuseFormat(file, unsupportedTextOf(head));
+  return await readManifests(file, { file, text });
 }
 
 /** Lists the objects of a running cluster. @throws CliError */

@@ -4,17 +4,21 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
-import { allocatableOf } from "../../../scheduler/core/node_info.ts";
 import type { Assumption, Input } from "../../engine/input/mod.ts";
+import type { TableReading } from "../report/reading_types.ts";
 import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
 import { readInputFile, readKubeconfigCluster } from "./files.ts";
 import { type ManifestParts, partsOf, type PodTemplate } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
+import { readNodeTable } from "./node_table.ts";
 import { generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
 import { clusterOf, isReplay, questionFlagOf } from "./question.ts";
-import { gpuMilliIn, hostLabel, podWith } from "./shapes.ts";
-import { readNodeTable, readPodTrace, type TraceReading } from "./trace.ts";
+import { notesOfReading } from "./reading_notes.ts";
+import { hostLabel, podWith } from "./shapes.ts";
+import { openTrace } from "./trace.ts";
+import { countOfWholeJobs, podLimitFor, withNodesFor } from "./trace_nodes.ts";
+import { capacityOf } from "./trace_totals.ts";
 import type { Operation, PodList, Workload } from "./workload.ts";
 
 export interface BenchCase {
@@ -26,6 +30,7 @@ export interface BenchInput {
   readonly cases: readonly BenchCase[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
+  readonly tables?: readonly TableReading[];
   readonly assumptions?: readonly Assumption[];
   /** The cluster that is replayed as itself, or that a question is asked of. There are no cases then. */
   readonly asked?: { readonly name: string; readonly cluster: Input };
@@ -69,7 +74,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
     ? await readKubeconfigCluster(kubeconfig, context)
     : options.input === undefined
     ? null
-    : await readInputFile(options.input);
+    : await readInputFile(options.input, (options.format ?? options.header) !== undefined);
   if (questionFlagOf(options) !== undefined || isReplay(input, options)) {
     const cluster = await clusterOf(input, options);
     return { cases: [], skipped: [], notes: [], asked: { name: input?.file ?? "generated nodes", cluster } };
@@ -82,17 +87,12 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   }
 
   const notes: string[] = [];
-  const unmapped = new Map(Object.entries(options.columns ?? {}));
-  const readingOf = (file: string): TraceReading => ({
-    file,
-    mapping: options.columns ?? {},
-    onHeader(fields, ignored) {
-      for (const field of Object.keys(fields)) if (fields[field]?.isMapped) unmapped.delete(field);
-      if (ignored.length > 0) notes.push(`Columns of ${file} that are not used: ${ignored.join(", ")}.`);
-    },
-    onMissing: (title, rows) => notes.push(`Rows of ${file} with no value for ${title}, which counts as 0: ${rows}.`),
-  });
   const isTrace = input?.format === "table";
+  if (!isTrace) refuse(options, ["format", "header"], "is for a trace");
+  const tableOptions = { mapping: options.columns, skipBadRows: options.skipBadRows };
+  const trace = isTrace
+    ? openTrace(input.text, { ...tableOptions, file: input.file, format: options.format, titles: options.header })
+    : null;
   const parts = input?.format === "manifests" ? readParts(input.file, input.cluster, notes) : null;
   if (parts?.templates.length === 0 && parts.daemons.length === 0) {
     throw usageError(
@@ -101,31 +101,38 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   }
   const templates = parts?.templates ??
     [{ name: "pod", pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
-  const whole = isTrace
-    ? inOrderOfArrival(readPodTrace(input.text, readingOf(input.file)))
-    : repeating(templates, templates.length === 0 ? 0 : options.pods ?? defaults.pods);
 
   const nodesFile = options.nodesFile === undefined ? null : await readInputFile(options.nodesFile);
+  const nodeTable = nodesFile?.format === "table"
+    ? readNodeTable(nodesFile.text, { ...tableOptions, file: nodesFile.file, defaultPods: podLimitFor(trace) })
+    : null;
   const listed = nodesFile === null
     ? parts?.nodes ?? []
-    : nodesFile.format === "table"
-    ? readNodeTable(nodesFile.text, readingOf(nodesFile.file))
     : nodesFile.format === "manifests"
     ? readParts(nodesFile.file, nodesFile.cluster, notes).nodes
-    : [];
+    : nodeTable?.nodes ?? [];
   if (nodesFile !== null && listed.length === 0) throw usageError(`Cannot use ${nodesFile.file}: it has no Node`);
-  for (const [field, { column }] of unmapped) {
+  const mapped = [...trace?.mappedFields ?? [], ...nodeTable?.mappedFields ?? []];
+  for (const [field, { column }] of Object.entries(options.columns ?? {})) {
+    if (column === "" || mapped.includes(field)) continue;
     throw usageError(`--columns: no file has a column ${column} for ${field}`);
   }
-  if (isTrace && (options.nodesFile ?? options.nodes ?? options.nodeShape) === undefined) {
-    throw usageError("A trace needs nodes", {
-      hint: "give --nodes-file FILE, or --nodes N --node-shape cpu=32,memory=128Gi",
-    });
-  }
-  const taken = nodesOf(listed, options);
+  const implied = trace && withNodesFor(trace, options);
+  const taken = nodesOf(listed, implied?.options ?? options);
   const nodes = taken.map(({ node }) => node);
+  const jobs = trace?.read(nodes);
+  const tables = [
+    ...jobs
+      ? [{ ...jobs.reading, notes: [...jobs.reading.notes, ...implied?.notes ?? [], ...changeNotes(options)] }]
+      : [],
+    ...nodeTable ? [nodeTable.reading] : [],
+  ];
+  const whole = jobs
+    ? inOrderOfArrival(jobs.pods)
+    : repeating(templates, templates.length === 0 ? 0 : options.pods ?? defaults.pods);
   const kept = isTrace && nodes.length < listed.length ? withoutPodsOfLeftNodes(whole, listed, nodes, notes) : whole;
-  const drawn = { ...kept, count: Math.min(kept.count, options.pods ?? Infinity) };
+  const wanted = Math.min(kept.count, options.pods ?? Infinity);
+  const drawn = { ...kept, count: trace?.format.isBatch ? countOfWholeJobs(kept, wanted) : wanted };
   const nodePods = nodePodList(parts?.daemons ?? [], parts?.podsByNode ?? new Map(), taken);
   // A file with nothing but DaemonSets is a benchmark of their pods.
   const list = templates.length === 0 ? nodePods : drawn;
@@ -139,7 +146,9 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   if (groups.length > 0) refuse(options, ["inflate"], "cannot copy the pods of gangs");
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
   const workloadFor = (seed: number): Workload => {
-    const chosen = options.inflate === undefined ? list : inflated(list, options.inflate, capacityOf(nodes), seed);
+    const chosen = options.inflate === undefined
+      ? list
+      : inflated(list, options.inflate, capacityOf(nodes).total, seed);
     const operations: Operation[] = [
       { opcode: "createNodes", count: nodes.length, template: (i) => nodes[i] ?? {} },
       ...[...Map.groupBy(groups, ({ metadata }) => metadata?.namespace ?? namespace)].map(([namespace, own]) => (
@@ -155,7 +164,8 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
   return {
     cases: [{ name, workloadFor }],
     skipped: [],
-    notes,
+    notes: [...tables.flatMap(notesOfReading), ...notes],
+    tables,
     ...input?.format === "manifests" && { assumptions: input.cluster.assumptions },
   };
 }
@@ -163,7 +173,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
 async function readPerfCases(file: string, options: InputOptions): Promise<BenchInput> {
   refuse(
     options,
-    ["nodesFile", "nodes", "nodeShape", "zones", "pods", "requests", "inflate", "columns", "speed"],
+    ["nodesFile", "nodes", "nodeShape", "zones", "pods", "requests", "inflate", "columns", "speed", "skipBadRows"],
     `goes without a scheduler_perf file: ${file} has its own nodes and pods`,
   );
   if (options.rate === undefined) refuse(options, ["arrivals"], "needs a --rate");
@@ -231,11 +241,12 @@ function drawingNotes(file: string, { withoutClaims }: ManifestParts, drawn: num
   return notes.filter((note) => typeof note === "string");
 }
 
-function capacityOf(nodes: readonly Node[]): { cpu: number; gpuMilli: number } {
-  return nodes.map(allocatableOf).reduce(
-    (sum, { cpu, extended }) => ({ cpu: sum.cpu + cpu, gpuMilli: sum.gpuMilli + gpuMilliIn(extended) }),
-    { cpu: 0, gpuMilli: 0 },
+/** Returns a note if flags make the run's work or load differ from those of the trace. */
+function changeNotes(options: InputOptions): string[] {
+  const flags = (["pods", "rate", "lifetime", "speed", "inflate"] as const).filter((name) =>
+    options[name] !== undefined
   );
+  return flags.length === 0 ? [] : [`The work and the load are the file's, before --${flags.join(" and --")}.`];
 }
 
 /** Returns a PodGroup for each gang, which needs all of its pods. */

@@ -1,6 +1,6 @@
 import type { Pacing } from "./arrivals.ts";
+import type { ColumnMapping } from "./columns.ts";
 import type { Amounts } from "./shapes.ts";
-import type { ColumnMapping } from "./table.ts";
 
 export interface QuestionOptions {
   /** Files, directories, kustomizations or charts, or `-`. */
@@ -28,6 +28,11 @@ export interface InputOptions extends Pacing, QuestionOptions {
   readonly requests?: Partial<Amounts> | undefined;
   readonly inflate?: number | undefined;
   readonly columns?: ColumnMapping | undefined;
+  /** The name of the trace's format, if it is not to be recognised. */
+  readonly format?: string | undefined;
+  /** The titles of a trace that has no header. */
+  readonly header?: readonly string[] | undefined;
+  readonly skipBadRows?: boolean | undefined;
   readonly only?: readonly string[] | undefined;
   readonly labels?: readonly string[] | undefined;
 }

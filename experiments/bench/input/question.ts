@@ -5,13 +5,24 @@ import { usageError } from "../../../cluster/system/mod.ts";
 import type { Input } from "../../engine/input/mod.ts";
 import { parsePolicy, virtualPolicies } from "../policy_names.ts";
 import { type InputFile, readInputFile } from "./files.ts";
+import { readNodeTable } from "./node_table.ts";
 import { generatedNodes } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
 import { isDump } from "./owners.ts";
-import { readNodeTable } from "./trace.ts";
 
 /** These flags describe pods that are drawn and arrive over time. */
-const drawingFlags = ["pods", "requests", "rate", "arrivals", "lifetime", "inflate", "speed", "columns"] as const;
+const drawingFlags = [
+  "pods",
+  "requests",
+  "rate",
+  "arrivals",
+  "lifetime",
+  "inflate",
+  "speed",
+  "columns",
+  "format",
+  "header",
+] as const;
 
 /** Returns the flag of the first question that is asked, if any. */
 export function questionFlagOf({ add, withoutNodes, fewestNodes }: InputOptions): string | undefined {
@@ -63,7 +74,7 @@ export async function clusterOf(input: InputFile | null, options: InputOptions):
 }
 
 async function nodesFromFlags(
-  { nodesFile, nodes, nodeShape, zones, fewestNodes }: InputOptions,
+  { nodesFile, nodes, nodeShape, zones, fewestNodes, skipBadRows }: InputOptions,
 ): Promise<KubeObject[]> {
   if (nodesFile === undefined) {
     // The search adds the nodes that it needs.
@@ -73,7 +84,7 @@ async function nodesFromFlags(
       .map((node) => ({ ...node, metadata: { ...node.metadata, labels: { ...labels, ...node.metadata?.labels } } }));
   }
   const read = await readInputFile(nodesFile);
-  if (read.format === "table") return readNodeTable(read.text, { file: read.file, mapping: {}, onHeader() {} });
+  if (read.format === "table") return readNodeTable(read.text, { file: read.file, skipBadRows }).nodes;
   return read.format === "manifests"
     ? read.cluster.objects.map(({ object }) => object).filter(({ kind }) => kind === "Node")
     : [];

@@ -1,138 +1,261 @@
-/** Reads CSV as programs and spreadsheets write it: any delimiter, titles above the header, and empty rows. */
-// @ts-types="@types/papaparse"
-import Papa from "papaparse";
-import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
+/**
+ * Reads a table as programs and spreadsheets write it: any delimiter, titles above the header, and empty rows. It keeps
+ * account of the columns and rows that it uses and leaves out.
+ */
+import { ValueError } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
+import * as limits from "../limits.ts";
+import type { ColumnReading, TableReading } from "../report/reading_types.ts";
+import { isUnitName } from "./cells.ts";
+import type { ColumnMapping, FieldInfo } from "./columns.ts";
+import { FieldReader } from "./field_reader.ts";
+import type { TableFormat } from "./formats/format.ts";
+import { unsupportedTextOf } from "./formats/unsupported.ts";
+import { ambiguityOf, type Column, findHeader, type Header, titleIndex } from "./header.ts";
+import { cellsOf, type FreeText, lineAt, rejoined, splitRows, type Syntax } from "./rows.ts";
 
-/** The names of the columns that can hold each field, with the unit that each name implies, or "". */
-export type ColumnNames<Field extends string> = Readonly<Record<Field, Readonly<Record<string, string>>>>;
+type Cells = readonly string[];
 
-/** The user's choice of columns, by field. */
-export type ColumnMapping = Readonly<Record<string, { readonly column: string; readonly unit: string }>>;
-
-export interface Column {
-  readonly index: number;
-  readonly title: string;
-  readonly unit: string;
-  /** Whether the user chose the column. */
-  readonly isMapped?: boolean;
+export interface TableOptions {
+  readonly file: string;
+  readonly mapping?: ColumnMapping | undefined;
+  /** The titles of a table that has no header. */
+  readonly titles?: readonly string[] | undefined;
+  readonly skipBadRows?: boolean | undefined;
 }
 
-export interface Header<Field extends string> {
-  readonly columns: Partial<Record<Field, Column>>;
-  /** The columns that no field uses. */
-  readonly others: readonly Column[];
-  readonly delimiter: string;
+export interface TableKind<Field extends string, Format> {
+  readonly fields: Readonly<Record<Field, FieldInfo>>;
+  /** The formats to choose from. A single one is taken without a test. */
+  readonly formats: readonly Format[];
+  /** Whether the text was made from a list of entries, so that messages count those and not lines. */
+  readonly isConverted?: boolean;
 }
 
-export interface Table<Field extends string> extends Header<Field> {
-  /** Calls `onRow` for each row of data. @throws CliError with the line, also for a ValueError of `onRow` */
-  forEach(onRow: (cells: readonly string[]) => void): void;
-}
+/** Thrown for a row after which nothing more can be read, so that `--skip-bad-rows` does not apply. */
+export class FatalRowError extends ValueError {}
 
-const delimiters = [",", ";", "\t", "|"];
-/** The header must be among this many lines. */
-const maxTitleLines = 50;
+const needed = ["cpu", "memory", "gpu"] as const;
+const resourceTitle = /^([a-z0-9.-]+\.[a-z]+\/[\w.-]+|ephemeral-storage|hugepages-\w+)$/;
 
-function plainName(title: string): string {
-  return normalizeToAscii(title).toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "_").replace(/^_|_$/g, "");
-}
-
-function headerOf<Field extends string>(
-  titles: readonly string[],
-  names: ColumnNames<Field>,
-  mapping: ColumnMapping,
-): { columns: Partial<Record<Field, Column>>; clash: string | null } {
-  const plain = titles.map(plainName);
-  const chosen = new Set(Object.values(mapping).map(({ column }) => plainName(column)));
-  const columns: Partial<Record<Field, Column>> = {};
-  let clash = null;
-  for (const field in names) {
-    const mapped = mapping[field];
-    const wanted = plainName(mapped?.column ?? "");
-    const isMapped = mapped !== undefined && plain.includes(wanted);
-    const found = plain.flatMap((name, index) => {
-      const isKnown = Object.hasOwn(names[field], name);
-      if (isMapped ? name !== wanted : !isKnown || chosen.has(name)) return [];
-      const unit = (isMapped && mapped.unit) || (isKnown && names[field][name]) || "";
-      return { index, title: titles[index]?.trim() ?? "", unit, isMapped };
-    });
-    if (found[0] !== undefined) columns[field] = found[0];
-    if (found.length > 1 && field !== "name") {
-      clash = `${
-        found.map(({ title }) => title).join(" and ")
-      } could both be ${field}: choose with --columns ${field}=NAME`;
-    }
-  }
-  return { columns, clash };
-}
-
-/** @param needed the header must have one of these fields @throws CliError if there is no such header */
-export function openTable<Field extends string>(
+/** @throws CliError if no line is a header of one of the formats, or if its titles are ambiguous */
+export function openTable<Field extends string, Format extends TableFormat<Field>>(
   text: string,
-  file: string,
-  { names, needed, mapping }: { names: ColumnNames<Field>; needed: readonly NoInfer<Field>[]; mapping: ColumnMapping },
-): Table<Field> {
-  let offset = 0;
-  for (const [i, line] of text.split("\n", maxTitleLines).entries()) {
-    offset += line.length + 1;
-    const [best] = delimiters.map((delimiter) => {
-      const titles = Papa.parse<string[]>(line, { delimiter }).data[0] ?? [];
-      return { delimiter, titles, ...headerOf(titles, names, mapping) };
-    }).filter(({ columns }) => needed.some((field) => field in columns))
-      .sort((a, b) => Object.keys(b.columns).length - Object.keys(a.columns).length);
-    if (best === undefined) continue;
-    const { delimiter, titles, columns, clash } = best;
-    if (clash !== null) throw usageError(`Cannot use ${file}, line ${i + 1}: ${clash}`);
-    const used = Object.values<Column | undefined>(columns).map((column) => column?.index);
-    const others = titles.map((title, index) => ({ index, title: title.trim(), unit: "" }))
-      .filter(({ index, title }) => title !== "" && !used.includes(index));
-    const rows = { body: text.slice(offset), firstLine: i + 2, file, delimiter, titles };
-    return { columns, others, delimiter, forEach: (onRow) => readRows(rows, onRow) };
-  }
-  throw usageError(`Cannot use ${file}: no line names a column for ${needed.join(" or ")}`, {
-    hint: `name yours with --columns ${needed[0]}=COLUMN; docs/traces.md lists the fields`,
+  options: TableOptions,
+  kind: TableKind<Field, Format>,
+): Table<Field, Format> {
+  const { file, mapping = {}, titles } = options;
+  const fields = Object.keys(kind.fields).filter((name): name is Field => name in kind.fields);
+  const query = { formats: kind.formats, fields, mapping, titles };
+  const header = findHeader(text, { ...query, needed: fields.filter((field) => needed.some((is) => is === field)) });
+  if (header !== null) return new Table(text, header, options, kind);
+  const other = unsupportedTextOf(text);
+  if (other) throw usageError(`Cannot use ${file}: it is ${other.what}, which bench does not read`, other);
+  const format = kind.formats.length === 1 ? ` as ${kind.formats[0]?.label}` : "";
+  throw usageError(`Cannot use ${file}${format}: no line names a column for ${needed.join(" or ")}`, {
+    hint:
+      "name yours with --columns cpu=COLUMN, or without a header by number, as cpu=3; docs/traces.md lists the fields",
   });
 }
 
-function readRows(
-  { body, firstLine, file, delimiter, titles }: {
-    body: string;
-    firstLine: number;
-    file: string;
-    delimiter: string;
-    titles: readonly string[];
-  },
-  onRow: (cells: readonly string[]) => void,
-): void {
-  const width = titles.findLastIndex((title) => title.trim() !== "") + 1;
-  let rowStart = 0;
-  function onCells(cells: readonly string[], quoteError: string | undefined): void {
-    if (quoteError !== undefined) throw new ValueError(`a quote is misplaced or not closed (${quoteError})`);
-    const filled = cells.findLastIndex((cell) => cell.trim() !== "") + 1;
-    const isRepeatedHeader = cells[0] === titles[0] && titles.every((title, i) => title === (cells[i] ?? ""));
-    if (filled === 0 || isRepeatedHeader || filled === 1 && cells[0]?.startsWith("#")) return;
-    if (filled > titles.length || cells.length < width) {
-      throw new ValueError(
-        `the row has ${Math.max(filled, Math.min(cells.length, width))} cells, and the header ${width}`,
-      );
-    }
-    onRow(cells);
+export class Table<Field extends string, Format extends TableFormat<Field>> {
+  readonly format: Format;
+  /** The columns whose titles, such as `example.com/fpga`, name extended resources. */
+  readonly resources: readonly Column[];
+  readonly #text: string;
+  readonly #header: Header<Field, Format>;
+  readonly #options: TableOptions;
+  readonly #kind: TableKind<Field, Format>;
+  readonly #syntax: Syntax;
+  readonly #freeText: FreeText | undefined;
+  readonly #find: (title: string) => readonly number[];
+  /** The number of cells up to the last title. */
+  readonly #width: number;
+  readonly #readers = new Map<Field, FieldReader>();
+  readonly #rules: readonly { reason: string; tests: readonly (readonly [index: number, pattern: RegExp])[] }[];
+  readonly #leftOut = new Map<string, { reason: string; rows: number; firstLine: number }>();
+  #rows = 0;
+
+  constructor(text: string, header: Header<Field, Format>, options: TableOptions, kind: TableKind<Field, Format>) {
+    const { format, titles, syntax, columns } = header;
+    this.format = format;
+    this.#text = text;
+    this.#header = header;
+    this.#options = options;
+    this.#kind = kind;
+    this.#find = titleIndex(titles);
+    this.#width = titles.findLastIndex((title) => title.trim() !== "") + 1;
+    // A spreadsheet that has saved the table again may have added quotes, and then the header has them too.
+    const isUnquoted = format.unquoted?.delimiter === syntax.delimiter && text[header.start] !== '"';
+    this.#syntax = { ...syntax, isUnquoted };
+    this.#freeText = isUnquoted && format.unquoted
+      ? {
+        width: titles.length,
+        delimiter: syntax.delimiter,
+        columns: new Set(format.unquoted.freeText.flatMap(this.#find)),
+        shapes: new Map(this.#testsOf(format.unquoted.shapes)),
+      }
+      : undefined;
+    this.#rules = (format.leftOut ?? [])
+      .map(({ reason, when }) => ({ reason, tests: this.#testsOf(when), size: Object.keys(when).length }))
+      .filter(({ tests, size }) => tests.length === size);
+    const taken = new Set(Object.values<readonly Column[] | undefined>(columns).flat().map((each) => each?.index));
+    const others = titles.map((title, index) => ({ index, title: title.trim() }))
+      .filter(({ index, title }) => title !== "" && !taken.has(index));
+    this.resources = others.filter(({ title }) => resourceTitle.test(title));
+    const ambiguity = format.signature ? null : ambiguityOf(columns, others.length > this.resources.length);
+    if (ambiguity !== null) throw usageError(`Cannot use ${this.#placeOf(header.start)}: ${ambiguity}`);
   }
-  try {
-    Papa.parse<string[]>(body, {
-      delimiter,
-      newline: "\n",
-      // The fast mode splits the whole text at once, which doubles the memory.
-      fastMode: false,
-      step({ data, errors, meta }) {
-        onCells(data, errors[0]?.code);
-        rowStart = meta.cursor;
-      },
+
+  /** Returns the patterns of those titles that the table has, by their columns. */
+  #testsOf(patterns: Readonly<Record<string, RegExp>>): (readonly [index: number, pattern: RegExp])[] {
+    return Object.entries(patterns)
+      .flatMap(([title, pattern]) => this.#find(title).slice(0, 1).map((index) => [index, pattern] as const));
+  }
+
+  #lineAt(offset: number): number {
+    return lineAt(this.#text, offset) - (this.#kind.isConverted ? 1 : 0);
+  }
+
+  #placeOf(offset: number): string {
+    return `${this.#options.file}, ${this.#kind.isConverted ? "entry" : "line"} ${this.#lineAt(offset)}`;
+  }
+
+  columnsOf(field: Field): readonly Column[] {
+    return this.#header.columns[field] ?? [];
+  }
+
+  /** The fields for which the table has the column that the user named. */
+  get mappedFields(): string[] {
+    const columns = Object.entries<readonly Column[] | undefined>(this.#header.columns);
+    return columns.filter(([, found]) => found?.[0]?.isMapped).map(([field]) => field);
+  }
+
+  indexOf(title: string | undefined): number | undefined {
+    return title === undefined ? undefined : this.#find(title)[0];
+  }
+
+  field(field: Field): FieldReader {
+    const notation = { delimiter: this.#syntax.delimiter, empty: this.format.empty };
+    return this.#readers.getOrInsertComputed(
+      field,
+      () => new FieldReader(field, this.#kind.fields[field], this.columnsOf(field), notation),
+    );
+  }
+
+  #rejoined(cells: Cells): Cells {
+    return this.#freeText && cells.length > this.#freeText.width && rejoined(cells, this.#freeText) || cells;
+  }
+
+  #isData(cells: Cells): boolean {
+    const { titles } = this.#header;
+    const first = cells[0] ?? "";
+    const filled = cells.findLastIndex((cell) => cell.trim() !== "") + 1;
+    if (filled === 0 || first === titles[0] && titles.every((title, i) => title === (cells[i] ?? ""))) return false;
+    if (this.format.comment !== undefined && first.startsWith(this.format.comment)) return false;
+    if (this.#syntax.spans && cells.every((cell) => /^-+$/.test(cell))) return false;
+    return !(first.startsWith("#") && (filled === 1 || this.#syntax.delimiter === " "));
+  }
+
+  /** @throws ValueError */
+  #checkShape(cells: Cells): void {
+    const filled = cells.findLastIndex((cell) => cell.trim() !== "") + 1;
+    if (filled > this.#header.titles.length || cells.length < this.#width) {
+      const count = Math.max(filled, Math.min(cells.length, this.#width));
+      const model = this.#header.start < this.#header.end ? "the header" : "the table";
+      throw new ValueError(`the row has ${count} cells, and ${model} ${this.#width}`);
+    }
+    if (this.#rows > 1) return;
+    const amounts = [...this.#readers.keys()].filter((field) => this.#kind.fields[field].dimension !== undefined)
+      .flatMap((field) => this.columnsOf(field)).map(({ index }) => cells[index]?.trim() ?? "");
+    if (amounts.some(isUnitName) && !amounts.some((cell) => /\d/.test(cell))) {
+      throw new ValueError("this looks like a row of units: remove it, and put each unit in its title, as memory_gib");
+    }
+  }
+
+  #ruleFor(cells: Cells): string | undefined {
+    for (const { reason, tests } of this.#rules) {
+      if (tests.every(([index, pattern]) => pattern.test(cells[index]?.trim() ?? ""))) return reason;
+    }
+    return undefined;
+  }
+
+  #leaveOut(reason: string, offset: number, key = reason): void {
+    const isOther = !this.#leftOut.has(key) && key !== reason && this.#leftOut.size >= limits.maxLeftOutReasons;
+    this.#leftOut.getOrInsertComputed(isOther ? "" : key, () => ({
+      reason: isOther ? "other bad rows" : reason,
+      rows: 0,
+      firstLine: this.#lineAt(offset),
+    })).rows++;
+  }
+
+  /**
+   * Calls `onRow` for each row of data, with its offsets for `cellsBetween`. The callback returns a reason if it leaves
+   * the row out, and throws a ValueError for a bad row. All fields must have been asked for before.
+   * @throws CliError with the line
+   */
+  forEach(onRow: (cells: Cells, start: number, end: number) => string | undefined): void {
+    const readers = [...this.#readers.values()].filter(({ title }) => title !== undefined);
+    splitRows(this.#text, this.#header.end, this.#syntax, (split, start, end, quoteError) => {
+      let used: Cells | null = null;
+      try {
+        if (quoteError !== undefined) throw new FatalRowError(`a quote is misplaced or not closed (${quoteError})`);
+        if (!this.#isData(split)) return;
+        this.#rows++;
+        const cells = this.#rejoined(split);
+        this.#checkShape(cells);
+        const reason = this.#ruleFor(cells) ?? onRow(cells, start, end);
+        if (reason === undefined) used = cells;
+        else this.#leaveOut(reason, start);
+      } catch (cause) {
+        if (!(cause instanceof ValueError)) throw cause;
+        const isFatal = cause instanceof FatalRowError;
+        if (isFatal || !this.#options.skipBadRows) {
+          const hint = "--skip-bad-rows leaves out such rows and counts them, and --columns FIELD= ignores a column";
+          throw usageError(`Cannot use ${this.#placeOf(start)}: ${cause.message}`, { cause, ...!isFatal && { hint } });
+        }
+        // Rows whose messages differ only in their values have the same fault.
+        this.#leaveOut(`bad rows, such as: ${cause.message}`, start, cause.message.replace(/".*"|[\d.]+/gs, ""));
+      }
+      for (const reader of readers) reader.endRow(used);
     });
-  } catch (cause) {
-    if (!(cause instanceof ValueError)) throw cause;
-    const line = firstLine + body.slice(0, rowStart).split("\n").length - 1;
-    throw usageError(`Cannot use ${file}, line ${line}: ${cause.message}`, { cause });
+  }
+
+  /** Returns the cells of a row by their titles. */
+  cellsBetween(start: number, end: number): Record<string, string> {
+    const cells = this.#rejoined(cellsOf(this.#text.slice(start, end), this.#syntax));
+    const entries = this.#header.titles.map((title, i) => [title.trim(), cells[i]?.trim() ?? ""] as const);
+    return Object.fromEntries(entries.filter(([title]) => title !== ""));
+  }
+
+  /** Says how the table was read. It is complete after `forEach`. */
+  reading(): Omit<TableReading, "holds" | "jobs" | "nodes"> {
+    const { titles, recognisedBy } = this.#header;
+    const other = (index: number, field: string, meaning: string): ColumnReading & { index: number } => (
+      { index, title: titles[index]?.trim() ?? "", field, meaning, unit: "", isMapped: false, emptyCells: 0 }
+    );
+    const used = [
+      ...[...this.#readers.values()].flatMap((reader) => reader.readings()),
+      ...this.resources.map(({ index, title }) => other(index, title, "extended resource")),
+      ...[...this.#readers.keys()].flatMap((field) =>
+        this.columnsOf(field).flatMap(({ suffix }) => this.indexOf(suffix) ?? []).map((at) => other(at, field, field))
+      ),
+    ];
+    const indexes = new Set(used.map(({ index }) => index));
+    const tested = new Set(this.#rules.flatMap(({ tests }) => tests.map(([index]) => index))).difference(indexes);
+    used.push(...[...tested].map((index) => other(index, "", "which rows to leave out")));
+    const isNamed = this.#kind.formats.length === 1 && !this.#kind.isConverted;
+    return {
+      file: this.#options.file,
+      format: this.format.name,
+      formatLabel: this.format.label,
+      recognisedBy: isNamed ? "flag" : this.#kind.isConverted ? "entries" : recognisedBy,
+      columns: used.sort((a, b) => a.index - b.index).map(({ index: _index, ...column }) => column),
+      unusedColumns: titles.map((title) => title.trim())
+        .filter((title, index) => title !== "" && !indexes.has(index) && !tested.has(index)),
+      rows: this.#rows,
+      leftOut: [...this.#leftOut.values()],
+      notes: this.format.notes ?? [],
+    };
   }
 }

@@ -1,163 +1,236 @@
-/** Reads a trace: one table of pods and one of nodes. */
-import type { Node, Pod } from "../../../api/gen/types.ts";
-import { tryParseQuantity } from "../../../api/quantity.ts";
-import { toDnsLabel, ValueError } from "../../../base/values/mod.ts";
+/** Reads the table of a trace's jobs, in any of its formats, as pods. */
+import type { Node } from "../../../api/gen/types.ts";
+import { ValueError } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
-import { amountReader, textOf } from "./cells.ts";
-import { nodeColumns, podColumns, type sharedColumns } from "./columns.ts";
-import { type Amounts, gpuModelLabel, nodeWith, type PodConstraints, podWith, zoneLabel } from "./shapes.ts";
-import { type Column, type ColumnMapping, openTable, type Table } from "./table.ts";
-import { parseTaints, parseTolerations } from "./taint_cells.ts";
+import type { TableReading } from "../report/reading_types.ts";
+import { type PodField, podFields } from "./columns.ts";
+import type { FieldReader } from "./field_reader.ts";
+import type { TraceFormat } from "./formats/format.ts";
+import { traceFormats } from "./formats/mod.ts";
+import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_fields.ts";
+import { FatalRowError, openTable, type Table, type TableOptions } from "./table.ts";
+import { parseTolerations } from "./taint_cells.ts";
+import { type JobAmounts, type JobRow, type PodKind, TraceRows } from "./trace_rows.ts";
+import { amountNames, type Capacity, capacityOf, totalsOf } from "./trace_totals.ts";
 import type { PodList } from "./workload.ts";
 
-const needed = ["cpu", "memory", "gpu"] as const;
+type Cells = readonly string[];
+type TraceTable = Table<PodField, TraceFormat>;
+type SharedReaders = ReturnType<typeof sharedReaders>;
 
-export interface TraceReading {
-  readonly file: string;
-  readonly mapping: ColumnMapping;
-  /** Receives the fields that the file has, and the titles of the columns that are ignored. */
-  readonly onHeader: (fields: Readonly<Partial<Record<string, Column>>>, ignored: readonly string[]) => void;
-  /** Receives the number of rows without a value, for each column of CPU or memory that has such rows. */
-  readonly onMissing?: (title: string, rows: number) => void;
+export interface TraceOptions extends TableOptions {
+  /** The name of a format. Without it, the format is recognised. */
+  readonly format?: string | undefined;
 }
 
-/** Returns the readers of the columns that pods and nodes share. A title such as `example.com/fpga` is a resource. */
-function sharedReaders({ columns, others, delimiter }: Table<keyof typeof sharedColumns>, { onHeader }: TraceReading) {
-  const resources = others.filter(({ title }) =>
-    /^([a-z0-9.-]+\.[a-z]+\/[\w.-]+|ephemeral-storage|hugepages-\w+)$/.test(title)
+export interface Trace {
+  readonly format: TraceFormat;
+  readonly mappedFields: readonly string[];
+  /** The number of CPUs of the recorded machine, if the file names it. */
+  readonly machineCpus: number | undefined;
+  /** Returns the pods in the order of the file. The nodes decide how a job without a number of nodes is split. */
+  read(nodes: readonly Node[]): { readonly pods: PodList; readonly reading: TableReading };
+}
+
+/** Returns whether a text is a trace that would otherwise be taken for manifests, because it is JSON. */
+export function isJsonTrace(head: string): boolean {
+  return traceFormats.some(({ conversion }) => conversion?.head.test(head));
+}
+
+/** Reads a trace as far as its header. @throws CliError, as `read` does */
+export function openTrace(text: string, options: TraceOptions): Trace {
+  const head = text.slice(0, limits.maxHeaderLength);
+  const named = traceFormats.filter(({ name }) => name === (options.format ?? name));
+  const converted = named.find(({ conversion }) => conversion && (named.length === 1 || conversion.head.test(head)));
+  const kind = { fields: podFields, formats: converted ? [converted] : named, isConverted: converted !== undefined };
+  const table: TraceTable = openTable(converted ? convert(text, converted, options.file) : text, options, kind);
+  const { format, mappedFields } = table;
+  const lacking = format.needs?.fields.find((any) =>
+    any.every((field) => table.columnsOf(field).length === 0 && options.mapping?.[field] === undefined)
   );
-  onHeader(columns, others.filter((each) => !resources.includes(each)).map(({ title }) => title));
-  const count = amountReader(columns.count, "count", delimiter);
-  return {
-    cpu: amountReader(columns.cpu, "cpu", delimiter),
-    memory: amountReader(columns.memory, "memory", delimiter),
-    gpu: amountReader(columns.gpu, "gpu", delimiter),
-    model: (cells: readonly string[]) => textOf(cells[columns.gpu_model?.index ?? -1]),
-    /** Returns the names of the pods or nodes that a row stands for. */
-    names(cells: readonly string[], prefix: string, before: number, limit: number): string[] {
-      const name = cells[columns.name?.index ?? -1]?.trim();
-      const copies = count(cells) ?? 1;
-      if (/^(grand )?totals?:?$/i.test(name ?? "")) throw new ValueError("this looks like a row of totals: remove it");
-      if (copies < 0) throw new ValueError("the count is negative");
-      if (before + copies > limit) throw new ValueError(`too many ${prefix}s: the limit is ${limit}`);
-      if (copies === 1) return [name || `${prefix}-${before + 1}`];
-      return Array.from({ length: copies }, (_, i) => name ? `${name}-${i + 1}` : `${prefix}-${before + i + 1}`);
-    },
-    others(cells: readonly string[]): Amounts["others"] {
-      if (resources.length === 0) return undefined;
-      return Object.fromEntries(resources.flatMap(({ index, title }) => {
-        const text = textOf(cells[index]);
-        if (text === "" || text === "0") return [];
-        if (!text.startsWith("-") && tryParseQuantity(text) !== undefined) return [[title, text]];
-        throw new ValueError(`${title} "${text.slice(0, 60)}" is not a quantity`);
-      }));
-    },
-  };
-}
-
-/** Makes a text usable as a name or a label's value. */
-function labelText(text: string): string {
-  return /^[a-z\d]([\w.-]{0,61}[a-z\d])?$/i.test(text) ? text : toDnsLabel(text, 63);
-}
-
-function objectName(text: string): string {
-  return /^[a-z\d]([a-z\d.-]{0,61}[a-z\d])?$/.test(text) ? text : toDnsLabel(text, 63);
-}
-
-/** Times from this one on are dates, in 2001 or later, and so count from the first arrival. */
-const firstDateMs = 1e12;
-
-/** Returns the pods in the order of the file. @throws CliError */
-export function readPodTrace(text: string, reading: TraceReading): PodList {
-  const table = openTable(text, reading.file, { names: podColumns, needed, mapping: reading.mapping });
-  const { columns, delimiter } = table;
-  const read = {
-    ...sharedReaders(table, reading),
-    share: amountReader(columns.gpu_milli, "count", delimiter),
-    priority: amountReader(columns.priority, "count", delimiter),
-    arrival: amountReader(columns.arrival, "time", delimiter),
-    duration: amountReader(columns.duration, "time", delimiter),
-    end: amountReader(columns.end, "time", delimiter),
-  };
-  // A million pods are kept as columns of numbers. Their rare properties are shared, by index.
-  const names: string[] = [];
-  const column = (): number[] => [];
-  const cpus = column();
-  const memories = column();
-  const gpus = column();
-  const kinds = column();
-  const arrivals = column();
-  const lifetimes = column();
-  const kindIndexes = new Map<string, number>();
-  const kindList: (PodConstraints & Pick<Amounts, "others">)[] = [];
-  const missing = { cpu: 0, memory: 0 };
-  table.forEach((cells) => {
-    const gpu = read.gpu(cells);
-    const share = read.share(cells);
-    const gpuMilli = share === undefined ? gpu ?? 0 : Math.round((gpu ?? 1_000) * share / 1_000);
-    if (gpuMilli < 0 || gpuMilli > 1_000 && gpuMilli % 1_000 !== 0) {
-      throw new ValueError(`a pod takes whole GPUs or a share of one, not ${gpuMilli / 1_000}`);
-    }
-    const arrival = read.arrival(cells);
-    const end = read.end(cells);
-    if (arrival === undefined && columns.arrival) throw new ValueError(`${columns.arrival.title} is empty`);
-    const lifetime = read.duration(cells) ?? (end ?? Infinity) - (arrival ?? 0);
-    if (lifetime < 0) throw new ValueError("the pod ends before it arrives");
-    const model = read.model(cells);
-    const priority = read.priority(cells) ?? 0;
-    const others = read.others(cells);
-    if (priority > 1e9 || priority < -(2 ** 31)) throw new ValueError(`the priority ${priority} is out of range`);
-    const group = textOf(cells[columns.group?.index ?? -1]);
-    const node = textOf(cells[columns.pinned_node?.index ?? -1]);
-    const tolerated = textOf(cells[columns.tolerations?.index ?? -1]);
-    const key = `${model}\0${priority}\0${group}\0${node}\0${tolerated}\0${others ? JSON.stringify(others) : ""}`;
-    const kind = kindIndexes.getOrInsertComputed(key, () => {
-      const models = model.split(/[|,;]/).map((each) => labelText(each.trim())).filter((each) => each !== "");
-      // The hash keeps apart groups whose names differ only in characters that an object's name cannot have.
-      const groupName = objectName(group) === group ? group : `${objectName(group).slice(0, 40)}g${hashOf(group)}`;
-      const tolerations = parseTolerations(tolerated);
-      return kindList.push({ tolerations, models, priority, group: groupName, node: objectName(node), others }) - 1;
+  // A user who names the column of CPUs has chosen the columns that matter.
+  if (lacking !== undefined && !table.columnsOf("cpu")[0]?.isMapped) {
+    const titles = lacking.flatMap((field) => format.columns[field] ?? []).map(({ title }) => title);
+    throw usageError(`Cannot use ${options.file} as ${format.label}: it has no column ${titles.join(" or ")}`, {
+      hint: format.needs?.hint ?? "",
     });
-    const cpu = read.cpu(cells);
-    const memory = read.memory(cells);
-    if (cpu === undefined) missing.cpu++;
-    if (memory === undefined) missing.memory++;
-    for (const name of read.names(cells, "pod", names.length, limits.maxVirtualPods)) {
-      names.push(name);
-      cpus.push(cpu ?? 0);
-      memories.push(memory ?? 0);
-      gpus.push(gpuMilli);
-      kinds.push(kind);
-      arrivals.push(arrival ?? 0);
-      lifetimes.push(lifetime);
-    }
-  });
-  if (names.length === 0) throw usageError(`Cannot use ${reading.file}: it has no pod`);
-  for (const field of ["cpu", "memory"] as const) {
-    if (columns[field] && missing[field] > 0) reading.onMissing?.(columns[field].title, missing[field]);
   }
-
-  const first = arrivals.reduce((least, each) => Math.min(least, each));
-  const originMs = first >= firstDateMs ? first : 0;
-  const pods = new Map<string, Pod>();
   return {
-    count: names.length,
-    nameAt: (i) => names[i] ?? "",
-    podAt(i) {
-      if (pods.size >= limits.maxCachedShapes) pods.clear();
-      const cpu = cpus[i] ?? 0;
-      const memory = memories[i] ?? 0;
-      const gpuMilli = gpus[i] ?? 0;
-      const kind = kinds[i] ?? 0;
-      return pods.getOrInsertComputed(
-        // Mebibytes are mostly small integers, which V8 formats several times faster than large numbers.
-        `${cpu} ${memory / 2 ** 20} ${gpuMilli} ${kind}`,
-        () => podWith({ cpu, memory, gpuMilli, others: kindList[kind]?.others }, kindList[kind]),
-      );
-    },
-    ...columns.arrival && { arrivalAt: (i: number) => (arrivals[i] ?? 0) - originMs },
-    lifetimeAt: (i) => lifetimes[i] ?? Infinity,
+    format,
+    mappedFields,
+    machineCpus: format.cpusOf?.(head),
+    read: (nodes) => readJobs(table, capacityOf(nodes)),
+  };
+}
+
+function convert(text: string, { conversion, label }: TraceFormat, file: string): string {
+  try {
+    return conversion?.toTable(text) ?? text;
+  } catch (cause) {
+    if (!(cause instanceof ValueError)) throw cause;
+    throw usageError(`Cannot use ${file} as ${label}: ${cause.message}`, { cause });
+  }
+}
+
+function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read"]> {
+  const shared = sharedReaders(table);
+  const amountsOf = amountsReader(table, shared, capacity);
+  const timesOf = timesReader(table);
+  const kindOf = kindReader(table, shared);
+  const user = table.field("user");
+  const rows = new TraceRows();
+  let splitJobs = 0;
+  table.forEach((cells, start, end) => {
+    const { size, cpu, memory, gpuMilli, sharesGpus, isSplit } = amountsOf(cells);
+    const times = timesOf(cells);
+    if (times === null) return "jobs that never ran";
+    const kind = kindOf(cells);
+    const name = shared.name(cells);
+    const copies = shared.copies(cells);
+    if (copies === 0) return "rows with a count of 0";
+    if (size === 0) return "jobs without nodes";
+    if (rows.pods + copies * size > limits.maxVirtualPods) {
+      throw new FatalRowError(`too many pods: the limit is ${limits.maxVirtualPods}`);
+    }
+    if (isSplit) splitJobs += copies;
+    const { arrivalMs, lifetimeMs, estimateMs, recordedWaitMs } = times;
+    rows.add({
+      name,
+      user: user.text(cells),
+      copies,
+      size,
+      cpu,
+      memory,
+      gpuMilli,
+      sharesGpus,
+      kind,
+      arrivalMs,
+      lifetimeMs,
+      estimateMs,
+      recordedWaitMs,
+      start,
+      end,
+    });
+    return undefined;
+  });
+  const reading = table.reading();
+  if (rows.count === 0) throw emptyTableError(reading, "pod");
+
+  const { totals, staggered } = totalsOf(rows, capacity);
+  const uses = (field: PodField) => reading.columns.some((column) => column.field === field);
+  const notes = [
+    ...reading.notes,
+    uses("start") && !uses("arrival") && "No column has the arrivals, so each job arrives at its recorded start.",
+    uses("end") && uses("arrival") && `A duration is the end minus the ${uses("start") ? "start" : "arrival"}.`,
+    splitJobs > 0 && `Jobs that are larger than a node, and are split into gangs: ${splitJobs}.`,
+    staggered > 0 &&
+    `Gangs whose pods arrive at different times, and wait for the last: ${staggered}. --columns group= ignores the column.`,
+    totals.oversizedJobs > 0 && `Jobs that are too large for these nodes, and can never run: ${totals.oversizedJobs}.`,
+  ].filter((note) => typeof note === "string");
+  return {
+    pods: rows.toPodList(uses("arrival") || uses("start"), (start, end) => table.cellsBetween(start, end)),
+    reading: { ...reading, notes, holds: "jobs", jobs: totals, nodes: null },
+  };
+}
+
+/** Returns a function that reads a job's number of pods, and what they request together. */
+function amountsReader(table: TraceTable, read: SharedReaders, { largest }: Capacity) {
+  const nodesField = table.field("nodes");
+  const shareField = table.field("gpu_milli");
+  function totalOf(field: FieldReader, cells: Cells, pods: number, cpu: number): number | undefined {
+    const amount = field.amount(cells);
+    const per = field.column?.per;
+    if (amount === undefined || per === undefined) return amount;
+    return Math.round(amount * (per === "pod" ? pods : cpu / 1_000));
+  }
+  return (cells: Cells): JobAmounts & { isSplit: boolean } => {
+    const nodes = nodesField.amount(cells);
+    if (nodes !== undefined && nodes < 0) throw new ValueError("the number of nodes is negative");
+    const pods = nodes ?? 1;
+    const cpu = totalOf(read.cpu, cells, pods, 0) ?? 0;
+    const memory = totalOf(read.memory, cells, pods, cpu) ?? 0;
+    const gpu = totalOf(read.gpu, cells, pods, cpu);
+    const share = shareField.amount(cells);
+    const gpuMilli = share === undefined ? gpu ?? 0 : Math.round((gpu ?? 1_000) * share / 1_000);
+    const isShare = gpuMilli <= 1_000 * pods && gpuMilli % pods === 0;
+    if (gpuMilli < 0 || gpuMilli % 1_000 !== 0 && !isShare) {
+      throw new ValueError(`a pod takes whole GPUs or a share of one, not ${gpuMilli / 1_000 / pods}`);
+    }
+    const sharesGpus = pods > 1 && isShare && (read.gpu.column?.per === "pod" || gpuMilli % 1_000 !== 0);
+    const job = { size: pods, cpu, memory, gpuMilli, sharesGpus, isSplit: false };
+    if (nodes !== undefined || !table.format.isBatch || gpuMilli % 1_000 !== 0) return job;
+    for (const name of amountNames) {
+      // A pod gets whole cores, so the fraction of a core that a node may have does not help.
+      const room = name === "cpu" ? largest.cpu - largest.cpu % 1_000 : largest[name];
+      if (room > 0) job.size = Math.max(job.size, Math.ceil(job[name] / room));
+    }
+    job.isSplit = job.size > 1;
+    return job;
+  };
+}
+
+/** Returns a function that reads a job's times. It gives null for a job that has a column of starts, and no start. */
+function timesReader(table: TraceTable) {
+  const read = {
+    arrival: table.field("arrival"),
+    start: table.field("start"),
+    wait: table.field("wait"),
+    duration: table.field("duration"),
+    end: table.field("end"),
+    estimate: table.field("estimate"),
+  };
+  const { hasEarlierPods } = table.format;
+  const arrivalTitle = read.arrival.title ?? read.start.title;
+  const needsStart = read.start.title !== undefined && read.end.title !== undefined && !hasEarlierPods;
+  return (cells: Cells): Pick<JobRow, "arrivalMs" | "lifetimeMs" | "estimateMs" | "recordedWaitMs"> | null => {
+    const submitted = read.arrival.amount(cells);
+    const start = read.start.amount(cells);
+    const duration = read.duration.amount(cells);
+    if (needsStart && start === undefined && duration === undefined) return null;
+    const arrival = read.arrival.title === undefined ? start : submitted;
+    if (arrival === undefined && arrivalTitle !== undefined && !hasEarlierPods) {
+      throw new ValueError(`${arrivalTitle} is empty`);
+    }
+    const lifetimeMs = duration ?? (read.end.amount(cells) ?? Infinity) - (start ?? arrival ?? 0);
+    if (lifetimeMs < 0) throw new ValueError(`the pod ends before it ${start === undefined ? "arrives" : "starts"}`);
+    const waitMs = read.wait.amount(cells) ?? (start ?? NaN) - (submitted ?? NaN);
+    return {
+      arrivalMs: arrival ?? 0,
+      lifetimeMs,
+      estimateMs: read.estimate.amount(cells) || undefined,
+      // A start can precede its arrival when the clocks go back, and then the wait is not known.
+      recordedWaitMs: waitMs >= 0 ? waitMs : undefined,
+    };
+  };
+}
+
+/** Returns a function that reads a job's rare properties. It gives the same object for equal ones. */
+function kindReader(table: TraceTable, shared: SharedReaders): (cells: Cells) => PodKind {
+  const read = {
+    priority: table.field("priority"),
+    group: table.field("group"),
+    node: table.field("pinned_node"),
+    tolerations: table.field("tolerations"),
+  };
+  const kinds = new Map<string, PodKind>();
+  return (cells) => {
+    const model = shared.model.text(cells);
+    const priority = read.priority.amount(cells) ?? 0;
+    if (priority > 1e9 || priority < -(2 ** 31)) throw new ValueError(`the priority ${priority} is out of range`);
+    const others = shared.others(cells);
+    const groupText = read.group.text(cells);
+    const node = read.node.text(cells);
+    const tolerated = read.tolerations.text(cells);
+    const key = `${model}\0${priority}\0${groupText}\0${node}\0${tolerated}\0${others ? JSON.stringify(others) : ""}`;
+    return kinds.getOrInsertComputed(key, () => {
+      const models = model.split(/[|,;]/).map((each) => labelText(each.trim())).filter((each) => each !== "");
+      const name = objectName(groupText);
+      // The hash keeps apart groups whose names differ only in characters that an object's name cannot have.
+      const group = name === groupText ? name : `${name.slice(0, 40)}g${hashOf(groupText)}`;
+      const tolerations = parseTolerations(tolerated);
+      return { tolerations, models, priority, group, groupText, node: objectName(node), others };
+    });
   };
 }
 
@@ -166,30 +239,4 @@ function hashOf(text: string): string {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return (hash >>> 0).toString(36);
-}
-
-/** @throws CliError */
-export function readNodeTable(text: string, reading: TraceReading): Node[] {
-  const table = openTable(text, reading.file, { names: nodeColumns, needed, mapping: reading.mapping });
-  const read = { ...sharedReaders(table, reading), pods: amountReader(table.columns.pods, "count", table.delimiter) };
-  const nodes = new Map<string, Node>();
-  table.forEach((cells) => {
-    const cpu = read.cpu(cells) ?? 0;
-    const memory = read.memory(cells) ?? 0;
-    const gpuMilli = read.gpu(cells) ?? 0;
-    if (gpuMilli % 1_000 !== 0) throw new ValueError(`a node has whole GPUs, not ${gpuMilli / 1_000}`);
-    const others = { ...read.others(cells), pods: `${Math.max(0, read.pods(cells) ?? 110)}` };
-    const model = read.model(cells);
-    const zone = textOf(cells[table.columns.zone?.index ?? -1]);
-    const labels = { ...model && { [gpuModelLabel]: labelText(model) }, ...zone && { [zoneLabel]: labelText(zone) } };
-    const taints = parseTaints(textOf(cells[table.columns.taints?.index ?? -1]));
-    for (const given of read.names(cells, "node", nodes.size, limits.maxNodes)) {
-      const name = objectName(given) || `node-${nodes.size + 1}`;
-      if (nodes.has(name)) throw new ValueError(`there is already a node named ${name}`);
-      const node = nodeWith(name, { cpu, memory, gpuMilli, others }, labels);
-      nodes.set(name, taints.length === 0 ? node : { ...node, spec: { taints } });
-    }
-  });
-  if (nodes.size === 0) throw usageError(`Cannot use ${reading.file}: it has no node`);
-  return [...nodes.values()];
 }

@@ -4,12 +4,13 @@ import { csvLine } from "../../engine/common/formats.ts";
 import { inflated } from "./arrivals.ts";
 import { parseColumnMapping } from "./columns.ts";
 import { parseAmounts, parseLifetime } from "./flag_values.ts";
+import { readNodeTable } from "./node_table.ts";
 import { demandOf } from "./shapes.ts";
-import { readNodeTable, readPodTrace } from "./trace.ts";
+import { openTrace } from "./trace.ts";
 import type { PodList } from "./workload.ts";
 
 function read(text: string, columns?: string): PodList {
-  return readPodTrace(text, { file: "a.csv", mapping: columns ? parseColumnMapping(columns) : {}, onHeader: () => {} });
+  return openTrace(text, { file: "a.csv", mapping: columns ? parseColumnMapping(columns) : {} }).read([]).pods;
 }
 
 function rowsOf({ count, nameAt, podAt, arrivalAt, lifetimeAt }: PodList): unknown[][] {
@@ -65,16 +66,17 @@ Deno.test("a trace that csvLine() has written reads back with the same names and
   );
   const head = csvLine(["name", "cpu_milli", "memory_mib", "gpu_milli", "arrival_ms", "duration_ms"]);
   fc.assert(
-    fc.property(
-      fc.array(row, { minLength: 1 }),
-      (rows) => assert.deepEqual(rowsOf(read(head + rows.map(csvLine).join(""))), rows),
-    ),
+    fc.property(fc.array(row, { minLength: 1 }), (rows) => {
+      const firstMs = Math.min(...rows.map((each) => each[4]));
+      const expected = rows.map((each) => each.with(4, each[4] - firstMs));
+      assert.deepEqual(rowsOf(read(head + rows.map(csvLine).join(""))), expected);
+    }),
     { seed: 1 },
   );
 });
 
 Deno.test("readNodeTable() builds Nodes with GPUs, model, zone and extended resources from CSV, and rejects duplicate names", () => {
-  const nodesOf = (text: string) => readNodeTable(text, { file: "n.csv", mapping: {}, onHeader: () => {} });
+  const nodesOf = (text: string) => readNodeTable(text, { file: "n.csv" }).nodes;
   const [first, second] = nodesOf("sn,cpu,memory,gpu,model,zone,count,example.com/fpga\nBig One,8,1Gi,2,T4,a,2,3");
   assert.deepEqual([first?.metadata?.name, second?.metadata?.name], ["big-one-1", "big-one-2"]);
   assert.deepEqual(Object.values(first?.metadata?.labels ?? {}), ["big-one-1", "T4", "a"]);

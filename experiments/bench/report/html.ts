@@ -4,6 +4,7 @@ import { quantile } from "../../engine/common/statistics.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
 import { capacityHtml } from "./capacity_html.ts";
 import { labelOf, withLabels } from "./labels.ts";
+import { otherNotes, readingHtml } from "./reading.ts";
 import * as tables from "./tables.ts";
 import { type BenchReport, type Gauge, gaugeNames } from "./types.ts";
 
@@ -91,7 +92,8 @@ export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): st
       "<h1>Scheduling benchmark</h1>",
       ...tables.findingsOf(report).map((words) => paragraph(words, words.startsWith("FAILED") ? "bad" : "")),
       ...sections,
-      ...[...report.notes, ...tables.assumptionNotes(report)].map((note) => paragraph(note)),
+      ...[...otherNotes(report), ...tables.assumptionNotes(report)].map((note) => paragraph(note)),
+      ...report.tables.length > 0 ? ["<h2>How the input was read</h2>", ...report.tables.map(readingHtml)] : [],
       "<h2>What was run</h2>",
       paragraph(tables.provenanceText(report)),
       `<pre>${escapeHtml(JSON.stringify({ options, schedulers }, null, 2))}</pre>`,

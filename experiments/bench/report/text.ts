@@ -3,6 +3,7 @@ import type { Table } from "../../engine/report/tables.ts";
 import { oneLine } from "../../engine/report/text.ts";
 import { capacityText } from "./capacity_text.ts";
 import { withLabels } from "./labels.ts";
+import { otherNotes, readingText } from "./reading.ts";
 import * as tables from "./tables.ts";
 import type { BenchReport } from "./types.ts";
 
@@ -25,8 +26,9 @@ export function benchText(result: BenchReport): string {
   });
   return [
     [...report.clock === "virtual" ? [tables.virtualNote] : [], tables.provenanceText(report)].join("\n"),
+    report.tables.map(readingText).join("\n"),
     ...sections,
-    [...report.notes, ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
+    [...otherNotes(report), ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
     tables.findingsOf(report).map(oneLine).join("\n"),
   ].filter((part) => part !== "").join("\n\n");
 }

@@ -1,6 +1,7 @@
 /** The report of a benchmark, which `-o json` prints. */
 import type { Assumption } from "../../engine/input/mod.ts";
 import type { CapacityAnswer } from "./capacity_types.ts";
+import type { TableReading } from "./reading_types.ts";
 import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
 
 /** The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. */
@@ -139,6 +140,8 @@ export interface BenchReport {
   readonly schedulers: readonly { readonly name: string; readonly label?: string }[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
+  /** How each table of the input was read: the trace, and then the nodes. */
+  readonly tables: readonly TableReading[];
   readonly summaries: readonly BenchSummary[];
   readonly comparisons: readonly BenchComparison[];
   readonly runs: readonly BenchRun[];

@@ -1,0 +1,84 @@
+/** Adds up the work of a trace, and compares it with the nodes. */
+import type { Node } from "../../../api/gen/types.ts";
+import { allocatableOf } from "../../../scheduler/core/node_info.ts";
+import type { TraceTotals } from "../report/reading_types.ts";
+import { gpuMilliIn } from "./shapes.ts";
+import { podAmountsOf, type TraceRows } from "./trace_rows.ts";
+
+export const amountNames = ["cpu", "memory", "gpuMilli"] as const;
+type Sums = Record<typeof amountNames[number], number>;
+
+export interface Capacity {
+  readonly total: Readonly<Sums>;
+  /** The most that any one node has of each resource. */
+  readonly largest: Readonly<Sums>;
+}
+
+function zeros(): Sums {
+  return { cpu: 0, memory: 0, gpuMilli: 0 };
+}
+
+export function capacityOf(nodes: readonly Node[]): Capacity {
+  const total = zeros();
+  const largest = zeros();
+  for (const { cpu, memory, extended } of nodes.map(allocatableOf)) {
+    const amounts = { cpu, memory, gpuMilli: gpuMilliIn(extended) };
+    for (const name of amountNames) {
+      total[name] += amounts[name];
+      largest[name] = Math.max(largest[name], amounts[name]);
+    }
+  }
+  return { total, largest };
+}
+
+function exceeds(amounts: Readonly<Sums>, bound: Readonly<Sums>): boolean {
+  return amounts.cpu > bound.cpu || amounts.memory > bound.memory || amounts.gpuMilli > bound.gpuMilli;
+}
+
+function addTo(sums: Sums, amounts: Readonly<Sums>, factor: number): void {
+  sums.cpu += amounts.cpu * factor;
+  sums.memory += amounts.memory * factor;
+  sums.gpuMilli += amounts.gpuMilli * factor;
+}
+
+/** Returns the totals, and the number of named gangs whose pods do not all arrive at the same time. */
+export function totalsOf(rows: TraceRows, { total, largest }: Capacity): { totals: TraceTotals; staggered: number } {
+  const { spanMs, pods } = rows;
+  const work = zeros();
+  const offered = zeros();
+  const counts = { jobs: 0, gangs: 0, endlessPods: 0, oversizedJobs: 0 };
+  const groups = new Map<string, { arrivalMs: number; isStaggered: boolean; isOversized: boolean; sums: Sums }>();
+  for (let i = 0; i < rows.count; i++) {
+    const row = rows.at(i);
+    const { copies, size, lifetimeMs, arrivalMs, kind } = row;
+    const isEndless = lifetimeMs === Infinity;
+    if (isEndless) counts.endlessPods += copies * size;
+    else addTo(work, row, copies * lifetimeMs);
+    addTo(offered, row, spanMs === 0 ? copies : copies * (isEndless ? spanMs - arrivalMs : lifetimeMs) / spanMs);
+    const isOversized = exceeds(row, total) || exceeds(size === 1 ? row : podAmountsOf(row, 0), largest);
+    if (kind.group) {
+      const group = groups.getOrInsert(kind.group, { arrivalMs, isStaggered: false, isOversized, sums: zeros() });
+      addTo(group.sums, row, copies);
+      group.isStaggered ||= arrivalMs !== group.arrivalMs;
+      group.isOversized ||= isOversized || exceeds(group.sums, total);
+      continue;
+    }
+    counts.jobs += copies;
+    if (size > 1) counts.gangs += copies;
+    if (isOversized) counts.oversizedJobs += copies;
+  }
+  const share = (name: keyof Sums) => total[name] > 0 ? offered[name] / total[name] : null;
+  const named = [...groups.values()];
+  const totals = {
+    jobs: counts.jobs + groups.size,
+    pods,
+    gangs: counts.gangs + groups.size,
+    cpuHours: work.cpu / 3.6e9,
+    gpuHours: work.gpuMilli / 3.6e9,
+    endlessPods: counts.endlessPods,
+    spanMs,
+    load: { cpu: share("cpu"), memory: share("memory"), gpu: share("gpuMilli") },
+    oversizedJobs: counts.oversizedJobs + named.filter(({ isOversized }) => isOversized).length,
+  };
+  return { totals, staggered: named.filter(({ isStaggered }) => isStaggered).length };
+}
