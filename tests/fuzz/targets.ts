@@ -435,6 +435,28 @@ const texts: readonly Target[] = [
     [CliError],
   ),
   target(
+    "a trace in a known format",
+    fc.constantFrom(
+      "JobID|JobName|Submit|Start|End|Elapsed|NNodes|ReqMem|AllocTRES\n7|a|5|6|9|1-00:00:03|2|4Gn|cpu=5,gres/gpu=3",
+      "JobID Submit Elapsed NCPUS\n----- ------ ------- -----\n    7      5   01:00    1K",
+      "; MaxProcs: 8\n1 0 5 60 4 -1 -1 4 90 -1 1 2 3 -1 1 -1 -1 -1",
+      "a,worker,2.0,Terminated,5.0,9.0,600.0,29.3,50.0,T4",
+      "M1,3,j_1,1,Terminated,5,9,100,0.2",
+      '[{"jobid":"a","submitted_time":"5","attempts":[{"start_time":"6","end_time":"9","detail":[{"gpus":[0]}]}]}]',
+    ).chain((valid) =>
+      fc.tuple(fc.nat(valid.length), fc.nat(3), textOf([...',| \n"-.:+=0K[]{}', "-1", "99", "null", "Unknown"]))
+        .map(([at, length, text]) => valid.slice(0, at) + text + valid.slice(at + length))
+    ),
+    (input) => {
+      const { count, podAt, rowAt } = openTrace(input, { file: "a" }).read([]).pods;
+      for (let i = 0; i < Math.min(count, 10); i++) {
+        podInfo(podAt(i));
+        rowAt?.(i).columns();
+      }
+    },
+    [CliError],
+  ),
+  target(
     "a Go template",
     textOf([
       ...'()|"`\\ \n0a',

@@ -77,11 +77,18 @@ const expected: Readonly<Record<Dimension, string>> = {
   count: "a whole number",
 };
 
+/** Batch systems write millions of dates in this form, which is worth a faster path. Every month has 28 days. */
+const simpleTime = /^\d{4}-\d\d-(0[1-9]|1\d|2[0-8])T\d\d:\d\d:\d\d$/;
+
 /** This many seconds are over 3,000 years, and this many milliseconds after 1970 are in 1973. */
 const maxSeconds = 1e11;
 
 /** @param isSigned whether the amount may be negative @throws ValueError whose message continues the cell's text */
 export function parseAmount(given: string, dimension: Dimension, unit = "", delimiter = ",", isSigned = false): number {
+  if (dimension === "time" && simpleTime.test(given)) {
+    const ms = Date.parse(`${given}Z`);
+    if (ms >= 0) return ms;
+  }
   const factors: Readonly<Record<string, number>> = units[dimension];
   const factor = factors[unit] ?? 1;
   const text = plainNumber.test(given) ? given : normalizeToAscii(given);
@@ -108,9 +115,9 @@ export function parseAmount(given: string, dimension: Dimension, unit = "", deli
   return dimension === "time" ? amount : Math.round(amount);
 }
 
-const unitWords = /^(v?cpus?|gpus?|cores?|millicores?|bytes|sec(ond)?s?|min(ute)?s?|hours?|days?|count|%)$/;
+const unitWords = /^(v?cpus?|gpus?|cores?|millicores?|bytes|sec(ond)?s?|min(ute)?s?|hours?|days?|count|%|-)$/;
 
-/** Returns whether a cell is the name of a unit, such as `GiB` or `[s]`. */
+/** Returns whether a cell is the name of a unit, such as `GiB` or `[s]`, or the dash that stands for none. */
 export function isUnitName(cell: string): boolean {
   const word = cell.replace(/^[[(]|[\])]$/g, "").toLowerCase();
   return word !== "" && (unitWords.test(word) || Object.values(units).some((names) => Object.hasOwn(names, word)));

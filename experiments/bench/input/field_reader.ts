@@ -18,7 +18,7 @@ const defaultUnitNames: Readonly<Record<Dimension, string>> = {
 function unitNameOf({ unit = "", notation }: Column, { dimension }: FieldInfo, sample: string): string {
   if (notation !== undefined || dimension === undefined) return notation ?? "";
   if (dimension === "time" && /^\d{4}[-/]/.test(sample)) return "date";
-  if (dimension === "time" && sample.includes(":")) return "H:MM:SS";
+  if (dimension === "time" && sample.includes(":")) return "D-HH:MM:SS";
   if (unit === "") return /^[^=]*[a-z]$/i.test(sample) ? "with its unit" : defaultUnitNames[dimension];
   if (dimension === "memory") return unit === "b" ? "bytes" : `${unit[0]?.toUpperCase()}${/i/.test(unit) ? "iB" : "B"}`;
   if (dimension === "time") return unit === "m" ? "min" : unit;
@@ -66,9 +66,14 @@ export class FieldReader {
   }
 
   text(cells: Cells): string {
-    if (this.#columns.length === 0) return "";
-    this.#found = this.#columns.findIndex((column) => this.#textIn(cells, column) !== "");
-    return this.column === undefined ? "" : this.#textIn(cells, this.column);
+    this.#found = -1;
+    for (const [i, column] of this.#columns.entries()) {
+      const text = this.#textIn(cells, column);
+      if (text === "") continue;
+      this.#found = i;
+      return text;
+    }
+    return "";
   }
 
   /** @returns undefined for an empty cell or no column @throws ValueError */

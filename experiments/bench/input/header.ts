@@ -1,6 +1,7 @@
 /** Finds the header of a table, recognises its format, and decides which columns hold which fields. */
 import { normalizeToAscii } from "../../../base/values/mod.ts";
 import * as limits from "../limits.ts";
+import { textOf } from "./cells.ts";
 import type { ColumnMapping } from "./columns.ts";
 import type { Source, TableFormat } from "./formats/format.ts";
 import { cellsOf, type Syntax, syntaxesOf } from "./rows.ts";
@@ -106,14 +107,17 @@ interface Line {
   readonly end: number;
 }
 
+/** Returns the lines that may be a header or the first row. The comments of an SWF log may run to hundreds of lines. */
 function firstLines(text: string): Line[] {
   const lines: Line[] = [];
-  for (let start = 0; start < text.length && lines.length < limits.maxTitleLines;) {
+  for (let start = 0, count = 0; start < text.length && count < limits.maxTitleLines;) {
     const end = text.indexOf("\n", start) + 1 || text.length + 1;
     const line = end - start > limits.maxHeaderLength ? "" : text.slice(start, end - 1);
-    // The comments of an SWF log may run to hundreds of lines.
-    if (line.trim() !== "" && !/^;(\s|$)/.test(line)) lines.push({ text: line, start, end });
-    else if (/^;.*;/.test(line)) lines.push({ text: line, start, end });
+    const isComment = line.startsWith(";");
+    // A header may begin with a semicolon too, if its first title is empty.
+    const mayBeHeader = !isComment || /^;(\S|.*;)/.test(line) && lines.length < limits.maxTitleLines;
+    if (line.trim() !== "" && mayBeHeader) lines.push({ text: line, start, end });
+    if (line.trim() !== "" && !isComment) count++;
     start = end;
   }
   return lines;
@@ -163,7 +167,7 @@ export function findHeader<Field extends string, Format extends TableFormat<Fiel
   // pandas calls the columns of a table without titles 0, 1, 2 and so on.
   const isNumberedHeader = firstCells.length > 2 && firstCells.every((cell, i) => cell === `${i}`);
   const last = formats.at(-1);
-  if (last && numbered && !isNumberedHeader && !/^\s*\p{L}/u.test(firstCells[Number(numbered) - 1] ?? "")) {
+  if (last && numbered && !isNumberedHeader && !/^\p{L}/u.test(textOf(firstCells[Number(numbered) - 1]))) {
     const found = withoutHeader(first, last, last.headerless?.titles ?? [], syntax);
     return isUsable(found) ? found : null;
   }

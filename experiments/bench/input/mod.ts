@@ -112,6 +112,7 @@ export async function readInput(options: InputOptions): Promise<BenchInput> {
     ? readParts(nodesFile.file, nodesFile.cluster, notes).nodes
     : nodeTable?.nodes ?? [];
   if (nodesFile !== null && listed.length === 0) throw usageError(`Cannot use ${nodesFile.file}: it has no Node`);
+  if (trace === null && nodeTable === null) refuse(options, ["skipBadRows"], "is for a table of pods or nodes");
   const mapped = [...trace?.mappedFields ?? [], ...nodeTable?.mappedFields ?? []];
   for (const [field, { column }] of Object.entries(options.columns ?? {})) {
     if (column === "" || mapped.includes(field)) continue;

@@ -22,6 +22,7 @@ const drawingFlags = [
   "columns",
   "format",
   "header",
+  "skipBadRows",
 ] as const;
 
 /** Returns the flag of the first question that is asked, if any. */
@@ -74,7 +75,7 @@ export async function clusterOf(input: InputFile | null, options: InputOptions):
 }
 
 async function nodesFromFlags(
-  { nodesFile, nodes, nodeShape, zones, fewestNodes, skipBadRows }: InputOptions,
+  { nodesFile, nodes, nodeShape, zones, fewestNodes }: InputOptions,
 ): Promise<KubeObject[]> {
   if (nodesFile === undefined) {
     // The search adds the nodes that it needs.
@@ -84,7 +85,7 @@ async function nodesFromFlags(
       .map((node) => ({ ...node, metadata: { ...node.metadata, labels: { ...labels, ...node.metadata?.labels } } }));
   }
   const read = await readInputFile(nodesFile);
-  if (read.format === "table") return readNodeTable(read.text, { file: read.file, skipBadRows }).nodes;
+  if (read.format === "table") return readNodeTable(read.text, { file: read.file }).nodes;
   return read.format === "manifests"
     ? read.cluster.objects.map(({ object }) => object).filter(({ kind }) => kind === "Node")
     : [];

@@ -54,7 +54,7 @@ export function openTable<Field extends string, Format extends TableFormat<Field
   const format = kind.formats.length === 1 ? ` as ${kind.formats[0]?.label}` : "";
   throw usageError(`Cannot use ${file}${format}: no line names a column for ${needed.join(" or ")}`, {
     hint:
-      "name yours with --columns cpu=COLUMN, or without a header by number, as cpu=3; docs/traces.md lists the fields",
+      "name yours with --columns cpu=TITLE or cpu=NUMBER, or give --header or --format; docs/traces.md has the details",
   });
 }
 

@@ -116,6 +116,7 @@ function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read
   });
   const reading = table.reading();
   if (rows.count === 0) throw emptyTableError(reading, "pod");
+  refuseSerialDates(table, rows, reading.file);
 
   const { totals, staggered } = totalsOf(rows, capacity);
   const uses = (field: PodField) => reading.columns.some((column) => column.field === field);
@@ -132,6 +133,18 @@ function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read
     pods: rows.toPodList(uses("arrival") || uses("start"), (start, end) => table.cellsBetween(start, end)),
     reading: { ...reading, notes, holds: "jobs", jobs: totals, nodes: null },
   };
+}
+
+/** A spreadsheet may save a date as the days since 1899, and those of the years 2000 to 2050 would pass for seconds. */
+function refuseSerialDates(table: TraceTable, { originMs, spanMs }: TraceRows, file: string): void {
+  const [column] = [...table.columnsOf("arrival"), ...table.columnsOf("start")];
+  const hasFractions = originMs % 1_000 !== 0 || spanMs % 1_000 !== 0;
+  if (column === undefined || column.unit || !hasFractions || originMs < 36_526e3 || originMs + spanMs > 54_789e3) {
+    return;
+  }
+  throw usageError(`Cannot use ${file}: the numbers in ${column.title} could be seconds or a spreadsheet's dates`, {
+    hint: `write dates as 2026-01-31T12:00:00, or say that they are seconds with --columns arrival=${column.title}:s`,
+  });
 }
 
 /** Returns a function that reads a job's number of pods, and what they request together. */

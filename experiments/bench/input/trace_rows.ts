@@ -109,6 +109,11 @@ export class TraceRows {
     return this.#pods;
   }
 
+  /** The first arrival on the trace's own clock. */
+  get originMs(): number {
+    return this.#firstArrivalMs;
+  }
+
   get spanMs(): number {
     return this.#lastArrivalMs - this.#firstArrivalMs;
   }

@@ -3,13 +3,16 @@
  * @see https://slurm.schedmd.com/sacct.html, "Job Accounting Fields"
  */
 import { ValueError } from "../../../../base/values/mod.ts";
+import { parseAmount } from "../cells.ts";
 import { type Source, titled, type TraceFormat } from "./format.ts";
+
+const suffixes = ["", "K", "M", "G", "T", "P"];
 
 /** Parses a number with one of Slurm's suffixes, which are powers of 1,024 for counts as well as for memory. */
 function scaled(text: string, defaultSuffix = ""): number {
   const [, digits, suffix] = /^(\d+(?:\.\d+)?)([KMGTP]?)$/i.exec(text) ?? [];
   if (digits === undefined) throw new ValueError("is not an amount as Slurm writes it, such as 16 or 1.50K");
-  return Math.round(Number(digits) * 1_024 ** ["", ..."KMGTP"].indexOf(suffix?.toUpperCase() || defaultSuffix));
+  return Math.round(Number(digits) * 1_024 ** suffixes.indexOf(suffix?.toUpperCase() || defaultSuffix));
 }
 
 /** A job that was given nothing has a count of 0, and the next column may know what it asked for. */
@@ -22,6 +25,11 @@ function spanMs(text: string): number {
   const [, days = 0, hours = 0, minutes, seconds] = /^(?:(\d+)-)?(?:(\d+):)?(\d+):(\d\d(?:\.\d+)?)$/.exec(text) ?? [];
   if (minutes === undefined) throw new ValueError("is not a time as Slurm writes it, such as 1-02:00:00");
   return (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
+}
+
+/** Scripts often turn this column into seconds, and keep its title. */
+function elapsedMs(text: string): number {
+  return text.includes(":") ? spanMs(text) : parseAmount(text, "time");
 }
 
 /** Without `--parsable2`, sacct cuts a long value and ends it with a plus. */
@@ -94,9 +102,9 @@ export const sacct: TraceFormat = {
     // A job that is held, or waits for another, is not in the queue until it is eligible.
     arrival: titled("Eligible", "Submit"),
     start: titled("Start"),
-    duration: [{ title: "ElapsedRaw", unit: "s" }, { title: "Elapsed", parse: spanMs, notation: "D-HH:MM:SS" }],
+    duration: [{ title: "ElapsedRaw", unit: "s" }, { title: "Elapsed", parse: elapsedMs }],
     end: titled("End"),
-    estimate: [{ title: "Timelimit", parse: spanMs, notation: "D-HH:MM:SS" }, { title: "TimelimitRaw", unit: "m" }],
+    estimate: [{ title: "Timelimit", parse: spanMs }, { title: "TimelimitRaw", unit: "m" }],
     nodes: [
       tres("AllocTRES", "node", scaled),
       ...counts(1, "AllocNodes", "NNodes"),

@@ -26,6 +26,8 @@ const titles = [
   "think_time",
 ];
 
+/** Some simulators add a few fields. A row of the Grid Workloads Format begins alike, but has 29. */
+const row = /^(-?[\d.]+\s+){17}-?[\d.]+(\s+\S+){0,10}$/;
 const missing = /^-1(\.0*)?$/;
 const missingOrZero = /^(-1|0)(\.0*)?$/;
 
@@ -38,7 +40,7 @@ export const swf: TraceFormat = {
   label: "the Standard Workload Format",
   isBatch: true,
   signature: [["allocated_processors"], ["run_time"], ["submit_time"]],
-  headerless: { titles, delimiter: " ", row: /^\s*(-?[\d.]+\s+){17}-?[\d.]+(\s|$)/ },
+  headerless: { titles, delimiter: " ", row },
   comment: ";",
   empty: missing,
   cpusOf: (head) => headerNumber(head, "MaxProcs") ?? headerNumber(head, "MaxNodes"),

@@ -11,7 +11,7 @@ type Known = readonly [head: RegExp, what: string, hint: string];
 
 const unpack = "unpack it, and give the table inside; only gzip is read as it is";
 const exportCsv = "export the table as CSV; docs/traces.md lists the columns";
-const mapColumns = "make a table with a row for each job, and name its columns with --columns; see docs/traces.md";
+const mapColumns = "a table with a row for each job can be read with --columns; see docs/traces.md";
 
 /** The patterns are matched against the first bytes in hexadecimal. */
 const magicNumbers: readonly Known[] = [
@@ -34,6 +34,7 @@ const texts: readonly Known[] = [
   [/\bcollection_id\b/, "a table of Google's cluster trace of 2019", mapColumns],
   [/^\d+,\d*,\d+,\d+,\d*,\d,[^,\n]*=,\d?,\d+,/, "the task_events of Google's cluster trace of 2011", mapColumns],
   [/^\d+,\d*,\d+,\d,[^,\n]*=,\d?,/, "the job_events of Google's cluster trace of 2011", mapColumns],
+  [/^-?\d+,-?\d+,\d+,\d+,\d+,[A-Z][a-z]+,\d*,[\d.]*$/m, "Alibaba's batch_task of 2017", mapColumns],
   [/\bvmTypeId\b/i, "a table of Azure's packing trace", mapColumns],
   [/\bvmcategory\b|,(Delay-insensitive|Interactive|Unknown),>?\d+,>?[\d.]+$/im, "Azure's vmtable", mapColumns],
   [/\bHashOwner,HashApp\b/, "a table of Azure's trace of functions", mapColumns],
