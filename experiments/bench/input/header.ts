@@ -35,7 +35,9 @@ export interface HeaderQuery<Field extends string, Format> {
   readonly titles?: readonly string[] | undefined;
 }
 
-export function plainName(title: string): string {
+function plainName(title: string): string {
+  // The formats' own titles are looked up for each line that may be a header, and most need no more than this.
+  if (/^[a-z\d]+(_[a-z\d]+)*$/i.test(title)) return title.toLowerCase();
   return normalizeToAscii(title).toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "_").replace(/^_|_$/g, "");
 }
 
