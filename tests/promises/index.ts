@@ -29,6 +29,12 @@ export const promises: Readonly<Record<string, string>> = {
     never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
     in no file that Sauropod writes => experiments/engine/input/cluster_test.ts => keep no password
   `,
+  "traces.md": `
+    A quotation mark that is never closed => experiments/bench/input/formats/formats_test.ts => an open quote never is
+    so that the sums stay exact => experiments/bench/input/formats/formats_test.ts => add up to the job
+    A recorded priority is not read => experiments/bench/input/formats/formats_test.ts => Group and Priority mean nothing
+    is refused until => experiments/bench/input/formats/formats_test.ts => is refused until --columns takes or ignores it
+  `,
   "storage.md": `
     no other class of volume loses any => tests/long/disk_classes_test.ts => and only on a crash-test volume
     and when the cluster stops => tests/long/disk_classes_test.ts => stop keeps unsynced writes
