@@ -50,7 +50,7 @@ export function openTable<Field extends string, Format extends TableFormat<Field
   const header = findHeader(text, { ...query, needed: fields.filter((field) => needed.some((is) => is === field)) });
   if (header !== null) return new Table(text, header, options, kind);
   const other = unsupportedTextOf(text);
-  if (other) throw usageError(`Cannot use ${file}: it is ${other.what}, which bench does not read`, other);
+  if (other) throw usageError(`Cannot use ${file}: it is ${other.what}, which is not a known format`, other);
   const format = kind.formats.length === 1 ? ` as ${kind.formats[0]?.label}` : "";
   throw usageError(`Cannot use ${file}${format}: no line names a column for ${needed.join(" or ")}`, {
     hint:
