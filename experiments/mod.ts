@@ -1,5 +1,5 @@
 /** Experiments for programs. A child process runs each, so this file works on Node as well as on Deno. */
-import * as shape from "../base/shape.ts";
+import * as shape from "../base/validation/shapes.ts";
 import type { ExperimentReport } from "./engine/analysis/report.ts";
 import { reportOfVerb } from "./run_cli.ts";
 
@@ -14,7 +14,7 @@ export interface ExperimentOptions {
   readonly fullSimulation?: boolean;
   /** Also runs the experiment on Kubernetes, for comparison. By default only Sauropod runs. */
   readonly against?: "kubernetes";
-  /** The cluster to use if the experiment has no `cluster` of its own. */
+  /** The cluster to use if the experiment has no `cluster` of its own. Defaults to `default`. */
   readonly name?: string;
   /** A directory for the files of the report. By default no file is written. */
   readonly out?: string;
@@ -26,7 +26,7 @@ export interface ExperimentOptions {
   readonly signal?: AbortSignal;
 }
 
-const optionsShape = shape.object<ExperimentOptions>({}, {
+const optionsShape = shape.objectOf<ExperimentOptions>({}, {
   virtual: shape.boolean,
   fullSimulation: shape.boolean,
   against: shape.oneOf(["kubernetes"]),
@@ -34,7 +34,7 @@ const optionsShape = shape.object<ExperimentOptions>({}, {
   out: shape.text,
   seed: shape.number,
   repeat: shape.number,
-  signal: (value, path) => value instanceof AbortSignal ? null : `${path} must be an AbortSignal`,
+  signal: shape.satisfying("an AbortSignal", (value) => value instanceof AbortSignal),
 });
 
 /**
@@ -53,7 +53,7 @@ export async function runExperiment(
   experiment: string | Readonly<Record<string, unknown>>,
   options: ExperimentOptions = {},
 ): Promise<ExperimentReport> {
-  const problem = optionsShape(options, "", "strict");
+  const problem = shape.problemOf(optionsShape, options);
   if (problem !== null) throw new TypeError(`Invalid options of runExperiment: ${problem}`);
   const { signal, virtual, fullSimulation, ...values } = options;
   const flags = Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`]);

@@ -1,5 +1,6 @@
 /** Parsers for values that users type or paste. Their errors show the valid form. */
 export { parseByteCount } from "./byte_count.ts";
+export { parseChoice } from "./choice.ts";
 export { parseDurationMs } from "./duration.ts";
 export { expandFilePath, type PathContext } from "./file_path.ts";
 export {

@@ -1,5 +1,5 @@
-import { ValueError } from "../../base/values/mod.ts";
-import { clusterOptions, parseChoice } from "../../cluster/options/mod.ts";
+import { parseChoice, ValueError } from "../../base/values/mod.ts";
+import { clusterOptions } from "../../cluster/options/mod.ts";
 import { rateMax } from "../../experiments/engine/clients/limits.ts";
 import { scenarios } from "../../experiments/chaos/scenarios.ts";
 import { maxRounds } from "../../experiments/engine/limits.ts";

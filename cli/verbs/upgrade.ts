@@ -1,5 +1,6 @@
 import { kubernetesVersions } from "../../api/versions/mod.ts";
-import { parseChoice, parseKubernetesVersion } from "../../cluster/options/mod.ts";
+import { parseChoice } from "../../base/values/mod.ts";
+import { parseKubernetesVersion } from "../../cluster/options/mod.ts";
 import { waitFlag } from "../flags.ts";
 import { defineClusterVerb } from "../verb.ts";
 

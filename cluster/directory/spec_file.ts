@@ -1,5 +1,6 @@
 import { asRecord } from "../../api/json_value.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
+import { problemOf } from "../../base/validation/shapes.ts";
 import { toDnsLabel } from "../../base/values/mod.ts";
 import { readText, writeText } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
@@ -127,7 +128,7 @@ export function parseSpec(text: string, path: string): ClusterSpec {
     });
   }
   if (!isKnownFormat(value)) throw failedError(`Cannot read ${path}: it is not a cluster of this version`);
-  const problem = specShape(value, "");
+  const problem = problemOf(specShape, value, { acceptsUnknown: true });
   if (problem !== null) throw failedError(`Cannot read ${path}: ${problem}`, { hint: "correct it with an editor" });
   const spec = value as ClusterSpec; // The shape has a check for every field of the type.
   const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;
@@ -152,7 +153,7 @@ function isKnownFormat(value: unknown): boolean {
  * @throws CliError
  */
 export function requireKnownFields(spec: ClusterSpec): void {
-  const problem = spec.joined === undefined && spec.roster === undefined ? specShape(spec, "", "strict") : null;
+  const problem = spec.joined === undefined && spec.roster === undefined ? problemOf(specShape, spec) : null;
   if (problem === null) return;
   throw failedError(`Cannot use ${dataDirectory(spec.name)}/${clusterPaths.spec}: ${problem}`, {
     hint: "correct it with an editor, or use the version of Sauropod that wrote it",

@@ -9,13 +9,13 @@ import {
   map,
   number,
   object,
+  objectOf,
   oneOf,
   orNull,
-  satisfying,
   type Shape,
   tagged,
   text,
-} from "../../base/shape.ts";
+} from "../../base/validation/shapes.ts";
 import type { ProfileSettings } from "../../scheduler/mod.ts";
 import {
   addOns,
@@ -35,12 +35,12 @@ type Machine = Field<"roster">["machines"][number];
 const texts = list(text);
 const port = between(0, 65_535);
 
-export const workerOptionsShape: Shape = object<WorkerOptions>({}, {
+export const workerOptionsShape: Shape = objectOf<WorkerOptions>({}, {
   cpuMillis: count,
   memoryBytes: count,
   reservedCpuMillis: count,
   reservedMemoryBytes: count,
-  mounts: list(object<NodeMount>({ hostPath: text, nodePath: text, readOnly: boolean }, {})),
+  mounts: list(objectOf<NodeMount>({ hostPath: text, nodePath: text, readOnly: boolean }, {})),
   maxPods: count,
   resources: map(text),
   zone: text,
@@ -49,7 +49,7 @@ export const workerOptionsShape: Shape = object<WorkerOptions>({}, {
   seccompDefault: boolean,
 });
 
-const schedulerProfile = object<ProfileSettings>({ schedulerName: text }, {
+const schedulerProfile = objectOf<ProfileSettings>({ schedulerName: text }, {
   off: map(texts),
   weights: map(number),
   args: anyObject,
@@ -57,22 +57,24 @@ const schedulerProfile = object<ProfileSettings>({ schedulerName: text }, {
   extenders: list(anyObject),
 });
 
-const machine = object<Machine>({
+const machine = objectOf<Machine>({
   id: text,
   name: text,
   address: text,
   apiPort: port,
   controlPlanes: list(count),
-  members: list(object<Machine["members"][number]>({ number: count, port }, { isRetired: boolean })),
+  members: list(objectOf<Machine["members"][number]>({ number: count, port }, { isRetired: boolean })),
   state: text,
   version: text,
 }, { deadline: number, isReachable: boolean, isFirst: boolean, keyGeneration: count });
 
-const storeMembers: Shape = (value, path, mode) => {
-  const { numbers, next } = Object(value);
-  const isNumbered = () => numbers.length > 0 && numbers.every((each: number) => each < next);
-  return object<Field<"storeMembers">>({ numbers: list(count), next: count }, {})(value, path, mode) ??
-    satisfying("one or more numbers, all below next", isNumbered)(value, path);
+const storeMembers: Shape = (tree, reader) => {
+  const members = object({ numbers: list(count), next: count }, {})(tree, reader);
+  if (members === undefined) return;
+  const { numbers, next } = members;
+  if (numbers.length === 0 || numbers.some((each) => each >= next)) {
+    reader.refuseType(tree, "one or more numbers, all below next");
+  }
 };
 
 /** The shapes of the fields that `Cluster.up` also takes. */
@@ -80,22 +82,22 @@ export const requestFieldShapes = {
   kindName: text,
   workerNames: texts,
   federation: tagged("role", {
-    hub: object<{ members: [] }>({ members: texts }, {}),
-    member: object<{ hub: string; name: string }>({ hub: text, name: text }, {}),
+    hub: objectOf<{ members: [] }>({ members: texts }, {}),
+    member: objectOf<{ hub: string; name: string }>({ hub: text, name: text }, {}),
   }),
   schedulerProfiles: list(schedulerProfile),
   bug: oneOf(injectableStoreBugs),
   losesPageCache: boolean,
   storeOnly: boolean,
   ports: list(
-    object<PortMapping>({ listenAddress: text, hostPort: port, nodePort: port }, {
+    objectOf<PortMapping>({ listenAddress: text, hostPort: port, nodePort: port }, {
       protocol: oneOf(["UDP"]),
       node: text,
     }),
   ),
 } as const;
 
-export const specShape: Shape = object<ClusterSpec>({
+export const specShape: Shape = objectOf<ClusterSpec>({
   version: count,
   name: text,
   clusterId: text,
@@ -116,52 +118,52 @@ export const specShape: Shape = object<ClusterSpec>({
   formerStoreIds: texts,
   workerNumbers: list(count),
   workerOptions: map(workerOptionsShape),
-  hollowShapes: object<Field<"hollowShapes">>({
+  hollowShapes: objectOf<Field<"hollowShapes">>({
     common: workerOptionsShape,
-    groups: list(object<Field<"hollowShapes">["groups"][number]>({ count, shape: workerOptionsShape }, {})),
+    groups: list(objectOf<Field<"hollowShapes">["groups"][number]>({ count, shape: workerOptionsShape }, {})),
   }, {}),
   firstControlPlanes: count,
   containerObstacle: text,
   criAddress: text,
-  cni: object<Field<"cni">>({ configDirectory: text, pluginDirectories: texts }, {}),
+  cni: objectOf<Field<"cni">>({ configDirectory: text, pluginDirectories: texts }, {}),
   enclosed: boolean,
   proxyMode: oneOf(["nft", "userspace"]),
   advertisesToPods: boolean,
   // A machine of a newer version may pass on an add-on that this one does not know.
-  addOns: list((value, path, mode) => (mode === "strict" ? oneOf(addOns) : text)(value, path)),
+  addOns: list((tree, reader) => (reader.acceptsUnknown ? text : oneOf(addOns))(tree, reader)),
   podCidr: text,
   serviceCidr: text,
   nodeLifecycle: boolean,
-  cloud: object<Field<"cloud">>({ name: text }, {
-    workers: object<{ min: number; max: number }>({ min: count, max: count }, {}),
+  cloud: objectOf<Field<"cloud">>({ name: text }, {
+    workers: objectOf<{ min: number; max: number }>({ min: count, max: count }, {}),
   }),
-  store: object<Field<"store">>({ endpoints: texts, tls: boolean, clientCertificate: boolean }, {}),
+  store: objectOf<Field<"store">>({ endpoints: texts, tls: boolean, clientCertificate: boolean }, {}),
   storeMembers,
-  storeOptions: object<Field<"storeOptions">>({}, {
+  storeOptions: objectOf<Field<"storeOptions">>({}, {
     compaction: tagged("mode", {
-      revision: object<{ keepRevisions: number }>({ keepRevisions: count }, {}),
-      periodic: object<{ keepMs: number }>({ keepMs: count }, {}),
+      revision: objectOf<{ keepRevisions: number }>({ keepRevisions: count }, {}),
+      periodic: objectOf<{ keepMs: number }>({ keepMs: count }, {}),
       off: object({}, {}),
     }),
     quotaBytes: orNull(count),
     corruptCheckMs: number,
   }),
-  apiServer: object<Field<"apiServer">>({}, {
+  apiServer: objectOf<Field<"apiServer">>({}, {
     encryption: boolean,
     audit: boolean,
     authentication: boolean,
     tokens: boolean,
     tokenWebhook: boolean,
     eventTtlMs: number,
-    admissionPlugins: object<{ enable: []; disable: [] }>({ enable: texts, disable: texts }, {}),
+    admissionPlugins: objectOf<{ enable: []; disable: [] }>({ enable: texts, disable: texts }, {}),
   }),
-  encryptionKeys: object<Field<"encryptionKeys">>({ generation: count, sealed: text }, {}),
-  backupSchedule: orNull(object<Field<"backupSchedule">>({ everyMs: number, keep: count }, {})),
+  encryptionKeys: objectOf<Field<"encryptionKeys">>({ generation: count, sealed: text }, {}),
+  backupSchedule: orNull(objectOf<Field<"backupSchedule">>({ everyMs: number, keep: count }, {})),
   traceSamplingPerMillion: count,
   registryPort: port,
   firstPort: between(0, 65_536 - portBlockSize),
-  joined: object<Field<"joined">>({ node: text, number: count, server: text }, { address: text }),
-  roster: object<Field<"roster">>({
+  joined: objectOf<Field<"joined">>({ node: text, number: count, server: text }, { address: text }),
+  roster: objectOf<Field<"roster">>({
     format: count,
     epoch: number,
     serial: count,
@@ -169,6 +171,6 @@ export const specShape: Shape = object<ClusterSpec>({
     machines: list(machine),
   }, {}),
   machineId: text,
-  addressChanges: list(object<Field<"addressChanges">[number]>({ id: text, from: text, to: text }, {})),
+  addressChanges: list(objectOf<Field<"addressChanges">[number]>({ id: text, from: text, to: text }, {})),
   isRemoved: boolean,
 });

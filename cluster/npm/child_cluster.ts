@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import * as shape from "../../base/shape.ts";
+import * as shape from "../../base/validation/shapes.ts";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import { createNodePlatform } from "../../platform/node/mod.ts";
 import { isCompiled, packagedEnvtestBundle, programFile } from "../../platform/program/mod.ts";
@@ -26,7 +26,7 @@ export interface EnvtestOptions {
   readonly featureGates?: readonly string[];
 }
 
-const envtestShape = shape.object<EnvtestOptions>({}, {
+const envtestShape = shape.objectOf<EnvtestOptions>({}, {
   mode: shape.oneOf(envtestModes),
   kubernetesVersion: shape.text,
   featureGates: shape.list(shape.text),
@@ -36,7 +36,7 @@ const errorLengthMax = 8_000;
 
 /** Starts an apiserver with an in-memory store in a child process. */
 export async function startEnvtest(given: EnvtestOptions = {}): Promise<LiveCluster> {
-  const problem = envtestShape(given, "", "strict");
+  const problem = shape.problemOf(envtestShape, given);
   if (problem !== null) throw new TypeError(`Invalid options of Cluster.envtest: ${problem}`);
   const { mode = "api", ...options } = given;
   const entry = isCompiled() ? `${packagedEnvtestBundle}/envtest.js` : "cluster/entry/envtest.ts";

@@ -9,7 +9,6 @@ export {
   nodePath,
   parseAddOnNames,
   parseBoundedCount,
-  parseChoice,
   parseCpuMillis,
   parseFeatureGates,
   parseFlagValue,

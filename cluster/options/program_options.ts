@@ -1,5 +1,5 @@
 /** Reads the options that a program passes, and checks those of a spec, with the parsers of their flags. */
-import * as shape from "../../base/shape.ts";
+import * as shape from "../../base/validation/shapes.ts";
 import { kebabCase, ValueError } from "../../base/values/mod.ts";
 import { type Flag, type Flags, type StoredOptions, storedOptionScopes } from "../model/mod.ts";
 import { usageError } from "../system/mod.ts";
@@ -27,7 +27,7 @@ function givenShape(flag: Flag): shape.Shape {
   const parsed = parsedShape(flag);
   const isNumeric = parsed === shape.count || flag.value === "<n>";
   if (!isNumeric) return parsed;
-  return (value, name) => typeof value === "string" ? null : shape.number(value, name);
+  return shape.satisfying("a number", (value) => typeof value === "string" || Number.isFinite(value));
 }
 
 /** @throws {ValueError} */
@@ -54,12 +54,11 @@ export function readProgramOptions(
   const shapes = Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, givenShape(flag)]));
   const inapplicable = Object.keys(clusterOptions).map((name): [string, shape.Shape] => [
     name,
-    () => `${name} would have no effect here`,
+    (tree, reader) => reader.refuse(tree, "would have no effect here"),
   ]);
-  const problem = shape.object({}, { ...Object.fromEntries(inapplicable), ...shapes, ...others })(
+  const problem = shape.problemOf(
+    shape.object({}, { ...Object.fromEntries(inapplicable), ...shapes, ...others }),
     options,
-    "",
-    "strict",
   );
   if (problem !== null) throw usageError(`Invalid options of ${caller}: ${problem}`);
   return Object.fromEntries(

@@ -92,7 +92,7 @@ const addOnChoices = [...addOns, "none"] as const;
 
 /** Parses a list of add-ons, such as `ingress,metrics`. */
 export function parseAddOnNames(text: string): (AddOn | "none")[] {
-  return values.parseNameList(text).map((name) => parseChoice(addOnChoices, name));
+  return values.parseNameList(text).map((name) => values.parseChoice(addOnChoices, name));
 }
 
 /**
@@ -116,7 +116,7 @@ export function parseTimerOverrides(text: string): string[] {
       throw new values.ValueError("Not a timer such as nodeMonitorGrace=20s.");
     }
     const ms = values.parseDurationMs(value);
-    return `${parseChoice(timerNames, name.trim())}=${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}`;
+    return `${values.parseChoice(timerNames, name.trim())}=${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}`;
   });
 }
 
@@ -169,7 +169,7 @@ export function parseHostNames(text: string): string[] {
 export function parseControllerList(text: string): string[] {
   const items = text.split(/[\s,]+/).filter((item) => !["", "none"].includes(item));
   const checked = items.map((item) =>
-    item === "*" ? item : (item[0] === "-" ? "-" : "") + parseChoice(controllerNames, item.replace(/^-/, ""))
+    item === "*" ? item : (item[0] === "-" ? "-" : "") + values.parseChoice(controllerNames, item.replace(/^-/, ""))
   );
   return checked.length === 0 ? ["none"] : checked;
 }
@@ -215,7 +215,7 @@ export function parseFlagValue(
   text: string,
   before?: unknown,
 ): unknown {
-  if (choices !== undefined) return parseChoice(choices, text);
+  if (choices !== undefined) return values.parseChoice(choices, text);
   if (max !== undefined) return parseBoundedCount(max, text);
   // A repeatable flag's parser appends to its earlier values.
   if (parse !== undefined) return Reflect.apply(parse, undefined, [text, before]);
@@ -227,15 +227,4 @@ export function parseBoundedCount(max: number, text: string): number {
   const count = values.parseWholeNumber(text);
   if (count > max) throw new values.ValueError(`Too many: the limit is ${max}.`);
   return count;
-}
-
-/** Matches one of the choices, ignoring case. @throws {ValueError} suggesting the closest one */
-export function parseChoice<T extends string>(choices: readonly T[], text: string): T {
-  const normalized = values.normalizeToAscii(text);
-  const found = choices.find((each) => each === normalized) ??
-    choices.find((each) => each.toLowerCase() === normalized.toLowerCase());
-  if (found !== undefined) return found;
-  const suggestion = values.closestSpelling(normalized, choices);
-  const hint = suggestion === null ? "" : ` Did you mean ${suggestion}?`;
-  throw new values.ValueError(`Allowed choices are ${choices.join(", ")}.${hint}`);
 }

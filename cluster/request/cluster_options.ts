@@ -1,4 +1,4 @@
-import * as shape from "../../base/shape.ts";
+import * as shape from "../../base/validation/shapes.ts";
 import { requestFieldShapes, workerOptionsShape } from "../directory/mod.ts";
 import { type NodeSettings, type Taint } from "../model/mod.ts";
 import type { CreateOptions, Progress, UpRequest } from "../operations/lifecycle/mod.ts";
@@ -29,7 +29,7 @@ export interface ClusterOptions extends Omit<ProgramOptions, "store">, RequestFi
   readonly onProgress?: (progress: Progress) => void;
 }
 
-const taint = shape.object<Taint>({
+const taint = shape.objectOf<Taint>({
   key: shape.text,
   effect: shape.oneOf(["NoSchedule", "PreferNoSchedule", "NoExecute"]),
 }, { value: shape.text });
@@ -38,7 +38,7 @@ const requestShapes: Record<keyof RequestFields, shape.Shape> = {
   ...requestFieldShapes,
   bareNodes: shape.boolean,
   optionalRanges: shape.list(shape.oneOf(["podCidr", "serviceCidr"])),
-  nodes: shape.list(shape.object<NodeSettings>(
+  nodes: shape.list(shape.objectOf<NodeSettings>(
     { isHollow: shape.boolean, labels: shape.map(shape.text), taints: shape.list(taint) },
     { options: workerOptionsShape },
   )),
@@ -50,7 +50,7 @@ export async function readClusterOptions(
   defaultName: string,
 ): Promise<{ readonly request: UpRequest } & Pick<CreateOptions, "waitMs" | "retain" | "onProgress">> {
   const { output: _, ...flags } = configurableFlags;
-  const isObject = shape.anyObject(options, "") === null;
+  const isObject = shape.problemOf(shape.anyObject, options) === null;
   const values = readProgramOptions("Cluster.up", isObject ? withFlagNames(options) : options, flags, {
     ...requestShapes,
     waitMs: shape.number,

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../api/meta.ts";
-import * as shape from "../../base/shape.ts";
+import * as shape from "../../base/validation/shapes.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { isAlreadyExists, type RestClient } from "../../client/mod.ts";
 import {

@@ -60,7 +60,7 @@ import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/host/supervisor/control.ts";
 import { configurableFlags } from "../../cluster/options/mod.ts";
 import { readConfiguration } from "../../cluster/compat/config/read.ts";
-import { ConfigReader } from "../../cluster/compat/config/reading.ts";
+import { ConfigReader } from "../../base/validation/reader.ts";
 import { readSchedulerFormat } from "../../cluster/compat/scheduler/scheduler_format.ts";
 import { CliError } from "../../cluster/system/errors.ts";
 import { addContext, removeContext } from "../../cluster/host/kubeconfig/context_text.ts";

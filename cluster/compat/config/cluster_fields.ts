@@ -5,9 +5,9 @@ import type { NodeMount } from "../../model/mod.ts";
 import { checkRanges } from "../../host/network/mod.ts";
 import { parseHostNames, versionNamedBy } from "../../options/mod.ts";
 import { CliError } from "../../system/mod.ts";
-import { type DocumentNode, scalarAt } from "./document.ts";
+import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { type FieldHandler, isEmptyOrFalse } from "./reading.ts";
+import { type FieldHandler, isEmptyOrFalse } from "../../../base/validation/reader.ts";
 import { rejectIfUnenforceable } from "./restrictions.ts";
 
 export const unsupportedFieldMessage = "has no counterpart here: remove it to create the cluster";

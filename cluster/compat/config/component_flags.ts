@@ -1,7 +1,7 @@
 /** Translates the flags of kube-apiserver, kube-controller-manager, kube-scheduler, kube-proxy and etcd. */
 import type { NodeMount } from "../../model/mod.ts";
 import { readFeatureGates, readRuntimeConfig, readSubnet, unsupportedFieldMessage } from "./cluster_fields.ts";
-import { type DocumentNode, scalarAt } from "./document.ts";
+import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { rejectIfUnenforceable } from "./restrictions.ts";
 

@@ -1,30 +1,6 @@
 import { type Alias, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
-
-/** A YAML or JSON tree in which every value carries its line and path, for error messages. */
-export type DocumentNode = Scalar | Mapping | Sequence;
-
-interface SourcePosition {
-  readonly line: number;
-  /** A path such as `nodes[0].labels`, or "" for the document root. */
-  readonly path: string;
-}
-
-/** A scalar kept as source text. The consumer parses it, so `080` can be read as a port. */
-export interface Scalar extends SourcePosition {
-  readonly kind: "scalar";
-  readonly text: string;
-  /** Set for a quoted or block scalar, which is text to YAML even if it looks like a number. */
-  readonly isQuoted?: true;
-}
-export interface Mapping extends SourcePosition {
-  readonly kind: "mapping";
-  readonly entries: ReadonlyMap<string, DocumentNode>;
-}
-export interface Sequence extends SourcePosition {
-  readonly kind: "listing";
-  readonly items: readonly DocumentNode[];
-}
+import type { DocumentNode } from "../../../base/validation/document.ts";
 
 export class DocumentError extends Error {
   override readonly name = "DocumentError";
@@ -113,9 +89,4 @@ function entriesOf(tree: DocumentNode): (readonly [string, DocumentNode])[] {
 function textOf(node: unknown): string {
   if (!isScalar(node) || node.value === null) return "";
   return node.type === "PLAIN" && node.source !== undefined ? node.source : String(node.value);
-}
-
-/** Returns a scalar at the position of `tree`, for a part of its text. */
-export function scalarAt({ line, path }: DocumentNode, text: string): Scalar {
-  return { kind: "scalar", text, line, path };
 }

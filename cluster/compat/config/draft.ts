@@ -8,8 +8,8 @@ import {
   type PortMapping,
 } from "../../model/mod.ts";
 import { parseFlagValue, path, valueTypes } from "../../options/portable.ts";
-import type { DocumentNode } from "./document.ts";
-import { ConfigReader } from "./reading.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
+import { ConfigReader } from "../../../base/validation/reader.ts";
 
 /** A mutable configuration that the reader of each file format fills in. */
 export class ConfigBuilder extends ConfigReader {

@@ -4,11 +4,11 @@ import { maxControlPlanes, maxWorkers } from "../../model/mod.ts";
 import { mount, parseBoundedCount, parseMemoryBytes, parsePortMappings } from "../../options/mod.ts";
 import { noteSystemMount, readKubernetesVersion, readSans, setControlPlanes } from "./cluster_fields.ts";
 import type { FileMount } from "./component_flags.ts";
-import { type DocumentNode, scalarAt } from "./document.ts";
+import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { readK3sFlag } from "./k3s_flags.ts";
 import { controlPlaneRole, NodeDraft, readLabelsFlag, readListenAddress } from "./node_fields.ts";
-import { type FieldHandler, ignoreField } from "./reading.ts";
+import { type FieldHandler, ignoreField } from "../../../base/validation/reader.ts";
 
 /**
  * k3d's configuration: https://k3d.io/stable/usage/configfile, pkg/config. No field has changed its meaning between

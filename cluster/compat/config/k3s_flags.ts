@@ -2,7 +2,7 @@
 import { normalizeToAscii } from "../../../base/values/mod.ts";
 import { domainHandler, readSans, readSubnet, unsupportedFieldMessage } from "./cluster_fields.ts";
 import { type FileMount, readApiServerFlag, readComponentFlag } from "./component_flags.ts";
-import { type DocumentNode, scalarAt } from "./document.ts";
+import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { readKubeletSetting } from "./kubelet_settings.ts";
 import type { NodeDraft } from "./node_fields.ts";

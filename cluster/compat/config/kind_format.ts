@@ -9,11 +9,11 @@ import {
   setControlPlanes,
 } from "./cluster_fields.ts";
 import type { FileMount } from "./component_flags.ts";
-import type { DocumentNode } from "./document.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { applyPatch, jsonPatchesOf, mergePatchesOf, type Patch } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOf, NodeDraft, readListenAddress, readPortMapping } from "./node_fields.ts";
-import { ignoreField } from "./reading.ts";
+import { ignoreField } from "../../../base/validation/reader.ts";
 
 /** kind's configuration: https://kind.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha4. */
 export const kindFormat = { apiVersion: "kind.x-k8s.io/v1alpha4", kind: "Cluster" } as const;

@@ -7,11 +7,12 @@ import {
   unsupportedFieldMessage,
 } from "./cluster_fields.ts";
 import { type FileMount, readApiServerFlag, readComponentFlag } from "./component_flags.ts";
-import { DocumentError, type DocumentNode, readDocuments } from "./document.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
+import { DocumentError, readDocuments } from "./document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { readKubeletSetting } from "./kubelet_settings.ts";
 import { type NodeDraft, taintOf } from "./node_fields.ts";
-import { type FieldHandler, ignoreField } from "./reading.ts";
+import { type FieldHandler, ignoreField } from "../../../base/validation/reader.ts";
 
 export interface Patch {
   readonly kind: string;

@@ -3,7 +3,7 @@ import { parseInteger, parseMilli, tryParseQuantity } from "../../../api/quantit
 import { parseBoolean, parseIntegerBetween, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import { maxPodsLimit } from "../../model/mod.ts";
 import { domainHandler, entriesOf, readFeatureGates } from "./cluster_fields.ts";
-import { type DocumentNode, scalarAt } from "./document.ts";
+import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { type NodeDraft, readLabelsFlag, taintOf } from "./node_fields.ts";
 import { rejectIfUnenforceable } from "./restrictions.ts";

@@ -1,7 +1,7 @@
 import { readKubernetesVersion } from "./cluster_fields.ts";
-import type { DocumentNode } from "./document.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { ignoreField } from "./reading.ts";
+import { ignoreField } from "../../../base/validation/reader.ts";
 
 /** kwokctl's configuration: https://kwok.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha1. */
 export const kwokFormat = { apiVersion: "config.kwok.x-k8s.io/v1alpha1", kind: "KwokctlConfiguration" } as const;

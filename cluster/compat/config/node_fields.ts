@@ -2,7 +2,7 @@ import { labelValueProblems, qualifiedNameProblems } from "../../../api/names.ts
 import { normalizeToAscii, parsePortNumber, ValueError } from "../../../base/values/mod.ts";
 import type { NodeMount, NodeSettings, PortMapping, Taint, WorkerOptions } from "../../model/mod.ts";
 import { loopback, parseListenAddress, parseProtocol } from "../../options/portable.ts";
-import type { DocumentNode } from "./document.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 
 /** These fields of nodes and their ports are common to all formats. */

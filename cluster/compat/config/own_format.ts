@@ -10,12 +10,12 @@ import {
   parseTimerOverrides,
   parseZone,
 } from "../../options/mod.ts";
-import { type DocumentNode, scalarAt } from "./document.ts";
+import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { checkQuantity, maxPids } from "./kubelet_settings.ts";
 import { labelsOf, NodeDraft, readPortMapping, taintOf } from "./node_fields.ts";
-import { objectReader, scalarReader } from "./readers.ts";
-import { type FieldHandler, ignoreField } from "./reading.ts";
+import * as shape from "../../../base/validation/shapes.ts";
+import { type FieldHandler, ignoreField } from "../../../base/validation/reader.ts";
 import { readFeatureGates } from "./cluster_fields.ts";
 
 export const sauropodFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
@@ -118,11 +118,9 @@ function readNodes(draft: ConfigBuilder, tree: DocumentNode): void {
 }
 
 function readMount(draft: ConfigBuilder, node: NodeDraft, tree: DocumentNode): void {
-  const read = objectReader(
-    { hostPath: scalarReader((text) => draft.pathOf(text)), nodePath: scalarReader(nodePath) },
-    {
-      readOnly: scalarReader(parseBoolean),
-    },
+  const read = shape.object(
+    { hostPath: shape.parsed((text) => draft.pathOf(text)), nodePath: shape.parsed(nodePath) },
+    { readOnly: shape.boolean },
   );
   const mount = read(tree, draft);
   if (mount !== undefined) node.mount(draft, tree, { ...mount, readOnly: mount.readOnly ?? false });

@@ -1,7 +1,8 @@
 import { closestSpelling } from "../../../base/values/mod.ts";
 import { decodeTextFile, TextFileError } from "../../../base/text_file.ts";
 import { type Configuration, type Flags, maxControlPlanes, maxHollowNodes, maxWorkers } from "../../model/mod.ts";
-import { DocumentError, type DocumentNode, readDocuments } from "./document.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
+import { DocumentError, readDocuments } from "./document.ts";
 import { ConfigBuilder } from "./draft.ts";
 import { k3dFormats, readK3dConfig } from "./k3d_format.ts";
 import { kindFormat, readKindConfig } from "./kind_format.ts";

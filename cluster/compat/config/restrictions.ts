@@ -3,7 +3,7 @@
  * more permissive than the file specifies.
  */
 import { disablesStableApi } from "../../../api/feature_gates.ts";
-import type { DocumentNode } from "./document.ts";
+import type { DocumentNode } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 
 const isOn = (text: string) => /^(true|1|yes|on|)$/i.test(text);

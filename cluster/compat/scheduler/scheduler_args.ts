@@ -1,35 +1,34 @@
-import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
+import { ValueError } from "../../../base/values/mod.ts";
 import { type PluginArgs, plugins, strategyTypes, type UserPluginSettings } from "../../../scheduler/mod.ts";
 import {
-  type ConfigReader,
-  type DocumentNode,
-  ignoredField,
+  between,
+  boolean,
+  converted,
+  ignored,
   list,
-  mapReader,
-  objectReader,
+  object,
   oneOf,
-  rangeReader,
-  type Reader,
-  scalarReader,
+  type Shape,
   text,
-} from "../config/mod.ts";
+} from "../../../base/validation/shapes.ts";
+import type { ConfigReader, DocumentNode } from "../config/mod.ts";
 
 /** Declarative readers for the `pluginConfig` of a KubeSchedulerConfiguration profile. */
 
 const int32Max = 2 ** 31 - 1;
-const typeMetaFields = { apiVersion: ignoredField, kind: ignoredField };
+const typeMetaFields = { apiVersion: ignored, kind: ignored };
 const resources = list(
-  mapReader(
-    objectReader({ name: text }, { weight: rangeReader(0, 100) }),
+  converted(
+    object({ name: text }, { weight: between(0, 100) }),
     ({ name, weight }) => ({ name, weight: weight || 1 }),
   ),
 );
 
-const scoringStrategy = mapReader(
-  objectReader({ type: oneOf(...strategyTypes) }, {
+const scoringStrategy = converted(
+  object({ type: oneOf(strategyTypes) }, {
     resources,
-    requestedToCapacityRatio: objectReader({
-      shape: list(objectReader({ utilization: rangeReader(0, 100), score: rangeReader(0, 10) }, {})),
+    requestedToCapacityRatio: object({
+      shape: list(object({ utilization: between(0, 100), score: between(0, 10) }, {})),
     }, {}),
   }),
   ({ type, resources = [], requestedToCapacityRatio: { shape } = { shape: [] } }) => {
@@ -43,50 +42,50 @@ const scoringStrategy = mapReader(
 );
 
 const requirements = list(
-  objectReader({ key: text, operator: oneOf("In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt") }, {
+  object({ key: text, operator: oneOf(["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"]) }, {
     values: list(text),
   }),
 );
-const nodeTerm = objectReader({}, { matchExpressions: requirements, matchFields: requirements });
-const addedAffinity = objectReader({}, {
-  requiredDuringSchedulingIgnoredDuringExecution: objectReader({ nodeSelectorTerms: list(nodeTerm) }, {}),
+const nodeTerm = object({}, { matchExpressions: requirements, matchFields: requirements });
+const addedAffinity = object({}, {
+  requiredDuringSchedulingIgnoredDuringExecution: object({ nodeSelectorTerms: list(nodeTerm) }, {}),
   preferredDuringSchedulingIgnoredDuringExecution: list(
-    objectReader({ weight: rangeReader(1, 100), preference: nodeTerm }, {}),
+    object({ weight: between(1, 100), preference: nodeTerm }, {}),
   ),
 });
 
-const policy = oneOf("Honor", "Ignore");
-const constraint = objectReader(
-  { maxSkew: rangeReader(1, int32Max), topologyKey: text, whenUnsatisfiable: oneOf("DoNotSchedule", "ScheduleAnyway") },
-  { minDomains: rangeReader(1, int32Max), nodeAffinityPolicy: policy, nodeTaintsPolicy: policy },
+const policy = oneOf(["Honor", "Ignore"]);
+const constraint = object(
+  { maxSkew: between(1, int32Max), topologyKey: text, whenUnsatisfiable: oneOf(["DoNotSchedule", "ScheduleAnyway"]) },
+  { minDomains: between(1, int32Max), nodeAffinityPolicy: policy, nodeTaintsPolicy: policy },
 );
 
-const ignored: Reader<PluginArgs> = (tree, reading) => void reading.note(tree, "has no meaning here");
+const withoutEffect: Shape<PluginArgs> = (tree, reading) => void reading.note(tree, "has no meaning here");
 
-const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
-  NodeResourcesFit: objectReader({}, {
+const argsByPlugin: Readonly<Record<string, Shape<PluginArgs>>> = {
+  NodeResourcesFit: object({}, {
     ...typeMetaFields,
     scoringStrategy,
     ignoredResources: list(text),
     ignoredResourceGroups: list(text),
   }),
-  NodeResourcesBalancedAllocation: mapReader(
-    objectReader({}, { ...typeMetaFields, resources }),
+  NodeResourcesBalancedAllocation: converted(
+    object({}, { ...typeMetaFields, resources }),
     ({ resources = [] }) => {
       if (["", "cpu,memory"].includes(resources.map(({ name }) => name).sort().join())) return {};
       throw new ValueError("this scheduler balances cpu and memory");
     },
   ),
-  NodeAffinity: objectReader({}, { ...typeMetaFields, addedAffinity }),
-  InterPodAffinity: objectReader({}, {
+  NodeAffinity: object({}, { ...typeMetaFields, addedAffinity }),
+  InterPodAffinity: object({}, {
     ...typeMetaFields,
-    hardPodAffinityWeight: rangeReader(0, 100),
-    ignorePreferredTermsOfExistingPods: scalarReader(parseBoolean),
+    hardPodAffinityWeight: between(0, 100),
+    ignorePreferredTermsOfExistingPods: boolean,
   }),
-  PodTopologySpread: mapReader(
-    objectReader({}, {
+  PodTopologySpread: converted(
+    object({}, {
       ...typeMetaFields,
-      defaultingType: oneOf("System", "List"),
+      defaultingType: oneOf(["System", "List"]),
       defaultConstraints: list(constraint),
     }),
     ({ defaultingType, defaultConstraints = [] }) => {
@@ -95,16 +94,16 @@ const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
       return {};
     },
   ),
-  DefaultPreemption: objectReader({}, {
+  DefaultPreemption: object({}, {
     ...typeMetaFields,
-    minCandidateNodesPercentage: rangeReader(0, 100),
-    minCandidateNodesAbsolute: rangeReader(0, int32Max),
+    minCandidateNodesPercentage: between(0, 100),
+    minCandidateNodesAbsolute: between(0, int32Max),
   }),
-  VolumeBinding: ignored,
-  DynamicResources: ignored,
+  VolumeBinding: withoutEffect,
+  DynamicResources: withoutEffect,
 };
 
-const anyTree: Reader<DocumentNode> = (tree) => tree;
+const anyTree: Shape<DocumentNode> = (tree) => tree;
 
 /** Reads `pluginConfig`. An entry with `args.module` defines a user plugin, which needs a unique name. */
 export function readPluginConfig(
@@ -113,11 +112,11 @@ export function readPluginConfig(
 ): { args: PluginArgs; userPlugins?: UserPluginSettings[] } {
   const args: PluginArgs = {};
   const userPlugins: UserPluginSettings[] = [];
-  for (const entry of list(objectReader({ name: anyTree, args: anyTree }, {}))(tree, reading) ?? []) {
+  for (const entry of list(object({ name: anyTree, args: anyTree }, {}))(tree, reading) ?? []) {
     if (entry.args.kind !== "mapping" || !entry.args.entries.has("module")) {
       Object.assign(
         args,
-        argsByPlugin[oneOf(...Object.keys(argsByPlugin))(entry.name, reading) ?? ""]?.(entry.args, reading),
+        argsByPlugin[oneOf(Object.keys(argsByPlugin))(entry.name, reading) ?? ""]?.(entry.args, reading),
       );
       continue;
     }

@@ -1,27 +1,28 @@
-import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
+import { ValueError } from "../../../base/values/mod.ts";
 import type { ExtenderSettings } from "../../../scheduler/mod.ts";
 import { duration } from "../../options/mod.ts";
 import {
-  ignoredField,
+  between,
+  boolean,
+  converted,
+  ignored,
   list,
-  mapReader,
-  objectReader,
-  rangeReader,
-  type Reader,
-  scalarReader,
+  object,
+  parsed,
+  type Shape,
   text,
-} from "../config/mod.ts";
+} from "../../../base/validation/shapes.ts";
 
 /** Reads the `extenders` of a KubeSchedulerConfiguration. */
 
-const url = scalarReader((given) => {
+const url = parsed((given) => {
   if (!/^https?:$/.test(URL.parse(given)?.protocol ?? "")) {
     throw new ValueError("Not a URL that begins with http:// or https://.");
   }
   return given;
 });
 
-const pem = mapReader(text, (given) => {
+const pem = converted(text, (given) => {
   try {
     return atob(given);
   } catch {
@@ -29,11 +30,11 @@ const pem = mapReader(text, (given) => {
   }
 });
 
-const unsupportedTlsField: Reader<never> = (tree, reading) =>
+const unsupportedTlsField: Shape<never> = (tree, reading) =>
   void reading.refused("of tlsConfig there are caData, certData and keyData")(tree);
 
-const tlsConfig = mapReader(
-  objectReader({}, {
+const tlsConfig = converted(
+  object({}, {
     caData: pem,
     certData: pem,
     keyData: pem,
@@ -46,21 +47,21 @@ const tlsConfig = mapReader(
   ({ caData: ca, certData: cert, keyData: key }) => ({ ...ca && { ca }, ...cert && key && { cert, key } }),
 );
 
-const extender = objectReader({ urlPrefix: url }, {
+const extender = object({ urlPrefix: url }, {
   filterVerb: text,
   prioritizeVerb: text,
   preemptVerb: text,
   bindVerb: text,
-  weight: rangeReader(0, 1_000_000),
-  httpTimeout: scalarReader(duration),
-  nodeCacheCapable: scalarReader(parseBoolean),
-  ignorable: scalarReader(parseBoolean),
-  managedResources: list(objectReader({ name: text }, { ignoredByScheduler: scalarReader(parseBoolean) })),
-  enableHTTPS: ignoredField,
+  weight: between(0, 1_000_000),
+  httpTimeout: parsed(duration),
+  nodeCacheCapable: boolean,
+  ignorable: boolean,
+  managedResources: list(object({ name: text }, { ignoredByScheduler: boolean })),
+  enableHTTPS: ignored,
   tlsConfig,
 });
 
-export const readExtenders: Reader<ExtenderSettings[]> = mapReader(list(extender), (all) => {
+export const readExtenders: Shape<ExtenderSettings[]> = converted(list(extender), (all) => {
   if (all.some(({ prioritizeVerb, weight }) => prioritizeVerb && !weight)) {
     throw new ValueError("a prioritizeVerb needs a positive weight");
   }

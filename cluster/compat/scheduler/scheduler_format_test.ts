@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { ConfigReader } from "../config/reading.ts";
+import { ConfigReader } from "../../../base/validation/reader.ts";
 import { readSchedulerFormat } from "./scheduler_format.ts";
 
 const example = Deno.readTextFileSync(new URL("../../../examples/scheduler.yaml", import.meta.url));

@@ -4,7 +4,7 @@ import { type ConfigBuilder, type DocumentNode, ignoreField } from "../../../clu
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import * as limits from "../limits.ts";
-import { chooseKind, namespaceField, readFields } from "./fields.ts";
+import { namespaceField, readFields } from "./fields.ts";
 import { foundName, parseObjectReference, placedResources } from "./references.ts";
 import type { ClientPod, ObjectName, UserCommand } from "./types.ts";
 import { baseName } from "../../../base/paths.ts";
@@ -85,7 +85,7 @@ export function readFinders(reader: ConfigBuilder, tree: DocumentNode): Map<stri
   if (tree.kind !== "mapping") reader.fields(tree, { "primary: { run: [./primary.sh] }": ignoreField });
   for (const [name, item] of tree.kind === "mapping" ? tree.entries : []) {
     if (!foundName.test(name)) reader.refuse(item, "a target's name has only lower-case letters, digits and hyphens");
-    const kind = chooseKind(reader, item, ["run", "exec"]);
+    const kind = reader.kindOf(item, ["run", "exec"]);
     const command = kind && readCommand(reader, item, kind);
     if (command !== undefined) finders.set(name, command);
   }

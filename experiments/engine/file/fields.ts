@@ -1,4 +1,5 @@
 /** The fields of experiment files, defined as flags are, so that the reader and the JSON schema share them. */
+import { object, parsed, type Shape } from "../../../base/validation/shapes.ts";
 import { normalizeToAscii, parseIntegerBetween, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import type { ConfigReader, DocumentNode, FieldHandler } from "../../../cluster/compat/config/mod.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
@@ -21,38 +22,24 @@ export type FieldValues<F extends Flags> = {
     : boolean;
 };
 
-/** Reads a mapping of scalars. @param others the handlers of further fields @returns undefined after any problem */
+/** Reads a mapping of flags. @param others the handlers of further fields @returns undefined after any problem */
 export function readFields<const F extends Flags>(
   reader: ConfigReader,
   tree: DocumentNode,
   fields: F,
   others: Readonly<Record<string, FieldHandler>> = {},
 ): FieldValues<F> | undefined {
-  const problems = reader.problems.length;
-  const flags = Object.entries<Flag>(fields);
-  const values = new Map(flags.map(([name, flag]): [string, unknown] => [name, flag.value ? flag.default : false]));
-  const handlers = flags.map(([name, flag]): [string, FieldHandler] => [
-    name,
-    (each) => values.set(name, reader.value(each, (text) => parseFlagValue(flag, text)) ?? values.get(name)),
-  ]);
-  reader.fields(tree, { ...Object.fromEntries(handlers), ...others });
-  if (reader.problems.length > problems) return undefined;
-  const missing = flags.filter(([name, { required }]) => required && values.get(name) === undefined);
-  if (missing.length > 0) return void reader.refuse(tree, `needs ${missing.map(([name]) => name).join(" and ")}`);
+  const required: Record<string, Shape> = {};
+  const optional: Record<string, Shape> = {};
+  const defaults: Record<string, unknown> = {};
+  for (const [name, flag] of Object.entries<Flag>(fields)) {
+    (flag.required ? required : optional)[name] = parsed((text) => parseFlagValue(flag, text));
+    defaults[name] = flag.value ? flag.default : false;
+  }
+  for (const [name, handler] of Object.entries(others)) optional[name] = (each) => void handler(each);
+  const given = object(required, optional)(tree, reader);
   // The cast is safe, because each value came from its field's parser.
-  return Object.fromEntries(values) as FieldValues<F>;
-}
-
-/** Returns the one field of a mapping that says what it is, such as `kill`, or reports that it has none or several. */
-export function chooseKind<const K extends string>(
-  reader: ConfigReader,
-  tree: DocumentNode,
-  kinds: readonly K[],
-): K | undefined {
-  const found = kinds.filter((kind) => tree.kind === "mapping" && tree.entries.has(kind));
-  if (found.length === 1) return found[0];
-  if (found.length > 1) return void reader.refuse(tree, `has ${found.join(" and ")}: give each an item of its own`);
-  return void reader.refuse(tree, `needs one of these fields: ${kinds.join(", ")}`);
+  return given && { ...defaults, ...given } as FieldValues<F>;
 }
 
 /** Parses `200`, `200rps` or `200/s`. */

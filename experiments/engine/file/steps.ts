@@ -11,7 +11,7 @@ import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import { duration, parseWholeNumber } from "../../../cluster/options/portable.ts";
 import * as limits from "../limits.ts";
 import { readCommand } from "./commands.ts";
-import { chooseKind, namespaceField, readFields } from "./fields.ts";
+import { namespaceField, readFields } from "./fields.ts";
 import { parseObjectReference, workloadResources } from "./references.ts";
 import type { Action, ObjectName, Step } from "./types.ts";
 
@@ -84,7 +84,7 @@ export function readSteps(reader: ConfigBuilder, tree: DocumentNode): Step[] {
     const item: DocumentNode = given.kind === "scalar" && ["heal", "resume"].includes(given.text)
       ? { ...given, kind: "mapping", entries: new Map([[given.text, { ...given, text: "" }]]) }
       : given;
-    const verb = chooseKind(reader, item, verbs);
+    const verb = reader.kindOf(item, verbs);
     const value = item.kind === "mapping" ? item.entries.get(verb ?? "") : undefined;
     if (verb === undefined || value === undefined) return [];
     const action = isFaultVerb(verb)

@@ -3,7 +3,7 @@ import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config
 import { objectText } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { readClientPod, readExactTexts } from "./commands.ts";
-import { chooseKind, type FieldValues, readFields, trafficFields } from "./fields.ts";
+import { type FieldValues, readFields, trafficFields } from "./fields.ts";
 import { parseObjectReference, workloadResources } from "./references.ts";
 import type { ApplicationTraffic, ClientPod, Traffic } from "./types.ts";
 
@@ -20,7 +20,7 @@ export function readTraffic(reader: ConfigBuilder, tree: DocumentNode): Traffic[
 }
 
 function readItem(reader: ConfigBuilder, tree: DocumentNode): Traffic | undefined {
-  const kind = chooseKind(reader, tree, kinds);
+  const kind = reader.kindOf(tree, kinds);
   const common = (given: { name: string | undefined; rate: number; timeout: number }, name: string) => ({
     name: given.name || name,
     line: tree.line,

@@ -3,17 +3,13 @@ import { basename, dirname, resolve } from "node:path";
 import { checkGates } from "../../../../api/feature_gates.ts";
 import type { GateName } from "../../../../api/versions/gates.ts";
 import { gateState, type KubernetesVersion } from "../../../../api/versions/mod.ts";
+import { boolean, ignored, list, map, object, type Shape, text } from "../../../../base/validation/shapes.ts";
 import {
   configErrorOf,
   ConfigReader,
   DocumentError,
   type DocumentNode,
-  ignoredField,
-  list,
-  objectReader,
   readDocuments,
-  type Reader,
-  text,
 } from "../../../../cluster/compat/config/mod.ts";
 import { readSchedulerProfiles } from "../../../../cluster/compat/scheduler/mod.ts";
 import { resolveVersionSettings } from "../../../../cluster/options/mod.ts";
@@ -21,7 +17,7 @@ import { CliError, readUserFile, usageError } from "../../../../cluster/system/m
 import * as limits from "../../limits.ts";
 import { paced, type Pacing } from "../arrivals.ts";
 import { type Operation, type OperationOf, podListsOf, selects, type Workload } from "../workload.ts";
-import { flag, mapOf, readStep, type Step } from "./operations.ts";
+import { readStep, type Step } from "./operations.ts";
 import { Templates, UnsupportedError } from "./templates.ts";
 
 export interface PerfOptions extends Pacing {
@@ -41,19 +37,19 @@ export interface PerfWorkloads {
 /** A file with more workloads than this, some of them labelled `performance`, does not run whole by default. */
 const maxDefaultWorkloads = 12;
 
-const subtree: Reader<DocumentNode> = (tree) => tree;
-const sharedFields = { labels: list(text), featureGates: mapOf(flag) };
-const workloadFields = objectReader({ name: text }, {
+const subtree: Shape<DocumentNode> = (tree) => tree;
+const sharedFields = { labels: list(text), featureGates: map(boolean) };
+const workloadFields = object({ name: text }, {
   ...sharedFields,
-  params: mapOf(subtree),
+  params: map(subtree),
   threshold: subtree,
   thresholdMetricSelector: subtree,
 });
-const caseFields = objectReader({ name: text, workloadTemplate: list(subtree), workloads: list(workloadFields) }, {
+const caseFields = object({ name: text, workloadTemplate: list(subtree), workloads: list(workloadFields) }, {
   ...sharedFields,
   defaultPodTemplatePath: text,
   schedulerConfigPath: text,
-  metricsCollectorConfig: ignoredField,
+  metricsCollectorConfig: ignored,
   defaultThresholdMetricSelector: subtree,
 });
 

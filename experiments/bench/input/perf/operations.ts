@@ -2,20 +2,21 @@
 import type { CSINode, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../../api/gen/types.ts";
 import type { Labels } from "../../../../api/labels.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
-import { closestSpelling, parseBoolean, parseDurationMs, ValueError } from "../../../../base/values/mod.ts";
+import { closestSpelling, parseDurationMs, ValueError } from "../../../../base/values/mod.ts";
 import {
-  type ConfigReader,
-  type DocumentNode,
-  ignoredField,
+  between,
+  boolean,
+  converted,
+  ignored,
   list,
-  mapReader,
-  objectReader,
+  map,
+  object,
   oneOf,
-  rangeReader,
-  type Reader,
-  scalarReader,
+  parsed,
+  type Shape,
   text,
-} from "../../../../cluster/compat/config/mod.ts";
+} from "../../../../base/validation/shapes.ts";
+import type { ConfigReader, DocumentNode } from "../../../../cluster/compat/config/mod.ts";
 import * as limits from "../../limits.ts";
 import { withDefaults } from "../manifests.ts";
 import { benchmarkPod, copiesOf, defaultNode, type Operation, type PodList } from "../workload.ts";
@@ -33,45 +34,32 @@ export interface StepContext {
 /** An operation whose fields are checked. Calling it reads its templates. @throws UnsupportedError */
 export type Step = (context: StepContext) => Operation[] | Promise<Operation[]>;
 
-export const flag = scalarReader(parseBoolean);
-
-/** Reads a mapping with any keys. */
-export function mapOf<T>(read: Reader<T>): Reader<Map<string, T>> {
-  return (tree, reading) => {
-    if (tree.kind !== "mapping") return void reading.texts(tree);
-    return new Map([...tree.entries].flatMap(([name, each]) => {
-      const value = read(each, reading);
-      return value === undefined ? [] : [[name, value] as const];
-    }));
-  };
-}
-
-const count = rangeReader(0, limits.maxVirtualPods);
-const fewer = rangeReader(0, limits.maxNodes);
-const duration = scalarReader((value) => parseDurationMs(value, "s"));
-const labels: Reader<Labels> = (tree, reading) => reading.texts(tree);
-const plainValue = scalarReader((value): TemplateValue =>
+const count = between(0, limits.maxVirtualPods);
+const fewer = between(0, limits.maxNodes);
+const duration = parsed((value) => parseDurationMs(value, "s"));
+const labels: Shape<Labels> = (tree, reading) => reading.texts(tree);
+const plainValue = parsed((value): TemplateValue =>
   /^(true|false)$/.test(value) ? value === "true" : /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value
 );
-const templateParams: Reader<TemplateData> = mapOf((tree, reading) =>
+const templateParams: Shape<TemplateData> = map((tree, reading) =>
   tree.kind === "scalar" && tree.isQuoted ? tree.text : plainValue(tree, reading)
 );
-const opcode = ignoredField;
+const opcode = ignored;
 
-const nodeFields = objectReader({ count: fewer }, {
+const nodeFields = object({ count: fewer }, {
   opcode,
   nodeTemplatePath: text,
   templateParams,
-  labelNodePrepareStrategy: objectReader({ labelKey: text, labelValues: list(text) }, {}),
-  uniqueNodeLabelStrategy: objectReader({ labelKey: text }, {}),
-  nodeAllocatableStrategy: objectReader({}, {
+  labelNodePrepareStrategy: object({ labelKey: text, labelValues: list(text) }, {}),
+  uniqueNodeLabelStrategy: object({ labelKey: text }, {}),
+  nodeAllocatableStrategy: object({}, {
     nodeAllocatable: labels,
-    csiNodeAllocatable: mapOf(objectReader({ count }, {})),
+    csiNodeAllocatable: map(object({ count }, {})),
     migratedPlugins: list(text),
   }),
 });
 
-const createNodes = mapReader(nodeFields, (fields): Step => async ({ templates, index, note }) => {
+const createNodes = converted(nodeFields, (fields): Step => async ({ templates, index, note }) => {
   const { count, nodeTemplatePath: path, labelNodePrepareStrategy: shared, uniqueNodeLabelStrategy: unique } = fields;
   const { nodeAllocatable, csiNodeAllocatable, migratedPlugins = [] } = fields.nodeAllocatableStrategy ?? {};
   const finish = (node: Node): Node => {
@@ -97,24 +85,24 @@ const createNodes = mapReader(nodeFields, (fields): Step => async ({ templates, 
   return [{ opcode: "createNodes", count, template, labels, csiNode }];
 });
 
-const podFields = objectReader({ count }, {
+const podFields = object({ count }, {
   opcode,
   countMultiplier: count,
   namespace: text,
   podTemplatePath: text,
   templateParams,
-  collectMetrics: flag,
-  skipWaitToCompletion: flag,
-  steadyState: flag,
+  collectMetrics: boolean,
+  skipWaitToCompletion: boolean,
+  steadyState: boolean,
   duration,
   persistentVolumeTemplatePath: text,
   persistentVolumeClaimTemplatePath: text,
-  persistentVolumeBound: flag,
+  persistentVolumeBound: boolean,
   deletePodsPerSecond: count,
   signatureBatchSize: count,
 });
 
-const createPods = mapReader(podFields, (fields): Step => {
+const createPods = converted(podFields, (fields): Step => {
   const { collectMetrics = false, skipWaitToCompletion = false, steadyState, templateParams: params } = fields;
   const { persistentVolumeTemplatePath: volumePath, persistentVolumeClaimTemplatePath: claimPath } = fields;
   const count = fields.count * (fields.countMultiplier ?? 1);
@@ -153,7 +141,7 @@ const createPods = mapReader(podFields, (fields): Step => {
 
 const objectFields = { opcode, namespace: text, count, countMultiplier: count, templateParams };
 
-const createAny = mapReader(objectReader({ templatePath: text }, objectFields), (fields): Step => async (context) => {
+const createAny = converted(object({ templatePath: text }, objectFields), (fields): Step => async (context) => {
   const { templatePath, namespace = "default", templateParams: params } = fields;
   const count = (fields.count ?? 1) * (fields.countMultiplier ?? 1);
   if (count > limits.maxLivePods) throw new UnsupportedError(`it creates more than ${limits.maxLivePods} objects`);
@@ -176,20 +164,20 @@ function parseNamePattern(pattern: string): RegExp {
 
 const filterFields = { opcode, namespaces: list(text), labelSelector: labels };
 
-const stepReaders = new Map(Object.entries<Reader<Step>>({
+const stepReaders = new Map(Object.entries<Shape<Step>>({
   createNodes,
   createPods,
   createAny,
   createResourceClaims: createAny,
-  createNamespaces: mapReader(
-    objectReader({ count: fewer, prefix: text }, { opcode, namespaceTemplatePath: text }),
+  createNamespaces: converted(
+    object({ count: fewer, prefix: text }, { opcode, namespaceTemplatePath: text }),
     ({ count, prefix, namespaceTemplatePath: path }): Step => async ({ templates }) => {
       const template = path === undefined ? undefined : await templates.load(path, { count: 1, kind: "Namespace" });
       return [{ opcode: "createNamespaces", count, prefix, labels: template?.(0).metadata?.labels }];
     },
   ),
-  createPodSets: mapReader(
-    objectReader({ count: fewer, namespacePrefix: text, createPodsOp: createPods }, { opcode }),
+  createPodSets: converted(
+    object({ count: fewer, namespacePrefix: text, createPodsOp: createPods }, { opcode }),
     ({ count, namespacePrefix, createPodsOp }): Step => async (context) => {
       // The sets differ only in their namespace, so their templates are rendered once.
       const operations = await createPodsOp(context);
@@ -197,8 +185,8 @@ const stepReaders = new Map(Object.entries<Reader<Step>>({
       return Array.from({ length: count }, (_, i) => setAt(i)).flat();
     },
   ),
-  updateAny: mapReader(
-    objectReader({ templatePath: text }, { ...objectFields, updatePerSecond: count, subresources: list(text) }),
+  updateAny: converted(
+    object({ templatePath: text }, { ...objectFields, updatePerSecond: count, subresources: list(text) }),
     (fields): Step => async ({ templates }) => {
       const { namespace = "default", updatePerSecond: perSecond = 0, templateParams: params } = fields;
       const count = (fields.count ?? 1) * (fields.countMultiplier ?? 1);
@@ -207,26 +195,26 @@ const stepReaders = new Map(Object.entries<Reader<Step>>({
       return [{ opcode: "updateAny", count, namespace, template, perSecond, subresource: fields.subresources?.[0] }];
     },
   ),
-  createResourceDriver: mapReader(
-    objectReader({ driverName: text, nodes: scalarReader(parseNamePattern), maxClaimsPerNode: count }, {
+  createResourceDriver: converted(
+    object({ driverName: text, nodes: parsed(parseNamePattern), maxClaimsPerNode: count }, {
       opcode,
-      structuredParameters: ignoredField,
+      structuredParameters: ignored,
     }),
     ({ driverName: driver, nodes, maxClaimsPerNode: devices }): Step => () => [
       { opcode: "createResourceDriver", driver, nodes, devices },
     ],
   ),
-  allocResourceClaims: mapReader(
-    objectReader({ namespace: text }, { opcode }),
+  allocResourceClaims: converted(
+    object({ namespace: text }, { opcode }),
     ({ namespace }): Step => () => [{ opcode: "allocResourceClaims", namespace }],
   ),
-  churn: mapReader(
-    objectReader({ templatePaths: list(text) }, {
+  churn: converted(
+    object({ templatePaths: list(text) }, {
       opcode,
-      mode: oneOf("create", "recreate"),
+      mode: oneOf(["create", "recreate"]),
       number: count,
       namespace: text,
-      intervalMilliseconds: rangeReader(0, limits.maxLiveMs),
+      intervalMilliseconds: between(0, limits.maxLiveMs),
     }),
     ({ templatePaths, mode = "create", number = 0, ...fields }): Step => async ({ templates, index }) => [{
       opcode: "churn",
@@ -237,35 +225,35 @@ const stepReaders = new Map(Object.entries<Reader<Step>>({
       templates: await Promise.all(templatePaths.map(async (path) => (await templates.load(path, { count: 1 }))(0))),
     }],
   ),
-  deletePods: mapReader(
-    objectReader({ namespace: text }, {
+  deletePods: converted(
+    object({ namespace: text }, {
       opcode,
       labelSelector: labels,
       deletePodsPerSecond: count,
-      skipWaitToCompletion: flag,
+      skipWaitToCompletion: boolean,
     }),
     ({ namespace, labelSelector: labels = {}, deletePodsPerSecond = 0, skipWaitToCompletion = false }): Step => () => [
       { opcode: "deletePods", namespace, labels, perSecond: deletePodsPerSecond, skipWaitToCompletion },
     ],
   ),
-  barrier: mapReader(
-    objectReader({}, { ...filterFields, stageRequirement: oneOf("Scheduled", "Attempted") }),
+  barrier: converted(
+    object({}, { ...filterFields, stageRequirement: oneOf(["Scheduled", "Attempted"]) }),
     ({ namespaces = [], labelSelector: labels, stageRequirement }): Step => () => [
       { opcode: "barrier", namespaces, labels, untilAttempted: stageRequirement === "Attempted" },
     ],
   ),
-  sleep: mapReader(
-    objectReader({ duration }, { opcode }),
+  sleep: converted(
+    object({ duration }, { opcode }),
     ({ duration: ms }): Step => () => [{ opcode: "sleep", ms }],
   ),
-  startCollectingMetrics: mapReader(
-    objectReader({}, { ...filterFields, name: text, collectors: ignoredField }),
+  startCollectingMetrics: converted(
+    object({}, { ...filterFields, name: text, collectors: ignored }),
     ({ namespaces = [], labelSelector: labels, name }): Step => () => [
       { opcode: "startCollectingMetrics", namespaces, labels, name },
     ],
   ),
-  stopCollectingMetrics: mapReader(
-    objectReader({}, { opcode }),
+  stopCollectingMetrics: converted(
+    object({}, { opcode }),
     (): Step => () => [{ opcode: "stopCollectingMetrics" }],
   ),
 }));

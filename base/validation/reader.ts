@@ -1,5 +1,5 @@
-import { closestSpelling, parseBoolean, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
-import type { DocumentNode, Scalar } from "./document.ts";
+import { closestSpelling, parseBoolean, trimSpaceAndQuotes, ValueError } from "../values/mod.ts";
+import { type DocumentNode, fieldOf, fieldPath, type Scalar } from "./document.ts";
 
 export type FieldHandler = (tree: DocumentNode) => void;
 export type FieldHandlers = Readonly<Record<string, FieldHandler>>;
@@ -7,14 +7,41 @@ export type FieldHandlers = Readonly<Record<string, FieldHandler>>;
 /** A no-op handler for a field that is allowed but is read elsewhere or unused. */
 export const ignoreField: FieldHandler = () => {};
 
+export interface ReaderOptions {
+  /** Accepts fields that no handler knows, as in a file that a newer version wrote. By default they are refused. */
+  readonly acceptsUnknown?: boolean;
+}
+
+const shownLengthMax = 60;
+
 /** Walks a document and collects all its errors, along with notes about ignored fields. */
 export class ConfigReader {
   readonly problems: string[] = [];
   readonly notes: string[] = [];
   readonly #saidOnce = new Set<string>();
+  readonly acceptsUnknown: boolean;
 
-  refuse({ line, path }: DocumentNode, why: string): void {
-    this.problems.push(`line ${line}: ${path === "" ? "" : `${path}: `}${why}`);
+  constructor({ acceptsUnknown = false }: ReaderOptions = {}) {
+    this.acceptsUnknown = acceptsUnknown;
+  }
+
+  /** Reports a problem. A typed value has no line, so its path is the subject of the sentence that `why` completes. */
+  refuse({ line, path, typed }: DocumentNode, why: string): void {
+    this.problems.push(typed ? `${path || "it"} ${why}` : `line ${line}: ${path === "" ? "" : `${path}: `}${why}`);
+  }
+
+  /** Reports a typed value of the wrong type. @param expected completes the sentence "It must be ..." */
+  refuseType(tree: DocumentNode, expected: string): void {
+    const value = tree.typed?.value;
+    if (value === undefined) return this.refuse(tree, "is missing");
+    const shown = typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
+    this.refuse(tree, `must be ${expected}, not ${shown.slice(0, shownLengthMax)}`);
+  }
+
+  /** Reports the required fields that a mapping lacks. */
+  refuseMissing(tree: DocumentNode, names: readonly string[]): void {
+    if (!tree.typed) return this.refuse(tree, `needs ${names.join(" and ")}`);
+    for (const name of names) this.refuse({ ...tree, path: fieldPath(tree.path, name) }, "is missing");
   }
 
   note({ line, path }: DocumentNode, why: string): void {
@@ -30,6 +57,7 @@ export class ConfigReader {
 
   /** Calls each field's handler. @param others handles unknown fields, which are errors by default */
   fields(tree: DocumentNode, handlers: FieldHandlers, others?: FieldHandler): void {
+    if (tree.typed && tree.kind !== "mapping") return this.refuseType(tree, "an object");
     if (tree.kind === "scalar" && tree.text === "") return;
     if (tree.kind !== "mapping") return this.refuse(tree, "must have fields, such as " + exampleOf(handlers));
     for (const [name, value] of tree.entries) {
@@ -38,9 +66,19 @@ export class ConfigReader {
         handler(value);
         continue;
       }
+      if (this.acceptsUnknown) continue;
       const suggestion = closestSpelling(name, Object.keys(handlers));
-      this.refuse(value, `there is no such field${suggestion === null ? "" : `; did you mean ${suggestion}?`}`);
+      const hint = suggestion === null ? "" : `; did you mean ${suggestion}?`;
+      this.refuse(value, `${tree.typed ? "is unknown" : "there is no such field"}${hint}`);
     }
+  }
+
+  /** Returns the one field of a mapping that says what it is, such as `kill`, or reports that it has none or several. */
+  kindOf<const Kind extends string>(tree: DocumentNode, kinds: readonly Kind[]): Kind | undefined {
+    const found = kinds.filter((kind) => fieldOf(tree, kind) !== undefined);
+    if (found.length === 1) return found[0];
+    if (found.length > 1) return void this.refuse(tree, `has ${found.join(" and ")}: give each an item of its own`);
+    return void this.refuse(tree, `needs one of these fields: ${kinds.join(", ")}`);
   }
 
   /** Returns a handler that ignores a field with a note. */
@@ -64,9 +102,13 @@ export class ConfigReader {
     };
   }
 
-  /** Returns the items of a list. A single value counts as a list of one. */
+  /** Returns the items of a list. In a file, a single value counts as a list of one. */
   items(tree: DocumentNode): readonly DocumentNode[] {
     if (tree.kind === "listing") return tree.items;
+    if (tree.typed) {
+      this.refuseType(tree, "a list");
+      return [];
+    }
     return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
   }
 
@@ -89,7 +131,7 @@ export class ConfigReader {
 
   /** Returns the text of a mapping's field, or "" if the field is absent. */
   textOf(tree: DocumentNode, name: string): string {
-    const field = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
+    const field = fieldOf(tree, name);
     return field === undefined ? "" : this.text(field);
   }
 
