@@ -15,3 +15,5 @@ export const clusterSteps = ["up", "idle", "idle-upstream", "idle-all-in-one", "
 export type ClusterStep = typeof clusterSteps[number];
 
 export const costBreakdownSteps = ["write", "pod", "rest", "floor-write", "floor-pod"] as const;
+
+export const slowedParts = ["extender", "plugin", "command"] as const;

@@ -36,6 +36,8 @@ interface AttemptContext {
   readonly framework: Framework;
   readonly leadership: AbortSignal;
   readonly startedAt: number;
+  /** The time that each pod spent on extenders, by uid. */
+  readonly extenderMs?: ReadonlyMap<string, number>;
 }
 
 interface DecidedAttempt extends AttemptContext {
@@ -97,10 +99,15 @@ export class AttemptRunner {
     const { view: { snapshot }, queue, stop } = this.#deps;
     const { version } = snapshot;
     const advised: PodInfo[] = [];
-    for (const pod of pods) advised.push(await callExtenders(pod, snapshot, turn.framework.evaluator, extenders));
+    const extenderMs = new Map<string, number>();
+    for (const pod of pods) {
+      const calledAt = this.#now();
+      advised.push(await callExtenders(pod, snapshot, turn.framework.evaluator, extenders));
+      extenderMs.set(pod.uid, this.#now() - calledAt);
+    }
     if (turn.leadership.aborted || stop.aborted) return pods.forEach(({ uid }) => queue.putBack(uid));
     const mayHaveMissed = snapshot.version !== version;
-    this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), turn);
+    this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), { ...turn, extenderMs });
     // Events during the extender calls did not wake these in-flight pods, so retry them.
     if (mayHaveMissed) pods.forEach(({ uid }) => queue.retry(uid, this.#now()));
   }
@@ -245,6 +252,7 @@ export class AttemptRunner {
           queuedMs: startedAt - addedAt,
           decisionMs: decidedAt - startedAt,
           ...must(turn.times.get(pod.uid), "every placed pod was timed"),
+          ...turn.extenderMs && { extenderMs: turn.extenderMs.get(pod.uid) },
           bindMs: now - decidedAt,
         });
       }

@@ -3,15 +3,18 @@ import { asRecord, getPath } from "../api/json_value.ts";
 import { nodes, pods } from "../api/resources.ts";
 import type { HttpClient, UserModules } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
-import type { ExtenderSettings, ProfileSettings, SchedulerDeps, SchedulerPlugin } from "./mod.ts";
+import type { ExtenderSettings, ProfileSettings, SchedulerDeps, SchedulerPlugin, SchedulingTiming } from "./mod.ts";
 import { setUp } from "./test_cluster.ts";
 
 async function extended(settings: Partial<ProfileSettings>, deps: Partial<SchedulerDeps>) {
   const it = setUp();
   for (const name of ["n1", "n2", "n3"]) await it.addNode(name);
-  const scheduler = it.start("a", { profiles: [{ schedulerName: "default-scheduler", ...settings }] }, deps);
+  const timings: SchedulingTiming[] = [];
+  const profiles = [{ schedulerName: "default-scheduler", ...settings }];
+  const scheduler = it.start("a", { profiles, onScheduled: (each) => timings.push(each) }, deps);
   return {
     ...it,
+    timings,
     async schedule(...pod: Parameters<typeof it.addPod>) {
       await it.addPod(...pod);
       await it.time.advance(300);
@@ -126,6 +129,23 @@ Deno.test("an extender filters, scores and binds the pods that ask for its resou
   assert.equal(await it.schedule("theirs", { requests: { "example.com/share": "1" } }), "n2");
   await it.schedule("ours");
   assert.deepEqual([verbs, it.binds.map(({ name }) => name)], [["f", "p", "b"], ["ours"]]);
+});
+
+Deno.test("a pod's timing has the time of its extenders, and has none if no extender was consulted", async () => {
+  const managedResources = [{ name: "example.com/share", ignoredByScheduler: true }];
+  await using it = await withExtender(
+    { filterVerb: "f", prioritizeVerb: "p", managedResources },
+    async (verb): Promise<unknown> => {
+      await it.time.timers.sleep(verb === "f" ? 20 : 2);
+      return verb === "f" ? { nodenames: ["n1", "n2"] } : [];
+    },
+  );
+  await it.schedule("theirs", { requests: { "example.com/share": "1" } });
+  await it.schedule("ours");
+  assert.deepEqual(it.timings.map(({ extenderMs, decisionMs }) => [extenderMs, decisionMs]), [[22, 22], [
+    undefined,
+    0,
+  ]]);
 });
 
 Deno.test("an extender that fails holds its pods back, unless it is ignorable", async () => {

@@ -45,6 +45,8 @@ export interface SchedulingTiming {
   /** The parts of `decisionMs` that filtered and scored for this pod. Both are 0 if it took its nominated node. */
   readonly filterMs: number;
   readonly scoreMs: number;
+  /** The part of `decisionMs` that consulted extenders about this pod. It is absent if none was consulted. */
+  readonly extenderMs?: number | undefined;
   /** The time from the decision to the apiserver's response to the bind. */
   readonly bindMs: number;
 }

@@ -11,6 +11,7 @@ import { federation } from "./federation.ts";
 import { ingress } from "./ingress.ts";
 import { logs } from "./logs.ts";
 import { network } from "./network.ts";
+import { resolution } from "./resolution.ts";
 import { restore } from "./restore.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
@@ -20,6 +21,7 @@ import { volumes } from "./volumes.ts";
 export const benchmarks: readonly Verb[] = [
   scheduling,
   account,
+  resolution,
   failover,
   store,
   apiserver,

@@ -34,7 +34,14 @@ export class PodLog {
   readonly isMeasured: boolean[] = [];
   readonly preempted = new Set<number>();
   /** Each is a sparse column. */
-  readonly stagesMs: Readonly<Record<Stage, number[]>> = { create: [], queue: [], filter: [], score: [], bind: [] };
+  readonly stagesMs: Readonly<Record<Stage, number[]>> = {
+    create: [],
+    queue: [],
+    filter: [],
+    score: [],
+    bind: [],
+    extender: [],
+  };
   /** The whole decision of a live scheduler, of which filtering and scoring are parts. It is sparse too. */
   readonly decisionsMs: number[] = [];
   readonly usage: ClusterUsage;

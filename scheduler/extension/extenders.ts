@@ -2,12 +2,12 @@ import { errorMessage } from "../../base/errors.ts";
 import { asRecord, getPath, items, text } from "../../api/json_value.ts";
 import { encodeJsonBody } from "../../client/wire.ts";
 import { abortAfter } from "../../platform/async/mod.ts";
-import type { Http, HttpClient, Log, Timers } from "../../platform/mod.ts";
+import type { Http, HttpClient, Log, Platform, Timers } from "../../platform/mod.ts";
 import type { BindPlugin } from "../binding/plugin.ts";
 import type { ExtenderResult, NodeInfo, PodInfo } from "../core/node_info.ts";
 import type { ExtenderSettings } from "../plugins/settings.ts";
 
-export interface ExtenderDeps {
+export interface ExtenderDeps extends Pick<Platform, "clock" | "reportPause"> {
   readonly http: Pick<Http, "client">;
   readonly timers: Timers;
   readonly log: Log;
@@ -119,6 +119,8 @@ export class Extenders {
   async #call(extender: Extender, verb: Verb, args: object, mayFail = false): Promise<unknown> {
     const url = `${extender.urlPrefix.replace(/\/+$/, "")}/${extender[verb]}`;
     const timeoutMs = extender.httpTimeout || defaultTimeoutMs;
+    const { clock, reportPause } = this.#deps;
+    const startedAt = clock.monotonic();
     using deadline = abortAfter(this.#deps.timers, timeoutMs);
     try {
       const headers = { "content-type": "application/json" };
@@ -138,6 +140,8 @@ export class Extenders {
       const error = new Error(`failed ${extender[verb]} with extender at URL ${url}, ${why}`, { cause });
       if (!mayFail) throw error;
       return void this.#deps.log.warn("An ignorable extender failed and is skipped", { error: error.message });
+    } finally {
+      reportPause?.("extender", clock.monotonic() - startedAt);
     }
   }
 }

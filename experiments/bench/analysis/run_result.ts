@@ -121,12 +121,15 @@ function dataItemsOf(
       ? []
       : [{ data: { Average: mean([...sorted]), ...Object.fromEntries(shares) }, unit, labels }];
   };
+  // A pod for which no extender was consulted has no such stage.
+  const stageMs = (stage: Stage, row: number) => log.stagesMs[stage][row] ?? (stage === "extender" ? 0 : NaN);
   const sumOf = (...stages: Stage[]) =>
-    Float64Array.from(bound, (row) => stages.reduce((sum, stage) => sum + (log.stagesMs[stage][row] ?? NaN), 0));
+    Float64Array.from(bound, (row) => stages.reduce((sum, stage) => sum + stageMs(stage, row), 0));
+  const attempt = ["filter", "extender", "score", "bind"] as const;
   return [
     ...item("SchedulingThroughput", "pods/s", perSecond),
     ...item("CreateToBound", "ms", Float64Array.from(rows, (row) => log.waitMsOf(row))),
-    ...item("scheduler_pod_scheduling_sli_duration_seconds", "ms", sumOf("queue", "filter", "score", "bind")),
-    ...item("scheduler_scheduling_attempt_duration_seconds", "ms", sumOf("filter", "score", "bind"), "scheduled"),
+    ...item("scheduler_pod_scheduling_sli_duration_seconds", "ms", sumOf("queue", ...attempt)),
+    ...item("scheduler_scheduling_attempt_duration_seconds", "ms", sumOf(...attempt), "scheduled"),
   ];
 }

@@ -18,10 +18,16 @@ const causeOfKind: Readonly<Record<PauseKind, SlowCause>> = {
   disk: "waiting for the disk",
   core: "waiting for a core",
   running: "working",
+  extender: "waiting for an extender",
 };
 
 /** A member serves requests during these, so they are the cause of its own pauses rather than pauses themselves. */
 const backgroundWork: readonly SlowCause[] = ["snapshotting", "compacting"];
+
+/** Any other pause makes processes wait for a core or for a response, so these count only if there is none. */
+const waits: readonly SlowCause[] = ["waiting for a core", "waiting for an extender"];
+/** A long task and an extender's time are the user's own, so all of them counts, however usual they are. */
+const neverRoutine: readonly SlowCause[] = ["working", "waiting for an extender"];
 
 type Span = readonly [fromMs: number, toMs: number];
 
@@ -73,8 +79,7 @@ function suspectsOf(process: string, pauses: readonly Pause[]) {
 /** @param ranked the candidates, with the one that covers most first */
 function chooseCause(ranked: readonly SlowPod[], backlog: SlowPod | undefined): SlowPod {
   const background = ranked.filter(({ cause }) => backgroundWork.includes(cause));
-  // Any other pause makes processes wait for a core, so that counts only if there is none.
-  const pause = ranked.find((each) => each.cause !== "waiting for a core" && !background.includes(each));
+  const pause = ranked.find((each) => !waits.includes(each.cause) && !background.includes(each));
   if (pause !== undefined) return background.find(({ process }) => process === pause.process) ?? pause;
   if (backlog?.process) return backlog;
   return background[0] ?? ranked[0] ?? { cause: "no pause", process: null };
@@ -99,13 +104,12 @@ export function attributeSlowPods(
   const runFromMs = pods.reduce((first, { fromMs }) => Math.min(first, fromMs), Infinity);
   const runToMs = pods.reduce((last, { toMs }) => Math.max(last, toMs), -Infinity);
   const usualShares = suspects.map(({ cause, covered }) =>
-    cause === "working" ? 0 : covered(runFromMs, runToMs) / (runToMs - runFromMs)
+    neverRoutine.includes(cause) ? 0 : covered(runFromMs, runToMs) / (runToMs - runFromMs)
   );
   const slowPods = new Map<number, SlowPod>();
   let previous: { readonly toMs: number; readonly tookMs: number; readonly blamed: SlowPod } | undefined;
   for (const { row, fromMs, toMs, tookMs } of pods.filter(({ tookMs }) => tookMs > limits.slowFactor * medianMs)) {
     // Routine syncs and collections cover part of any long wait, so only what exceeds their usual share counts.
-    // A long task is never routine.
     const ranked = suspects
       .map(({ covered, ...blamed }, i) => ({ blamed, ms: covered(fromMs, toMs) - (usualShares[i] ?? 0) * tookMs }))
       .filter(({ ms }) => ms >= limits.explainedShare * (tookMs - medianMs)).sort((a, b) => b.ms - a.ms)

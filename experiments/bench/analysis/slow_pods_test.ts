@@ -74,3 +74,12 @@ Deno.test("countSlowPods() adds up single pods and earlier counts, with the most
   const jit = { cause: "compiling", process: "api" } as const;
   assert.deepEqual(countSlowPods([gc, jit, gc, { ...jit, pods: 4 }]), [{ ...jit, pods: 5 }, { ...gc, pods: 2 }]);
 });
+
+Deno.test("a slow extender is blamed for its pod and for those behind it, unless the scheduler paused during the call", () => {
+  const scheduler: Pause[] = [["extender", 5_270, 70], ["extender", 5_680, 70], ["majorGc", 5_670, 50]];
+  assert.deepEqual(causesOf({ 10: 80, 11: 62, 30: 80 }, { scheduler }), {
+    10: "scheduler: waiting for an extender",
+    11: "scheduler: waiting for an extender",
+    30: "scheduler: collecting",
+  });
+});

@@ -41,7 +41,7 @@ export class TimingReader implements Disposable {
       await this.#read();
       return rows.entries().every(([key, row]) => log.nodes[row] === "" || this.#timings.has(key));
     });
-    const { queue, filter, score, bind } = log.stagesMs;
+    const { queue, filter, score, bind, extender } = log.stagesMs;
     for (const [key, row] of rows) {
       const timing = this.#timings.get(key);
       if (timing === undefined) continue;
@@ -50,6 +50,7 @@ export class TimingReader implements Disposable {
       filter[row] = timing.filterMs;
       score[row] = timing.scoreMs;
       bind[row] = timing.bindMs;
+      if (timing.extenderMs !== undefined) extender[row] = timing.extenderMs;
       log.decisionsMs[row] = timing.decisionMs;
     }
   }

@@ -5,10 +5,12 @@ import { refuseToReplace, writeFiles } from "../../engine/common/output_files.ts
 import type { FinishedRun } from "../analysis/run_result.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
-import { type BenchReport, gaugeNames, type RunIdentity, stageNames } from "./types.ts";
+import { type BenchReport, gaugeNames, type RunIdentity } from "./types.ts";
 
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
-const liveColumns = [...stageNames.map((stage) => `${stage}_ms`), "slow_cause", "slow_process"];
+/** Programs may read the columns by their position, so a new column goes at the end. */
+const leadingStages = ["create", "queue", "filter", "score", "bind"] as const;
+const liveColumns = [...leadingStages.map((stage) => `${stage}_ms`), "slow_cause", "slow_process", "extender_ms"];
 /** A million rows are written in parts, so that they are never one text. */
 const rowsPerWrite = 20_000;
 
@@ -42,7 +44,12 @@ export async function appendRun(
   await writeFiles(directory, { "runs.csv": csvLine([run, workload, scheduler, seed]) }, true);
   const liveCells = (row: number) => {
     const slow = log.slowPods.get(row);
-    return [...stageNames.map((stage) => rounded(log.stagesMs[stage][row])), slow?.cause ?? "", slow?.process ?? ""];
+    return [
+      ...leadingStages.map((stage) => rounded(log.stagesMs[stage][row])),
+      slow?.cause ?? "",
+      slow?.process ?? "",
+      rounded(log.stagesMs.extender[row]),
+    ];
   };
   const podLine = (row: number) =>
     csvLine([

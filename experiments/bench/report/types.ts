@@ -5,7 +5,7 @@ import type { TableReading } from "./reading_types.ts";
 import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
 
 /** The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. */
-export const stageNames = ["create", "queue", "filter", "score", "bind"] as const;
+export const stageNames = ["create", "queue", "filter", "extender", "score", "bind"] as const;
 export type Stage = typeof stageNames[number];
 
 /** The columns of `timeline.csv` after the time. Allocated and stranded resources are shares of the cluster's. */
@@ -36,6 +36,7 @@ export type SlowCause =
   | "compacting"
   | "waiting for the disk"
   | "waiting for a core"
+  | "waiting for an extender"
   | "working"
   | "no pause";
 
