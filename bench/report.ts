@@ -2,39 +2,33 @@ import { escapeHtml, htmlPage, htmlTable } from "../experiments/engine/common/pa
 import { htmlPlot } from "../experiments/engine/common/plot.ts";
 import type { LatencyHistogram } from "../experiments/engine/common/histogram.ts";
 
-/** Writes a result as JSON, one .hgrm file per latency and a self-contained HTML page. */
+/** Writes a result as JSON, one .hgrm file per latency and a page. @param sections the HTML above the JSON on that page */
 export async function writeReport(
   directory: string,
   name: string,
   result: { readonly benchmark: string },
   latencies: Readonly<Record<string, LatencyHistogram>>,
-  html: string = htmlReport(result, latencies),
+  sections: readonly string[] = latencySections(latencies),
 ): Promise<string[]> {
   await Deno.mkdir(directory, { recursive: true });
   const files: [string, string][] = [
     [`${name}.json`, JSON.stringify(result, null, 2) + "\n"],
-    [`${name}.html`, html],
+    [`${name}.html`, pageOf(result, sections)],
     ...Object.entries(latencies).map(([latency, each]): [string, string] => [`${name}.${latency}.hgrm`, each.hgrm()]),
   ];
   for (const [file, text] of files) await Deno.writeTextFile(`${directory}/${file}`, text);
   return files.map(([file]) => `${directory}/${file}`);
 }
 
-export function htmlReport(
-  result: { readonly benchmark: string },
-  latencies: Readonly<Record<string, LatencyHistogram>>,
-): string {
-  const json = escapeHtml(JSON.stringify(result, null, 2));
-  const curves = Object.entries(latencies).map(([name, latency]) => ({ name, points: latency.curve() }));
+function pageOf(result: { readonly benchmark: string }, sections: readonly string[]): string {
   const title = `sauropod bench ${result.benchmark}`;
-  const parts = [
-    `<h1>${escapeHtml(title)}</h1>`,
-    latencyPlot("Latency by percentile", curves),
-    summaryTable(latencies),
-    "<h2>Result</h2>",
-    `<pre>${json}</pre>`,
-  ];
-  return htmlPage(title, parts.join("\n"));
+  const json = `<h2>Result</h2><pre>${escapeHtml(JSON.stringify(result, null, 2))}</pre>`;
+  return htmlPage(title, [`<h1>${escapeHtml(title)}</h1>`, ...sections, json].join("\n"));
+}
+
+function latencySections(latencies: Readonly<Record<string, LatencyHistogram>>): string[] {
+  const curves = Object.entries(latencies).map(([name, latency]) => ({ name, points: latency.curve() }));
+  return [latencyPlot("Latency by percentile", curves), summaryTable(latencies)];
 }
 
 function summaryTable(latencies: Readonly<Record<string, LatencyHistogram>>): string {

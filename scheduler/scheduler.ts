@@ -12,6 +12,7 @@ import { type QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import { adjustCount } from "./core/topology_counts.ts";
 import { ClusterView } from "./core/view.ts";
 import { defaultLease, DefaultLeaseWatch } from "./default_lease.ts";
+import type { LoadedPluginState } from "./extension/loaded_plugin.ts";
 import { Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
 import { registerStateMetrics, type SchedulerState } from "./metrics.ts";
@@ -122,6 +123,10 @@ class SchedulerProcess implements Scheduler {
 
   get isLeader(): boolean {
     return this.#leading;
+  }
+
+  get userPlugins(): readonly LoadedPluginState[] {
+    return this.#frameworks.flatMap(({ loadedPlugins }) => loadedPlugins.map(({ state }) => state));
   }
 
   decisions(pod?: string): readonly DecisionRecord[] {

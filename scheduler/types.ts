@@ -63,6 +63,8 @@ export interface SchedulerDeps
 
 export interface Scheduler extends Component {
   readonly isLeader: boolean;
+  /** The user plugins of all profiles. */
+  readonly userPlugins: readonly LoadedPluginState[];
   /** The last decisions, newest first. @param pod `namespace/name` or uid */
   decisions(pod?: string): readonly DecisionRecord[];
   /** Explains a pod; null if it is unknown, finished or pending for another scheduler. @param pod `namespace/name` */

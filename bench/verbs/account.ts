@@ -19,7 +19,7 @@ export const account = defineVerb({
     ...outputFlags,
   },
   async run(given) {
-    const { costBreakdownText, benchCostBreakdown } = await import("../steady/account.ts");
+    const { costBreakdownText, benchCostBreakdown } = await import("../account/run.ts");
     const result = await benchCostBreakdown({ ...given, only: given.only ?? costBreakdownSteps, log });
     await emitResult(given, result, () => costBreakdownText(result));
     return exitCode.ok;

@@ -31,11 +31,13 @@ export async function emitResult(
   result: { readonly benchmark: string },
   text: () => string,
   latencies: Readonly<Record<string, LatencyHistogram>> = {},
-  html?: string,
+  sections?: readonly string[],
 ): Promise<void> {
   if (flags.out !== undefined) {
     const { writeReport } = await import("../report.ts");
-    for (const file of await writeReport(flags.out, result.benchmark, result, latencies, html)) log(`wrote ${file}`);
+    for (const file of await writeReport(flags.out, result.benchmark, result, latencies, sections)) {
+      log(`wrote ${file}`);
+    }
   }
   print(flags.output === "json" ? JSON.stringify(result, null, 2) : text());
 }

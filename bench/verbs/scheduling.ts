@@ -93,14 +93,14 @@ export const scheduling = defineVerb({
       if (given.rate === "sweep" || (given.rate?.length ?? 1) > 1) {
         throw new CliError(exitCode.usage, "--suite and --workload take a single --rate");
       }
-      const { benchWorkloads } = await import("../workloads/mod.ts");
-      const { result, latencies, text, html } = await benchWorkloads({
+      const { benchWorkloads } = await import("../scheduling/workloads.ts");
+      const { result, latencies, text, sections } = await benchWorkloads({
         ...given,
         rate: given.rate?.[0],
         nodes: given.nodes ?? (given.full ? 5_000 : 500),
         log,
       });
-      await emitResult(given, result, () => text, latencies, html);
+      await emitResult(given, result, () => text, latencies, sections);
       return result.workloads.some(({ violations }) => violations.length > 0) ? exitCode.violated : exitCode.ok;
     }
     if (given.full || given.failover || (given.only ?? given.kubeconfig ?? given.compare) !== undefined) {
@@ -117,15 +117,15 @@ export const scheduling = defineVerb({
       if (given.withKubelets || profile !== undefined) {
         throw new CliError(exitCode.usage, "--with-kubelets and --profile go with one rate, and without --against");
       }
-      const { benchSweep } = await import("../steady/sweep.ts");
-      const { renderLoadSweepHtml, formatLoadSweepText } = await import("../steady/sweep_report.ts");
+      const { benchSweep } = await import("../scheduling/sweep.ts");
+      const { loadSweepSections, formatLoadSweepText } = await import("../scheduling/sweep_report.ts");
       const { seconds, concurrency, controlPlanes, allInOne, nodes = 1_000, initPods = 1_000 } = given;
       const sizes = { seconds, pods: given.pods, nodes, initPods, concurrency, controlPlanes, allInOne };
       const result = await benchSweep({ rates: rate, ...sizes, against, log });
-      await emitResult(given, result, () => formatLoadSweepText(result), {}, renderLoadSweepHtml(result));
+      await emitResult(given, result, () => formatLoadSweepText(result), {}, loadSweepSections(result));
       return exitCode.ok;
     }
-    const { benchScheduling } = await import("../scheduling.ts");
+    const { benchScheduling } = await import("../scheduling/basic.ts");
     const { result, latencies } = await benchScheduling({
       ...given,
       ...(profile === undefined ? {} : { profile }),

@@ -25,7 +25,10 @@ export async function scheduler(entry: EntryContext): Promise<Component> {
   await platform.disk.remove(socket);
   const server = Deno.serve({ path: socket, onListen: () => {} }, (request) => {
     const url = new URL(request.url);
-    if (url.pathname === "/timings") return Response.json(timings.after(Number(url.searchParams.get("after") ?? 0)));
+    if (url.pathname === "/timings") {
+      const pluginFailures = scheduler.userPlugins.flatMap(({ failure }) => failure ?? []);
+      return Response.json({ ...timings.after(Number(url.searchParams.get("after") ?? 0)), pluginFailures });
+    }
     const why = url.pathname === "/why" ? scheduler.why(url.searchParams.get("pod") ?? "") : null;
     return why === null ? new Response("not found", { status: 404 }) : Response.json(why);
   });

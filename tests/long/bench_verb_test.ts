@@ -66,6 +66,35 @@ Deno.test(
   },
 );
 
+Deno.test("a live benchmark reports an extender's time as a stage, and fails if a plug-in was disabled", async () => {
+  await using test = await TestHome.make();
+  await using extender = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => Response.json({ NodeNames: (await request.json()).NodeNames }),
+  );
+  const config = {
+    apiVersion: "kubescheduler.config.k8s.io/v1",
+    kind: "KubeSchedulerConfiguration",
+    profiles: [{ pluginConfig: [{ name: "Broken", args: { module: "broken.ts" } }] }],
+    extenders: [{ urlPrefix: `http://127.0.0.1:${extender.addr.port}`, filterVerb: "filter", nodeCacheCapable: true }],
+  };
+  await Deno.writeTextFile(`${test.home}/config.json`, JSON.stringify(config));
+  await Deno.writeTextFile(`${test.home}/broken.ts`, 'export default { filter() { throw new Error("oops"); } };');
+  const ran = await test.cluster([
+    "bench",
+    `--scheduler-config=${test.home}/config.json`,
+    `--out=${test.home}/out`,
+    ...["--all-in-one", "--warm-up=0", "--pods=5", "--nodes=2", "--output=json"],
+  ], { timeoutMs: 180_000 });
+  assert.equal(ran.code, 4, ran.stderr);
+  const { runs: [run] }: BenchReport = JSON.parse(ran.stdout);
+  assert.match(run?.problems.join() ?? "", /plugin "Broken" is off.*oops/);
+  assert.equal(run?.stagesMs.extender?.count, 5);
+  const [first = {}] = await podsIn(`${test.home}/out`);
+  assert.deepEqual(Object.keys(first).slice(-4), ["bind_ms", "slow_cause", "slow_process", "extender_ms"]);
+  assert.ok(Number(first.extender_ms) > 0);
+});
+
 Deno.test("`bench record` saves a cluster's pods and nodes as CSV files that the scheduling benchmark can replay", async () => {
   await using test = await TestHome.make();
   succeeded(await test.cluster(["up", "--all-in-one", "--workers=0", "--runtime=hollow", "--hollow-nodes=2"]));

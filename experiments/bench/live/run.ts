@@ -18,10 +18,10 @@ import { benchmarkPod, copiesOf, defaultNode, featureGatesFor, type Workload } f
 import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { LiveFigures } from "../report/types.ts";
+import { measureWorkload, totalOf } from "./measure.ts";
 import { ObjectFactory, WorkloadError } from "./object_factory.ts";
 import { startOwnScheduler } from "./own_scheduler.ts";
 import { readPauses } from "./pause_reader.ts";
-import { TimingReader } from "./timing_reader.ts";
 import { type LiveTarget, WorkloadRun } from "./workload_run.ts";
 
 export interface LiveOptions {
@@ -100,26 +100,18 @@ export async function runLive(
 
   const processes = await processesOf(spec, platform);
   const cpu = () => {
-    const ofKind = (prefix: string) =>
-      [...processes].reduce((sum, [pid, name]) => sum + (name.startsWith(prefix) ? cpuSeconds(pid) : 0), 0);
-    const scheduler = own?.cpuSeconds() ?? (allInOne ? NaN : ofKind("scheduler"));
-    return { scheduler, cluster: ofKind("") + (own === null ? 0 : scheduler) };
+    const byProcess = new Map(processes.entries().map(([pid, name]) => [name, cpuSeconds(pid)]));
+    return own === null ? byProcess : byProcess.set("scheduler", own.cpuSeconds());
   };
   try {
-    const warmUp = await warmUpCluster(target, () => cpu().cluster, options);
-    const spent = { scheduler: 0, cluster: 0 };
-    const onMeasuring = (isOn: boolean) => {
-      const { scheduler, cluster } = cpu();
-      spent.scheduler += isOn ? -scheduler : scheduler;
-      spent.cluster += isOn ? -cluster : cluster;
-    };
-    using timings = new TimingReader(spec, own === null ? controlPlanes : 0, platform);
+    const warmUp = await warmUpCluster(target, () => totalOf(cpu()), options);
+    const timedBy = own === null ? spec : undefined;
+    const cluster = { client, platform, features: featuresOf(spec), timedBy, cpuSeconds: cpu };
     const onProgress = (bound: number) => onStatus(`${bound} pods are bound`);
-    const factory = new ObjectFactory(client, featuresOf(spec));
-    const hooks = { onMeasuring, onProgress, cpuSeconds: () => cpu().cluster };
-    const recording = await new WorkloadRun({ ...target, factory, ...hooks }, workload).perform();
-    await timings.addTo(recording);
-    const { log, originMs, violations } = recording;
+    const { log, originMs, violations, spentSeconds } = await measureWorkload(cluster, workload, {
+      ...target,
+      onProgress,
+    });
     const pauses = (await readPauses(spec.name, processes.values(), platform)).set("bench", ownPauses);
     log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
     const measured = log.isMeasured.filter(Boolean).length;
@@ -127,7 +119,11 @@ export async function runLive(
     return {
       log,
       problems: [...own?.ended.aborted ? [errorMessage(own.ended.reason)] : [], ...violations.slice(0, 3)],
-      live: { schedulerCpuMs: perPod(spent.scheduler), clusterCpuMs: perPod(spent.cluster), warmUp },
+      live: {
+        schedulerCpuMs: allInOne && own === null ? null : perPod(totalOf(spentSeconds, "scheduler")),
+        clusterCpuMs: perPod(totalOf(spentSeconds)),
+        warmUp,
+      },
     };
   } catch (error) {
     if (![ApiError, TransportError, WorkloadError].some((kind) => error instanceof kind)) throw error;
@@ -178,7 +174,8 @@ async function warmUpCluster(
     await factory.removeAll(concurrency);
     if (count === 1) continue;
     levelBatches = each > cheapest * (1 - gain) ? levelBatches + 1 : 0;
-    [pods, cheapest] = [pods + batch.count, Math.min(cheapest, each)];
+    pods += batch.count;
+    cheapest = Math.min(cheapest, each);
   }
   await nodes.removeAll(concurrency);
   return { pods, isLevel: levelBatches >= 2 };

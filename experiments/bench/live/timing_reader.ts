@@ -8,18 +8,26 @@ import type { LiveRecording } from "./workload_run.ts";
 /** The schedulers keep their last 16,384 timings, so they are fetched this often. */
 const timingsMs = 2_000;
 
+interface TimingsResponse {
+  readonly next: number;
+  readonly timings: readonly SchedulingTiming[];
+  readonly pluginFailures: readonly string[];
+}
+
 /** Collects the stages of each pod from the built-in schedulers. */
 export class TimingReader implements Disposable {
+  /** Why user plug-ins are disabled. The scheduler goes on without them, and so is not the one that was to be measured. */
+  readonly pluginFailures: Set<string> = new Set();
   readonly #timings = new Map<string, SchedulingTiming>();
   readonly #cursors: number[];
   readonly #cluster: string;
   readonly #platform: Platform;
   readonly #stop = new AbortController();
 
-  constructor({ name }: ClusterSpec, schedulers: number, platform: Platform) {
+  constructor({ name, controlPlanes }: ClusterSpec, platform: Platform) {
     this.#cluster = name;
     this.#platform = platform;
-    this.#cursors = new Array(schedulers).fill(0);
+    this.#cursors = new Array(controlPlanes).fill(0);
     const always = { timeoutMs: Infinity, intervalMs: timingsMs, signal: this.#stop.signal };
     poll(platform, always, () => this.#read()).catch(() => {});
   }
@@ -27,15 +35,15 @@ export class TimingReader implements Disposable {
   async #read(): Promise<undefined> {
     for (const [i, after] of this.#cursors.entries()) {
       const text = await queryComponent(this.#cluster, `scheduler-${i}`, `/timings?after=${after}`);
-      const { next, timings }: { next: number; timings: SchedulingTiming[] } = JSON.parse(text ?? "null") ??
-        { next: after, timings: [] };
+      if (text === null) continue;
+      const { next, timings, pluginFailures }: TimingsResponse = JSON.parse(text);
+      for (const failure of pluginFailures) this.pluginFailures.add(failure);
       this.#cursors[i] = next;
       for (const each of timings) this.#timings.set(each.pod, each);
     }
   }
 
   async addTo({ log, rows }: LiveRecording): Promise<void> {
-    if (this.#cursors.length === 0) return;
     // The watch may show a binding before the scheduler has its response.
     await poll(this.#platform, { timeoutMs: timingsMs, intervalMs: 200 }, async () => {
       await this.#read();

@@ -99,7 +99,9 @@ export class WorkloadRun {
   #boundCount = 0;
 
   constructor(target: LiveTarget, workload: Workload) {
-    [this.#target, this.#workload, this.#log] = [target, workload, new PodLog(workload)];
+    this.#target = target;
+    this.#workload = workload;
+    this.#log = new PodLog(workload);
     this.#signal = AbortSignal.any([this.#shutdown.signal, ...target.signal ? [target.signal] : []]);
   }
 
@@ -368,7 +370,10 @@ export class WorkloadRun {
       await this.#explainWaiting();
       const { length } = untried();
       if (length === 0) return;
-      if (length < fewest) [fewest, progressAtMs] = [length, this.#nowMs];
+      if (length < fewest) {
+        fewest = length;
+        progressAtMs = this.#nowMs;
+      }
       if (this.#nowMs - progressAtMs > limits.stalledMs) {
         return void this.#problems.push(`the scheduler never tried ${length} pods`);
       }

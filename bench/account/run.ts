@@ -4,16 +4,14 @@ import { must } from "../../base/assert.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { table } from "../../cli/output.ts";
 import { LatencyHistogram, type LatencySummary } from "../../experiments/engine/common/histogram.ts";
-import { runOpenLoop } from "../../experiments/engine/common/open_loop.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";
+import { fillCluster, requireCapacity, runPodLoad } from "../scheduling/pod_load.ts";
 import type { costBreakdownSteps } from "../step_names.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
-import { inParallel, realTime } from "../workers.ts";
-import { benchmarkPod } from "../../experiments/bench/input/workload.ts";
+import { inParallel } from "../workers.ts";
 import { counterNames, type Counts, measureCountersDuring } from "./counters.ts";
-import { createNodes, requireCapacity, runPodLoad } from "./pod_load.ts";
+import { countFloor, measureWakeUp, runAtRate, type WakeUpCost } from "./floor.ts";
 
 type Step = typeof costBreakdownSteps[number];
 
@@ -48,17 +46,6 @@ export interface CostBreakdownResult {
 }
 
 const concurrency = 32;
-
-const messageBytes = 1_024;
-const warmUpMessages = 200;
-
-/** The median time of the same work when run back to back and after a sleep, in microseconds. */
-interface WakeUpCost {
-  readonly backToBackUs: number;
-  readonly afterSleepUs: number;
-}
-
-const warmUpRuns = 20_000;
 
 export async function benchCostBreakdown(options: CostBreakdownOptions): Promise<CostBreakdownResult> {
   const { only, rate, seconds, nodes, warmUp, controlPlanes } = options;
@@ -100,10 +87,9 @@ async function onCluster(options: CostBreakdownOptions): Promise<Account[]> {
     });
   }
   if (only.includes("pod")) {
-    await createNodes(cluster, options.nodes, concurrency);
-    await runPodLoad(cluster, { pods: warmUp, rate: null, concurrency });
-    // Without the spec, no scheduler is asked for its timings, which would be counted too.
-    const { spec: _spec, ...target } = cluster;
+    // No scheduler is asked for its timings, because that work would be counted too.
+    const target = { client: cluster.direct, platform: cluster.platform };
+    await fillCluster(target, options.nodes, { pods: warmUp, concurrency });
     await count(
       "pod",
       async () => (await runPodLoad(target, { pods: units, rate, concurrency })).latencies.createToBound,
@@ -122,10 +108,6 @@ async function post({ transports }: LiveCluster, index: number, path: string, ob
   const response = await transport(path, { method: "POST", headers, body: utf8(JSON.stringify(object)) });
   if (response.ok) await response.body?.cancel();
   else throw new Error(`POST ${path}: ${response.status} ${await response.text()}`);
-}
-
-function runAtRate(count: number, rate: number, call: (index: number, dueAt: number) => Promise<void>): Promise<void> {
-  return runOpenLoop({ count, dueAt: (i) => i / rate * 1_000 }, call, realTime);
 }
 
 /** Returns pids by component name, with " (leads)" appended for the leading scheduler and controller manager. */
@@ -158,62 +140,4 @@ export function costBreakdownText({ accounts, machine, wakeUp }: CostBreakdownRe
     tables.push(`the same work takes ${warm} us in a loop, and ${cold} us after a sleep`);
   }
   return [...tables, `load average before: ${machine.loadAverage.join(" ")}, commit ${machine.commit}`].join("\n\n");
-}
-
-/** Measures a lower bound: minimal processes (floor_process.ts) doing only the sends and syncs of a write or pod. */
-async function countFloor(
-  unit: "write" | "pod",
-  { controlPlanes, rate, seconds }: { readonly controlPlanes: number; readonly rate: number; readonly seconds: number },
-): Promise<Record<string, Counts>> {
-  await using stack = new AsyncDisposableStack();
-  const directory = await Deno.makeTempDir({ prefix: "sauropod-floor-" });
-  stack.defer(() => Deno.remove(directory, { recursive: true }));
-  const followers = Array.from({ length: controlPlanes - 1 }, (_, i) => `store-${i + 1}`);
-  const processes = [
-    ...followers.map((name) => [name]),
-    ["store-0", ...followers],
-    ["apiserver", "store-0"],
-    ...unit === "pod" ? [["scheduler", "apiserver"]] : [],
-  ];
-  const pids = new Map<string, number>();
-  for (const names of processes) {
-    const args = ["run", "--allow-all", "--no-config", `${import.meta.dirname}/floor_process.ts`, directory, ...names];
-    const child = new Deno.Command(Deno.execPath(), { args, stdin: "piped", stdout: "piped" }).spawn();
-    const output = child.stdout.getReader();
-    stack.defer(async () => void await Promise.all([child.stdin.close(), child.status, output.cancel()]));
-    if ((await output.read()).done) throw new Error(`The floor's ${names[0]} did not start`);
-    pids.set(names[0] ?? "", child.pid);
-  }
-  const conn = stack.use(await Deno.connect({ transport: "unix", path: `${directory}/apiserver` }));
-  const message = new Uint8Array(messageBytes).fill(unit === "pod" ? 1 : 0, 0, 1);
-  async function receive(count: number): Promise<void> {
-    const buffer = new Uint8Array(messageBytes);
-    for (let left = count * messageBytes * (unit === "pod" ? 2 : 1); left > 0;) {
-      const length = await conn.read(buffer);
-      if (length === null) throw new Error("The floor's apiserver has ended");
-      left -= length;
-    }
-  }
-  const run = (count: number) =>
-    Promise.all([runAtRate(count, rate, async () => void await conn.write(message)), receive(count)]);
-  await run(Math.min(warmUpMessages, rate));
-  return await measureCountersDuring(pids, rate * seconds, () => run(rate * seconds));
-}
-
-/**
- * Times the same work in a tight loop and after a sleep. CPU caches and branch history go cold while a process sleeps,
- * so a message costs more under a steady load than in a burst.
- */
-async function measureWakeUp(rate: number): Promise<WakeUpCost> {
-  const text = JSON.stringify(benchmarkPod());
-  function timeWork(): number {
-    const startedAt = performance.now();
-    const { pathname } = new URL("https://127.0.0.1/api/v1/namespaces/default/pods?fieldManager=bench");
-    new Response(JSON.stringify(JSON.parse(text)), { headers: { location: pathname } });
-    return (performance.now() - startedAt) * 1_000;
-  }
-  const backToBack = Array.from({ length: warmUpRuns }, timeWork).slice(warmUpRuns / 2);
-  const afterSleep: number[] = [];
-  await runAtRate(rate, rate, async () => void afterSleep.push(timeWork()));
-  return { backToBackUs: percentile(backToBack, 50) ?? NaN, afterSleepUs: percentile(afterSleep, 50) ?? NaN };
 }

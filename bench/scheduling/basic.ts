@@ -1,12 +1,14 @@
-import { nodes as nodesInfo, pods as podsInfo } from "../api/resources.ts";
-import type { Node, Pod } from "../api/gen/types.ts";
-import { CliError, exitCode } from "../cluster/system/errors.ts";
-import type { LatencyHistogram, LatencySummary } from "../experiments/engine/common/histogram.ts";
-import { type LiveCluster, startLiveCluster } from "./live_cluster.ts";
-import { profileCluster } from "./profile.ts";
-import { cpuPerPod, round } from "./steady/figures.ts";
-import { createNodes, requireCapacity, runPodLoad } from "./steady/pod_load.ts";
-import { cpuSeconds, describeMachine, type Machine } from "./machine.ts";
+/** Runs SchedulingBasic once, and arranges the measurement as the JSON of `deno task bench scheduling`. */
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { nodes as nodesInfo, pods as podsInfo } from "../../api/resources.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import type { LatencyHistogram, LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import { mean } from "../../experiments/engine/common/statistics.ts";
+import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
+import { cpuSeconds, describeMachine, type Machine } from "../machine.ts";
+import { profileCluster } from "../profile.ts";
+import { measuredSauropod } from "./clusters.ts";
+import { fillCluster, requireCapacity, round, runPodLoad } from "./pod_load.ts";
 
 /** METHOD.md describes what this benchmark measures, what it leaves out, and the units. */
 export interface SchedulingOptions {
@@ -81,21 +83,17 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
     log: options.log,
   });
   options.log(`cluster is up: ${options.controlPlanes} stores, apiservers, schedulers, controller managers`);
-  if (!options.withKubelets) await createNodes(cluster, options.nodes, options.concurrency);
-  options.log(`${options.nodes} nodes`);
-
-  await runPodLoad(cluster, { ...options, rate: null, pods: options.initPods });
-  options.log(`${options.initPods} initial pods are bound`);
+  const measured = await measuredSauropod(cluster);
+  await fillCluster(measured, options.withKubelets ? 0 : options.nodes, { ...options, pods: options.initPods });
+  options.log(`${options.initPods} initial pods are bound on ${options.nodes} nodes`);
 
   const stopProfiles = options.profile === undefined ? null : await profileCluster(cluster, options.profile);
   const ownBefore = cpuSeconds(Deno.pid);
-  const { elapsedMs, latencies, cpu } = await runPodLoad(cluster, options);
+  const { podsPerSecond, elapsedMs, latencies, cpuMsPerPod, cpuMsPerPodByKind } = await runPodLoad(measured, options);
   const ownAfter = cpuSeconds(Deno.pid);
   for (const file of await stopProfiles?.() ?? []) options.log(`wrote ${file}`);
 
   const spread = await placements(cluster, total);
-  const msPerPodByKind = cpuPerPod(...cpu, options.pods);
-  const secondsPerPod = Object.values(msPerPodByKind).reduce((sum, each) => sum + each, 0) / 1_000;
   const result: SchedulingResult = {
     benchmark: "scheduling",
     input: {
@@ -112,8 +110,8 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
       timers: cluster.spec.timers,
     },
     machine,
-    podsPerSecond: round(options.pods / (elapsedMs / 1_000), 1),
-    elapsedMs: round(elapsedMs, 1),
+    podsPerSecond,
+    elapsedMs,
     bound: latencies.createToBound.count,
     createToBoundMs: latencies.createToBound.summary("ms"),
     createMs: latencies.create.summary("ms"),
@@ -121,9 +119,9 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
     decisionUs: latencies.decision.summary("us"),
     bindMs: latencies.bind.summary("ms"),
     cpu: {
-      secondsPerPod: round(secondsPerPod, 6),
+      secondsPerPod: round(cpuMsPerPod / 1_000, 6),
       msPerPodByKind: {
-        ...msPerPodByKind,
+        ...cpuMsPerPodByKind,
         bench: round((ownAfter - ownBefore) * 1_000 / options.pods, 3),
       },
     },
@@ -149,12 +147,12 @@ async function placements(cluster: LiveCluster, expected: number): Promise<Sched
     throw new CliError(exitCode.violated, `${bound} pods are bound, ${expected} were acknowledged and seen bound`);
   }
   const counts = [...perNode.values()];
-  const mean = counts.reduce((sum, each) => sum + each, 0) / counts.length;
-  const variance = counts.reduce((sum, each) => sum + (each - mean) ** 2, 0) / counts.length;
+  const average = mean(counts);
+  const variance = mean(counts.map((each) => (each - average) ** 2));
   return {
     min: Math.min(...counts),
     max: Math.max(...counts),
-    mean: round(mean, 3),
+    mean: round(average, 3),
     deviation: round(Math.sqrt(variance), 3),
   };
 }

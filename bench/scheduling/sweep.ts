@@ -1,15 +1,13 @@
+/** Runs SchedulingBasic at several rates on one cluster, and arranges the measurements as points of a curve. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import { createRestClient, createTransport, TransportError } from "../../client/mod.ts";
-import { readKubeconfig } from "../../client/read_kubeconfig.ts";
-import { cliPlatform } from "../../cluster/mod.ts";
+import { TransportError } from "../../client/mod.ts";
+import { type MeasuredCluster, totalOf } from "../../experiments/bench/live/measure.ts";
 import { untilQuiet } from "../../experiments/engine/common/cpu_time.ts";
-import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
 import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
 import { startLiveCluster } from "../live_cluster.ts";
-import { cpuSeconds, describeMachine, type Machine } from "../machine.ts";
-import { cpuPerPod, round } from "./figures.ts";
-import { createNodes, podsPerNode, requireCapacity, runPodLoad, type Target } from "./pod_load.ts";
+import { describeMachine, type Machine } from "../machine.ts";
+import { measuredSauropod, requireKubernetes, startKubernetes } from "./clusters.ts";
+import { fillCluster, podsPerNode, requireCapacity, runPodLoad } from "./pod_load.ts";
 
 /** Options for measuring latency against offered load, optionally next to Kubernetes. See METHOD.md. */
 export interface SweepOptions {
@@ -57,8 +55,7 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
   const { rates, nodes, initPods, controlPlanes, allInOne = false, against } = input;
   const planned = rates === "sweep" ? sweptRates.slice(0, 1) : rates;
   requireCapacity(planned.reduce((sum, rate) => sum + podsAt(rate, options), initPods), nodes);
-  const missing = against === undefined ? null : upstreamMissing();
-  if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
+  if (against !== undefined) requireKubernetes();
   const machine = await describeMachine();
   const points: SweepPoint[] = [];
   const overloaded: Pick<SweepPoint, "subject" | "rate">[] = [];
@@ -66,12 +63,11 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
     ? ["Sauropod"]
     : ["Kubernetes", "Sauropod", "Sauropod", "Kubernetes"];
   for (const subject of order) {
-    await using sauropodCluster = subject === "Sauropod"
-      ? await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log })
-      : null;
-    await using kubernetesCluster = sauropodCluster === null ? await startKubernetes() : null;
-    const cluster = sauropodCluster ?? kubernetesCluster;
-    for await (const point of cluster === null ? [] : measureRates(subject, cluster, options)) {
+    await using stack = new AsyncDisposableStack();
+    const cluster = subject === "Sauropod"
+      ? await measuredSauropod(stack.use(await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log })))
+      : stack.use(await startKubernetes(1));
+    for await (const point of measureRates(subject, cluster, options)) {
       if ("createToBoundMs" in point) points.push(point);
       else overloaded.push(point);
       const outcome = "createToBoundMs" in point ? `p50 ${point.createToBoundMs.p50} ms` : "overloaded";
@@ -87,24 +83,23 @@ function podsAt(rate: number, { pods, seconds }: SweepOptions): number {
 
 async function* measureRates(
   subject: SweepPoint["subject"],
-  cluster: Target,
+  cluster: MeasuredCluster,
   options: SweepOptions,
 ): AsyncGenerator<SweepPoint | Pick<SweepPoint, "subject" | "rate">> {
   const { rates, nodes, initPods, concurrency, log } = options;
-  await createNodes(cluster, nodes, concurrency);
-  await runPodLoad(cluster, { pods: initPods, rate: null, concurrency });
+  await fillCluster(cluster, nodes, { pods: initPods, concurrency });
   let created = initPods;
   for (const rate of rates === "sweep" ? sweptRates : rates) {
     const pods = podsAt(rate, options);
     created += pods;
     if (created > nodes * podsPerNode) return log(`${subject}: no room for ${rate} pods/s`);
-    await untilQuiet(async () => (await cluster.cpu()).values().reduce((sum, each) => sum + each, 0), sleep);
+    await untilQuiet(() => totalOf(cluster.cpuSeconds?.() ?? new Map()), sleep);
     const run = await runPodLoad(cluster, { pods, rate, concurrency }).catch((error) => {
       if (error instanceof TransportError) return null;
       throw error;
     });
     if (run === null) return yield { subject, rate };
-    const cpuMsPerPodByKind = cpuPerPod(...run.cpu, pods);
+    const { podsPerSecond, cpuMsPerPod, cpuMsPerPodByKind } = run;
     const { createToBound, ...stages } = run.latencies;
     const createToBoundMs = createToBound.summary("ms");
     const isSaturated = createToBoundMs.p50 > saturatedMs;
@@ -112,34 +107,13 @@ async function* measureRates(
     yield {
       subject,
       rate,
-      podsPerSecond: round(pods / run.elapsedMs * 1_000, 1),
+      podsPerSecond,
       isSaturated,
       createToBoundMs,
       stagesMs: Object.fromEntries(measured.map(([stage, latency]) => [stage, latency.summary("ms")])),
-      cpuMsPerPod: round(Object.values(cpuMsPerPodByKind).reduce((sum, each) => sum + each, 0), 3),
+      cpuMsPerPod,
       cpuMsPerPodByKind,
     };
     if (isSaturated && rates === "sweep") return;
   }
-}
-
-/** Starts one etcd, kube-apiserver and kube-scheduler, accessed with the same client as Sauropod. */
-async function startKubernetes(): Promise<Target & AsyncDisposable> {
-  await using stack = new AsyncDisposableStack();
-  const upstream = stack.use(
-    await startUpstream({ apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"] }),
-  );
-  await upstream.startScheduler();
-  const platform = cliPlatform();
-  const options = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));
-  const transport = createTransport({ ...options, http2: "only" }, platform);
-  stack.defer(transport.close);
-  const running = stack.move();
-  const kinds = ["store", "apiserver", "scheduler"];
-  return {
-    platform,
-    direct: createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
-    cpu: () => Promise.resolve(new Map(upstream.pids.map((pid, i) => [kinds[i] ?? "other", cpuSeconds(pid)]))),
-    [Symbol.asyncDispose]: () => running.disposeAsync(),
-  };
 }

@@ -1,25 +1,23 @@
-import { nodes } from "../../api/resources.ts";
-import { defaultFeatures, featuresOf } from "../../api/versions/mod.ts";
+/** Runs a suite or a scheduler_perf file, and arranges the measurements as the JSON of `deno task bench scheduling`. */
+import { defaultFeatures } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
-import { ApiError, createRestClient, createTransport } from "../../client/mod.ts";
-import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { table } from "../../cli/output.ts";
+import { ApiError } from "../../client/mod.ts";
 import { readElectionLease } from "../../cluster/host/access/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import { cliPlatform } from "../../cluster/mod.ts";
-import { readUserFile } from "../../cluster/system/user_file.ts";
-import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
-import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
-import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
-import { describeMachine } from "../machine.ts";
-import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
+import { finishedRun } from "../../experiments/bench/analysis/run_result.ts";
 import { isSelected, readPerfConfig, withPacing } from "../../experiments/bench/input/perf/config.ts";
 import { featureGatesFor, type Workload } from "../../experiments/bench/input/workload.ts";
+import { type MeasuredCluster, type MeasureOptions, measureWorkload } from "../../experiments/bench/live/measure.ts";
 import { ObjectFactory, WorkloadError } from "../../experiments/bench/live/object_factory.ts";
-import { type LiveRecording, type LiveTarget, WorkloadRun } from "../../experiments/bench/live/workload_run.ts";
-import { PodLog } from "../../experiments/bench/pod_log.ts";
-import { finishedRun } from "../../experiments/bench/analysis/run_result.ts";
+import { PodLog, type RunRecording } from "../../experiments/bench/pod_log.ts";
 import type { DataItem, RunIdentity } from "../../experiments/bench/report/types.ts";
+import type { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
+import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
+import { describeMachine } from "../machine.ts";
+import { measuredSauropod, openKubeconfig, requireKubernetes, startKubernetes } from "./clusters.ts";
+import { comparisonSections, comparisonText, readRuns } from "./comparison.ts";
+import { histogramOf } from "./pod_load.ts";
 import { standardWorkloads } from "./suite.ts";
 
 /** Options for running scheduler_perf-style workloads on Sauropod's scheduler or any other. See METHOD.md. */
@@ -80,8 +78,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
       : " can run";
     throw new CliError(exitCode.usage, `No such workload${names}`);
   }
-  const missing = options.against === undefined ? null : upstreamMissing();
-  if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
+  if (options.against !== undefined) requireKubernetes();
   const previousRuns = (await Promise.all(options.compare?.map(readRuns) ?? [])).flat();
   const machine = await describeMachine();
   const latencies: Record<string, LatencyHistogram> = {};
@@ -95,7 +92,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
   for (const workload of workloads) {
     const { name, threshold = null } = workload;
     for (const { subject, perform } of options.against === undefined ? [first] : [peer, first, first, peer]) {
-      const identity = { run: ++run, workload: name, scheduler: subject, seed: 1 };
+      const identity = { run: ++run, workload: name, scheduler: subject, seed: options.seed };
       const { podsPerSecond, createToBound, items, ...outcome } = measurementOf(
         await perform(workload, options),
         workload,
@@ -135,19 +132,17 @@ export async function benchWorkloads(options: WorkloadOptions) {
     result: { benchmark: "workloads", input, machine, workloads: rows, skipped: allSkipped, dataItems },
     latencies,
     text,
-    html: comparisonPage(all),
+    sections: comparisonSections(all),
   };
 }
 
-function measurementOf({ log, violations }: LiveRecording, workload: Workload, identity: RunIdentity) {
+function measurementOf({ log, problems }: RunRecording, workload: Workload, identity: RunIdentity) {
   const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: false } };
-  const { result, waitsMs, dataItems: items } = finishedRun(identity, { log, problems: violations, live }, workload);
-  const createToBound = new LatencyHistogram();
-  for (const waitMs of waitsMs) createToBound.record(waitMs);
+  const { result, waitsMs, dataItems: items } = finishedRun(identity, { log, problems, live }, workload);
   const times = Float64Array.from(log.boundMs.filter((atMs, row) => log.isMeasured[row] && !Number.isNaN(atMs))).sort();
   return {
     podsPerSecond: Math.round(result.podsPerSecond ?? 0),
-    createToBound,
+    createToBound: histogramOf([...waitsMs]),
     items,
     measured: result.bound,
     unbound: result.unbound,
@@ -156,43 +151,28 @@ function measurementOf({ log, violations }: LiveRecording, workload: Workload, i
   };
 }
 
-function performOn(target: Omit<LiveTarget, "seed">, workload: Workload): Promise<LiveRecording> {
-  return new WorkloadRun({ ...target, seed: 1 }, workload).perform().catch((error) => {
+/** A workload that the cluster refuses fails alone, and the others still run. */
+async function measure(cluster: MeasuredCluster, workload: Workload, options: MeasureOptions): Promise<RunRecording> {
+  try {
+    const { log, violations } = await measureWorkload(cluster, workload, options);
+    return { log, problems: violations };
+  } catch (error) {
     if (!(error instanceof WorkloadError || error instanceof ApiError)) throw error;
-    return { log: new PodLog(workload), originMs: NaN, rows: new Map(), violations: [error.message] };
-  });
+    return { log: new PodLog(workload), problems: [error.message] };
+  }
 }
 
 async function onOwnCluster(
   workload: Workload,
-  { controlPlanes, allInOne = false, failover, concurrency, log }: WorkloadOptions,
-): Promise<LiveRecording> {
+  { controlPlanes, allInOne = false, failover, concurrency, seed, log }: WorkloadOptions,
+): Promise<RunRecording> {
   const settings = {
     featureGates: featureGatesFor(workload, defaultFeatures),
     ...workload.profiles && { schedulerProfiles: workload.profiles },
   };
   await using cluster = await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, settings, log });
-  const { direct: client, platform } = cluster;
-  const factory = new ObjectFactory(client, featuresOf(cluster.spec));
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
-  return await performOn({ client, factory, platform, concurrency, halfway }, workload);
-}
-
-/** Runs a workload on one kube-apiserver and one kube-scheduler, with `controlPlanes` etcd members. */
-async function onKubernetes(
-  workload: Workload,
-  { controlPlanes, concurrency }: WorkloadOptions,
-): Promise<LiveRecording> {
-  await using upstream = await startUpstream({
-    members: controlPlanes,
-    apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"],
-  });
-  await upstream.startScheduler();
-  const { client } = upstream;
-  return await performOn(
-    { client, factory: new ObjectFactory(client), platform: cliPlatform(), concurrency },
-    workload,
-  );
+  return await measure(await measuredSauropod(cluster), workload, { concurrency, seed, halfway });
 }
 
 async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
@@ -200,31 +180,27 @@ async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
   Deno.kill(must((await cluster.pids()).get(lease?.holderIdentity ?? ""), "a scheduler leads"), "SIGKILL");
 }
 
+async function onKubernetes(
+  workload: Workload,
+  { controlPlanes, concurrency, seed }: WorkloadOptions,
+): Promise<RunRecording> {
+  await using cluster = await startKubernetes(controlPlanes);
+  return await measure(cluster, workload, { concurrency, seed });
+}
+
 async function onAnyCluster(
   workload: Workload,
   kubeconfig: string,
-  { concurrency, log }: WorkloadOptions,
-): Promise<LiveRecording> {
-  const platform = cliPlatform();
-  const unusable = (cause: Error): never => {
-    throw cause instanceof CliError
-      ? cause
-      : new CliError(exitCode.usage, `Cannot use ${kubeconfig}: ${cause.message}`, { cause });
-  };
-  const transport = createTransport(
-    await readUserFile(kubeconfig).then((text) => readKubeconfig(text)).catch(unusable),
-    platform,
-  );
-  using _closing = { [Symbol.dispose]: transport.close };
-  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
-  await client.list(nodes, { limit: 1 }).catch(unusable);
-  const factory = new ObjectFactory(client);
+  { concurrency, seed, log }: WorkloadOptions,
+): Promise<RunRecording> {
+  using cluster = await openKubeconfig(kubeconfig);
+  const factory = new ObjectFactory(cluster.client);
   log(`all that is made has the label ${factory.selector}`);
   try {
-    return await performOn({ client, factory, platform, concurrency }, workload);
+    return await measure(cluster, workload, { concurrency, seed, factory });
   } finally {
     for (let pass = 0; pass < cleanUpPassesMax && await factory.removeAll(concurrency) > 0; pass++) {
-      await platform.timers.sleep(1_000);
+      await cluster.platform.timers.sleep(1_000);
     }
   }
 }

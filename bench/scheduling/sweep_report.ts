@@ -1,5 +1,5 @@
 import { table } from "../../cli/output.ts";
-import { escapeHtml, htmlPage, htmlTable } from "../../experiments/engine/common/page.ts";
+import { htmlTable } from "../../experiments/engine/common/page.ts";
 import { htmlPlot, type Series } from "../../experiments/engine/common/plot.ts";
 import { mean } from "../../experiments/engine/common/statistics.ts";
 import type { SweepPoint, SweepResult } from "./sweep.ts";
@@ -41,7 +41,7 @@ export function formatLoadSweepText(result: SweepResult): string {
   return `${table(head, rowsOf(result))}\nload average before: ${loadAverage.join(" ")}, commit ${commit}`;
 }
 
-export function renderLoadSweepHtml(result: SweepResult): string {
+export function loadSweepSections(result: SweepResult): string[] {
   const { points } = result;
   const subjects = [...Map.groupBy(points, ({ subject }) => subject)];
   const line = (name: string, runs: readonly SweepPoint[], figure: Figure): Series => ({
@@ -58,10 +58,8 @@ export function renderLoadSweepHtml(result: SweepResult): string {
       x: { label: "offered load", unit: "/s", scale: "log" },
       y: { label: "time", unit: "ms", scale: "log" },
     });
-  const title = "sauropod bench scheduling";
   const sauropodPoints = points.filter(({ subject }) => subject === "Sauropod");
-  const parts = [
-    `<h1>${title}</h1>`,
+  return [
     section(
       "Created to bound, by offered load",
       subjects.flatMap(([name, runs]) => [line(`${name} p50`, runs, p50), line(`${name} p99`, runs, p99)]),
@@ -72,7 +70,5 @@ export function renderLoadSweepHtml(result: SweepResult): string {
       stages.map((stage) => line(stage, sauropodPoints, ({ stagesMs }) => stagesMs[stage]?.p50 ?? 0)),
     ),
     section("CPU a pod", subjects.map(([name, runs]) => line(name, runs, cpu))),
-    `<h2>Result</h2><pre>${escapeHtml(JSON.stringify(result, null, 2))}</pre>`,
   ];
-  return htmlPage(title, parts.join("\n"));
 }

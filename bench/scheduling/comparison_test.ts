@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { comparisonPage, comparisonText } from "./comparison.ts";
+import { comparisonSections, comparisonText } from "./comparison.ts";
 
 Deno.test("the scheduler benchmark's comparison shows mean throughput and ratios, and escapes names in HTML", () => {
   const run = (subject: string, podsPerSecond: number) => ({
@@ -11,5 +11,5 @@ Deno.test("the scheduler benchmark's comparison shows mean throughput and ratios
   });
   const runs = [run("<i>", 90), run("ours", 250), run("ours", 350), run("<i>", 110)];
   assert.match(comparisonText(runs), /ours +300 +250, 350 +3\.00/);
-  assert.doesNotMatch(comparisonPage(runs), /<[bi]>/);
+  assert.doesNotMatch(comparisonSections(runs).join(""), /<[bi]>/);
 });

@@ -2,7 +2,7 @@ import { getPath, items, text } from "../../api/json_value.ts";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
-import { htmlPage, htmlTable } from "../../experiments/engine/common/page.ts";
+import { htmlTable } from "../../experiments/engine/common/page.ts";
 import { mean } from "../../experiments/engine/common/statistics.ts";
 import { type Curve, latencyPlot } from "../report.ts";
 
@@ -34,12 +34,11 @@ export function comparisonText(all: readonly WorkloadResult[]): string {
   return table(head, rowsOf(all));
 }
 
-export function comparisonPage(all: readonly WorkloadResult[]): string {
+export function comparisonSections(all: readonly WorkloadResult[]): string[] {
   const plots = [...Map.groupBy(all, ({ name }) => name)].map(([name, runs]) =>
     latencyPlot(`${name}: created to bound`, runs.map(({ subject, curve }) => ({ name: subject, points: curve })))
   );
-  const title = "sauropod bench scheduling";
-  return htmlPage(title, [`<h1>${title}</h1>`, htmlTable([head, ...rowsOf(all)]), ...plots].join("\n"));
+  return [htmlTable([head, ...rowsOf(all)]), ...plots];
 }
 
 /** Reads the runs that `--out DIRECTORY` saved, and prefixes their subjects with the directory's name. */

@@ -1,0 +1,85 @@
+/** Describes scheduler_perf's SchedulingBasic as workloads of `sauropod bench`, and summarizes their measurement. */
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { paced } from "../../experiments/bench/input/arrivals.ts";
+import { benchmarkPod, copiesOf, defaultNode, type Operation } from "../../experiments/bench/input/workload.ts";
+import { type MeasuredCluster, type Measurement, measureWorkload } from "../../experiments/bench/live/measure.ts";
+import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
+
+export interface Load {
+  readonly pods: number;
+  /** Pods per second in an open loop, or null for a closed loop with `concurrency` creations in flight. */
+  readonly rate: number | null;
+  readonly concurrency: number;
+  /** It breaks the scheduler's ties. The default is 1. */
+  readonly seed?: number;
+}
+
+export interface LoadResult {
+  /** The time from the first creation to the last binding. */
+  readonly elapsedMs: number;
+  readonly podsPerSecond: number;
+  readonly latencies: Readonly<Record<"createToBound" | "create" | "queue" | "decision" | "bind", LatencyHistogram>>;
+  /** The CPU milliseconds for each pod, of all processes and by their kind. */
+  readonly cpuMsPerPod: number;
+  readonly cpuMsPerPodByKind: Readonly<Record<string, number>>;
+}
+
+/** This many pods of 100m CPU fit on one of scheduler_perf's default nodes. */
+export const podsPerNode = 40;
+
+/** @throws CliError if the pods do not fit on the nodes */
+export function requireCapacity(pods: number, nodes: number): void {
+  if (pods <= nodes * podsPerNode) return;
+  throw new CliError(exitCode.usage, `${pods} pods do not fit on ${nodes} nodes: each holds ${podsPerNode}`);
+}
+
+/** Creates the nodes, and then schedules the initial pods in a closed loop. */
+export async function fillCluster(cluster: MeasuredCluster, nodes: number, load: Omit<Load, "rate">): Promise<void> {
+  const createNodes = { opcode: "createNodes", count: nodes, template: () => defaultNode } as const;
+  const { client, platform } = cluster;
+  await perform({ client, platform }, [createNodes], { ...load, rate: null });
+}
+
+/** Creates pods and waits until they are bound. @throws CliError if one gets no node, or changes its node */
+export async function runPodLoad(cluster: MeasuredCluster, load: Load): Promise<LoadResult> {
+  const { log, spentSeconds } = await perform(cluster, [], load);
+  const elapsedMs = log.boundMs.reduce((last, atMs) => Math.max(last, atMs), 0);
+  const perPod = (spent: readonly (readonly [string, number])[]) =>
+    round(spent.reduce((sum, [, seconds]) => sum + seconds, 0) * 1_000 / load.pods, 3);
+  const byKind = Map.groupBy(spentSeconds, ([name]) => name.replace(/-\d+$/, ""));
+  return {
+    elapsedMs: round(elapsedMs, 1),
+    podsPerSecond: round(1_000 * load.pods / elapsedMs, 1),
+    latencies: {
+      createToBound: histogramOf(log.boundMs.map((_, row) => log.waitMsOf(row))),
+      create: histogramOf(log.stagesMs.create),
+      queue: histogramOf(log.stagesMs.queue),
+      decision: histogramOf(log.decisionsMs),
+      bind: histogramOf(log.stagesMs.bind),
+    },
+    cpuMsPerPod: perPod([...spentSeconds]),
+    cpuMsPerPodByKind: Object.fromEntries(byKind.entries().map(([kind, spent]) => [kind, perPod(spent)])),
+  };
+}
+
+async function perform(cluster: MeasuredCluster, setUp: readonly Operation[], load: Load): Promise<Measurement> {
+  const { rate, concurrency, seed = 1 } = load;
+  const pods = paced(copiesOf(benchmarkPod(), load.pods), { rate: rate ?? undefined }, seed);
+  const operations = [...setUp, { opcode: "createPods", namespace: "default", pods, collectMetrics: true } as const];
+  const measurement = await measureWorkload(cluster, { name: "", operations }, { concurrency, seed });
+  const { log, violations: [violation] } = measurement;
+  const waiting = log.nodes.indexOf("");
+  if (violation === undefined && waiting < 0) return measurement;
+  throw new CliError(exitCode.violated, violation ?? `A pod got no node: ${log.reasonOf(waiting) ?? "no reason"}`);
+}
+
+/** @param column a column of a pod log, which may be sparse */
+export function histogramOf(column: readonly number[]): LatencyHistogram {
+  const histogram = new LatencyHistogram();
+  column.forEach((tookMs) => histogram.record(tookMs));
+  return histogram;
+}
+
+export function round(value: number, digits: number): number {
+  return Math.round(value * 10 ** digits) / 10 ** digits;
+}
