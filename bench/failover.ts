@@ -3,12 +3,12 @@ import { configMaps } from "../api/resources.ts";
 import { must } from "../base/assert.ts";
 import { apiRegisters } from "../experiments/engine/clients/api_registers.ts";
 import { liveFaultableCluster } from "../cluster/operations/control/mod.ts";
-import { isAckedWrite, timeToFirstAck } from "../experiments/engine/clients/load.ts";
+import { isAckedWrite } from "../experiments/engine/clients/load.ts";
 import { awaitRecovery, exitDetectionMs } from "../experiments/engine/driver/recovery.ts";
-import { injectFaultsUnderLoad } from "./strikes.ts";
 import { LatencyHistogram, type LatencySummary } from "../experiments/engine/common/histogram.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";
+import { measureWriteGaps } from "./write_gaps.ts";
 
 /** METHOD.md describes what this benchmark measures, what it leaves out, and the units. */
 export interface FailoverOptions {
@@ -52,39 +52,30 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
   const components = liveFaultableCluster(cluster.spec, platform);
   const namespace = "default";
   let writeCount = 0;
-  const { operations, faults } = await injectFaultsUnderLoad(
-    {
-      clients: [apiRegisters(cluster.client, namespace)],
-      async inject() {
-        const { name, pid } = must(await awaitRecovery(components, platform), "the store has a leader");
-        const at = platform.clock.monotonic();
-        Deno.kill(must(pid, "a leader runs"), "SIGKILL");
-        return { target: name, at };
-      },
-      async awaitRecovery() {
-        await platform.timers.sleep(exitDetectionMs);
-        await awaitRecovery(components, platform);
-      },
-      repeat: kills,
-      pace: { loops: writers },
-      writesOnly: true,
-      // Each write uses a new name, so a write with an unknown outcome is never overwritten.
-      nextKey: () => `write-${writeCount++}`,
-      seed: 1,
-      settleMs: pauseMs,
-      onSettled: (run, { target }, gapMs) =>
-        log(
-          `kill ${run + 1} of ${kills}: ${target}, writes again after ${gapMs === null ? "?" : Math.round(gapMs)} ms`,
-        ),
-    },
-    cluster.platform,
-  );
+  let victim = "";
   const gap = new LatencyHistogram();
-  for (const { at, target } of faults) {
-    const gapMs = timeToFirstAck(at, operations);
-    if (gapMs === null) throw new Error(`No write was acknowledged after the kill of ${target}`);
-    gap.record(gapMs);
-  }
+  const { operations } = await measureWriteGaps({
+    client: apiRegisters(cluster.client, namespace),
+    async failAndRecover() {
+      const { name, pid } = must(await awaitRecovery(components, platform), "the store has a leader");
+      victim = name;
+      const killedAt = platform.clock.monotonic();
+      Deno.kill(must(pid, "a leader runs"), "SIGKILL");
+      await platform.timers.sleep(exitDetectionMs);
+      await awaitRecovery(components, platform);
+      return killedAt;
+    },
+    repeat: kills,
+    pace: { loops: writers },
+    // Each write uses a new name, so a write with an unknown outcome is never overwritten.
+    nextKey: () => `write-${writeCount++}`,
+    seed: 1,
+    settleMs: pauseMs,
+    onGap(gapMs) {
+      gap.record(gapMs);
+      log(`kill ${gap.count} of ${kills}: ${victim}, writes again after ${Math.round(gapMs)} ms`);
+    },
+  }, platform);
   const write = new LatencyHistogram();
   const acknowledged = operations.filter(isAckedWrite).map((each) => each.operation);
   for (const { calledAt, returnedAt } of acknowledged) write.record(returnedAt - calledAt);

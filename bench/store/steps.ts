@@ -3,10 +3,10 @@ import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import type { OperationResult } from "../../experiments/engine/clients/registers.ts";
-import { isAckedWrite, timeToFirstAck } from "../../experiments/engine/clients/load.ts";
-import { injectFaultsUnderLoad } from "../strikes.ts";
+import { isAckedWrite } from "../../experiments/engine/clients/load.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { StoreStep } from "../step_names.ts";
+import { measureWriteGaps } from "../write_gaps.ts";
 import { type Client, type RunningStore } from "./target.ts";
 
 export interface StepOptions {
@@ -181,57 +181,48 @@ async function gapsStep(running: RunningStore, step: "kill" | "stop", options: S
     before?.close();
   };
   await connectToFollower();
-  const faultSubject = {
-    clients: [{
-      async perform(): Promise<OperationResult> {
-        // Send no writes before the fault.
-        if (faultAt === Infinity) return { kind: "untried", error: "" };
-        const began = clock.monotonic();
-        try {
-          await client?.put(load.key(), load.value);
-          if (began >= faultAt) writable.resolve();
-          return { kind: "done", known: null, version: null };
-        } catch (error) {
-          return { kind: "unknown", error: String(error) };
-        }
-      },
-    }],
-    async inject() {
-      const pid = running.pids[leader] ?? 0;
-      Deno.kill(pid, step === "kill" ? "SIGKILL" : "SIGSTOP");
-      writable = Promise.withResolvers();
-      const at = clock.monotonic();
-      faultAt = at;
-      const timeout = timers.schedule(gapTimeoutMs, () => writable.reject(new Error(`No write in ${gapTimeoutMs} ms`)));
-      try {
-        await writable.promise;
-      } finally {
-        timeout.cancel();
-        faultAt = Infinity;
-        if (step === "stop") Deno.kill(pid, "SIGCONT");
-      }
-      return { target: `member ${leader}`, at };
-    },
-    async awaitRecovery() {
-      if (step === "kill") await running.restart(leader);
-      await connectToFollower();
-    },
-  };
-  const { faults, operations } = await injectFaultsUnderLoad({
-    ...faultSubject,
+  async function perform(): Promise<OperationResult> {
+    // Send no writes before the fault.
+    if (faultAt === Infinity) return { kind: "untried", error: "" };
+    const began = clock.monotonic();
+    try {
+      await client?.put(load.key(), load.value);
+      if (began >= faultAt) writable.resolve();
+      return { kind: "done", known: null, version: null };
+    } catch (error) {
+      return { kind: "unknown", error: String(error) };
+    }
+  }
+  async function failAndRecover(): Promise<number> {
+    const pid = running.pids[leader] ?? 0;
+    Deno.kill(pid, step === "kill" ? "SIGKILL" : "SIGSTOP");
+    writable = Promise.withResolvers();
+    const signalledAt = clock.monotonic();
+    faultAt = signalledAt;
+    const timeout = timers.schedule(gapTimeoutMs, () => writable.reject(new Error(`No write in ${gapTimeoutMs} ms`)));
+    try {
+      await writable.promise;
+    } finally {
+      timeout.cancel();
+      faultAt = Infinity;
+      if (step === "stop") Deno.kill(pid, "SIGCONT");
+    }
+    if (step === "kill") await running.restart(leader);
+    await connectToFollower();
+    return signalledAt;
+  }
+  const { gapsMs, operations } = await measureWriteGaps({
+    client: { perform },
+    failAndRecover,
     repeat: step === "kill" ? options.kills : options.stops,
     pace: { perSecond: 1_000 / probeEveryMs, everyMs: probeEveryMs },
-    writesOnly: true,
+    // The client draws its own keys, as in the other steps.
+    nextKey: () => "",
     seed: options.seed,
     settleMs: pauseMs,
   }, platform).finally(() => client?.close());
-  const samplesMs = faults.map(({ at }) => {
-    const gapMs = timeToFirstAck(at, operations);
-    if (gapMs === null) throw new Error(`No write was acknowledged after the ${step} of a leader`);
-    return gapMs;
-  });
   return {
-    samplesMs,
+    samplesMs: [...gapsMs],
     figures: { failedOrUnknown: operations.filter((each) => !each.untried && !isAckedWrite(each)).length },
   };
 }
