@@ -16,6 +16,7 @@
  */
 import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
+import { percentile } from "../experiments/engine/common/statistics.ts";
 import { selectNode } from "../scheduler/core/cycle.ts";
 import { podInfo } from "../scheduler/core/node_info.ts";
 import type { Evaluator } from "../scheduler/core/profile.ts";
@@ -142,9 +143,9 @@ function time(podsPerRound: number, quick: boolean, onePod: (i: number) => void)
     rounds.push(((performance.now() - start) * 1000) / podsPerRound);
   }
   // Discard the first third of the rounds as JIT warm-up.
-  const sorted = rounds.slice(Math.floor(rounds.length / 3)).sort((a, b) => a - b);
-  const at = (share: number) => sorted[Math.floor(share * (sorted.length - 1))] ?? 0;
-  return { microseconds: at(0.5), microsecondsMin: at(0), microsecondsMax: at(1), podsPerRound };
+  const warm = rounds.slice(Math.floor(rounds.length / 3));
+  const at = (percent: number) => percentile(warm, percent) ?? 0;
+  return { microseconds: at(50), microsecondsMin: at(0), microsecondsMax: at(100), podsPerRound };
 }
 
 /** @throws if the evaluators produce different results */

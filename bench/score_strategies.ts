@@ -7,6 +7,7 @@ import { cpuUsage } from "node:process";
 import { featuresOf } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import { prng } from "../base/prng.ts";
+import { percentile } from "../experiments/engine/common/statistics.ts";
 import { podInfo } from "../scheduler/core/node_info.ts";
 import { placePod } from "../scheduler/core/placement.ts";
 import { Snapshot } from "../scheduler/core/snapshot.ts";
@@ -90,7 +91,7 @@ export function benchStrategies({ quick }: { readonly quick: boolean }): Strateg
       }
     }
     return runs.map(({ profile, times }) => {
-      return { nodes, profile, cpuMicroseconds: times.sort((a, b) => a - b)[times.length >> 1] ?? 0 };
+      return { nodes, profile, cpuMicroseconds: percentile(times, 50) ?? 0 };
     });
   });
 }

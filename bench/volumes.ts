@@ -4,6 +4,7 @@ import { isPodTerminal } from "../api/pods.ts";
 import { persistentVolumeClaims, pods } from "../api/resources.ts";
 import { failedError } from "../cluster/system/errors.ts";
 import { exists } from "../cluster/system/files.ts";
+import { percentile } from "../experiments/engine/common/statistics.ts";
 import { poll } from "../platform/async/mod.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine } from "./machine.ts";
@@ -100,7 +101,7 @@ export async function benchVolumes(rounds: number, log: (line: string) => void) 
     }
     log(`round ${round} of ${rounds}`);
   }
-  const medianOf = (key: string) => samples.get(key)?.toSorted((a, b) => a - b)[Math.floor(rounds / 2)] ?? NaN;
+  const medianOf = (key: string) => percentile(samples.get(key) ?? [], 50) ?? NaN;
   const figuresOf = (key: string) => ({ wallMs: medianOf(`${key} wall`), cpuMs: medianOf(`${key} cpu`) });
   return {
     benchmark: "volumes",

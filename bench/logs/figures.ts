@@ -1,3 +1,5 @@
+import { percentile } from "../../experiments/engine/common/statistics.ts";
+
 /** Collects samples by figure name, in the order in which each figure was first measured. */
 export class Figures {
   readonly #all = new Map<string, { unit: string; samples: number[] }>();
@@ -15,9 +17,8 @@ export class Figures {
 
   rows() {
     return [...this.#all].map(([what, { unit, samples }]) => {
-      const sorted = samples.toSorted((a, b) => a - b);
-      const at = (part: number) => sorted[Math.ceil(part * sorted.length) - 1];
-      return { what, unit, median: at(0.5), p95: at(0.95), least: sorted[0], most: at(1), samples: sorted.length };
+      const at = (percent: number) => percentile(samples, percent);
+      return { what, unit, median: at(50), p95: at(95), least: at(0), most: at(100), samples: samples.length };
     });
   }
 }

@@ -1,5 +1,6 @@
 import { table } from "../../cli/output.ts";
 import { defineVerb } from "../../cli/verb.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { count, emitResult, log, outputFlags } from "./emit.ts";
 
 export const dashboard = defineVerb({
@@ -16,10 +17,9 @@ export const dashboard = defineVerb({
   },
   async run({ output, out, ...options }) {
     const result = await (await import("../dashboard.ts")).benchDashboard(options, log);
-    const rows = Object.entries(result.figures).map(([name, values]) => {
-      const sorted = values.toSorted((a, b) => a - b);
-      return [name, sorted[sorted.length >> 1], sorted[0], sorted.at(-1)].map(String);
-    });
+    const rows = Object.entries(result.figures).map((
+      [name, values],
+    ) => [name, ...[50, 0, 100].map((percent) => `${percentile(values, percent)}`)]);
     const { loadAverage, commit } = result.machine;
     const text = table(["FIGURE", "MEDIAN", "LEAST", "MOST"], rows);
     await emitResult(

@@ -1,6 +1,7 @@
 import { table } from "../../cli/output.ts";
 import { defineVerb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/system/errors.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { count, emitResult, log, outputFlags } from "./emit.ts";
 
 export const ingress = defineVerb({
@@ -31,6 +32,5 @@ export const ingress = defineVerb({
 });
 
 function spread(values: readonly number[]): string {
-  const sorted = values.toSorted((a, b) => a - b);
-  return `${sorted[sorted.length >> 1]} (${sorted[0]}-${sorted.at(-1)})`;
+  return `${percentile(values, 50)} (${Math.min(...values)}-${Math.max(...values)})`;
 }

@@ -1,5 +1,6 @@
 /** Turns samples into rates, judges them, and prints the table. */
 import { table } from "../../cli/output.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import type { Sample } from "./samples.ts";
 
 /** The limits that tests/README.md states. */
@@ -36,7 +37,7 @@ const hourMs = 3_600_000;
 /** The median of the slopes between all pairs of points (Theil-Sen), which single outliers do not move. */
 export function slope(points: readonly (readonly [x: number, y: number])[]): number {
   const slopes = points.flatMap(([x, y], i) => points.slice(i + 1).map(([x2, y2]) => (y2 - y) / (x2 - x)));
-  return slopes.sort((a, b) => a - b)[slopes.length >> 1] ?? NaN;
+  return percentile(slopes, 50) ?? NaN;
 }
 
 export function ratesOf(samples: readonly Sample[]): Rates[] {

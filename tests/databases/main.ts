@@ -4,6 +4,7 @@ import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { type Ran, root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { type Example, examples, type LatencyShift } from "./examples.ts";
 import { standInArchive, standInName } from "./image.ts";
@@ -82,11 +83,11 @@ async function lostBeforeListing(
 function latencyShiftOf(requests: readonly string[][], { run, timeline }: RunResult): LatencyShift {
   const timeOf = (name: string) => timeline.find(({ event }) => event === name)?.atMs ?? NaN;
   const medianOf = (fromMs: number, toMs: number) => {
-    const sorted = requests.filter(([own, , due, , ok]) =>
+    const latenciesMs = requests.filter(([own, , due, , ok]) =>
       Number(own) === run && ok === "true" && Number(due) >= fromMs && Number(due) < toMs
     )
-      .map(([, , , latency]) => Number(latency)).sort((a, b) => a - b);
-    return sorted[sorted.length >> 1] ?? NaN;
+      .map(([, , , latency]) => Number(latency));
+    return percentile(latenciesMs, 50) ?? NaN;
   };
   // On a busy machine a delay takes seconds to be in effect.
   const tookMs = timeline.find(({ event }) => event === "fault")?.tookMs ?? 0;

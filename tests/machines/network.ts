@@ -4,6 +4,7 @@ import type { ConfigMap, Node } from "../../api/gen/types.ts";
 import { configMaps, nodes } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { isReady } from "../../cluster/model/ready.ts";
+import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { Network } from "../../experiments/engine/subjects/machines.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 
@@ -25,10 +26,10 @@ export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
 }
 
 export function figure(what: string, seconds: readonly number[]): void {
-  const sorted = seconds.toSorted((a, b) => a - b).map((each) => each.toFixed(2));
+  const at = (percent: number) => percentile(seconds, percent)?.toFixed(2);
   const load = Deno.loadavg().map((each) => each.toFixed(1)).join(" ");
   console.log(
-    `${what}: median ${sorted[sorted.length >> 1]} s, worst ${sorted.at(-1)} s, of ${sorted.length}; load ${load}`,
+    `${what}: median ${at(50)} s, worst ${at(100)} s, of ${seconds.length}; load ${load}`,
   );
 }
 

@@ -1,4 +1,5 @@
 /** Groups the failed requests of one traffic into outages, by the rule that docs/experiments.md states. */
+import { percentile } from "../common/statistics.ts";
 import type { RequestRow, StepRow } from "../recording/rows.ts";
 
 export interface Outage {
@@ -104,5 +105,5 @@ export function outagesOf(
 }
 
 function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 1;
+  return percentile(values, 50) ?? 1;
 }

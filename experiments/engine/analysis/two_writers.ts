@@ -1,4 +1,5 @@
 /** Finds the periods in which more than one server acknowledged writes, from the servers that client pods name. */
+import { quantile } from "../common/statistics.ts";
 import type { TrafficRecording } from "../recording/rows.ts";
 
 export interface TwoWriters {
@@ -45,7 +46,7 @@ export function twoWritersOf(traffic: readonly Pick<TrafficRecording, "kind" | "
 function activePeriods(times: Float64Array): { startMs: number; endMs: number }[] {
   const pauses = times.subarray(1).map((atMs, i) => atMs - (times[i] ?? 0)).sort();
   // Two writes are too few to tell a usual pause from a break.
-  const usualMs = pauses.length > 2 ? pauses[Math.floor(pauses.length / 2)] ?? 0 : 0;
+  const usualMs = pauses.length > 2 ? quantile(pauses, 50) : 0;
   const periods: { startMs: number; endMs: number }[] = [];
   for (const atMs of times) {
     const open = periods.at(-1);
