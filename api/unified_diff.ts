@@ -78,11 +78,19 @@ function longestRun(
       if (inB < bStart || inB >= bEnd) continue;
       const length = (lengths.get(inB - 1) ?? 0) + 1;
       next.set(inB, length);
-      if (length > size) [i, j, size] = [inA - length + 1, inB - length + 1, length];
+      if (length > size) {
+        i = inA - length + 1;
+        j = inB - length + 1;
+        size = length;
+      }
     }
     lengths = next;
   }
-  while (i > aStart && j > bStart && a[i - 1] === b[j - 1]) [i, j, size] = [i - 1, j - 1, size + 1];
+  while (i > aStart && j > bStart && a[i - 1] === b[j - 1]) {
+    i--;
+    j--;
+    size++;
+  }
   while (i + size < aEnd && j + size < bEnd && a[i + size] === b[j + size]) size++;
   return { aStart: i, aEnd: i + size, bStart: j, bEnd: j + size };
 }

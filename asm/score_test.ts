@@ -75,7 +75,8 @@ Deno.test("the WASM score engine's least-allocated score equals int64 arithmetic
       // Up to four times the largest capacity that is scored in float64.
       const capacity = Math.ceil(random.next() * 2 ** (1 + random.int(48)));
       const free = Math.min(capacity, Math.max(0, Math.round(capacity * random.int(101) / 100) + random.int(3) - 1));
-      [allocatable[i], used[i]] = [capacity, capacity - free];
+      allocatable[i] = capacity;
+      used[i] = capacity - free;
       engine.derive(i);
       return (100 + Number(BigInt(free) * 100n / BigInt(capacity))) >> 1;
     });
@@ -95,7 +96,8 @@ Deno.test("the WASM score engine rounds the balanced-allocation score exactly as
   assert.ok(cpu && memory && allocatable);
   for (let round = 0; round < 200; round++) {
     const expected: number[] = Array.from({ length: count }, (_, i): number => {
-      [cpu[i], memory[i]] = [40 * random.int(76), random.int(110) * 2 ** 20 + round % 2];
+      cpu[i] = 40 * random.int(76);
+      memory[i] = random.int(110) * 2 ** 20 + round % 2;
       engine.derive(i);
       const difference: number = ((cpu[i] ?? 0) + request.cpu) / 4_000 -
         Math.min((memory[i] ?? 0) / (100 * 2 ** 20), 1);

@@ -13,8 +13,10 @@ export function readPem(text: string): PemBlock[] {
   let lines: string[] = [];
   for (const line of text.split("\n").map((each) => each.trimEnd())) {
     const beginLabel = /^-----BEGIN (.*)-----$/.exec(line)?.[1];
-    if (beginLabel !== undefined) [type, lines] = [beginLabel, []];
-    else if (!line.startsWith("-----END ")) lines.push(line);
+    if (beginLabel !== undefined) {
+      type = beginLabel;
+      lines = [];
+    } else if (!line.startsWith("-----END ")) lines.push(line);
     else {
       if (type !== undefined && line === `-----END ${type}-----`) {
         const body = lines.filter((each) => !each.includes(":"));

@@ -70,7 +70,8 @@ function firstInvalidByte(bytes: Uint8Array): number {
     offset += utf8(text.slice(from, at)).length;
     // Skip a U+FFFD that is really in the file rather than produced by the decoder.
     if (bytes[offset] !== 0xef || bytes[offset + 1] !== 0xbf || bytes[offset + 2] !== 0xbd) return offset;
-    [from, offset] = [at + 1, offset + 3];
+    from = at + 1;
+    offset += 3;
   }
 }
 

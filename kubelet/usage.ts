@@ -52,7 +52,8 @@ export function createUsageReporter(deps: UsageDeps): UsageReporter {
     const machine = parseMachineUsage(files);
     const sample = { machine: await deps.ofNode?.(machine) ?? machine, runtime };
     if (newer === null || runtime.takenAtMs - newer.runtime.takenAtMs >= limits.usageWindowMs) {
-      [older, newer] = [newer, sample];
+      older = newer;
+      newer = sample;
     }
     return sample;
   }

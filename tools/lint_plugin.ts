@@ -186,7 +186,7 @@ const noLiteralSpread: Deno.lint.Rule = {
   }),
 };
 
-/** `const [a, b] = [x, y]` makes its reader pair names with values by counting. */
+/** `const [a, b] = [x, y]` makes its reader pair names with values by counting, and so does such an assignment. */
 const noParallelDeclaration: Deno.lint.Rule = {
   create: (context) => ({
     VariableDeclarator(node) {
@@ -198,6 +198,19 @@ const noParallelDeclaration: Deno.lint.Rule = {
         node,
         message: "Several values are declared through one array",
         hint: "Declare each on its own",
+      });
+    },
+    AssignmentExpression(node) {
+      const values = withoutCast(node.right);
+      if (node.left.type !== "ArrayPattern" || values.type !== "ArrayExpression") return;
+      const textOf = (each: Deno.lint.Node | null) => each && context.sourceCode.getText(each);
+      const targets = node.left.elements.map(textOf);
+      const isSwap = values.elements.every((each) => targets.includes(textOf(each)));
+      if (isSwap || values.elements.some((each) => each?.type === "SpreadElement")) return;
+      context.report({
+        node,
+        message: "Several values are assigned through one array",
+        hint: "Assign each on its own",
       });
     },
   }),

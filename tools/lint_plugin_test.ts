@@ -83,5 +83,6 @@ Deno.test("the no-loose-assertion lint rule flags named imports of node:assert's
 Deno.test("the lint rules refuse a spread of a literal and a declaration through an array, which only save lines", () => {
   deepEqual(found("cli/a.ts", "f({ ...{ a, b }, c }, { ...{ d: 1 } as const })"), Array(2).fill("no-literal-spread"));
   deepEqual(found("cli/a.ts", "const [a, b] = [x, y];"), ["no-parallel-declaration"]);
+  deepEqual(found("cli/a.ts", "[a, b] = [x, a];"), ["no-parallel-declaration"]);
   deepEqual(found("cli/a.ts", "f({ ...a && { b } }); const [c, d] = g(); const [e] = [...h]; [x, y] = [y, x];"), []);
 });

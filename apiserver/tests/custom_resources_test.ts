@@ -287,7 +287,8 @@ Deno.test("two CRD versions serve one object with their own defaults, and a chan
   }]);
   await watch.cancel();
   const swapped = structuredClone(two.spec.versions);
-  [swapped[0].storage, swapped[1].storage] = [false, true];
+  swapped[0].storage = false;
+  swapped[1].storage = true;
   const moved = await server.patch(`${path}/things.example.com`, { spec: { versions: swapped } });
   assert.deepEqual(moved.body.status.storedVersions, ["v1beta1", "v1"]);
 });

@@ -63,7 +63,8 @@ function editDistance(first: string, second: string): number {
       }
       row.push(cost);
     }
-    [before, last] = [last, row];
+    before = last;
+    last = row;
   }
   return last[b.length] ?? 0;
 }

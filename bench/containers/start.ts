@@ -46,7 +46,8 @@ export async function benchContainerStart({ runs }: { readonly runs: number }): 
       if (runc !== null) byRunc.record(performance.now() - done);
     }
     const { pid, shimPid, ended } = await world.launcher.start(world.spec(["sleep", "1000"]));
-    [shimBytes, sandboxBytes] = [await privateBytes(shimPid), await privateBytes(world.sandboxPid)];
+    shimBytes = await privateBytes(shimPid);
+    sandboxBytes = await privateBytes(world.sandboxPid);
     for (let index = 0; index < runs; index++) {
       const began = performance.now();
       const session = await world.launcher.exec({ ...world.spec(["true"]), pid, terminal: null, stdin: false });

@@ -64,7 +64,8 @@ export class LocalControlPlane implements Plane, AsyncDisposable {
   #hasFaultsOfComponents = false;
 
   constructor(spec: ClusterSpec, platform: Platform, demo?: Demo) {
-    [this.#demo, this.#owner] = [demo, `dashboard-${platform.random.uuid().slice(0, 8)}`];
+    this.#demo = demo;
+    this.#owner = `dashboard-${platform.random.uuid().slice(0, 8)}`;
     this.#spec = spec;
     this.#platform = platform;
     this.#client = adminClient(spec, platform);

@@ -33,9 +33,13 @@ export function resolveSettings(
     const here = said?.get(name);
     const count = counts[name];
     if (source !== undefined) origins[name] = source === "flag" ? `--${kebabCase(name)}` : variable ?? source;
-    else if (count !== undefined) [values[name], origins[name]] = [count, `${read?.file}, nodes`];
-    else if (here !== undefined) [values[name], origins[name]] = [here.value, `${read?.file}, line ${here.line}`];
-    else origins[name] = defaultOrigin;
+    else if (count !== undefined) {
+      values[name] = count;
+      origins[name] = `${read?.file}, nodes`;
+    } else if (here !== undefined) {
+      values[name] = here.value;
+      origins[name] = `${read?.file}, line ${here.line}`;
+    } else origins[name] = defaultOrigin;
   }
   // An autoscaled cluster starts at its minimum size, but with at least one worker for its add-ons.
   if (values.maxWorkers !== undefined && origins.workers === defaultOrigin) values.workers = values.minWorkers || 1;

@@ -30,7 +30,10 @@ export function observeWatches(
   const totalMs = () => closedMs + (failedAtMs === undefined ? 0 : clock.monotonic() - failedAtMs);
   const fail = (error: unknown, atMs: number) => {
     // After a 410, the informer lists again at once.
-    if (!isExpired(error)) [failedAtMs, reason] = [failedAtMs ?? atMs, errorMessage(error)];
+    if (!isExpired(error)) {
+      failedAtMs ??= atMs;
+      reason = errorMessage(error);
+    }
   };
   const observed: RestClient = {
     ...client,
@@ -44,7 +47,8 @@ export function observeWatches(
     async *watch(info, options) {
       const startMs = clock.monotonic();
       const isFirst = watches++ === 0;
-      [closedMs, failedAtMs] = [totalMs(), undefined];
+      closedMs = totalMs();
+      failedAtMs = undefined;
       try {
         for await (const change of client.watch<never>(info, options)) {
           if (change.type === "ERROR" && change.object.code !== 410) fail(change.object.message, clock.monotonic());

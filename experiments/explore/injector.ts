@@ -66,7 +66,9 @@ export class FaultInjector {
   }
 
   beginStep(faults: readonly Fault[]): void {
-    [this.#faults, this.#writes, this.#notified] = [faults, 0, new Set()];
+    this.#faults = faults;
+    this.#writes = 0;
+    this.#notified = new Set();
     this.lastActivityMs = this.#deps.clock.monotonic();
     for (const fault of faults) {
       if (!("resource" in fault) || this.#pausedResources.has(fault.resource)) continue;

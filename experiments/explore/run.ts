@@ -186,7 +186,8 @@ class Run {
             this.#objects.set(key, object);
             if (kv.version === 1) this.#newest.set(object.kind, key.slice(key.lastIndexOf("/") + 1));
           } else if (!this.#objects.delete(key)) continue;
-          [this.#state, this.#lastChangeMs] = [null, this.#platform.clock.monotonic()];
+          this.#state = null;
+          this.#lastChangeMs = this.#platform.clock.monotonic();
         }
       },
       onClose() {},

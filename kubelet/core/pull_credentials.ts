@@ -96,10 +96,16 @@ function matches(glob: string, label: string): boolean {
   let star = -1;
   let from = 0;
   while (i < label.length) {
-    if (glob[at] === "*") [star, from] = [at++, i];
-    else if (at < glob.length && glob[at] === label[i]) [at, i] = [at + 1, i + 1];
-    else if (star >= 0) [at, i] = [star + 1, ++from];
-    else return false;
+    if (glob[at] === "*") {
+      star = at++;
+      from = i;
+    } else if (at < glob.length && glob[at] === label[i]) {
+      at++;
+      i++;
+    } else if (star >= 0) {
+      at = star + 1;
+      i = ++from;
+    } else return false;
   }
   while (glob[at] === "*") at++;
   return at === glob.length;

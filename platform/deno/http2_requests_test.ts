@@ -147,7 +147,10 @@ Deno.test("HTTP/2 responses of one event loop turn are sent in one write, howeve
   const released = Promise.withResolvers<void>();
   let requests = 0;
   serveRequests({
-    start: (receive, ended) => void ([toServer, onEnd] = [receive, ended]),
+    start: (receive, ended) => {
+      toServer = receive;
+      onEnd = ended;
+    },
     write: (bytes) => Promise.resolve().then(() => (writes++, settingsSent.resolve(), client.receive(bytes))),
     close: () => {},
     destroy: () => {},

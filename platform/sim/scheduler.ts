@@ -150,7 +150,10 @@ export class Scheduler {
     this.trace.addNumber(next.at);
     this.trace.addLabel(next.label);
     this.trace.addNumber(next.detail);
-    if (next.at >= this.#busySinceMs + 1) [this.#busy, this.#busySinceMs] = [0, next.at];
+    if (next.at >= this.#busySinceMs + 1) {
+      this.#busy = 0;
+      this.#busySinceMs = next.at;
+    }
     next.run?.();
     return null;
   }

@@ -18,7 +18,8 @@ if (!Deno.args.includes("kills")) {
   const commands = badCommands(test).filter((command) => isChosen(command.join(" ")));
   const failures = await tryBadCommands(test, commands);
   console.log([...failures, `bad values: ${commands.length} commands`].join("\n\n"));
-  [passed, failed] = [commands.length - failures.length, failures.length];
+  passed = commands.length - failures.length;
+  failed = failures.length;
 }
 
 // A cluster for each scenario, so that one failure does not fail those after it.
@@ -31,7 +32,10 @@ for (let index = 0, count = Deno.args.includes("values") ? 0 : 1; index < count;
   await populate(test);
   try {
     let step = 1;
-    while (await interrupt(test, scenario, step)) [step, passed] = [step + 1, passed + 1];
+    while (await interrupt(test, scenario, step)) {
+      step++;
+      passed++;
+    }
     if (step === 1) throw new Error(`${scenario.title} was never killed`);
     console.log(`${scenario.title}: ${step - 1} steps`);
   } catch (error) {

@@ -62,7 +62,10 @@ export async function coveringRows<Value>(
       for (const [, [factor, value]] of shuffled.filter(([, [factor, value]]) => best[factor] !== value)) {
         const changed = best.with(factor, value);
         const changedGain = gainOf(changed);
-        if (changedGain >= gain && await isValid(changed)) [best, gain] = [changed, changedGain];
+        if (changedGain >= gain && await isValid(changed)) {
+          best = changed;
+          gain = changedGain;
+        }
       }
     }
     return best;

@@ -31,7 +31,8 @@ async function runHere({ row, number }: { row: ClusterRow; number: number }): Pr
   const finished: string[] = [];
   function onStep(next: string): void {
     finished.push(`${current} ${Math.round((performance.now() - startedAt) / 1_000)} s`);
-    [current, startedAt] = [next, performance.now()];
+    current = next;
+    startedAt = performance.now();
   }
   try {
     await runLife(row, number, onStep);

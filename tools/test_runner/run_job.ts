@@ -54,7 +54,8 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
       const next = fileStartedBy(line);
       if (next === undefined || next === file || !job.files.includes(next)) continue;
       recordTime();
-      [file, fileStartedAt] = [next, performance.now()];
+      file = next;
+      fileStartedAt = performance.now();
     }
     recordTime();
   }

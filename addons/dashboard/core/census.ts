@@ -35,10 +35,8 @@ export class NodeUsageTracker {
     const cell = this.#cell(metadata?.name ?? "");
     const isReady = status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
     cell.state = isGone ? "absent" : !isReady ? "notReady" : spec?.unschedulable ? "cordoned" : "ready";
-    [cell.zone, cell.isCordoned] = [
-      metadata?.labels?.["topology.kubernetes.io/zone"] ?? "",
-      spec?.unschedulable === true,
-    ];
+    cell.zone = metadata?.labels?.["topology.kubernetes.io/zone"] ?? "";
+    cell.isCordoned = spec?.unschedulable === true;
     const { pods = "0", cpu = "0", memory = "0" } = isGone ? {} : status?.allocatable ?? {};
     cell.allocatable = { pods: parseInteger(pods), cpu: parseMilli(cpu), memory: parseInteger(memory) };
     this.#changedCells.add(cell);

@@ -57,6 +57,8 @@ onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<UsageRequest>) 
   setInterval(postChanges, updateIntervalMs);
   setInterval(() => {
     const now = performance.now();
-    [changesPerSecond, changes, countedAt] = [changes * 1000 / (now - countedAt), 0, now];
+    changesPerSecond = changes * 1000 / (now - countedAt);
+    changes = 0;
+    countedAt = now;
   }, 1000);
 };

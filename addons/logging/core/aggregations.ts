@@ -270,7 +270,10 @@ function statistics(column: Column, wanted: "count" | "min" | "max" | "sum" | "a
     return {
       add(line) {
         for (const value of column.of(line).map(Number)) {
-          [count, sum, min, max] = [count + 1, sum + value, Math.min(min, value), Math.max(max, value)];
+          count++;
+          sum += value;
+          min = Math.min(min, value);
+          max = Math.max(max, value);
         }
       },
       result() {

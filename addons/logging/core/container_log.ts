@@ -80,11 +80,9 @@ export class ContainerLog {
     if (this.#isContinuation || (this.#stamp !== "" && line.startsWith(this.#stamp))) this.#nanos++;
     else {
       const [whole = "", second, fraction = "", zone] = stamp.exec(line) ?? [];
-      [this.#stamp, this.#secondMs, this.#nanos] = [
-        whole,
-        Date.parse(`${second}${zone}`),
-        Number(fraction.padEnd(9, "0")),
-      ];
+      this.#stamp = whole;
+      this.#secondMs = Date.parse(`${second}${zone}`);
+      this.#nanos = Number(fraction.padEnd(9, "0"));
     }
     // Skip lines without a timestamp: they are kubelet messages, such as an error about a missing file.
     if (Number.isNaN(this.#secondMs)) return null;

@@ -74,7 +74,9 @@ export class ValueSplitter {
     for (;;) {
       if (this.#pendingValues === 0 && this.#at <= bytes.length) {
         values.push(bytes.subarray(0, this.#at));
-        [bytes, this.#at, this.#pendingValues] = [bytes.subarray(this.#at), 0, 1];
+        bytes = bytes.subarray(this.#at);
+        this.#at = 0;
+        this.#pendingValues = 1;
       }
       const head = headAt(bytes, this.#at);
       if (head === null) break;

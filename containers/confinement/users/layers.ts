@@ -28,7 +28,10 @@ export function readFileFromLayers(layers: readonly LayerFiles[], path: string, 
     const name = remainingParts.pop();
     if (name === undefined) return null; // the path names a directory
     if (name === "..") {
-      if (names.length > 0) [names, places] = [names.slice(0, -1), places.slice(0, -1)];
+      if (names.length > 0) {
+        names = names.slice(0, -1);
+        places = places.slice(0, -1);
+      }
       continue;
     }
     const at = [...names, name].join("/");
@@ -41,7 +44,10 @@ export function readFileFromLayers(layers: readonly LayerFiles[], path: string, 
     } else if (kind === "link") {
       if (++links > maxSymlinks) return null;
       const target = top.readLink(at);
-      if (target.startsWith("/")) [names, places] = [[], [layers]];
+      if (target.startsWith("/")) {
+        names = [];
+        places = [layers];
+      }
       remainingParts.push(...pathParts(target).reverse());
     } else {
       return kind === "file" && remainingParts.length === 0 ? top.read(at, 0, maxBytes) : null;

@@ -65,7 +65,10 @@ export function parseAuthEntry(entry: Readonly<Record<string, unknown>>): Regist
     try {
       const text = fromUtf8(Uint8Array.fromBase64(textOf(entry.auth)));
       const colon = text.indexOf(":");
-      if (colon > 0) [username, password] = [text.slice(0, colon), text.slice(colon + 1).replace(/\0+$/, "")];
+      if (colon > 0) {
+        username = text.slice(0, colon);
+        password = text.slice(colon + 1).replace(/\0+$/, "");
+      }
     } catch {
       return null;
     }

@@ -268,7 +268,10 @@ export class StepRunner {
       const found = objects.find((object) =>
         !this.#isReady(object) || replicas > 0 && view.podsOf(object).length < replicas
       );
-      if (found !== undefined) [unready, sinceMs] = [found, platform.clock.monotonic()];
+      if (found !== undefined) {
+        unready = found;
+        sinceMs = platform.clock.monotonic();
+      }
       return found === undefined && platform.clock.monotonic() - sinceMs >= forMs;
     });
     if (isDone || unready === undefined) return;

@@ -30,7 +30,8 @@ export function Logs({ object: pod }: ObjectViewProps) {
     let kept = "";
     let fresh = "";
     function draw(): void {
-      [kept, fresh] = [appendToLogTail(kept, fresh), ""];
+      kept = appendToLogTail(kept, fresh);
+      fresh = "";
       if (!signal.aborted) setLog(kept);
     }
     draw();
