@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { parse, parseDocument, stringify } from "yaml";
 import { root, run, succeeded, type TestHome } from "../../e2e/harness.ts";
 import { Background } from "../background.ts";
 
@@ -57,12 +58,15 @@ async function startPrometheus(test: TestHome): Promise<Background> {
         labels: { component },
       })),
     );
+  const config = parseDocument(await Deno.readTextFile(`${examples}/prometheus.yml`));
+  for (const interval of ["scrape_interval", "evaluation_interval"]) config.setIn(["global", interval], "2s");
+  const alerts = parse(await Deno.readTextFile(`${examples}/alerts.yml`), (key, value) => {
+    if (key === "for") return "0s";
+    return key === "expr" ? String(value).replace("> 0.9", "> 0") : value;
+  });
   const files = {
-    "prometheus.yml": (await Deno.readTextFile(`${examples}/prometheus.yml`)).replaceAll("15s", "2s"),
-    "alerts.yml": (await Deno.readTextFile(`${examples}/alerts.yml`)).replace(/for: \w+/g, "for: 0s").replaceAll(
-      "> 0.9",
-      "> 0",
-    ),
+    "prometheus.yml": String(config),
+    "alerts.yml": stringify(alerts),
     "ca.crt": await Deno.readTextFile(`${test.home}/clusters/default/pki/ca.crt`),
     token: await test.ok("create", "token", "prometheus", "--namespace", "monitoring"),
     "secure.json": targets("https:"),

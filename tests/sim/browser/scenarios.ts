@@ -1,3 +1,4 @@
+import { parseAllDocuments } from "yaml";
 import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
 import { defaultCluster, readExperiment } from "../../../experiments/engine/file/read.ts";
 import { readObjects } from "../../../experiments/engine/input/mod.ts";
@@ -37,7 +38,9 @@ export async function readJob(name: typeof jobNames[number], size: { seed: numbe
   if (name !== "survey") return await readScenario(name, size);
   const cluster = await plainCluster({ controlPlanes: 3, workers: size.workers, zones: 3, timers: "upstream" });
   // With one replica, the survey has findings and remedies to try.
-  const manifests = (await Deno.readTextFile(application)).replace("replicas: 3", "replicas: 1");
+  const documents = parseAllDocuments(await Deno.readTextFile(application));
+  documents.find((each) => each.hasIn(["spec", "replicas"]))?.setIn(["spec", "replicas"], 1);
+  const manifests = documents.join("");
   return JSON.parse(JSON.stringify({ seed: size.seed, manifests, cluster }));
 }
 
