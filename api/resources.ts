@@ -34,7 +34,9 @@ export interface ResourceInfo {
 type More = Partial<Pick<ResourceInfo, "namespaced" | "shortNames" | "categories" | "subresources">>;
 
 /**
- * @param resource the plural @param more defaults to namespaced, with no short names, categories or subresources
+ * Describes a resource, such as that of a CRD, for a client or an informer.
+ * @param resource the plural
+ * @param more defaults to namespaced, with no short names, categories or subresources
  * @example
  * ```ts
  * const widgets = defineResource("example.com", "v1", "Widget", "widgets", { subresources: ["status"] });
@@ -406,6 +408,7 @@ export function apiVersionOf(info: Pick<ResourceInfo, "group" | "version">): str
 }
 
 /**
+ * Returns the kind of a resource's lists, which by default is its own kind followed by `List`.
  * @example
  * ```ts
  * listKindOf(pods); // "PodList"
@@ -416,7 +419,7 @@ export function listKindOf(info: Pick<ResourceInfo, "kind" | "listKind">): strin
 }
 
 /**
- * `/api/v1` or `/apis/apps/v1`, then `/namespaces/NS` when given, then the plural, then the name and sub-resource.
+ * Returns the URL path of a collection, an object or a subresource. By default it is the collection of all namespaces.
  * @example
  * ```ts
  * pathOf(pods, "default", "web", "log"); // "/api/v1/namespaces/default/pods/web/log"

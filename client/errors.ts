@@ -65,6 +65,7 @@ export function isConflict(error: unknown): boolean {
 }
 
 /**
+ * Returns whether a creation failed because an object of that name exists.
  * @example
  * ```ts
  * declare const creation: Promise<unknown>;

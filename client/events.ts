@@ -70,19 +70,20 @@ export interface EventRecorderDeps {
   readonly log: Log;
   /** Names this process in Events that have {@linkcode EventDetails}. Defaults to the host or the component. */
   readonly instance?: string;
-  /** Applies the rate limit per distinct message, as events.k8s.io does. */
+  /** Applies the rate limit per distinct message, as events.k8s.io does. Default false. */
   readonly limitsByMessage?: boolean;
   /**
    * Events that follow a write within this time are batched, so that they share a request and an fsync in the store.
    * The first Event after an idle period is not delayed. Default 0.
    */
   readonly gatherMs?: number;
-  /** Overrides the queue limit, for a component that emits large bursts of Events. */
+  /** Overrides the queue limit of 4,096, for a component that emits large bursts of Events. */
   readonly queuedEventsMax?: number;
 }
 
 /**
  * Returns a reference to `object` for {@linkcode EventRecorder.event}.
+ * @param fieldPath names a part of the object, such as a container; by default the reference is to the whole
  * @example
  * ```ts
  * import { pods } from "sauropod/resources";
@@ -127,7 +128,7 @@ interface PendingEvent {
  * Records Events like client-go's broadcaster. A repeated Event increments its count. More than ten in ten minutes that
  * differ only by message are combined. Each object and type is limited to a burst of 25, then one per five minutes.
  * @param source the reporting component, and its node if it has one
- * @param seriesMax lowers the limits on cached series and queued Events
+ * @param seriesMax lowers the limits on cached series and queued Events, which are 4,096 each by default
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";

@@ -23,6 +23,8 @@ export interface InformerDeps {
  * any apiserver; a 410 causes a relist, which reports missing objects as deleted. Handlers always see an object's
  * latest state but may miss intermediate ones. An exception in a handler, indexer or transform affects only that
  * object: it is logged and recorded as an Event, and the object's next change is processed normally.
+ *
+ * By default it caches whole objects of all namespaces, begins with a list, and has no indexes.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";

@@ -42,6 +42,7 @@ export { createWorkQueue, runWorkers, type WorkQueue, type WorkQueueOptions } fr
 
 /**
  * Reads a kubeconfig. The YAML parser is imported on first use, since cluster components do not need it.
+ * @param context defaults to the current context
  * @example
  * ```ts
  * import { readFile } from "node:fs/promises";

@@ -45,6 +45,7 @@ export function reportFailure(
 }
 
 /**
+ * Returns an error with its stack as text, for a log.
  * @example
  * ```ts
  * stackOf(new Error("failed")); // "Error: failed\n    at ..."

@@ -20,6 +20,8 @@ type Access = Pick<TransportOptions, "endpoints" | "tls" | "token" | "overrides"
  * Finds the cluster as kubectl does: it merges the files of `KUBECONFIG`, reads the files that they name, and runs
  * `exec` plug-ins. A token is renewed when it expires; a client certificate is read once.
  *
+ * By default `paths` are those of `KUBECONFIG`, or else ~/.kube/config, and `context` is the current context. The
+ * namespace is that of the context, or else `default`.
  * @example
  * ```ts
  * import { kubeconfigHost } from "sauropod/node";

@@ -40,6 +40,7 @@ interface Call {
 
 /**
  * Creates a typed client over `transport`. With `msgpack` encoding, patches and errors may still be JSON.
+ * By default objects come with their managedFields.
  * @example
  * ```ts
  * import type { Transport } from "sauropod/client";

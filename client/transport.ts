@@ -34,11 +34,11 @@ export interface TransportOptions {
   readonly currentToken?: () => Promise<string | undefined>;
   /** Whether to offer HTTP/2 (default true). `only` is cheaper, but needs HTTP/2 endpoints and no proxy. */
   readonly http2?: boolean | "only";
-  /** The timeout of non-watch requests. Defaults to `limits.requestTimeoutMs`. */
+  /** The timeout of non-watch requests. Defaults to 10 s. */
   readonly requestTimeoutMs?: number;
-  /** Aligns liveness probes to the wall clock, so that clients on one machine wake together. */
+  /** Aligns liveness probes to the wall clock, so that clients on one machine wake together. Default false. */
   readonly alignsProbes?: boolean;
-  /** Sends frequent small writes over a standing stream. It needs `http2: "only"`, and is ignored with a token. */
+  /** Sends frequent small writes over a standing stream. It needs `http2: "only"` and no token. Default false. */
   readonly streamsWrites?: boolean;
 }
 
@@ -93,6 +93,8 @@ interface Endpoint {
  * (`init.stream`) use separate connections, except the first ones with `http2: "only"`. An apiserver with idle watches
  * or a slow response is probed, and if that fails, or it alone has no quorum of the store, all its in-flight requests
  * are aborted.
+ *
+ * By default it offers HTTP/2, sends no token and no client certificate, and gives a request other than a watch 10 s.
  * @example
  * ```ts
  * import { openKubeconfig } from "sauropod/kubeconfig";

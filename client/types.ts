@@ -103,7 +103,7 @@ export interface InformerOptions<T> {
   readonly namespace?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
-  /** Gets the initial state from the watch (KEP-3157), falling back to a list if that is unsupported. */
+  /** Gets the initial state from the watch (KEP-3157), falling back to a list if that is unsupported. Default false. */
   readonly watchList?: boolean;
   /** The initial batching delay; see {@linkcode Informer.pace}. */
   readonly gatherMs?: number;

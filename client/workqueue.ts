@@ -30,13 +30,17 @@ export interface WorkQueue<K> {
 }
 
 export interface WorkQueueOptions {
+  /** The delay after a key's first failure. Defaults to 5 ms. */
   readonly baseDelayMs?: number;
+  /** The longest delay after a failure. Defaults to 60 s. */
   readonly maxDelayMs?: number;
   /** If omitted, no metrics are recorded. */
   readonly metrics?: WorkQueueMetrics;
 }
 
 /**
+ * Creates a queue like client-go's, which holds each key once and never hands one to two workers at a time. By default
+ * a key that failed is retried after 5 ms, and that delay doubles up to 60 s.
  * @typeParam K compared as Map keys are: use strings or numbers
  * @example
  * ```ts

@@ -23,6 +23,7 @@ export interface WorkQueueMetrics {
 }
 
 /**
+ * Registers the `workqueue_*` metrics of one queue.
  * @param name the queue's `name` label, as in client-go; call this only once per name and process
  * @example
  * ```ts

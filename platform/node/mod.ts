@@ -37,7 +37,9 @@ function createRandom(): Random {
 }
 
 /**
+ * Creates the clock, timers, HTTP client, log and metrics that the API client needs on Node.
  * @param options.component named on every log line, which goes to standard error
+ * @param options.logLevel defaults to `info`
  * @example
  * ```ts
  * const platform = createNodePlatform({ component: "mine", logLevel: "debug" });
