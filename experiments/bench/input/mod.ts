@@ -62,7 +62,9 @@ function readParts(file: string, { objects: read }: Input, notes: string[]): Man
 }
 
 /** @throws CliError for a bad file, or a flag that does not apply to it */
-export async function readInput(options: InputOptions): Promise<BenchInput> {
+export async function readInput(given: InputOptions): Promise<BenchInput> {
+  // The CLI passes false for a switch that was not given, and only a flag that was given may be refused.
+  const options = { ...given, skipBadRows: given.skipBadRows || undefined };
   const { kubeconfig, context } = options;
   if (kubeconfig !== undefined && options.input !== undefined) {
     throw usageError(`--kubeconfig goes without a file: either it or ${options.input} is the input`, {

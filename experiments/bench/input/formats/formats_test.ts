@@ -260,6 +260,11 @@ Deno.test("bad rows are refused with a hint, or skipped and counted by their fau
   assert.throws(() => read([...lines, '"e,1,', "f,1,"], undefined, { skipBadRows: true }), /line 6: a quote/);
 });
 
+Deno.test("--skip-bad-rows is refused without a table, but only if it is given", async () => {
+  assert.equal((await readInput({ skipBadRows: false })).cases.length, 1);
+  await assert.rejects(readInput({ skipBadRows: true }), /--skip-bad-rows is for a table/);
+});
+
 Deno.test("a file of another format is refused by that format's name", async () => {
   for (
     const [name, content, message] of [
