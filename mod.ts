@@ -5,7 +5,16 @@
 import { startEnvtest, startLiveCluster, startSimCluster } from "./cluster/mod.ts";
 
 export type { ListOptions, ObjectList, RestClient, WatchChange, WatchOptions } from "./client/types.ts";
-export type { SchedulerNode, SchedulerPlugin, SchedulerResources } from "./scheduler/mod.ts";
+export type {
+  JobFacts,
+  JobQueue,
+  QueuedJob,
+  QueuePolicy,
+  SchedulerNode,
+  SchedulerPlugin,
+  SchedulerResources,
+  SchedulingContext,
+} from "./scheduler/mod.ts";
 export type * from "./api/gen/types.ts";
 export {
   type BenchmarkOptions,

@@ -10,4 +10,11 @@ export { type ExtensionPoint, extensionPoints, type PluginArgs, type ProfileSett
 export { type Simulation, type Simulator, startSimulator } from "./trial.ts";
 export type { ExtenderSettings, UserPluginSettings } from "./plugins/settings.ts";
 export { LoadedPlugin } from "./extension/loaded_plugin.ts";
-export type { SchedulerNode, SchedulerPlugin, SchedulerResources } from "./extension/user_plugin.ts";
+export type {
+  JobFacts,
+  SchedulerNode,
+  SchedulerPlugin,
+  SchedulerResources,
+  SchedulingContext,
+} from "./extension/user_plugin.ts";
+export type { JobQueue, QueuedJob, QueuePolicy } from "./extension/queue_policy.ts";

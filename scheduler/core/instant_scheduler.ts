@@ -2,9 +2,9 @@ import { must } from "../../base/assert.ts";
 import { Deque } from "../../base/deque.ts";
 import { missingGangPodCount, placeGang } from "./gang.ts";
 import type { Listers } from "./listers.ts";
-import type { PodInfo } from "./node_info.ts";
-import { type Placement, placePod } from "./placement.ts";
-import type { Evaluator } from "./profile.ts";
+import type { NodeInfo, PodInfo } from "./node_info.ts";
+import { type Placement, placePod, undoPlacement } from "./placement.ts";
+import type { Evaluator, Profile } from "./profile.ts";
 import { type QueuedPod, SchedulingQueue } from "./queue.ts";
 import { ClusterView } from "./view.ts";
 import { type LargestGrant, preemptsBelow, WaitingForRoom } from "./waiting_for_room.ts";
@@ -102,6 +102,49 @@ export class InstantScheduler {
     if (info.group === null) this.#queue.set(info, ++this.#turn);
     else this.view.setPod(undefined, info.pod, ++this.#turn);
     return this.#queue.get(info.uid)?.gate ?? null;
+  }
+
+  profileOf({ pod }: PodInfo): Profile | undefined {
+    return this.#evaluators.get(pod.spec?.schedulerName ?? "")?.profile;
+  }
+
+  /** Announces pods that will be passed to `bindTogether`. @returns why one of them must not be tried, or null */
+  gateTogether(pods: readonly PodInfo[]): string | null {
+    const { snapshot } = this.view;
+    for (const { group, uid } of pods) if (group !== null) snapshot.groups.join(group, uid);
+    for (const { pod } of pods) {
+      const gate = this.#evaluatorOf(pod).profile.gate(pod, snapshot);
+      if (gate !== null) return gate;
+    }
+    return null;
+  }
+
+  /**
+   * Binds all of the pods now, or none. They bypass the queue, and preempt nothing.
+   * @param onAssumed is called for each pod that gets a node, before the next one is tried
+   */
+  bindTogether(pods: readonly PodInfo[], nowMs: number, onAssumed: (pod: PodInfo, node: NodeInfo) => void): boolean {
+    const { snapshot } = this.view;
+    const placed: { readonly placement: Placement; readonly node: string }[] = [];
+    for (const pod of pods) {
+      const placement = placePod(snapshot, pod, this.#evaluatorOf(pod.pod), 0, 0);
+      const { decision } = placement;
+      if (!decision.ok) {
+        for (const { placement } of placed) undoPlacement(snapshot, placement);
+        for (const each of pods) this.#observer.attempted(each, decision.message);
+        return false;
+      }
+      placed.push({ placement, node: decision.node });
+      onAssumed(pod, must(snapshot.node(decision.node), "it was chosen"));
+    }
+    for (const { placement, node } of placed) {
+      const started = { ...placement.pod, startedAt: nowMs };
+      placement.release(true);
+      snapshot.setPod(started, node);
+      this.#observer.attempted(started, null);
+      this.#observer.bound(started, node);
+    }
+    return true;
   }
 
   /** Removes a pod that runs or waits. */

@@ -86,6 +86,11 @@ export class RequestTree<T extends Request> {
     return this.#root?.first ?? null;
   }
 
+  /** Returns the least amount of each resource among the requests. */
+  least(): readonly number[] {
+    return this.#root?.least ?? [];
+  }
+
   /** Returns the first request that fits, or null. */
   firstFitting(fits: Fits): T | null {
     return search(this.#root, fits, null);

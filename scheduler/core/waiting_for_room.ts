@@ -83,8 +83,9 @@ export class WaitingForRoom {
       for (const node of group.freedNodes) {
         if (first === null || !isBefore(first, best)) break;
         const found = group.tree.firstFitting(this.#fitsOn(node, group, first.pod.info));
-        if (found === null || !this.#isAdmitted(found.pod, node)) group.freedNodes.delete(node);
-        else if (isBefore(found, best)) best = found;
+        if (found === null || !passesSignatureFilters(found.pod.profile, found.pod.info, node, this.#snapshot)) {
+          group.freedNodes.delete(node);
+        } else if (isBefore(found, best)) best = found;
       }
       if (group.freedNodes.size === 0) this.#groupsWithFreedNodes.delete(group);
     }
@@ -135,13 +136,13 @@ export class WaitingForRoom {
       return true;
     };
   }
+}
 
-  /** Runs the filters that read only the pod's signature, whose verdict is therefore that for its whole group. */
-  #isAdmitted({ info, profile }: WaitingPod, node: NodeInfo): boolean {
-    return profile.filters.every(({ compiles, prepare }) =>
-      compiles !== "signature" || (prepare(info, this.#snapshot)?.(node).length ?? 0) === 0
-    );
-  }
+/** Runs the filters that read only the pod's signature, whose verdict therefore holds for all pods with that signature. */
+export function passesSignatureFilters(profile: Profile, pod: PodInfo, node: NodeInfo, snapshot: Snapshot): boolean {
+  return profile.filters.every(({ compiles, prepare }) =>
+    compiles !== "signature" || (prepare(pod, snapshot)?.(node).length ?? 0) === 0
+  );
 }
 
 const nativeResources = new Map<string, "cpu" | "memory" | "ephemeral">([

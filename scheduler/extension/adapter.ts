@@ -57,7 +57,7 @@ function toPluginNodes(nodes: readonly NodeInfo[]): SchedulerNode[] {
   });
 }
 
-function throwBadResult(answer: unknown, wanted: string): never {
+export function throwBadResult(answer: unknown, wanted: string): never {
   // Swallow the promise's rejection, which would otherwise be unhandled and crash the process.
   if (answer instanceof Promise) answer.catch(() => {});
   throw new Error(`it answered ${String(answer)}, where ${wanted} is wanted`);
@@ -72,20 +72,22 @@ function number(answer: unknown): number {
   return typeof answer === "number" && Number.isFinite(answer) ? answer : throwBadResult(answer, "a number");
 }
 
-function requireSync<T>(answer: T): T {
+export function requireSync<T>(answer: T): T {
   return answer instanceof Promise ? throwBadResult(answer, "an answer at once") : answer;
 }
 
 export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
   return {
     name: loadedPlugin.settings.name,
-    preEnqueue: (pod) => loadedPlugin.ask("preEnqueue", pod, (it) => rejectionReason(it.preEnqueue?.(pod))) ?? null,
-    queueSort: ({ pod }) => loadedPlugin.ask("queueSort", pod, (it) => number(it.queueSort?.(pod))) ?? null,
+    preEnqueue: (pod) =>
+      loadedPlugin.ask("preEnqueue", pod, (it, context) => rejectionReason(it.preEnqueue?.(pod, context))) ?? null,
+    queueSort: ({ pod }) =>
+      loadedPlugin.ask("queueSort", pod, (it, context) => number(it.queueSort?.(pod, context))) ?? null,
     filter: { prepare: (pod, { nodes }) => checkOf(loadedPlugin, pod, nodes), preemptible: () => true },
     postFilter: ({ filterRunner }) => postFilterResultOf(loadedPlugin, filterRunner.pod, filterRunner.snapshot),
     score: { weight: 1, prepare: (pod) => (nodes) => scoresOf(loadedPlugin, pod, nodes) },
     reserve({ pod }, { name }) {
-      return loadedPlugin.ask("reserve", pod, (it) => rejectionReason(it.reserve?.(pod, name))) ??
+      return loadedPlugin.ask("reserve", pod, (it, context) => rejectionReason(it.reserve?.(pod, name, context))) ??
         ((wasBound) => wasBound || loadedPlugin.ask("unreserve", pod, (it) => requireSync(it.unreserve?.(pod, name))));
     },
   };
@@ -94,38 +96,39 @@ export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
 /** Filters all nodes in one call, since the watchdog costs more than a filter. Changed nodes are rechecked. */
 function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): NodeCheck | null {
   let state: unknown;
-  const answers = loadedPlugin.ask("filter", pod, (it) => {
+  const answers = loadedPlugin.ask("filter", pod, (it, context) => {
     const all = toPluginNodes(nodes);
-    state = requireSync(it.preFilter?.(pod, all));
-    return all.map((node) => rejectionReason(it.filter?.(pod, node, state)));
-  }, nodes.length);
+    state = requireSync(it.preFilter?.(pod, all, context));
+    return all.map((node) => rejectionReason(it.filter?.(pod, node, state, context)));
+  }, { nodes: nodes.length });
   if (answers === undefined) return null;
   const versions = nodes.map(({ podsVersion }) => podsVersion);
   return (node) => {
     const answer = versions[node.index] === node.podsVersion
       ? answers[node.index]
-      : loadedPlugin.ask("filter", pod, (it) => rejectionReason(it.filter?.(pod, new PluginNode(node), state)), 1);
+      : loadedPlugin.ask("filter", pod, (it, context) =>
+        rejectionReason(it.filter?.(pod, new PluginNode(node), state, context)), { nodes: 1 });
     return answer ? [answer] : noReasons;
   };
 }
 
 function scoresOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): number[] {
   if (nodes.length === 0) return [];
-  return loadedPlugin.ask("score", pod, (it) => {
+  return loadedPlugin.ask("score", pod, (it, context) => {
     const all = toPluginNodes(nodes);
-    const state = requireSync(it.preScore?.(pod, all));
-    const raws = all.map((node) => number(it.score?.(pod, node, state)));
+    const state = requireSync(it.preScore?.(pod, all, context));
+    const raws = all.map((node) => number(it.score?.(pod, node, state, context)));
     const scores = requireSync(it.normalizeScore?.(raws)) ?? raws;
     return raws.map((_, i) => {
       const score = Math.floor(number(scores[i]));
       return score >= 0 && score <= maxNodeScore ? score : throwBadResult(score, `a score from 0 to ${maxNodeScore}`);
     });
-  }, nodes.length) ?? [];
+  }, { nodes: nodes.length }) ?? [];
 }
 
 function postFilterResultOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, snapshot: Snapshot): PostFilterResult | null {
-  return loadedPlugin.ask("postFilter", pod, (it): PostFilterResult | null => {
-    const answer = requireSync(it.postFilter?.(pod, toPluginNodes(snapshot.nodes)));
+  return loadedPlugin.ask("postFilter", pod, (it, context): PostFilterResult | null => {
+    const answer = requireSync(it.postFilter?.(pod, toPluginNodes(snapshot.nodes), context));
     if (!answer?.victims.length) return null;
     const victims = answer.victims.map(({ metadata }) =>
       snapshot.node(answer.node)?.pods.get(metadata?.uid ?? "") ??

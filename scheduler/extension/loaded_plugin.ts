@@ -3,7 +3,13 @@ import type { Pod } from "../../api/gen/types.ts";
 import type { Clock, UserModules } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 import type { UserPluginSettings } from "../plugins/settings.ts";
-import { type SchedulerPlugin, type UserExtensionPoint, userExtensionPoints } from "./user_plugin.ts";
+import { PodContext } from "./context.ts";
+import {
+  type SchedulerPlugin,
+  type SchedulingContext,
+  type UserExtensionPoint,
+  userExtensionPoints,
+} from "./user_plugin.ts";
 
 export interface LoadedPluginDeps {
   readonly modules: UserModules;
@@ -60,20 +66,24 @@ export class LoadedPlugin {
     }
   }
 
+  has(point: UserExtensionPoint): boolean {
+    return this.#plugin[point] !== undefined;
+  }
+
   /** Runs `call`, which covers `nodes` nodes. Returns undefined if the plugin lacks the extension point or fails. */
   ask<T>(
     point: UserExtensionPoint,
     pod: Readonly<Pod>,
-    call: (plugin: SchedulerPlugin) => T,
-    nodes = 0,
+    call: (plugin: SchedulerPlugin, context: SchedulingContext) => T,
+    { nodes = 0, limitMs = limits.pluginCallMs }: { readonly nodes?: number; readonly limitMs?: number } = {},
   ): T | undefined {
     const plugin = this.#plugin;
     if (plugin[point] === undefined) return undefined;
     const { modules, clock, onFailure } = this.#deps;
     try {
-      return modules.within(limits.pluginCallMs, () => {
+      return modules.within(limitMs, () => {
         const since = clock.monotonic();
-        const result = call(plugin);
+        const result = call(plugin, new PodContext(pod, clock.now()));
         if (nodes > 0) this.#cost = { ms: this.#cost.ms + clock.monotonic() - since, nodes: this.#cost.nodes + nodes };
         return result;
       });

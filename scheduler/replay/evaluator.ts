@@ -6,16 +6,33 @@ import { LoadedPlugin, type LoadedPluginDeps } from "../extension/loaded_plugin.
 import { createFastEvaluator } from "../hot/evaluator.ts";
 import { type ProfileSettings, profileWithUserPlugins } from "../plugins/settings.ts";
 
-/** Builds a profile outside a scheduler. @param more run before the user's plug-ins @throws RangeError if one of those does not load */
+/** @throws RangeError if a plug-in does not load */
+export async function loadPlugins(
+  { userPlugins = [] }: Pick<ProfileSettings, "userPlugins">,
+  deps: LoadedPluginDeps,
+): Promise<LoadedPlugin[]> {
+  const loadedPlugins = userPlugins.map((each) => new LoadedPlugin(each, deps));
+  for (const failure of await Promise.all(loadedPlugins.map((loadedPlugin) => loadedPlugin.load()))) {
+    if (failure !== null) throw new RangeError(failure);
+  }
+  return loadedPlugins;
+}
+
+/** Builds a profile outside a scheduler. @param more run before the user's plug-ins */
+export function evaluatorWith(
+  settings: ProfileSettings,
+  features: Features,
+  loadedPlugins: readonly LoadedPlugin[],
+  more: readonly Plugin[] = [],
+): Evaluator {
+  return createFastEvaluator(profileWithUserPlugins([...more, ...loadedPlugins.map(pluginOf)], settings, features));
+}
+
+/** Loads a profile's plug-ins, and builds it. @throws RangeError if a plug-in does not load */
 export async function evaluatorOf(
   settings: ProfileSettings,
   features: Features,
   deps: LoadedPluginDeps,
-  more: readonly Plugin[] = [],
 ): Promise<Evaluator> {
-  const loadedPlugins = settings.userPlugins?.map((each) => new LoadedPlugin(each, deps)) ?? [];
-  for (const failure of await Promise.all(loadedPlugins.map((loadedPlugin) => loadedPlugin.load()))) {
-    if (failure !== null) throw new RangeError(failure);
-  }
-  return createFastEvaluator(profileWithUserPlugins([...more, ...loadedPlugins.map(pluginOf)], settings, features));
+  return evaluatorWith(settings, features, await loadPlugins(settings, deps));
 }
