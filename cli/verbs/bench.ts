@@ -5,7 +5,7 @@ import { parseColumnMapping } from "../../experiments/bench/input/columns.ts";
 import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/bench/input/flag_values.ts";
 import { formatNames } from "../../experiments/bench/input/formats/mod.ts";
 import * as limits from "../../experiments/bench/limits.ts";
-import { parsePolicy, policyChoices } from "../../experiments/bench/policy_names.ts";
+import { parsePolicy, policyChoices, queueNames } from "../../experiments/bench/policy_names.ts";
 import {
   duration,
   names,
@@ -46,21 +46,24 @@ export const bench = defineVerb({
     },
   },
   flags: {
-    virtual: { help: "run only the scheduler's core, on a virtual clock" },
+    virtual: { help: "simulate the scheduler on a virtual clock, instead of starting a cluster" },
     add: {
       value: "<path>",
-      help: "manifests or a chart: does it fit, and whom does it preempt? repeatable",
+      help: "ask whether these manifests or this chart fit into the cluster, and which pods they preempt; repeatable",
       parse: pathList,
     },
     withoutNodes: {
       value: "<selector>",
-      help: "labels such as zone=zone-c or pool=spot, or names: what does not fit without these nodes? repeatable",
+      help:
+        "ask what no longer fits without the nodes that have these labels (zone=zone-c, pool=spot) or names; repeatable",
       parse: textList,
     },
-    fewestNodes: { help: "how many nodes of each pool do the pods need, if all are placed anew?" },
+    fewestNodes: { help: "ask how many nodes of each pool the pods need, if all of them are placed anew" },
     policy: {
       value: "<name>",
-      help: `${policyChoices}; several are compared`,
+      help: `where pods go: ${policyChoices}. When jobs start: ${
+        queueNames.join(", ")
+      }, or a .ts file of your own. Give several to compare them`,
       parse: policyList,
     },
     schedulerConfig: {
@@ -73,22 +76,26 @@ export const bench = defineVerb({
       help: "a shell command that starts your scheduler on the cluster of $KUBECONFIG; repeatable",
       parse: textList,
     },
-    schedulerName: { value: "<name>", help: "the schedulerName that this command answers to", parse: parseObjectName },
+    schedulerName: {
+      value: "<name>",
+      help: "the schedulerName that the pods get, if your scheduler has a name of its own",
+      parse: parseObjectName,
+    },
     repeat: {
       value: "<n>",
-      help: "runs of each scheduler, each with the next seed",
+      help: "how many runs each scheduler gets; each run has the next seed",
       parse: positiveIntegerParser(limits.maxRuns),
       defaultText: "1",
     },
     seed: {
       value: "<n>",
-      help: "seed of arrivals, lifetimes and ties",
+      help: "the seed that decides arrivals, lifetimes and the choice among equal nodes",
       parse: (text: string) => parseIntegerBetween(text, 0, 2 ** 32),
       defaultText: "1",
     },
     pods: {
       value: "<n>",
-      help: "pods to generate, or the first of a trace",
+      help: "how many pods to generate, or how many to take from the start of a trace",
       parse: positiveIntegerParser(limits.maxVirtualPods),
       defaultText: "1500",
     },
@@ -100,20 +107,24 @@ export const bench = defineVerb({
     },
     rate: {
       value: "<n>",
-      help: "pods a second, or max; replaces a trace's times",
+      help: "how many pods arrive each second, or max; it replaces the arrival times of a trace",
       parse: parseRate,
       defaultText: "100",
     },
-    arrivals: { value: "<kind>", help: "how the pods of a rate are spaced", choices: ["steady", "poisson"] },
+    arrivals: {
+      value: "<kind>",
+      help: "whether the pods of --rate arrive evenly or at random times",
+      choices: ["steady", "poisson"],
+    },
     lifetime: {
       value: "<duration>",
-      help: "how long each pod runs, such as 30s or 10s-5m",
+      help: "how long each pod runs, such as 30s, the range 10s-5m, or exp:30s for an exponential distribution",
       parse: parseLifetime,
       defaultText: "for ever",
     },
     nodes: {
       value: "<n>",
-      help: "nodes to generate, or to take from a file",
+      help: "how many nodes to generate, or to take from a file",
       parse: positiveIntegerParser(limits.maxNodes),
       defaultText: "100",
     },
@@ -124,7 +135,11 @@ export const bench = defineVerb({
       parse: (text: string) => parseAmounts(text, "node"),
       defaultText: "cpu=4,memory=32Gi",
     },
-    zones: { value: "<n>", help: "zones of the generated nodes", parse: positiveIntegerParser(26) },
+    zones: {
+      value: "<n>",
+      help: "over how many zones the generated nodes are spread",
+      parse: positiveIntegerParser(26),
+    },
     nodesFile: { value: "<file>", help: "nodes as CSV or as manifests", parse: path },
     columns: {
       value: "<map>",
@@ -141,17 +156,21 @@ export const bench = defineVerb({
     speed: { value: "<factor>", help: "play a trace this much faster", parse: parseFactor },
     inflate: {
       value: "<factor>",
-      help: "shuffle and copy pods until they ask for this many times the GPUs; none ends",
+      help: "shuffle and copy the pods until they request this many times the cluster's GPUs; no pod ends",
       parse: parseFactor,
     },
-    only: { value: "<names>", help: "cases or workloads of a scheduler_perf file", parse: names },
-    labels: { value: "<names>", help: "labels that those must have, or with a leading - must not have", parse: names },
+    only: { value: "<names>", help: "run only these test cases or workloads of a scheduler_perf file", parse: names },
+    labels: {
+      value: "<names>",
+      help: "run only the scheduler_perf workloads that have these labels; -NAME excludes a label",
+      parse: names,
+    },
     warmUp: {
       value: "<n>",
-      help: "pods to warm up with",
+      help: "how many pods to schedule before the measurement begins",
       parse: parseWholeNumber,
       max: limits.maxLivePods,
-      defaultText: "until a pod's cost is level",
+      defaultText: "until the CPU time for a pod stops falling",
     },
     controlPlanes: {
       value: "<n>",
@@ -165,10 +184,14 @@ export const bench = defineVerb({
       value: "<file>",
       help: "a cluster to read as the input, or to record; it is only listed and watched",
       parse: path,
-      defaultText: "for record, as kubectl",
+      defaultText: "bench record uses kubectl's",
     },
-    context: { value: "<name>", help: "the context in it" },
-    for: { value: "<duration>", help: "record: watch for this long, besides listing what exists", parse: duration },
+    context: { value: "<name>", help: "the context of that kubeconfig" },
+    for: {
+      value: "<duration>",
+      help: "how long to watch the cluster, after listing the pods that exist",
+      parse: duration,
+    },
     out: {
       value: "<directory>",
       help: "write the report as HTML, JSON, JUnit and CSV, or the recorded trace",
@@ -198,6 +221,7 @@ export const bench = defineVerb({
   examples: [
     "deno task cluster bench",
     "deno task cluster bench pods.csv --nodes-file nodes.csv --virtual --policy default,best-fit --repeat 5 --out report",
+    "deno task cluster bench sacct.txt --nodes 8 --node-shape cpu=32,memory=128Gi --virtual --policy fcfs,easy",
     "deno task cluster bench --policy default --scheduler-command 'kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0'",
     "deno task cluster bench cluster.yaml --add app.yaml",
     "deno task cluster bench --kubeconfig prod.yaml --without-nodes zone=zone-c --out report",

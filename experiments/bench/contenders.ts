@@ -1,8 +1,8 @@
 /** The schedulers that a benchmark compares. */
-import type { ProfileSettings, ScoringStrategy } from "../../scheduler/mod.ts";
+import type { ProfileSettings, ScoringStrategy, UserPluginSettings } from "../../scheduler/mod.ts";
 import { demandOf, gpuMilliResource, gpuResource } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
-import type { Policy } from "./policy_names.ts";
+import type { Policy, QueueName } from "./policy_names.ts";
 
 /** One scheduler: the built-in one with a policy or a configuration, or somebody's program. */
 export interface Contender {
@@ -10,6 +10,11 @@ export interface Contender {
   /** The word that the user typed for it, if that is not its name. */
   readonly label?: string;
   readonly policy?: Policy;
+  readonly queue?: QueueName;
+  /** A user's plug-in that `--policy` names. It is added to the policy's profile. */
+  readonly plugin?: UserPluginSettings;
+  /** Whether a user's plug-in, of `plugin` or of `profiles`, is a queue policy. */
+  readonly hasQueuePlugin?: boolean;
   readonly profiles?: readonly ProfileSettings[];
   readonly command?: string;
   /** The `spec.schedulerName` that the command answers to. */
@@ -28,7 +33,21 @@ const strategies: Readonly<Partial<Record<Policy, Omit<ScoringStrategy, "resourc
 };
 
 /** Returns the built-in scheduler's profiles. A policy's strategy weighs CPU, memory and GPUs equally. */
-export function profilesFor({ policy, profiles }: Contender, workload: Workload): readonly ProfileSettings[] {
+export function profilesFor(contender: Contender, workload: Workload): readonly ProfileSettings[] {
+  const { plugin } = contender;
+  return placementProfiles(contender, workload)
+    .map((each) => plugin === undefined ? each : { ...each, userPlugins: [...each.userPlugins ?? [], plugin] });
+}
+
+export function hasQueue({ queue, hasQueuePlugin = false }: Contender): boolean {
+  return queue !== undefined || hasQueuePlugin;
+}
+
+export function hasUserPlugins({ plugin, profiles = [] }: Contender): boolean {
+  return plugin !== undefined || profiles.some(({ userPlugins = [] }) => userPlugins.length > 0);
+}
+
+function placementProfiles({ policy, profiles }: Contender, workload: Workload): readonly ProfileSettings[] {
   const strategy = policy && strategies[policy];
   if (strategy === undefined) return profiles ?? workload.profiles ?? [{ schedulerName: defaultScheduler }];
   const gpuPod = samplePods(workload, 1_000).find((pod) => demandOf(pod).gpuMilli > 0);

@@ -16,6 +16,13 @@ export const maxRuns = 1_000;
 /** A live run whose last pod would arrive later than this is refused. */
 export const maxLiveMs = 12 * 3_600_000;
 
+/** One call of a user's queue policy may start thousands of jobs, so it gets longer than other calls of a plug-in. */
+export const admitCallMs = 60_000;
+/** Bounded slowdown counts a shorter job as this long. @see Feitelson et al., "Theory and Practice in Parallel Job Scheduling" */
+export const slowdownBoundMs = 10_000;
+/** A table of the text report shows this many users, sizes or priorities, and one of the page ten times as many. */
+export const shownGroups = 10;
+
 /** The calls in flight of a closed loop, and the bound of an open one. */
 export const concurrency = 64;
 export const maxInFlight = 2_000;

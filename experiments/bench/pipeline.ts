@@ -2,34 +2,33 @@
 import { loadavg } from "node:os";
 import { resolve } from "node:path";
 import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
-import { kebabCase } from "../../base/values/mod.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { resolveVersionSettings } from "../../cluster/options/mod.ts";
-import { requireUnix, usageError } from "../../cluster/system/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
 import { createClock, createTimers } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
 import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
 import type { Question } from "./capacity/mod.ts";
-import type { Contender } from "./contenders.ts";
+import { type ContenderOptions, contendersOf } from "./choose_contenders.ts";
+import { type Contender, hasQueue, hasUserPlugins } from "./contenders.ts";
 import { type BenchCase, type BenchInput, readInput } from "./input/mod.ts";
 import type { InputOptions } from "./input/options.ts";
 import { questionFlagOf } from "./input/question.ts";
 import { demandOf } from "./input/shapes.ts";
 import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
+import { withJobAnnotations } from "./job_annotations.ts";
 import * as limits from "./limits.ts";
-import type { LiveOptions } from "./live/run.ts";
 import type { RunRecording } from "./pod_log.ts";
-import { parsePolicy, virtualPolicies } from "./policy_names.ts";
+import { parsePolicy } from "./policy_names.ts";
 import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
-import { durationText } from "./report/tables.ts";
+import { jobNotes } from "./report/job_tables.ts";
+import { durationText, isPlainReplay } from "./report/tables.ts";
 import type { BenchReport, BenchRun } from "./report/types.ts";
+import { jobStepOf } from "./virtual/jobs.ts";
 import { runVirtually, virtualProblem } from "./virtual/run.ts";
 
-export interface BenchOptions extends InputOptions, Omit<LiveOptions, "signal" | "onStatus"> {
-  readonly schedulerConfig?: readonly string[] | undefined;
-  readonly schedulerCommand?: readonly string[] | undefined;
-  readonly schedulerName?: string | undefined;
+export interface BenchOptions extends InputOptions, ContenderOptions {
   readonly repeat?: number | undefined;
   readonly seed?: number | undefined;
   readonly out?: string | undefined;
@@ -70,6 +69,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   if (cases.length === 0) {
     throw usageError(["Nothing can run:", ...skipped.map(({ name, reason }) => `${name}: ${reason}`)].join("\n   "));
   }
+  checkQueues(contenders, cases, question !== null);
   if (cases.length * contenders.length * repeat > limits.maxRuns) {
     throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
   }
@@ -88,7 +88,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     if (signal.aborted) break;
     const label = contender.label ?? contender.name;
     const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${label}: ${text}`);
-    const workload = benchCase.workloadFor(seed);
+    const plain = benchCase.workloadFor(seed);
+    const workload = hasUserPlugins(contender) || contender.command !== undefined ? withJobAnnotations(plain) : plain;
     const deps = {
       features: featuresOf(versionSettings),
       modules: createUserModules(),
@@ -107,7 +108,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     if (recording.answer !== undefined) capacity.push({ ...identity, ...recording.answer });
     finished.push(run);
     if (signal.aborted || recording.problems.length > 0) broken.add(run);
-    if (out !== undefined) await appendRun(out, run.result, recording.log, !virtual);
+    if (out !== undefined) await appendRun(out, run, recording.log, !virtual);
     hooks.onFinished(run.result, planned.length, label, question !== null);
   }
 
@@ -127,17 +128,24 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       `${workload}: no run was complete, so its figures are of failed or interrupted runs, and are not compared.`,
     );
   }
+  notes.push(...jobNotes(summaries, contenders.filter(hasQueue)));
   const { out: _out, ...flags } = options;
+  const clock = virtual ? "virtual" : "live";
+  if (repeat > 1 && isPlainReplay({ clock, tables: input.tables ?? [], options: flags })) {
+    notes.push(
+      "Every run replays the same jobs, and a seed changes only the choice among equal nodes. The intervals say nothing about other workloads.",
+    );
+  }
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
     interrupted: signal.aborted,
-    clock: virtual ? "virtual" : "live",
+    clock,
     version: ownVersion(),
     kubernetesVersion: versionSettings.kubernetesVersion,
     machine,
     options: {
       ...flags,
-      ...flags.policy && { policy: flags.policy.map(parsePolicy) },
+      ...flags.policy && { policy: flags.policy.map((word) => parsePolicy(word).name) },
       ...flags.rate === Infinity && { rate: "max" },
     },
     schedulers: contenders,
@@ -198,59 +206,17 @@ function pauses(onStatus: (text: string) => void): (share?: number) => Promise<v
   };
 }
 
-/** @param virtualFlag the flag that implies `--virtual`, if one does */
-async function contendersOf(
-  options: BenchOptions,
-  virtualFlag: string | undefined,
-  notes: string[],
-): Promise<Contender[]> {
-  const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerName } = options;
-  const liveOnly = (["schedulerCommand", "controlPlanes", "allInOne", "warmUp"] as const)
-    .find((name) => options[name] !== undefined && options[name] !== false);
-  if (virtual && liveOnly) {
-    throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
-  }
-  if (!virtual) requireUnix("A live benchmark");
-  const unfit = policy.find((each) => !virtual && virtualPolicies.includes(parsePolicy(each)));
-  if (unfit !== undefined) throw usageError(`--policy ${unfit} needs --virtual`);
-  if (schedulerName !== undefined && schedulerCommand.length === 0) {
-    throw usageError("--scheduler-name goes with --scheduler-command");
-  }
-  const contenders: Contender[] = policy.map((label) => ({
-    name: parsePolicy(label),
-    label,
-    policy: parsePolicy(label),
-  }));
-  for (const file of schedulerConfig) {
-    const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
-    const profiles = await readSchedulerProfiles(file, (line) => notes.push(line));
-    if (virtual && profiles.some(({ extenders }) => extenders?.length)) {
-      throw usageError(`${file} has extenders, which need a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
-    }
-    if (virtual && profiles.some(({ userPlugins }) => userPlugins?.length)) {
-      notes.push("Virtual time does not call a plug-in's permit, preBind, bind and postBind.");
-    }
-    contenders.push({ name: file, profiles });
-  }
-  for (const command of schedulerCommand) {
-    contenders.push({ name: command.trim().split(/\s/)[0]?.split("/").at(-1) || command, command, schedulerName });
-  }
-  if (contenders.length === 0) return [{ name: "default", policy: "default" }];
-  const names = numberRepeats(contenders.map(({ name }) => name));
-  const labels = numberRepeats(contenders.map(({ name, label }) => label ?? name));
-  return contenders.map(({ label: _label, ...each }, i) => {
-    const name = names[i] ?? each.name;
-    const label = labels[i] ?? name;
-    return label === name ? { ...each, name } : { ...each, name, label };
-  });
-}
-
-/** Tells equal words apart: the second `a` becomes `a (2)`. */
-function numberRepeats(words: readonly string[]): string[] {
-  return words.map((word, i) => {
-    const before = words.slice(0, i).filter((each) => each === word).length;
-    return before === 0 ? word : `${word} (${before + 1})`;
-  });
+/** @throws CliError if a queue policy is among the contenders, and the input has no single stream of jobs */
+function checkQueues(contenders: readonly Contender[], cases: readonly BenchCase[], isQuestion: boolean): void {
+  const queued = contenders.find(hasQueue);
+  if (queued === undefined) return;
+  if (!isQuestion && cases.every(({ workloadFor }) => jobStepOf(workloadFor(0)) !== null)) return;
+  throw usageError(
+    `${queued.label ?? queued.name} is a queue policy, which needs jobs that arrive one after the other`,
+    {
+      hint: "give a trace, or --pods with --rate and --lifetime",
+    },
+  );
 }
 
 /** Returns why a workload is too much for a live run, or null. */
@@ -266,7 +232,7 @@ function liveProblem(workload: Workload): string | null {
 function notesOn(
   runs: readonly BenchRun[],
   contenders: readonly Contender[],
-  { warmUp, allInOne, repeat = 1 }: BenchOptions,
+  { warmUp, allInOne, virtual, inflate, repeat = 1 }: BenchOptions,
 ): string[] {
   const unbound = runs.find(({ unbound }) => unbound > 0);
   const cold = runs.filter(({ live }) => warmUp === undefined && live?.warmUp.isLevel === false);
@@ -274,12 +240,16 @@ function notesOn(
   const ended = runs.filter(({ live, ended }) => live === null && ended > 0);
   const differInLength = Map.groupBy(ended, ({ seed, workload }) => `${seed} ${workload}`).values()
     .some((paired) => new Set(paired.map(({ durationMs }) => durationMs)).size > 1);
+  const hasTimes = !virtual || inflate === undefined;
+  const sparse = runs.find(({ pods, jobs, waitMs }) => pods > 0 && (jobs?.waitMs ?? waitMs).p99 === null);
   const inMemory = allInOne ? ", and all in one it calls the apiserver in memory" : "";
   const notes = [
-    unbound && "A pod without a node counts as waiting until the end of its run.",
+    unbound && hasTimes && unbound.jobs === null && "A pod without a node counts as waiting until the end of its run.",
+    runs.some(({ jobs }) => jobs?.neverStarted) &&
+    "A job that never started counts as waiting until the end of its run.",
     unbound?.problems.length === 0 && unbound.unboundReason !== null && `One such pod: ${unbound.unboundReason}`,
-    runs.some(({ pods, waitMs }) => pods > 0 && waitMs.p99 === null) &&
-    "A percentile is left out where fewer than ten pods lie beyond it.",
+    hasTimes && sparse !== undefined &&
+    `A percentile is left out where fewer than ten ${sparse.jobs === null ? "pods" : "jobs"} lie beyond it.`,
     differInLength &&
     "The schedulers' runs differ in length, and each mean is over its own run: the same work gives a higher mean in a shorter run.",
     cold.length > 0 &&

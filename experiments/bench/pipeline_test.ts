@@ -3,40 +3,7 @@ import { prng } from "../../base/prng.ts";
 import { pairedDifference } from "../engine/common/statistics.ts";
 import { type BenchOptions, runBench } from "./pipeline.ts";
 import { benchText } from "./report/text.ts";
-import type { BenchReport } from "./report/types.ts";
-
-interface Outcome {
-  readonly report: BenchReport;
-  readonly files: Readonly<Record<string, string>>;
-  /** The cells of `pods.csv` from `arrived_ms` to `preempted`, by the pod's name. */
-  readonly pods: Readonly<Record<string, string>>;
-}
-
-/** Runs in virtual time. A value of `options` that is the name of one of `inputs` becomes its path. */
-async function bench(inputs: Readonly<Record<string, string>>, options: BenchOptions = {}): Promise<Outcome> {
-  const directory = await Deno.makeTempDir();
-  try {
-    for (const [name, text] of Object.entries(inputs)) await Deno.writeTextFile(`${directory}/${name}`, text);
-    const pathOf = (...names: string[]) => names.filter((name) => name in inputs).map((name) => `${directory}/${name}`);
-    const report = await runBench({
-      virtual: true,
-      out: `${directory}/out`,
-      schedulerConfig: pathOf("config.yaml"),
-      input: pathOf("pods.csv", "pods.yaml")[0],
-      nodesFile: pathOf("nodes.csv", "nodes.yaml")[0],
-      ...options,
-    }, { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} });
-    const files = Object.fromEntries(
-      [...Deno.readDirSync(`${directory}/out`)].map((
-        { name },
-      ) => [name, Deno.readTextFileSync(`${directory}/out/${name}`)]),
-    );
-    const rows = files["pods.csv"]?.trim().split("\n").slice(1).map((line) => line.split(",")) ?? [];
-    return { report, files, pods: Object.fromEntries(rows.map((cells) => [cells[1], cells.slice(2, 8).join(" ")])) };
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-}
+import { bench } from "./test_run.ts";
 
 const oneNode = { "nodes.csv": "name,cpu,memory,gpu\nn,4,8Gi,2" };
 
@@ -326,4 +293,27 @@ Deno.test("the benchmark's --out directory has earlier results overwritten, but 
   } finally {
     await Deno.remove(out, { recursive: true });
   }
+});
+
+Deno.test("an inflated trace is plotted against the demand that has arrived, and its made-up waits are not shown", async () => {
+  const { report, files } = await bench({ ...oneNode, "pods.csv": "name,gpu\na,1" }, { inflate: 1.5 });
+  const plots = [...(files["report.html"] ?? "").matchAll(/data-plot="([^"]*)"/g)]
+    .map(([, data = ""]) => JSON.parse(data.replace(/&quot;|&#34;/g, '"').replace(/&#(39|x27);/g, "'")));
+  const { xValues, series: [{ values }] } = plots.find(({ title }) => title === "GPUs allocated");
+  assert.deepEqual([xValues, values], [[50, 100, 150], [50, 100, 100]]);
+  assert.doesNotMatch(benchText(report), /wait, /);
+});
+
+Deno.test("a trace's recorded waits stand beside the replay's, scaled by --speed and dropped by --rate", async () => {
+  const trace = "name,cpu,priority,arrival,start,end\na,4,0,0,30,130\nb,4,-1,10,130,150";
+  const jobsWith = async (options: BenchOptions) =>
+    (await bench({ ...oneNode, "pods.csv": trace }, options)).report.summaries[0]?.jobs;
+  const jobs = await jobsWith({});
+  assert.deepEqual([jobs?.waitMs.mean, jobs?.recorded?.waitMs.mean], [45_000, 75_000]);
+  assert.deepEqual(jobs?.byPriority.map(({ name, recorded }) => [name, recorded?.boundedSlowdown.mean]), [["-1", 7], [
+    "0",
+    1.3,
+  ]]);
+  assert.equal((await jobsWith({ speed: 10 }))?.recorded?.waitMs.mean, 7_500);
+  assert.equal((await jobsWith({ rate: 1 }))?.recorded, null);
 });

@@ -2,6 +2,7 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { type Demand, demandOf } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
+import type { JobLog } from "./job_log.ts";
 import type { CapacityAnswer } from "./report/capacity_types.ts";
 import type { LiveFigures, SlowPod, Stage } from "./report/types.ts";
 import { ClusterUsage, type GpusOfNode } from "./usage.ts";
@@ -10,6 +11,8 @@ export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
   readonly live?: LiveFigures;
+  /** A virtual run has it if its measured pods are one stream of arrivals. */
+  readonly jobs?: JobLog | undefined;
   /** The answer to a question about a cluster, which alone decides whether such a run is green. */
   readonly answer?: CapacityAnswer;
 }
@@ -76,8 +79,9 @@ export class PodLog {
     this.attempts.push(NaN);
     this.isMeasured.push(isMeasured);
     if (isMeasured) this.measuredSinceMs = Math.min(this.measuredSinceMs, atMs);
-    this.#demands.set(row, demandOf(pod));
-    this.usage.wait(atMs, 1);
+    const demand = demandOf(pod);
+    this.#demands.set(row, demand);
+    this.usage.arrive(atMs, demand);
     return row;
   }
 
@@ -118,7 +122,7 @@ export class PodLog {
     this.boundMs[row] = atMs;
     this.nodes[row] = node;
     this.#reasons.delete(row);
-    this.usage.wait(atMs, -1);
+    this.usage.stopWaiting(atMs);
     this.usage.change(atMs, node, demand, 1);
   }
 
@@ -130,7 +134,7 @@ export class PodLog {
     this.endedMs[row] = atMs;
     if (isPreempted) this.preempted.add(row);
     if (node) this.usage.change(atMs, node, demand, -1);
-    else this.usage.wait(atMs, -1);
+    else this.usage.stopWaiting(atMs);
   }
 
   finish(atMs: number): void {

@@ -65,6 +65,8 @@ export class ClusterUsage {
   readonly #gpusOf: GpusOfNode | undefined;
   readonly #allocated: Triple = [0, 0, 0];
   readonly #stranded: Triple = [0, 0, 0];
+  /** The requests of all pods that have arrived so far. */
+  readonly #arrived: Triple = [0, 0, 0];
   readonly #counts = { pending: 0, running: 0, nodesInUse: 0 };
   /** The row of the last instant that is over, and the integrals and peaks up to it. */
   readonly #last = new Float64Array(1 + gaugeNames.length);
@@ -105,9 +107,15 @@ export class ClusterUsage {
     for (const i of resourceIndexes) this.capacity[i] += free[i];
   }
 
-  wait(atMs: number, sign: 1 | -1): void {
+  arrive(atMs: number, { cpu, memory, gpuMilli }: Demand): void {
     this.#moveTo(atMs);
-    this.#counts.pending += sign;
+    this.#counts.pending++;
+    addTo(this.#arrived, cpu, memory, gpuMilli);
+  }
+
+  stopWaiting(atMs: number): void {
+    this.#moveTo(atMs);
+    this.#counts.pending--;
   }
 
   /** Starts (1) or ends (-1) a pod on a node. A node that the run did not create is not counted. */
@@ -168,6 +176,8 @@ export class ClusterUsage {
     row[1] = pending;
     row[2] = running;
     row[9] = nodesInUse;
+    row[10] = this.#arrived[0] / (this.capacity[0] || 1);
+    row[11] = this.#arrived[2] / (this.capacity[2] || 1);
     for (let i = 0; i < resourceIndexes.length; i++) {
       const capacity = this.capacity[i] || 1;
       row[3 + i] = (this.#allocated[i] ?? 0) / capacity;

@@ -1,37 +1,34 @@
 /** Derives the figures of one run from its recording. */
 import { mean, percentiles, quantile, supportedOnly } from "../../engine/common/statistics.ts";
 import type { Workload } from "../input/workload.ts";
+import { type JobTable, jobTableOf } from "../job_table.ts";
 import * as limits from "../limits.ts";
 import type { PodLog, RunRecording } from "../pod_log.ts";
 import { verdictText } from "../report/capacity_tables.ts";
-import {
-  type BenchRun,
-  type DataItem,
-  gaugeNames,
-  type RunIdentity,
-  type Stage,
-  stageNames,
-  type Waits,
-} from "../report/types.ts";
+import { type BenchRun, type DataItem, gaugeNames, type RunIdentity, type Stage, stageNames } from "../report/types.ts";
+import { distributionOf, jobFiguresOf, jobSamplesOf } from "./job_figures.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
 export interface FinishedRun {
   readonly result: BenchRun;
   readonly waitsMs: Float64Array;
   readonly stagesMs: ReadonlyMap<Stage, Float64Array>;
+  readonly jobs: JobTable | null;
+  /** Returns the values behind the distributions of the jobs. Only plots need them, so they are not kept. */
+  readonly jobSamples: () => ReturnType<typeof jobSamplesOf> | null;
   /** Some rows of the timeline, for plots. */
   readonly points: readonly Float64Array[];
   readonly dataItems: readonly DataItem[];
 }
 
-export function waitsOf(valuesMs: Float64Array): Waits {
-  const sum = valuesMs.reduce((total, each) => total + each, 0);
-  return { ...supportedOnly(percentiles(valuesMs)), mean: valuesMs.length === 0 ? null : sum / valuesMs.length };
+/** A closure inside `finishedRun` would keep the run's whole log of pods alive. */
+function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
+  return () => jobs && jobSamplesOf(jobs);
 }
 
 export function finishedRun(
   identity: RunIdentity,
-  { log, problems, live, answer }: RunRecording,
+  { log, jobs: jobLog, problems, live, answer }: RunRecording,
   { mayLeavePods = false, resultName = identity.workload }: Pick<Workload, "mayLeavePods" | "resultName">,
 ): FinishedRun {
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
@@ -55,6 +52,7 @@ export function finishedRun(
     ? [`${unbound.length} of ${rows.length} pods never got a node${why}`]
     : [];
   const { usage } = log;
+  const jobs = jobLog === undefined ? null : jobTableOf(jobLog, log);
   const stride = Math.ceil(usage.rows.length / limits.plotPoints);
   return {
     result: {
@@ -70,16 +68,19 @@ export function finishedRun(
       preempted: log.preempted.size,
       durationMs: log.endMs,
       podsPerSecond: live === undefined || bound === 0 ? null : 1_000 * bound / (lastMs - log.measuredSinceMs),
-      waitMs: waitsOf(waitsMs),
+      waitMs: distributionOf(waitsMs),
       stagesMs: Object.fromEntries([...stagesMs].map(([stage, values]) => [stage, supportedOnly(percentiles(values))])),
       // The cast is safe, because every name is mapped.
       usage: Object.fromEntries(gaugeNames.map((name) => [name, usage.summaryOf(name)])) as BenchRun["usage"],
       live: live ?? null,
+      jobs: jobs && jobFiguresOf(jobs),
       slowPods: countSlowPods(log.slowPods.values()),
       problems: problems.length > 0 && rows.length === 0 ? problems : [...problems, ...own],
     },
     waitsMs,
     stagesMs,
+    jobs,
+    jobSamples: samplerOf(jobs),
     points: usage.rows.filter((_, i, { length }) => i % stride === 0 || i === length - 1),
     dataItems: live === undefined || bound === 0
       ? []

@@ -8,7 +8,8 @@ import {
   stageNames,
   type Unit,
 } from "../report/types.ts";
-import { type FinishedRun, waitsOf } from "./run_result.ts";
+import { distributionOf, jobSummaryOf } from "./job_figures.ts";
+import type { FinishedRun } from "./run_result.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
 interface Figure {
@@ -48,13 +49,17 @@ function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figu
     };
   }
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
-  const meanWait = figure("mean wait", "ms", ({ waitMs }) => waitMs.mean);
+  const meanWait = figure("mean wait", "ms", ({ jobs, waitMs }) => (jobs?.waitMs ?? waitMs).mean);
+  const ofJobs = runs.every(({ jobs }) => jobs === null) ? [] : [
+    figure("mean bounded slowdown", "ratio", ({ jobs }) => jobs?.boundedSlowdown.mean ?? null),
+    figure("makespan", "ms", ({ jobs }) => jobs?.makespanMs ?? null),
+  ];
   const length = hasEnds ? [figure("length of a run", "ms", ({ durationMs }) => durationMs)] : [];
   const main = hasGpus ? 2 : 0;
   return {
     shown: [...counts, waited, ...length, inUse, ...allocated, ...stranded],
     compared: [
-      ...hasEnds ? [meanWait, waited] : [],
+      ...hasEnds ? [meanWait, ...ofJobs, waited] : [],
       unbound,
       ...preempted,
       inUse,
@@ -91,12 +96,16 @@ export function summarize(
         [stage, pooled(runs.flatMap(({ stagesMs }) => stagesMs.get(stage) ?? []))] as const
       )
         .filter(([, { length }]) => length > 0).map(([stage, values]) => [stage, supportedOnly(percentiles(values))]);
+      const ofJobs = runs.flatMap(({ jobs: table, result: { jobs: figures } }) =>
+        table && figures ? { table, figures } : []
+      );
       summaries.push({
         workload,
         scheduler,
         runs: runs.length,
-        waitMs: waitsOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
+        waitMs: distributionOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
         stagesMs: Object.fromEntries(stages),
+        jobs: ofJobs.length === 0 ? null : jobSummaryOf(ofJobs),
         slowPods: countSlowPods(runs.flatMap(({ result }) => result.slowPods)),
         figures: shown.map(({ name, unit, of }) => {
           const values = runs.flatMap(({ result }) => of(result) ?? []);

@@ -4,14 +4,17 @@ import { type Prng, prng } from "../../../base/prng.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
 import { demandOf } from "./shapes.ts";
-import type { PodList } from "./workload.ts";
+import type { PodList, TraceRow } from "./workload.ts";
+
+/** The range from which lifetimes are drawn evenly, or the mean of their exponential distribution. */
+export type Lifetime = readonly [fromMs: number, toMs: number] | { readonly meanMs: number };
 
 export interface Pacing {
   /** Pods a second. It replaces the list's own arrivals; Infinity creates them as fast as the API takes them. */
   readonly rate?: number | undefined;
   readonly arrivals?: "steady" | "poisson" | undefined;
-  /** The shortest and the longest lifetime, between which each is drawn evenly. It replaces the list's own. */
-  readonly lifetime?: readonly [fromMs: number, toMs: number] | undefined;
+  /** It replaces the list's own lifetimes. */
+  readonly lifetime?: Lifetime | undefined;
   /** Divides the list's own arrivals and lifetimes. */
   readonly speed?: number | undefined;
 }
@@ -45,8 +48,37 @@ export function inOrderOfArrival(list: PodList): PodList {
   return select(list, indexes.sort((a, b) => arrivalAt(a) - arrivalAt(b) || a - b));
 }
 
-export function paced(list: PodList, { rate, arrivals, lifetime, speed = 1 }: Pacing, seed: number): PodList {
-  const { count, arrivalAt, lifetimeAt, ...rest } = list;
+function drawLifetimeMs(lifetime: Lifetime, random: Prng): number {
+  if ("meanMs" in lifetime) return -lifetime.meanMs * Math.log(1 - random.next());
+  return lifetime[0] + (lifetime[1] - lifetime[0]) * random.next();
+}
+
+/** Scales a row's times. An estimate is void once the lifetime is replaced, and a recorded wait once any time is. */
+function pacedRow(row: TraceRow, { rate, lifetime, speed = 1 }: Pacing): TraceRow {
+  const scaled = (ms: number | undefined, isValid: boolean) => ms !== undefined && isValid ? ms / speed : undefined;
+  return {
+    job: row.job,
+    user: row.user,
+    estimateMs: scaled(row.estimateMs, lifetime === undefined),
+    recordedWaitMs: scaled(row.recordedWaitMs, lifetime === undefined && rate === undefined),
+    columns: () => row.columns(),
+  };
+}
+
+/** Draws a lifetime for each pod. The pods of a trace's gang get the same one, because they are one job. */
+function lifetimesOf({ count, podAt, rowAt }: PodList, lifetime: Lifetime, random: Prng): (i: number) => number {
+  const ofGangs = new Map<string, number>();
+  const values = Float64Array.from({ length: count }, (_, i) => {
+    const drawn = drawLifetimeMs(lifetime, random);
+    const gang = rowAt && podAt(i).spec?.schedulingGroup?.podGroupName;
+    return gang === undefined ? drawn : ofGangs.getOrInsert(gang, drawn);
+  });
+  return (i) => values[i] ?? 0;
+}
+
+export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
+  const { rate, arrivals, lifetime, speed = 1 } = pacing;
+  const { count, arrivalAt, lifetimeAt, rowAt, ...rest } = list;
   const random = prng(seed);
   const forArrivals = random.fork();
   const forLifetimes = random.fork();
@@ -66,7 +98,8 @@ export function paced(list: PodList, { rate, arrivals, lifetime, speed = 1 }: Pa
       : column((i) => units(i) * 1_000 / rate),
     lifetimeAt: lifetime === undefined
       ? lifetimeAt && ((i) => lifetimeAt(i) / speed)
-      : column(() => lifetime[0] + (lifetime[1] - lifetime[0]) * forLifetimes.next()),
+      : lifetimesOf(list, lifetime, forLifetimes),
+    rowAt: rowAt && ((i) => pacedRow(rowAt(i), pacing)),
   };
 }
 
@@ -99,10 +132,11 @@ export function inflated(
       throw usageError(`--inflate ${factor} needs too many pods: the limit is ${limits.maxVirtualPods}`);
     }
   }
-  const { count, podAt, nameAt } = select(list, indexes);
+  const { count, podAt, nameAt, rowAt } = select(list, indexes);
   return {
     count,
     podAt,
+    rowAt,
     nameAt: nameAt && ((i) => i < list.count ? nameAt(i) : `${nameAt(i)}-copy-${i - list.count + 1}`),
     arrivalAt: (i) => 10 * i,
   };

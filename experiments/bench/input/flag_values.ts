@@ -2,6 +2,7 @@
 import { tryParseQuantity } from "../../../api/quantity.ts";
 import type { Mutable } from "../../../base/objects.ts";
 import { parseDurationMs, ValueError } from "../../../base/values/mod.ts";
+import type { Lifetime } from "./arrivals.ts";
 import { parseAmount } from "./cells.ts";
 import type { Amounts } from "./shapes.ts";
 
@@ -39,9 +40,11 @@ export function parseRate(text: string): number {
   return text.trim().toLowerCase() === "max" ? Infinity : parseFactor(text.replace(/\s*(pods)?(\/s|rps|pps)\s*$/i, ""));
 }
 
-/** Parses `30s` or `10s-5m`. */
-export function parseLifetime(text: string): readonly [fromMs: number, toMs: number] {
+/** Parses `30s`, `10s-5m` or `exp:30s`. */
+export function parseLifetime(text: string): Lifetime {
+  const [, mean] = /^\s*exp(?:onential)?\s*[:=](.*)$/i.exec(text) ?? [];
+  if (mean !== undefined) return { meanMs: parseDurationMs(mean.trim(), "s") };
   const [fromMs = 0, toMs = fromMs, ...more] = text.split(/-|\.\./).map((each) => parseDurationMs(each.trim(), "s"));
   if (more.length === 0 && fromMs <= toMs) return [fromMs, toMs];
-  throw new ValueError("Not a duration such as 30s, or a range such as 10s-5m.");
+  throw new ValueError("Not a duration such as 30s, a range such as 10s-5m, or an exponential mean such as exp:30s.");
 }

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import type { Input } from "../../engine/input/mod.ts";
-import { parsePolicy, virtualPolicies } from "../policy_names.ts";
+import { needsVirtualArrivals } from "../policy_names.ts";
 import { type InputFile, readInputFile } from "./files.ts";
 import { readNodeTable } from "./node_table.ts";
 import { generatedNodes } from "./nodes.ts";
@@ -30,14 +30,14 @@ export function questionFlagOf({ add, withoutNodes, fewestNodes }: InputOptions)
   return add?.length ? "--add" : withoutNodes?.length ? "--without-nodes" : fewestNodes ? "--fewest-nodes" : undefined;
 }
 
-function gpuPolicyOf({ policy = [] }: InputOptions): string | undefined {
-  return policy.find((each) => virtualPolicies.includes(parsePolicy(each)));
+function arrivalPolicyOf({ policy = [] }: InputOptions): string | undefined {
+  return policy.find(needsVirtualArrivals);
 }
 
 /** Returns whether the input is a dump that no flag asks to draw from or to change. */
 export function isReplay(input: InputFile | null, options: InputOptions): boolean {
   const flags = [...drawingFlags, "nodes", "nodesFile", "nodeShape", "zones"] as const;
-  return options.virtual === true && input?.format === "manifests" && gpuPolicyOf(options) === undefined &&
+  return options.virtual === true && input?.format === "manifests" && arrivalPolicyOf(options) === undefined &&
     flags.every((name) => options[name] === undefined) && isDump(input.cluster.objects.map(({ object }) => object));
 }
 
@@ -49,7 +49,9 @@ export async function clusterOf(input: InputFile | null, options: InputOptions):
     if (given !== undefined) throw usageError(`--${kebabCase(given)} ${why}`);
   };
   refuse([...drawingFlags, "only", "labels"], `goes without ${flag}, which takes the pods as they are`);
-  if (gpuPolicyOf(options) !== undefined) throw usageError(`--policy ${gpuPolicyOf(options)} goes without ${flag}`);
+  if (arrivalPolicyOf(options) !== undefined) {
+    throw usageError(`--policy ${arrivalPolicyOf(options)} goes without ${flag}`);
+  }
   if (input !== null && input.format !== "manifests") {
     throw usageError(`${flag} needs a cluster's dump or manifests, and ${input.file} is neither`, {
       hint: "bench record writes a dump as cluster.yaml",

@@ -50,6 +50,11 @@ export interface PodList {
   readonly rowAt?: ((index: number) => TraceRow) | undefined;
 }
 
+/** Returns the duration that the user asked for, or else the real one. */
+export function estimateMsOf({ lifetimeAt }: PodList, index: number, row: TraceRow | undefined): number {
+  return row?.estimateMs ?? lifetimeAt?.(index) ?? Infinity;
+}
+
 export function copiesOf(pod: Pod, count: number): PodList {
   return { count, podAt: () => pod };
 }

@@ -3,14 +3,32 @@ import { createHash } from "node:crypto";
 import { csvLine, junitSuite } from "../../engine/common/formats.ts";
 import { refuseToReplace, writeFiles } from "../../engine/common/output_files.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
+import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
-import { type BenchReport, gaugeNames, type RunIdentity } from "./types.ts";
+import { type BenchReport, gaugeNames } from "./types.ts";
 
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
 /** Programs may read the columns by their position, so a new column goes at the end. */
 const leadingStages = ["create", "queue", "filter", "score", "bind"] as const;
 const liveColumns = [...leadingStages.map((stage) => `${stage}_ms`), "slow_cause", "slow_process", "extender_ms"];
+const jobColumns = [
+  "run",
+  "name",
+  "user",
+  "priority",
+  "pods",
+  "cpus",
+  "gpus",
+  "outcome",
+  "arrived_ms",
+  "started_ms",
+  "ended_ms",
+  "bounded_slowdown",
+  "estimate_ms",
+  "held_until_ms",
+  "recorded_wait_ms",
+];
 /** A million rows are written in parts, so that they are never one text. */
 const rowsPerWrite = 20_000;
 
@@ -20,7 +38,9 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
   await refuseToReplace(`${directory}/pods.csv`, podColumns.join());
   await refuseToReplace(`${directory}/timeline.csv`, "run,at_ms,");
   await refuseToReplace(`${directory}/runs.csv`, "run,workload,");
+  await refuseToReplace(`${directory}/job-results.csv`, "run,name,user,");
   await writeFiles(directory, {
+    "job-results.csv": csvLine(jobColumns),
     "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
     "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
@@ -35,9 +55,33 @@ function rounded(value = NaN, digits = 3): number | "" {
   return Number.isNaN(value) ? "" : Math.round(value * 10 ** digits) / 10 ** digits;
 }
 
+function jobCells(table: JobTable, job: number): (string | number)[] {
+  const { log } = table;
+  const outcome = outcomeOf(table, job);
+  const arrivedMs = table.arrivedMs[job] ?? NaN;
+  const startedMs = table.startedMs[job] ?? NaN;
+  const endedMs = table.endedMs[job] ?? NaN;
+  return [
+    log.names[job] ?? "",
+    log.users[job] ?? "",
+    log.priorities[job] ?? 0,
+    table.pods[job] ?? 0,
+    (log.cpus[job] ?? 0) / 1_000,
+    (log.gpuMillis[job] ?? 0) / 1_000,
+    outcome,
+    rounded(arrivedMs),
+    rounded(startedMs),
+    rounded(endedMs),
+    outcome === "finished" ? rounded(boundedSlowdown(startedMs - arrivedMs, endedMs - startedMs)) : "",
+    rounded(log.estimatesMs[job]),
+    rounded(log.heldUntilMs.get(job)),
+    rounded(log.recordedWaitsMs[job]),
+  ];
+}
+
 export async function appendRun(
   directory: string,
-  { run, workload, scheduler, seed }: RunIdentity,
+  { result: { run, workload, scheduler, seed }, jobs }: FinishedRun,
   log: PodLog,
   isLive: boolean,
 ): Promise<void> {
@@ -59,17 +103,16 @@ export async function appendRun(
     ]);
   const timeLine = (row: number) =>
     `${run},${Array.from(log.usage.rows[row] ?? [], (each, i) => rounded(each, i === 0 ? 3 : 6))}\n`;
-  for (
-    const [file, count, line] of [["pods.csv", log.count, podLine], [
-      "timeline.csv",
-      log.usage.rows.length,
-      timeLine,
-    ]] as const
-  ) {
-    for (let from = 0; from < count; from += rowsPerWrite) {
-      const text = Array.from({ length: Math.min(rowsPerWrite, count - from) }, (_, i) => line(from + i)).join("");
-      await writeFiles(directory, { [file]: text }, true);
-    }
+  await appendLines(directory, "pods.csv", log.count, podLine);
+  await appendLines(directory, "timeline.csv", log.usage.rows.length, timeLine);
+  if (jobs === null) return;
+  await appendLines(directory, "job-results.csv", jobs.log.count, (job) => csvLine([run, ...jobCells(jobs, job)]));
+}
+
+async function appendLines(directory: string, file: string, count: number, line: (i: number) => string): Promise<void> {
+  for (let from = 0; from < count; from += rowsPerWrite) {
+    const text = Array.from({ length: Math.min(rowsPerWrite, count - from) }, (_, i) => line(from + i)).join("");
+    await writeFiles(directory, { [file]: text }, true);
   }
 }
 

@@ -1,60 +1,13 @@
 import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
-import { htmlPlot } from "../../engine/common/plot.ts";
-import { quantile } from "../../engine/common/statistics.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
+import { shownGroups } from "../limits.ts";
 import { capacityHtml } from "./capacity_html.ts";
+import { groupTables, jobTable } from "./job_tables.ts";
 import { labelOf, withLabels } from "./labels.ts";
 import { otherNotes, readingHtml } from "./reading.ts";
+import { plotsOf } from "./plots.ts";
 import * as tables from "./tables.ts";
-import { type BenchReport, type Gauge, gaugeNames } from "./types.ts";
-
-const timeUnits = [["days", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1_000], ["ms", 1]] as const;
-
-function timeUnitFor(longestMs: number): readonly [name: string, ms: number] {
-  return timeUnits.find(([, ms]) => longestMs >= 3 * ms) ?? ["ms", 1];
-}
-
-/** Plots one gauge over time, with a line for each of the runs. */
-function gaugePlot(title: string, gauge: Gauge, runs: readonly FinishedRun[]): string {
-  const [unit, unitMs] = timeUnitFor(Math.max(...runs.map(({ result }) => result.durationMs)));
-  const column = 1 + gaugeNames.indexOf(gauge);
-  const isShare = /^(allocated|stranded)/.test(gauge);
-  const series = runs.map(({ result, points }) => ({
-    name: result.scheduler,
-    points: points.map((row) => [(row[0] ?? 0) / unitMs, (row[column] ?? 0) * (isShare ? 100 : 1)] as const),
-  }));
-  return htmlPlot({
-    title,
-    series,
-    x: { label: "time", unit },
-    y: { label: isShare ? "share" : "number", unit: isShare ? "%" : "" },
-  });
-}
-
-function waitPlot(title: string, runs: readonly FinishedRun[]): string {
-  const sorted = runs.map(({ waitsMs }) => waitsMs.toSorted());
-  const [unit, unitMs] = timeUnitFor(Math.max(...sorted.map((each) => each.at(-1) ?? 0)));
-  const series = runs.map(({ result }, i) => ({
-    name: result.scheduler,
-    points: Array.from({ length: 201 }, (_, half) => [half / 2, quantile(sorted[i] ?? [], half / 2) / unitMs] as const),
-  }));
-  return htmlPlot({ title, series, x: { label: "percentile", unit: "%" }, y: { label: "time", unit } });
-}
-
-function plotsOf(runs: readonly FinishedRun[], isLive: boolean): string[] {
-  const [words, resource] = runs.some(({ result }) => result.hasGpus)
-    ? ["GPUs", "gpu"] as const
-    : ["CPU", "cpu"] as const;
-  const waits = waitPlot(`${isLive ? "Time from creation to binding" : "Wait"}, by percentile of the pods`, runs);
-  return [
-    ...isLive ? [waits] : [],
-    gaugePlot("Nodes in use", "nodes_in_use", runs),
-    gaugePlot(`${words} allocated`, `allocated_${resource}`, runs),
-    gaugePlot(`${words} stranded`, `stranded_${resource}`, runs),
-    gaugePlot("Pods that wait", "pending", runs),
-    ...isLive ? [] : [waits],
-  ];
-}
+import type { BenchReport } from "./types.ts";
 
 export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): string {
   if (result.capacity.length > 0) return capacityHtml(result);
@@ -72,16 +25,20 @@ export function benchHtml(result: BenchReport, runs: readonly FinishedRun[]): st
         result.workload === workload && result.scheduler === scheduler && result.pods > 0
       ) ?? []
     );
+    const jobs = jobTable(summaries);
+    const groups = groupTables(summaries, ["waitMs", "completionMs", "boundedSlowdown"], 10 * shownGroups)
+      .flatMap(({ title, table }) => [`<h3>${escapeHtml(title)}</h3>`, htmlTable(table)]);
     const slowPods = tables.slowPodTable(summaries);
     return [
       `<h2>${escapeHtml(tables.workloadTitle(report, workload))}</h2>`,
-      htmlTable(tables.figureTable(summaries, isLive)),
+      ...jobs === null ? [] : [htmlTable(jobs), ...groups, "<h3>Pods and nodes</h3>"],
+      htmlTable(tables.figureTable(report, summaries)),
       ...slowPods === null ? [] : ["<h3>Slow pods</h3>", htmlTable(slowPods, "words")],
       ...comparisons.length > 0
-        ? ["<h3>Differences</h3>", htmlTable(tables.comparisonTable(comparisons), "words")]
+        ? ["<h3>Differences</h3>", htmlTable(tables.comparisonTable(report, comparisons), "words")]
         : [],
       "<h3>The first run of each</h3>",
-      ...plotsOf(firstRuns, isLive),
+      ...plotsOf(firstRuns, { isLive, isInflated: report.options.inflate !== undefined }),
     ];
   });
   const { options, schedulers } = report;

@@ -15,9 +15,10 @@ export function durationText(ms: number): string {
   return size > 0 && size < 10 ? `${Number(ms.toPrecision(size < 1 ? 2 : 3))} ms` : timeText(ms);
 }
 
-function valueText(value: number | null | undefined, unit: Unit): string {
+export function valueText(value: number | null | undefined, unit: Unit): string {
   if (value === null || value === undefined) return "-";
   if (unit === "ms") return durationText(value);
+  if (unit === "ratio") return value.toFixed(2);
   return unit === "share" ? `${(100 * value).toFixed(2)} %` : `${Number(value.toFixed(1))}`;
 }
 
@@ -31,14 +32,23 @@ export function provenanceText({ runs, version, kubernetesVersion, machine, opti
   }; Sauropod ${version} as Kubernetes ${kubernetesVersion}${where}`;
 }
 
-export function workloadTitle({ runs }: BenchReport, workload: string): string {
-  const own = runs.filter((each) => each.workload === workload);
-  const longestMs = Math.max(...own.map(({ durationMs }) => durationMs));
-  return `${workload}: ${counted(Math.max(...own.map(({ nodes }) => nodes)), "node")}, ${durationText(longestMs)}`;
+/** Returns whether the run's times are made up, as those of `--inflate` are, and so are not worth showing. */
+export function isTimeless({ clock, options }: BenchReport): boolean {
+  return clock === "virtual" && options.inflate !== undefined;
 }
 
-/** Returns a row for each figure, and a column for each scheduler. */
-export function figureTable(summaries: readonly BenchSummary[], isLive: boolean): Table {
+export function workloadTitle(report: BenchReport, workload: string): string {
+  const { runs } = report;
+  const own = runs.filter((each) => each.workload === workload);
+  const longestMs = Math.max(...own.map(({ durationMs }) => durationMs));
+  const length = isTimeless(report) ? "" : `, ${durationText(longestMs)}`;
+  return `${workload}: ${counted(Math.max(...own.map(({ nodes }) => nodes)), "node")}${length}`;
+}
+
+/** Returns a row for each figure, and a column for each scheduler. If there are jobs, their table has the waits. */
+export function figureTable(report: BenchReport, summaries: readonly BenchSummary[]): Table {
+  const isLive = report.clock === "live";
+  const hasWaits = !isTimeless(report) && summaries.every(({ jobs }) => jobs === null);
   const row = (name: string, text: (summary: BenchSummary) => string) => [name, ...summaries.map(text)];
   const figures =
     summaries[0]?.figures.map(({ name, unit }, i) => row(name, ({ figures }) => valueText(figures[i]?.value, unit))) ??
@@ -52,7 +62,7 @@ export function figureTable(summaries: readonly BenchSummary[], isLive: boolean)
         times ? `${valueText(times.p50, "ms")}, ${valueText(times.p99, "ms")}` : "-",
     )
   );
-  return [row("", ({ scheduler }) => scheduler), ...figures, ...waits, ...stages];
+  return [row("", ({ scheduler }) => scheduler), ...figures, ...hasWaits ? waits : [], ...stages];
 }
 
 /** Returns a row for each cause of slow pods and its processes, or null if no pod was slow. */
@@ -67,11 +77,40 @@ export function slowPodTable(summaries: readonly BenchSummary[]): Table | null {
   return rows.length === 0 ? null : [[`over ${slowFactor} times the median`, "pods", "cause", "process"], ...rows];
 }
 
-export function comparisonTable(comparisons: readonly BenchComparison[]): Table {
+function signedText(value: number, unit: Unit): string {
+  const text = valueText(value, unit).replace("%", "points");
+  return value > 0 && text !== "0" ? `+${text}` : text;
+}
+
+/** Returns a row for each figure and a column for each scheduler. One replay of a trace has no interval. */
+function differenceTable(comparisons: readonly BenchComparison[]): Table {
+  const schedulers = [...new Set(comparisons.map(({ scheduler }) => scheduler))];
+  const rows = Array.from(Map.groupBy(comparisons, ({ figure }) => figure), ([figure, own]) => [
+    figure,
+    ...schedulers.map((name) => {
+      const found = own.find(({ scheduler }) => scheduler === name);
+      return found === undefined ? "-" : signedText(found.mean, found.unit);
+    }),
+  ]);
+  return [[`difference from ${comparisons[0]?.baseline}`, ...schedulers], ...rows];
+}
+
+/** Returns whether the input is a trace with its own times, so that another seed changes only the choice among equal nodes. */
+export function isPlainReplay(
+  { clock, tables, options }: Pick<BenchReport, "clock" | "tables" | "options">,
+): boolean {
+  const isDrawn = options.arrivals === "poisson" || options.lifetime !== undefined || options.inflate !== undefined;
+  return clock === "virtual" && !isDrawn && tables.some(({ holds }) => holds === "jobs");
+}
+
+export function comparisonTable(report: BenchReport, comparisons: readonly BenchComparison[]): Table {
+  if (isPlainReplay(report) && comparisons.every(({ interval }) => interval === null)) {
+    return differenceTable(comparisons);
+  }
   return [
     [`against ${comparisons[0]?.baseline}`, "figure", "difference", "95 % interval", "pairs"],
     ...comparisons.map(({ scheduler, figure, unit, mean, interval, isShown, pairs }) => {
-      const signed = (value: number) => `${value > 0 ? "+" : ""}${valueText(value, unit).replace("%", "points")}`;
+      const signed = (value: number) => signedText(value, unit);
       const range = interval?.map(signed).join(" to ") ?? "none from one run: use --repeat";
       return [
         scheduler,

@@ -1,7 +1,9 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import type { Table } from "../../engine/report/tables.ts";
 import { oneLine } from "../../engine/report/text.ts";
+import { shownGroups } from "../limits.ts";
 import { capacityText } from "./capacity_text.ts";
+import { groupTables, jobTable } from "./job_tables.ts";
 import { withLabels } from "./labels.ts";
 import { otherNotes, readingText } from "./reading.ts";
 import * as tables from "./tables.ts";
@@ -16,12 +18,19 @@ export function benchText(result: BenchReport): string {
   const report = withLabels(result);
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
-    const figures = aligned(tables.figureTable(summaries, report.clock === "live"), (column) => column > 0);
+    const figures = aligned(tables.figureTable(report, summaries), (column) => column > 0);
+    const jobs = jobTable(summaries);
+    const groups = groupTables(summaries, ["waitMs", "boundedSlowdown"], shownGroups)
+      .map(({ title, table }) => `${title}\n${aligned(table, (column) => column > 0)}`);
     const slowPods = tables.slowPodTable(summaries);
     return [
-      `${oneLine(tables.workloadTitle(report, workload))}\n${figures}`,
+      `${oneLine(tables.workloadTitle(report, workload))}\n${
+        jobs === null ? figures : aligned(jobs, (column) => column > 0)
+      }`,
+      ...groups,
+      jobs === null ? "" : figures,
       slowPods === null ? "" : aligned(slowPods, (column) => column === 1),
-      comparisons.length === 0 ? "" : aligned(tables.comparisonTable(comparisons), () => false),
+      comparisons.length === 0 ? "" : aligned(tables.comparisonTable(report, comparisons), () => false),
     ];
   });
   return [

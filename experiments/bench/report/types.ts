@@ -2,13 +2,14 @@
 import type { Assumption } from "../../engine/input/mod.ts";
 import type { CapacityAnswer } from "./capacity_types.ts";
 import type { TableReading } from "./reading_types.ts";
+import type { Distribution, JobFigures, JobSummary } from "./job_types.ts";
 import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
 
 /** The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. */
 export const stageNames = ["create", "queue", "filter", "extender", "score", "bind"] as const;
 export type Stage = typeof stageNames[number];
 
-/** The columns of `timeline.csv` after the time. Allocated and stranded resources are shares of the cluster's. */
+/** The columns of `timeline.csv` after the time. Allocated, stranded and arrived resources are shares of the cluster's. */
 export const gaugeNames = [
   "pending",
   "running",
@@ -19,6 +20,8 @@ export const gaugeNames = [
   "stranded_memory",
   "stranded_gpu",
   "nodes_in_use",
+  "arrived_cpu",
+  "arrived_gpu",
 ] as const;
 export type Gauge = typeof gaugeNames[number];
 
@@ -66,9 +69,7 @@ export interface RunIdentity {
   readonly seed: number;
 }
 
-export interface Waits extends Percentiles {
-  readonly mean: number | null;
-}
+export type Waits = Distribution;
 
 export interface BenchRun extends RunIdentity {
   readonly nodes: number;
@@ -91,6 +92,8 @@ export interface BenchRun extends RunIdentity {
   readonly stagesMs: Partial<Record<Stage, Percentiles>>;
   readonly usage: Readonly<Record<Gauge, GaugeSummary>>;
   readonly live: LiveFigures | null;
+  /** It is null in a live run, and if no job has an end. */
+  readonly jobs: JobFigures | null;
   /** The most frequent is first. It is empty in virtual time. */
   readonly slowPods: readonly SlowPodCount[];
   readonly problems: readonly string[];
@@ -103,7 +106,7 @@ export interface DataItem {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export type Unit = "ms" | "share" | "count" | "perSecond";
+export type Unit = "ms" | "share" | "count" | "perSecond" | "ratio";
 
 /** The figures of all runs of one scheduler on one workload. Percentiles are of the pooled pods, and the rest are means. */
 export interface BenchSummary {
@@ -112,6 +115,7 @@ export interface BenchSummary {
   readonly runs: number;
   readonly waitMs: Waits;
   readonly stagesMs: Partial<Record<Stage, Percentiles>>;
+  readonly jobs: JobSummary | null;
   /** The sums over the runs. */
   readonly slowPods: readonly SlowPodCount[];
   readonly figures: readonly { readonly name: string; readonly unit: Unit; readonly value: number | null }[];

@@ -10,8 +10,9 @@ import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import type { LargestGrant } from "../../../scheduler/core/waiting_for_room.ts";
 import type { LoadedPluginDeps } from "../../../scheduler/extension/loaded_plugin.ts";
+import type { QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
 import { plugins } from "../../../scheduler/plugins/mod.ts";
-import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
+import { evaluatorWith, loadPlugins } from "../../../scheduler/replay/evaluator.ts";
 import { demandOf, hostLabel } from "../input/shapes.ts";
 import {
   namespaceFor,
@@ -24,9 +25,12 @@ import {
 } from "../input/workload.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
 import { PodLog, type RunRecording, tieBreakKey } from "../pod_log.ts";
+import { heldRoomPlugin } from "../queue/batch_queue.ts";
+import { builtInQueuePolicy, isQueuePolicy, queuePolicyOf } from "../queue/policies.ts";
 import { staticListers } from "../static_listers.ts";
 import { fullestWithRoom, GpuDevices, gpuDevicesName } from "./gpu_devices.ts";
 import { bestFit, fragmentationAware } from "./gpu_policies.ts";
+import { Jobs, jobsEnd, jobStepOf } from "./jobs.ts";
 
 export interface VirtualDeps extends Pick<LoadedPluginDeps, "modules" | "clock"> {
   readonly features: Features;
@@ -39,6 +43,8 @@ const localPlugins = new Set(
   ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit", gpuDevicesName],
 );
 const eventsPerPause = 2_000;
+/** A timestamp cannot be later than this. */
+const maxDateMs = 8.64e15;
 
 /** Returns why a workload needs a live cluster, or null. */
 export function virtualProblem({ operations, featureGates = [], profiles = [] }: Workload): string | null {
@@ -88,35 +94,44 @@ export async function runVirtually(
     : null;
   // Whole GPUs need no plug-in, because NodeResourcesFit counts them.
   const hasShares = demands().some(({ gpuMilli }) => gpuMilli % 1_000 !== 0);
-  const more = [
-    ...hasShares ? [devices.plugin(policy?.chooseDevice ?? fullestWithRoom)] : [],
-    ...policy ? [policy.plugin] : [],
-  ];
   const profiles = profilesFor(contender, workload)
     .map((each) => policy === null ? each : { ...each, off: { score: plugins.map(({ name }) => name) } });
   const problems: string[] = [];
   const onFailure = (message: string) =>
     void problems.push(message.replace(" is off until its file is saved again", " failed"));
-  const evaluators = await Promise.all(
-    profiles.map((each) => evaluatorOf(each, deps.features, { ...deps, onFailure }, more)),
-  );
-  const trustsShapes = profiles.every(({ userPlugins = [] }) => userPlugins.length === 0);
-  const run = new VirtualRun(workload, {
-    evaluators,
+  let run: VirtualRun | null = null;
+  // A plug-in reads the virtual time, but its cost is measured in real time.
+  const clock = { now: () => run?.nowMs ?? 0, monotonic: () => deps.clock.monotonic() };
+  const loaded = await Promise.all(profiles.map((each) => loadPlugins(each, { ...deps, clock, onFailure })));
+  const queuePlugin = loaded.flat().find(isQueuePolicy);
+  const queuePolicy = contender.queue ? builtInQueuePolicy(contender.queue) : queuePlugin && queuePolicyOf(queuePlugin);
+  const more = [
+    ...hasShares ? [devices.plugin(policy?.chooseDevice ?? fullestWithRoom)] : [],
+    ...policy ? [policy.plugin] : [],
+    ...queuePolicy ? [heldRoomPlugin(() => run?.jobs?.queue ?? null)] : [],
+  ];
+  run = new VirtualRun(workload, {
+    evaluators: profiles.map((each, i) => evaluatorWith(each, deps.features, loaded[i] ?? [], more)),
     devices: hasShares ? devices : null,
-    trustsShapes,
+    hasUserPlugins: loaded.flat().length > 0,
+    queuePolicy: queuePolicy ?? null,
+    // A queue policy that was interrupted may have left a job half placed.
+    mustStop: () => deps.signal.aborted || queuePlugin !== undefined && problems.length > 0,
     seed,
     schedulerName: schedulerNameOf(contender),
   }, deps);
   const log = await run.perform();
-  return { log, problems: [...problems, ...run.problems] };
+  const jobs = jobsEnd(workload) ? run.jobs?.log : undefined;
+  return { log, jobs, problems: [...problems, ...run.problems] };
 }
 
 interface RunSetup {
   readonly evaluators: readonly Evaluator[];
   /** Null if no pod asks for a share, in which case a node's totals tell its free GPUs. */
   readonly devices: GpuDevices | null;
-  readonly trustsShapes: boolean;
+  readonly hasUserPlugins: boolean;
+  readonly queuePolicy: Required<QueuePolicy> | null;
+  readonly mustStop: () => boolean;
   readonly seed: number;
   readonly schedulerName: string;
 }
@@ -138,6 +153,7 @@ interface ActivePod {
 
 class VirtualRun {
   readonly problems = new Set<string>();
+  jobs: Jobs | null = null;
   readonly #workload: Workload;
   readonly #setup: RunSetup;
   readonly #deps: VirtualDeps;
@@ -168,22 +184,30 @@ class VirtualRun {
     };
     const { devices } = setup;
     const largestGrant: LargestGrant = (node, resource) => devices?.largestGrant(node, resource);
-    const activeOf = ({ uid }: PodInfo) => must(this.#pods.get(uid), "the scheduler knows only active pods");
     this.#scheduler = new InstantScheduler(setup.evaluators, {
-      attempted: (pod, failure) => this.#log.attempted(activeOf(pod).row, failure),
-      bound: (pod, node) => this.#onBound(activeOf(pod), node),
-      preempted: (pod) => this.#onEnded(activeOf(pod), true),
-    }, { listers, localPlugins, trustsShapes: setup.trustsShapes, largestGrant });
+      attempted: (pod, failure) => this.#log.attempted(this.#activeOf(pod).row, failure),
+      bound: (pod, node) => this.#onBound(this.#activeOf(pod), node),
+      preempted: (pod) => this.#onEnded(this.#activeOf(pod), true),
+    }, { listers, localPlugins, trustsShapes: !setup.hasUserPlugins, largestGrant });
     this.#log = new PodLog(workload, (name) => {
       const node = devices ? this.#scheduler.view.snapshot.node(name) : undefined;
       return node && devices?.of(node);
     });
   }
 
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  #activeOf({ uid }: PodInfo): ActivePod {
+    return must(this.#pods.get(uid), "the scheduler knows only active pods");
+  }
+
   async perform(): Promise<PodLog> {
     for (const operation of this.#workload.operations) await this.#execute(operation);
     // Lifetimes cost no time here, so the run lasts until the last pod has ended.
     await this.#advance(() => false);
+    this.jobs?.finish(this.#pods.values().map(({ info }) => info));
     this.#log.finish(this.#nowMs);
     return this.#log;
   }
@@ -253,7 +277,9 @@ class VirtualRun {
   /** Keeps only an operation's next arrival in the heap. */
   #startArrivals(step: OperationOf<"createPods">): void {
     const { pods: { count, podAt, nameAt, arrivalAt, lifetimeAt }, collectMetrics } = step;
-    const { seed, schedulerName } = this.#setup;
+    const { seed, schedulerName, hasUserPlugins } = this.#setup;
+    const followsJobs = this.#setup.queuePolicy !== null || jobsEnd(this.#workload);
+    const jobs = followsJobs && step === jobStepOf(this.#workload) ? this.#startJobs() : null;
     const startMs = this.#nowMs;
     const isMeasured = collectMetrics || this.#isMeasured(step);
     const shapes = new WeakMap<Pod, PodInfo>();
@@ -271,15 +297,27 @@ class VirtualRun {
       const row = this.#log.arrive(name, template, this.#nowMs, isMeasured);
       const uid = tieBreakKey(seed, row);
       const pod = { ...shape.pod, metadata: { ...shape.pod.metadata, name, uid } };
+      if (hasUserPlugins) pod.metadata.creationTimestamp = new Date(Math.min(this.#nowMs, maxDateMs)).toISOString();
       const info = { ...shape, uid, name, key: `${shape.namespace}/${name}`, pod };
       this.#pods.set(uid, { row, info, lifetimeMs: lifetimeAt?.(i) ?? Infinity, step });
-      const gate = this.#scheduler.add(info);
+      jobs?.arrive(info, step.pods, i, this.#nowMs);
+      const gate = jobs?.queue ? null : this.#scheduler.add(info);
       if (gate !== null) this.#log.explain(row, gate);
       next(i + 1);
     };
     const next = (i: number) => i < count && this.#at(startMs + (arrivalAt?.(i) ?? 0), 1, () => arrive(i));
     this.#outstanding.set(step, count);
     next(0);
+  }
+
+  #startJobs(): Jobs {
+    return this.jobs = new Jobs({
+      scheduler: this.#scheduler,
+      log: this.#log,
+      policy: this.#setup.queuePolicy,
+      hasSharedGpus: this.#setup.devices !== null,
+      rowOf: (pod) => this.#activeOf(pod).row,
+    });
   }
 
   #onBound(pod: ActivePod, node: string): void {
@@ -299,9 +337,10 @@ class VirtualRun {
     this.#onEnded(pod, false);
   }
 
-  #onEnded({ row, info: { uid } }: ActivePod, isPreempted: boolean): void {
-    this.#pods.delete(uid);
-    this.#setup.devices?.forget(uid);
+  #onEnded({ row, info }: ActivePod, isPreempted: boolean): void {
+    this.#pods.delete(info.uid);
+    this.#setup.devices?.forget(info.uid);
+    this.jobs?.queue?.end(info);
     this.#log.end(row, this.#nowMs, isPreempted);
   }
 
@@ -319,7 +358,7 @@ class VirtualRun {
     const steps = [...this.#outstanding.keys()].filter(counts);
     const isDone = () => steps.every((step) => this.#outstanding.get(step) === 0);
     await this.#advance(isDone);
-    if (isDone() || this.#workload.mayLeavePods || this.#deps.signal.aborted) return;
+    if (isDone() || this.#workload.mayLeavePods || this.#setup.mustStop()) return;
     // The report counts the measured pods. Without the others, the cluster is not the one that the workload describes.
     const [first, ...others] = this.#pods.values()
       .filter(({ row, step }) => counts(step) && this.#log.isWaiting(row) && !this.#log.isMeasured[row]);
@@ -330,11 +369,15 @@ class VirtualRun {
 
   /** Finishes the present instant, and then takes one instant at a time until `isDone`, or until nothing is left. */
   async #advance(isDone: () => boolean): Promise<void> {
-    const { signal, pause } = this.#deps;
-    for (let count = 1; !signal.aborted; count++) {
+    const { pause } = this.#deps;
+    for (let count = 1; !this.#setup.mustStop(); count++) {
       while (this.#events.peek()?.atMs === this.#nowMs) this.#events.pop()?.happen();
+      this.jobs?.queue?.admit(this.#nowMs);
       const isQuiet = this.#scheduler.run(this.#nowMs, eventsPerPause);
-      if (!isQuiet || count % eventsPerPause === 0) await pause(this.#log.count / this.#podCount);
+      // A user's queue policy can take long in a single instant.
+      if (!isQuiet || count % (this.#setup.hasUserPlugins ? 1 : eventsPerPause) === 0) {
+        await pause(this.#log.count / this.#podCount);
+      }
       const atMs = this.#events.peek()?.atMs;
       if (!isQuiet || atMs === this.#nowMs) continue;
       if (atMs === undefined && this.#scheduler.retryPassedOver()) continue;

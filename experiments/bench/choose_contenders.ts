@@ -1,0 +1,94 @@
+/** Turns the flags that name schedulers into contenders, and refuses those that the kind of run cannot have. */
+import { basename, resolve } from "node:path";
+import { kebabCase } from "../../base/values/mod.ts";
+import { requireUnix, usageError } from "../../cluster/system/mod.ts";
+import { createClock } from "../../platform/deno/clock.ts";
+import { createUserModules } from "../../platform/deno/user_modules.ts";
+import type { UserPluginSettings } from "../../scheduler/mod.ts";
+import { loadPlugins } from "../../scheduler/replay/evaluator.ts";
+import { type Contender, hasQueue, hasUserPlugins } from "./contenders.ts";
+import type { InputOptions } from "./input/options.ts";
+import type { LiveOptions } from "./live/run.ts";
+import { needsVirtualArrivals, parsePolicy } from "./policy_names.ts";
+import { isQueuePolicy } from "./queue/policies.ts";
+
+export interface ContenderOptions
+  extends Pick<InputOptions, "virtual" | "policy">, Omit<LiveOptions, "signal" | "onStatus"> {
+  readonly schedulerConfig?: readonly string[] | undefined;
+  readonly schedulerCommand?: readonly string[] | undefined;
+  readonly schedulerName?: string | undefined;
+}
+
+/** @throws CliError if a plug-in does not load, or several are queue policies */
+async function includesQueuePolicy(userPlugins: readonly UserPluginSettings[]): Promise<boolean> {
+  const deps = { modules: createUserModules(), clock: createClock(), onFailure: () => {} };
+  const loaded = await loadPlugins({ userPlugins }, deps).catch((cause) => {
+    throw cause instanceof RangeError ? usageError(`The ${cause.message}`, { cause }) : cause;
+  });
+  const queues = new Set(loaded.filter(isQueuePolicy).map(({ settings }) => settings.module));
+  if (queues.size > 1) throw usageError(`A scheduler has one queue policy, but ${[...queues].join(" and ")} are two`);
+  return queues.size > 0;
+}
+
+/** A queue packs its jobs unless it is told otherwise, as batch systems do, so that whole nodes stay free for large jobs. */
+async function policyContender(label: string): Promise<Contender> {
+  const { name, placement, queue, module } = parsePolicy(label);
+  const plugin = module === undefined ? undefined : { name: basename(module), module: resolve(module), args: {} };
+  const hasQueuePlugin = plugin !== undefined && await includesQueuePolicy([plugin]);
+  const own = { name, label, ...queue && { queue }, ...plugin && { plugin, hasQueuePlugin } };
+  return { ...own, policy: placement ?? (hasQueue(own) ? "most-allocated" : "default") };
+}
+
+/** @param virtualFlag the flag that implies `--virtual`, if one does */
+export async function contendersOf(
+  options: ContenderOptions,
+  virtualFlag: string | undefined,
+  notes: string[],
+): Promise<Contender[]> {
+  const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerName } = options;
+  const liveOnly = (["schedulerCommand", "controlPlanes", "allInOne", "warmUp"] as const)
+    .find((name) => options[name] !== undefined && options[name] !== false);
+  if (virtual && liveOnly) {
+    throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
+  }
+  if (!virtual) requireUnix("A live benchmark");
+  const unfit = policy.find((each) => !virtual && needsVirtualArrivals(each));
+  if (unfit !== undefined) throw usageError(`--policy ${unfit} needs --virtual`);
+  if (schedulerName !== undefined && schedulerCommand.length === 0) {
+    throw usageError("--scheduler-name goes with --scheduler-command");
+  }
+  const contenders = await Promise.all(policy.map(policyContender));
+  for (const file of schedulerConfig) {
+    const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
+    const profiles = await readSchedulerProfiles(file, (line) => notes.push(line));
+    if (virtual && profiles.some(({ extenders }) => extenders?.length)) {
+      throw usageError(`${file} has extenders, which need a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
+    }
+    const hasQueuePlugin = await includesQueuePolicy(profiles.flatMap(({ userPlugins = [] }) => userPlugins));
+    contenders.push({ name: file, profiles, ...hasQueuePlugin && { hasQueuePlugin } });
+  }
+  const queued = contenders.find(hasQueue);
+  if (!virtual && queued !== undefined) throw usageError(`${queued.name} is a queue policy, which needs --virtual`);
+  if (virtual && contenders.some((each) => hasUserPlugins(each) && !hasQueue(each))) {
+    notes.push("Virtual time does not call a plug-in's permit, preBind, bind and postBind.");
+  }
+  for (const command of schedulerCommand) {
+    contenders.push({ name: command.trim().split(/\s/)[0]?.split("/").at(-1) || command, command, schedulerName });
+  }
+  if (contenders.length === 0) return [{ name: "default", policy: "default" }];
+  const names = numberRepeats(contenders.map(({ name }) => name));
+  const labels = numberRepeats(contenders.map(({ name, label }) => label ?? name));
+  return contenders.map(({ label: _label, ...each }, i) => {
+    const name = names[i] ?? each.name;
+    const label = labels[i] ?? name;
+    return label === name ? { ...each, name } : { ...each, name, label };
+  });
+}
+
+/** Tells equal words apart: the second `a` becomes `a (2)`. */
+function numberRepeats(words: readonly string[]): string[] {
+  return words.map((word, i) => {
+    const before = words.slice(0, i).filter((each) => each === word).length;
+    return before === 0 ? word : `${word} (${before + 1})`;
+  });
+}

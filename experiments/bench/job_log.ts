@@ -1,0 +1,64 @@
+/** Records the jobs of a virtual run. A job is a single pod, or a gang. */
+import type { PodInfo } from "../../scheduler/core/node_info.ts";
+import { demandOf } from "./input/shapes.ts";
+import type { TraceRow } from "./input/workload.ts";
+
+/** The rows are columns of numbers, in which NaN is a value that is not known, because a trace has millions. */
+export class JobLog {
+  readonly names: string[] = [];
+  readonly users: string[] = [];
+  readonly priorities: number[] = [];
+  /** The sums of the requests of each job's pods. */
+  readonly cpus: number[] = [];
+  readonly gpuMillis: number[] = [];
+  readonly estimatesMs: number[] = [];
+  readonly recordedWaitsMs: number[] = [];
+  /** The time of the first hold that a queue policy made for a job, by job. */
+  readonly heldUntilMs = new Map<number, number>();
+  /** The jobs that fit on no empty cluster. */
+  readonly tooLarge = new Set<number>();
+  /** The row of the first job's first pod in the log of pods. All later rows belong to jobs. */
+  readonly firstRow: number;
+  readonly #jobOfPod: number[] = [];
+  readonly #podCpus: number[] = [];
+  readonly #podGpuMillis: number[] = [];
+  readonly #gangs = new Map<string, number>();
+
+  constructor(firstRow: number) {
+    this.firstRow = firstRow;
+  }
+
+  get count(): number {
+    return this.names.length;
+  }
+
+  jobOf(row: number): number {
+    return this.#jobOfPod[row - this.firstRow] ?? -1;
+  }
+
+  cpuOfPod(row: number): number {
+    return this.#podCpus[row - this.firstRow] ?? 0;
+  }
+
+  gpuMilliOfPod(row: number): number {
+    return this.#podGpuMillis[row - this.firstRow] ?? 0;
+  }
+
+  /** Records the next pod. A gang has the facts of its first pod. */
+  addPod({ name, group, priority, pod }: PodInfo, row: TraceRow | undefined): void {
+    const job = group === null ? this.count : this.#gangs.getOrInsert(group, this.count);
+    if (job === this.count) {
+      this.names.push(row?.job ?? pod.spec?.schedulingGroup?.podGroupName ?? name);
+      this.users.push(row?.user ?? "");
+      this.priorities.push(priority);
+      this.estimatesMs.push(row?.estimateMs ?? NaN);
+      this.recordedWaitsMs.push(row?.recordedWaitMs ?? NaN);
+    }
+    const { cpu, gpuMilli } = demandOf(pod);
+    this.cpus[job] = (this.cpus[job] ?? 0) + cpu;
+    this.gpuMillis[job] = (this.gpuMillis[job] ?? 0) + gpuMilli;
+    this.#jobOfPod.push(job);
+    this.#podCpus.push(cpu);
+    this.#podGpuMillis.push(gpuMilli);
+  }
+}

@@ -1,0 +1,298 @@
+/** Computes where jobs fit, now and later, from the free resources of each node and the room that is held on it. */
+import { must } from "../../../base/assert.ts";
+import type { NodeInfo, PodInfo, Resources } from "../../../scheduler/core/node_info.ts";
+import type { Profile } from "../../../scheduler/core/profile.ts";
+import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
+import { passesSignatureFilters } from "../../../scheduler/core/waiting_for_room.ts";
+import { gpuMilliResource } from "../input/shapes.ts";
+
+/** One amount for each resource: the number of pods, CPU, memory, storage, and then each extended resource. */
+export type Vector = readonly number[];
+
+/** The pods of a job that request the same, and may use the same nodes. */
+export interface Part {
+  readonly amounts: Vector;
+  readonly count: number;
+  /** The indexes of the nodes that the pods' selectors and tolerations allow. Equal constraints share one array. */
+  readonly nodes: readonly number[];
+}
+
+/** A change of the free resources of one node. A negative `count` takes room, and a positive one frees it. */
+export interface Change {
+  readonly node: number;
+  readonly amounts: Vector;
+  readonly count: number;
+}
+
+/** The changes that are expected at one time. */
+export interface Expected {
+  readonly atMs: number;
+  readonly changes: Iterable<Change>;
+}
+
+/** The room that will be left on a node at the time when a held job starts there. */
+interface Spare {
+  readonly atMs: number;
+  readonly free: Float64Array;
+}
+
+/** The period for which a job would occupy its nodes. */
+export interface Period {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+function covers({ fromMs, untilMs }: Period, atMs: number): boolean {
+  return fromMs <= atMs && (untilMs > atMs || untilMs === Infinity);
+}
+
+/** Returns how many pods fit into the resources that begin at `offset`. */
+function slotsIn(free: Float64Array, offset: number, amounts: Vector): number {
+  let slots = Infinity;
+  for (let i = 0; i < amounts.length; i++) {
+    const amount = amounts[i] ?? 0;
+    if (amount === 0) continue;
+    const left = free[offset + i] ?? 0;
+    if (left < amount) return 0;
+    slots = Math.min(slots, left / amount);
+  }
+  return Math.floor(slots);
+}
+
+function addTo(free: Float64Array, offset: number, amounts: Vector, count: number): void {
+  for (let i = 0; i < amounts.length; i++) free[offset + i] = (free[offset + i] ?? 0) + count * (amounts[i] ?? 0);
+}
+
+export class Room {
+  readonly #snapshot: Snapshot;
+  readonly #nodes: readonly NodeInfo[];
+  readonly #extended: readonly string[];
+  readonly #width: number;
+  /** These hold the vectors of all nodes, one after the other. */
+  readonly #empty: Float64Array;
+  readonly #free: Float64Array;
+  readonly #totalFree: Float64Array;
+  readonly #nodesBySignature = new Map<string, readonly number[]>();
+  /** The place of the GPUs in a vector if pods share devices, or else -1. */
+  readonly #sharedGpus: number;
+  readonly #spares = new Map<number, Spare[]>();
+  /** The starts and ends of the held jobs. */
+  #held: Expected[] = [];
+
+  /** @param snapshot its present state counts as the empty cluster, and no node may be added later */
+  constructor(snapshot: Snapshot, hasSharedGpus: boolean) {
+    snapshot.sort();
+    this.#snapshot = snapshot;
+    this.#nodes = [...snapshot.nodes];
+    this.#extended = [...new Set(this.#nodes.flatMap(({ allocatable }) => [...allocatable.extended.keys()]))];
+    this.#width = 4 + this.#extended.length;
+    this.#empty = new Float64Array(this.#nodes.length * this.#width);
+    this.#totalFree = new Float64Array(this.#width);
+    for (const { index, allocatable, used, pods } of this.#nodes) {
+      const taken = this.#vectorOf(pods.size, used);
+      const left = this.#vectorOf(allocatable.pods, allocatable).map((all, i) => Math.max(0, all - (taken[i] ?? 0)));
+      addTo(this.#empty, index * this.#width, left, 1);
+      addTo(this.#totalFree, 0, left, 1);
+    }
+    this.#free = this.#empty.slice();
+    const gpus = this.#extended.indexOf(gpuMilliResource);
+    this.#sharedGpus = hasSharedGpus && gpus >= 0 ? 4 + gpus : -1;
+  }
+
+  /** Returns the sums of the free resources by name. */
+  totals(): { cpu: number; memory: number; [extended: string]: number } {
+    const extended = this.#extended.map((name, i) => [name, this.#totalFree[4 + i] ?? 0]);
+    return { cpu: this.#totalFree[1] ?? 0, memory: this.#totalFree[2] ?? 0, ...Object.fromEntries(extended) };
+  }
+
+  #vectorOf(pods: number, { cpu, memory, ephemeral, extended }: Readonly<Resources>): number[] {
+    return [pods, cpu, memory, ephemeral, ...this.#extended.map((name) => extended.get(name) ?? 0)];
+  }
+
+  /** Returns the part that a single pod makes. */
+  partOf(waiting: PodInfo, profile: Profile): Part {
+    const pod = profile.complete(waiting, this.#snapshot);
+    const amounts = this.#vectorOf(1, { ...pod.request, extended: new Map(pod.request.extended) });
+    const isUnknown = pod.request.extended.some(([name, amount]) => amount > 0 && !this.#extended.includes(name));
+    const nodes = isUnknown ? [] : this.#nodesBySignature.getOrInsertComputed(
+      `${profile.name} ${pod.signature}`,
+      () => this.#nodes.flatMap((node, i) => passesSignatureFilters(profile, pod, node, this.#snapshot) ? i : []),
+    );
+    return { amounts, count: 1, nodes };
+  }
+
+  /** Merges the equal parts of a job's pods. The most constrained come first, so that others do not take their room. */
+  static merged(parts: readonly Part[]): Part[] {
+    const groups = Map.groupBy(parts, ({ nodes }) => nodes).values()
+      .flatMap((own) => Map.groupBy(own, ({ amounts }) => amounts.join()).values());
+    const merged = Array.from(groups, (equal) => ({ ...must(equal[0], "a group has a member"), count: equal.length }));
+    const size = ({ amounts }: Part, i: number) => amounts[i] ?? 0;
+    return merged.sort((a, b) =>
+      a.nodes.length - b.nodes.length || size(b, b.amounts.length - 1) - size(a, a.amounts.length - 1) ||
+      size(b, 1) - size(a, 1)
+    );
+  }
+
+  /** Returns false only if the job certainly fits on no empty cluster: a part does not by itself, or the sums do not. */
+  mayEverFit(parts: readonly Part[]): boolean {
+    const hasRoom = ({ amounts, count, nodes }: Part) => {
+      let slots = 0;
+      return nodes.some((node) => (slots += slotsIn(this.#empty, node * this.#width, amounts)) >= count);
+    };
+    if (!parts.every(hasRoom)) return false;
+    if (parts.length === 1) return true;
+    const left = new Float64Array(this.#width);
+    this.#empty.forEach((amount, i) => left[i % this.#width] = (left[i % this.#width] ?? 0) + amount);
+    for (const { amounts, count } of parts) addTo(left, 0, amounts, -count);
+    return left.every((amount) => amount >= 0);
+  }
+
+  /** Returns whether the pods of a part fit now, and leave the held room alone. */
+  fits({ amounts, count, nodes }: Part, period: Period): boolean {
+    if (slotsIn(this.#totalFree, 0, amounts) < count) return false;
+    let slots = 0;
+    for (const node of nodes) {
+      slots += this.#slotsOn(node, amounts, this.#free, period);
+      if (slots >= count) return true;
+    }
+    return false;
+  }
+
+  /** Returns those of the nodes on which one pod with these amounts fits now. */
+  nodesWithRoom(amounts: Vector, nodes: readonly number[]): number[] {
+    if (slotsIn(this.#totalFree, 0, amounts) === 0) return [];
+    return nodes.filter((node) => slotsIn(this.#free, node * this.#width, amounts) > 0);
+  }
+
+  /** Returns the nodes on which a pod would use held room. */
+  nodesHeldAgainst(amounts: Vector, period: Period): NodeInfo[] {
+    return [...this.#spares].flatMap(([node, spares]) =>
+      spares.some(({ atMs, free }) => covers(period, atMs) && slotsIn(free, 0, amounts) === 0)
+        ? must(this.#nodes[node], "room is held only on known nodes")
+        : []
+    );
+  }
+
+  /** Applies a change now. @param period for how long it lasts, if room may be held */
+  apply({ node, amounts, count }: Change, period?: Period): void {
+    addTo(this.#free, node * this.#width, amounts, count);
+    addTo(this.#totalFree, 0, amounts, count);
+    if (period !== undefined) this.#changeSpares({ node, amounts, count }, period);
+  }
+
+  #changeSpares({ node, amounts, count }: Change, period: Period): void {
+    for (const { atMs, free } of this.#spares.get(node) ?? []) {
+      if (covers(period, atMs)) addTo(free, 0, amounts, count);
+    }
+  }
+
+  #slotsOn(node: number, amounts: Vector, free: Float64Array, period: Period): number {
+    let slots = slotsIn(free, node * this.#width, amounts);
+    if (slots === 0 || this.#spares.size === 0) return slots;
+    // Free room shrinks only when a held job starts, so those are the only other times to check.
+    for (const spare of this.#spares.get(node) ?? []) {
+      if (covers(period, spare.atMs)) slots = Math.min(slots, slotsIn(spare.free, 0, amounts));
+    }
+    return slots;
+  }
+
+  get hasHolds(): boolean {
+    return this.#held.length > 0;
+  }
+
+  releaseHolds(): void {
+    if (!this.hasHolds) return;
+    this.#held = [];
+    this.#spares.clear();
+  }
+
+  /**
+   * Holds room for a job at the earliest time at which it fits.
+   * @param ends the ends of the running jobs, in the order of their times. One that is overdue is expected now.
+   * @returns that time, or Infinity
+   */
+  hold(parts: readonly Part[], nowMs: number, durationMs: number, ends: Iterable<Expected>): number {
+    const first = must(parts[0], "a job has a pod");
+    const free = this.#free.slice();
+    const expected = mergedByTime(ends, this.#held);
+    // The slots of a node that the first part may not use stay at -1.
+    const slots = new Float64Array(this.#nodes.length).fill(-1);
+    for (const node of first.nodes) slots[node] = 0;
+    let sum = 0;
+    let changed = [...first.nodes];
+    let next = expected.next();
+    for (let atMs = nowMs;; atMs = next.value.atMs) {
+      for (; !next.done && next.value.atMs <= atMs; next = expected.next()) {
+        for (const { node, amounts, count } of next.value.changes) {
+          addTo(free, node * this.#width, amounts, count);
+          changed.push(node);
+        }
+      }
+      const period = { fromMs: atMs, untilMs: atMs + durationMs };
+      for (const node of changed) {
+        const before = slots[node] ?? -1;
+        if (before >= 0) sum += (slots[node] = this.#slotsOn(node, first.amounts, free, period)) - before;
+      }
+      // A later period may overlap other holds, so their nodes are counted again even without a change.
+      changed = [...this.#spares.keys()];
+      const plan = sum >= first.count ? this.#plan(parts, free, period) : null;
+      if (plan !== null) {
+        this.#keep(plan, free, period);
+        return atMs;
+      }
+      if (next.done) return Infinity;
+    }
+  }
+
+  /** Chooses nodes for a held job. It prefers room that is busy now, so that the free room is left for backfilling. */
+  #plan(parts: readonly Part[], freeThen: Float64Array, period: Period): Change[] | null {
+    const free = freeThen.slice();
+    const plan: Change[] = [];
+    const undo = () => plan.forEach((change) => this.#changeSpares({ ...change, count: -change.count }, period));
+    for (const { amounts, count, nodes } of parts) {
+      let missing = count;
+      for (const sparesFreeRoom of [true, false]) {
+        for (const node of nodes) {
+          if (missing === 0) break;
+          const slots = this.#slotsOn(node, amounts, free, period);
+          const spared = sparesFreeRoom && slots > 0 ? slotsIn(this.#free, node * this.#width, amounts) : 0;
+          const taken = Math.min(missing, slots - spared);
+          if (taken <= 0) continue;
+          const change = { node, amounts, count: -taken };
+          addTo(free, node * this.#width, amounts, -taken);
+          this.#changeSpares(change, period);
+          plan.push(change);
+          missing -= taken;
+        }
+      }
+      if (missing === 0) continue;
+      undo();
+      return null;
+    }
+    return plan;
+  }
+
+  #keep(plan: readonly Change[], freeThen: Float64Array, { fromMs, untilMs }: Period): void {
+    for (const [node, changes] of Map.groupBy(plan, ({ node }) => node)) {
+      const free = freeThen.slice(node * this.#width, (node + 1) * this.#width);
+      for (const { amounts, count } of changes) addTo(free, 0, amounts, count);
+      // The sums do not tell which devices will be free, so a job that needs a GPU keeps others off all of the node's.
+      if (changes.some(({ amounts }) => amounts[this.#sharedGpus])) free[this.#sharedGpus] = 0;
+      this.#spares.getOrInsert(node, []).push({ atMs: fromMs, free });
+    }
+    this.#held.push(
+      { atMs: fromMs, changes: plan },
+      { atMs: untilMs, changes: plan.map((change) => ({ ...change, count: -change.count })) },
+    );
+    this.#held.sort((a, b) => a.atMs === b.atMs ? 0 : a.atMs - b.atMs);
+  }
+}
+
+function* mergedByTime(long: Iterable<Expected>, short: readonly Expected[]): Generator<Expected, void> {
+  let taken = 0;
+  for (const each of long) {
+    for (let other; (other = short[taken]) !== undefined && other.atMs < each.atMs; taken++) yield other;
+    yield each;
+  }
+  yield* short.slice(taken);
+}

@@ -1,0 +1,79 @@
+/** Follows the measured pods of a virtual run as jobs, and passes them to the queue policy if there is one. */
+import { must } from "../../../base/assert.ts";
+import type { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
+import type { PodInfo } from "../../../scheduler/core/node_info.ts";
+import type { QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
+import { estimateMsOf, type OperationOf, type PodList, type Workload } from "../input/workload.ts";
+import { JobLog } from "../job_log.ts";
+import type { PodLog } from "../pod_log.ts";
+import { BatchQueue } from "../queue/batch_queue.ts";
+import { Room } from "../queue/room.ts";
+
+/** Returns the operation that creates the jobs, if it is the last one and nothing else changes the cluster meanwhile. */
+export function jobStepOf({ operations }: Workload): OperationOf<"createPods"> | null {
+  const last = operations.at(-1);
+  if (last?.opcode !== "createPods" || !last.collectMetrics) return null;
+  const isOver = operations.slice(0, -1).every((each) =>
+    each.opcode === "createPods"
+      ? !each.collectMetrics && !each.skipWaitToCompletion && each.pods.lifetimeAt === undefined
+      : each.opcode !== "startCollectingMetrics" && each.opcode !== "deletePods"
+  );
+  return isOver ? last : null;
+}
+
+/** Returns whether any job has a duration. If none has, the figures of jobs mean nothing. */
+export function jobsEnd(workload: Workload): boolean {
+  const { count = 0, lifetimeAt } = jobStepOf(workload)?.pods ?? {};
+  for (let i = 0; lifetimeAt !== undefined && i < count; i++) if (lifetimeAt(i) !== Infinity) return true;
+  return false;
+}
+
+export interface JobsSetup {
+  readonly scheduler: InstantScheduler;
+  readonly log: PodLog;
+  readonly policy: Required<QueuePolicy> | null;
+  readonly hasSharedGpus: boolean;
+  readonly rowOf: (pod: PodInfo) => number;
+}
+
+export class Jobs {
+  readonly log: JobLog;
+  readonly queue: BatchQueue | null;
+  readonly #setup: JobsSetup;
+  readonly #room: Room;
+
+  /** It is made just before the first job arrives, when the cluster counts as empty. */
+  constructor(setup: JobsSetup) {
+    const { scheduler, log, policy, rowOf } = setup;
+    this.#setup = setup;
+    this.#room = new Room(scheduler.view.snapshot, setup.hasSharedGpus);
+    this.log = new JobLog(log.count);
+    this.queue = policy && new BatchQueue(policy, scheduler, this.#room, {
+      refused: (pods, reason) => pods.forEach((pod) => log.explain(rowOf(pod), reason)),
+      held: (pod, untilMs) => void this.log.heldUntilMs.getOrInsert(this.log.jobOf(rowOf(pod)), untilMs),
+    });
+  }
+
+  /** Records the pod at `index` of the list, and queues it if there is a queue. */
+  arrive(info: PodInfo, list: PodList, index: number, nowMs: number): void {
+    const row = list.rowAt?.(index);
+    this.log.addPod(info, row);
+    this.queue?.add({ info, row, estimateMs: estimateMsOf(list, index, row) }, nowMs);
+  }
+
+  /** Finds out which of the jobs that still wait at the end could never have started. */
+  finish(active: Iterable<PodInfo>): void {
+    const { scheduler, log, rowOf } = this.#setup;
+    const waiting = Iterator.from(active).filter((pod) => rowOf(pod) >= this.log.firstRow && log.isWaiting(rowOf(pod)));
+    for (const [job, pods] of Map.groupBy(waiting, (pod) => this.log.jobOf(rowOf(pod)))) {
+      for (const row of pods.map(rowOf)) {
+        if (log.reasonOf(row) === undefined && this.queue !== null) {
+          log.explain(row, "the queue policy never started it");
+        }
+      }
+      if (pods.some((pod) => scheduler.profileOf(pod) === undefined)) continue;
+      const parts = pods.map((pod) => this.#room.partOf(pod, must(scheduler.profileOf(pod), "it was checked")));
+      if (!this.#room.mayEverFit(Room.merged(parts))) this.log.tooLarge.add(job);
+    }
+  }
+}
