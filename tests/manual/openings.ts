@@ -9,6 +9,7 @@ export const tutorials: readonly string[] = [
   "federation-tutorial.md",
   "failover-tutorial.md",
   "bench-tutorial.md",
+  "backfill-tutorial.md",
   "survey-tutorial.md",
 ];
 
@@ -33,6 +34,7 @@ export const runOnTutorialCluster: readonly string[] = [
   "security.md",
   "chaos.md",
   "input.md",
+  "queues.md",
   "traces.md",
 ];
 
