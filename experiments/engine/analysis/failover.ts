@@ -70,7 +70,7 @@ function timeline(fault: FaultRecord, until: number, history: History): FaultTim
   const inRun = operations.filter((each) => each.dueAt >= fault.at && each.dueAt < until);
   const acked = inRun.filter((each) => isAckedWrite(each) && each.operation.calledAt >= fault.at);
   const undisturbed = operations.filter((each) =>
-    each.dueAt >= fault.at - limits.undisturbedMs && each.dueAt < fault.at
+    each.dueAt >= fault.at - limits.undisturbedMs && each.operation.returnedAt < fault.at
   );
   const baselineP99 = percentiles(undisturbed.map((each) => each.operation.returnedAt - each.dueAt)).p99 ?? 0;
   const lateMs = Math.max(limits.slowOperationMs, 3 * baselineP99);

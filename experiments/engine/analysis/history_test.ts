@@ -41,3 +41,14 @@ Deno.test("failoverOf() times the first write after each fault, and names a sett
   assert.deepEqual(faults.map(({ firstAckMs }) => firstAckMs), [6, null]);
   assert.deepEqual(unanswered, ["store-1"]);
 });
+
+Deno.test("failoverOf() does not take an operation that the fault held up for the usual latency", () => {
+  const heldUp = (at: number): LoadRecord => {
+    const quick = record(at, { kind: "put", value: `${at}` }, { kind: "done" }, `${at}`);
+    return { ...quick, operation: { ...quick.operation, returnedAt: 800 } };
+  };
+  const history = recorded("a");
+  const operations = [...history.operations, heldUp(99), heldUp(110)];
+  const fault = { target: "store-0", at: 100, newLeader: null, notes: [], hasSettled: true };
+  assert.equal(failoverOf({ ...history, operations }, [fault]).faults[0]?.firstTroubleMs, 10);
+});

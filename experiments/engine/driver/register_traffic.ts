@@ -1,10 +1,10 @@
 /** Traffic to the API or the store: reads, writes and watches whose history is checked after the run. */
 import { latest } from "../../../client/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
 import { keyCount } from "../clients/limits.ts";
 import { type Load, type LoadConfig, type LoadRecord, startLoad } from "../clients/load.ts";
 import type { Registers } from "../clients/registers.ts";
 import { drainWatchers, startWatcher } from "../clients/watchers.ts";
+import type { Pace } from "../common/open_loop.ts";
 import type { RegisterTraffic } from "../file/types.ts";
 import { requestErrors } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
@@ -39,7 +39,7 @@ export async function startRegisterTraffic(
       operations.push(record);
       onOperation?.(record);
     },
-  }, { log, clients: users.clients, platform });
+  }, { log, clients: users.clients, subject });
   return log.asSource(traffic.name, {
     stop: async () => void await Promise.all([load.stop(), probes?.stop()]),
     async finish() {
@@ -67,7 +67,7 @@ export async function startRegisterTraffic(
 export function startLoggedLoad(
   traffic: RegisterTraffic,
   config: Omit<LoadConfig, "pace" | "onShed">,
-  { log, clients, platform }: { log: RequestLog; clients: readonly Registers[]; platform: Platform },
+  { log, clients, subject }: { log: RequestLog; clients: readonly Registers[]; subject: Subject },
 ): Load {
   function onRecord(record: LoadRecord): void {
     config.onRecord(record);
@@ -80,6 +80,14 @@ export function startLoggedLoad(
     log.add({ dueMs: record.dueAt, latencyMs, pod: "", error, ...action.kind === "get" && { isRead: true } });
   }
   const onShed = (dueMs: number) => log.add({ dueMs, latencyMs: 0, pod: "", error: "not sent: too many in flight" });
-  const pace = { perSecond: traffic.rate, everyMs: Math.max(5, 1_000 / traffic.rate) };
-  return startLoad({ ...config, pace, onRecord, onShed }, clients, platform);
+  const pace = paceOf(traffic.rate, subject.system);
+  return startLoad({ ...config, pace, onRecord, onShed }, clients, subject.platform);
+}
+
+/**
+ * A simulated timer is exact, so one tick for each operation is enough. A real one drifts from the due times, and the
+ * wait for the next tick would count as the operation's latency, so a live load keeps the generator's short ticks.
+ */
+export function paceOf(perSecond: number, system: Subject["system"]): Pace {
+  return system === "virtual" ? { perSecond, everyMs: Math.max(5, 1_000 / perSecond) } : { perSecond };
 }

@@ -78,7 +78,7 @@ export async function startWindowedTraffic(
   const load = startLoggedLoad(traffic, { seed, nextKey: (draw) => windows.nextKey(draw), onRecord }, {
     log,
     clients,
-    platform,
+    subject,
   });
 
   /** Deletes the keys of the checked windows in one transaction, which the watches see too. */
