@@ -1,14 +1,13 @@
 /** Follows a running cluster for the map: its timeline, its faults and any traffic, as a running account. */
 import type { DemoTimers, Statement } from "../../addons/dashboard/core/account.ts";
 import { mapPodsOf } from "../../addons/dashboard/core/map_pods.ts";
-import type { Countdown, StageView } from "../../addons/dashboard/demo_types.ts";
+import type { StageView } from "../../addons/dashboard/demo_types.ts";
 import type { StoryView } from "../../addons/dashboard/types.ts";
 import type { Pod, V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
 import { horizontalPodAutoscalers } from "../../api/resources.ts";
-import { parseTime } from "../../api/time.ts";
-import { createInformer, type Informer, type LeaseObject } from "../../client/mod.ts";
-import { type ComponentState, type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
-import { type ClusterTimers, isReady, timersOf } from "../../cluster/model/mod.ts";
+import { createInformer, type Informer } from "../../client/mod.ts";
+import { type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
+import { type ClusterTimers, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { ClusterView } from "../engine/driver/cluster_view.ts";
 import { Timeline } from "../engine/driver/timeline.ts";
@@ -16,10 +15,11 @@ import type { TimelineEvent } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { Narrator } from "./narrator.ts";
 import { nodesAndPodsOf, workloadViews } from "./stage_view.ts";
+import { StoryCountdowns } from "./story_countdowns.ts";
 import { StoryEvents } from "./story_events.ts";
 import { narrateFaults } from "./story_faults.ts";
 import { StoryStore } from "./story_store.ts";
-import { evictionCountdowns, stuckWorkloads } from "./story_symptoms.ts";
+import { stuckWorkloads } from "./story_symptoms.ts";
 import { type StoryRecorder, StoryTraffic } from "./story_traffic.ts";
 
 const tickMs = 250;
@@ -42,6 +42,7 @@ export class Story implements AsyncDisposable {
   /** Kubernetes's own timers, if those of the cluster differ. */
   readonly #upstream: DemoTimers | undefined;
   readonly #autoscalers: Informer<V2HorizontalPodAutoscaler>;
+  readonly #countdowns: StoryCountdowns;
   readonly #events: StoryEvents;
   readonly #store: StoryStore;
   readonly #colours = new Map<string, number>();
@@ -49,12 +50,6 @@ export class Story implements AsyncDisposable {
   #isTelling = false;
   #toldFaults: FaultTable | undefined;
   #lostNodes: LostNodes = new Map();
-  /** When a controller manager was last seen to take over. A new one starts its timers anew. */
-  #electedAtMs = -Infinity;
-  /** When the Lease of the controller manager was last seen to be renewed, and how long its holder may go without. */
-  #renewedAtMs = -Infinity;
-  readonly #renewDeadlineMs: number;
-  #leadingManagers: ReadonlySet<string> | undefined;
 
   constructor(subject: Subject, recorder?: StoryRecorder) {
     const { platform, client, cluster } = subject;
@@ -63,7 +58,6 @@ export class Story implements AsyncDisposable {
     this.#subject = subject;
     this.#recorder = recorder;
     this.#timers = demoTimersOf(timers);
-    this.#renewDeadlineMs = timers.leaderElection.renewDeadlineMs;
     this.#upstream = this.#timers.graceMs < upstream.graceMs ? upstream : undefined;
     this.view = new ClusterView(subject);
     this.#autoscalers = createInformer(client, horizontalPodAutoscalers, {}, platform);
@@ -79,6 +73,7 @@ export class Story implements AsyncDisposable {
     // This subscription comes before the timeline's, so that a pod is created before it is placed.
     this.view.pods.subscribe({ added: (pod) => this.#onPodAdded(pod) });
     this.timeline = new Timeline(this.view, timers, platform.clock, { systemObjects: "none" });
+    this.#countdowns = new StoryCountdowns(this.view, this.timeline, timers, platform.clock);
   }
 
   get #nowMs(): number {
@@ -93,8 +88,7 @@ export class Story implements AsyncDisposable {
     this.#autoscalers.start();
     await this.view.start();
     this.#isTelling = true;
-    this.#renewedAtMs = this.#nowMs;
-    this.view.leases.subscribe({ updated: (_, lease) => this.#onLease(lease) });
+    this.#countdowns.start();
     this.timeline.onEvent = (event) => this.#onEvent(event);
     const always = { timeoutMs: Infinity, intervalMs: tickMs, signal: this.#stop.signal };
     // A supervisor that does not answer leaves the last faults in place until it does.
@@ -106,25 +100,6 @@ export class Story implements AsyncDisposable {
     // A workload gets its colour with its first pod, and not when a page first looks, so that a replay has the same.
     mapPodsOf([pod], [], { showsSystem: false, colourOf: (owner) => this.#colourOf(owner) });
     if (this.#isTelling) this.#events.podCreated(this.#nowMs, pod);
-  }
-
-  #onLease({ metadata, spec }: Readonly<LeaseObject>): void {
-    if (metadata?.name === "kube-controller-manager" && spec?.holderIdentity) this.#renewedAtMs = this.#nowMs;
-  }
-
-  /** A controller manager that has missed its deadline starts again even if it gets its own Lease back, so its role counts. */
-  #followControllers(states: readonly ComponentState[]): void {
-    const before = this.#leadingManagers;
-    const leading = states.filter(({ name, role }) => name.startsWith("controller-manager") && role === "leader");
-    this.#leadingManagers = new Set(leading.map(({ name }) => name));
-    for (const name of before === undefined ? [] : this.#leadingManagers.difference(before)) {
-      this.#electedAtMs = this.#nowMs;
-      this.#events.controllersTakenOver(this.#nowMs, name);
-    }
-  }
-
-  get #hasControllers(): boolean {
-    return this.#nowMs - this.#renewedAtMs <= this.#renewDeadlineMs;
   }
 
   #colourOf(owner: string): number {
@@ -139,7 +114,7 @@ export class Story implements AsyncDisposable {
     const [name = "", namespace = "default"] = path.reverse();
     const pod = kind === "pod" ? this.view.pods.get(`${namespace}/${name}`) : undefined;
     if (pod !== undefined) this.#events.pod(event, pod);
-    if (kind === "node") this.#events.node(event, name, this.#heartbeatOf(name));
+    if (kind === "node") this.#events.node(event, name, this.#countdowns.heartbeatOf(name));
   }
 
   async #readControlPlane(): Promise<undefined> {
@@ -149,7 +124,7 @@ export class Story implements AsyncDisposable {
     const { table } = await subject.changeFaults(null);
     if (table.version >= this.view.faults.version) this.view.faults = table;
     this.#followFaults();
-    this.#followControllers(states);
+    for (const name of this.#countdowns.followControllers(states)) this.#events.controllersTakenOver(this.#nowMs, name);
     this.#store.update(this.#nowMs, states, this.view.faults, this.traffic.probe.last);
     this.#events.services(this.#nowMs, this.traffic.services(), this.lostNodes());
   }
@@ -168,7 +143,8 @@ export class Story implements AsyncDisposable {
     // A step of the tour sets the view's faults itself, and they must be told before their effects.
     this.#followFaults();
     this.traffic.count();
-    this.narrator.silences(nowMs, this.#silences(), this.#timers.graceMs, this.#upstream?.graceMs);
+    const silences = this.#countdowns.silences(this.#lostNodes.keys());
+    this.narrator.silences(nowMs, silences, this.#timers.graceMs, this.#upstream?.graceMs);
     this.narrator.stuck(nowMs, stuckWorkloads(this.view));
     if (!this.isHeld && this.narrator.incident !== null && this.isQuiet() && !this.#isMoreToCome()) this.conclude();
   }
@@ -178,35 +154,15 @@ export class Story implements AsyncDisposable {
     const { incident } = this.narrator;
     if (incident === null) return false;
     const quietMs = this.#nowMs - incident.lastAtMs;
-    const wallMs = this.#subject.platform.clock.now();
-    const electedAtMs = wallMs - this.#nowMs + this.#electedAtMs;
     const isStarting = ({ metadata }: Readonly<Pod>) =>
       incident.newPods.get(metadata?.uid ?? "") === false && !metadata?.deletionTimestamp;
     return incident.silentNode !== null && incident.silentNode.evictionMs === undefined && quietMs < controllerMs ||
-      evictionCountdowns(this.view, wallMs - controllerMs, electedAtMs).some(({ leftMs }) => leftMs > 0) ||
+      this.#countdowns.evictions(controllerMs).some(({ leftMs }) => leftMs > 0) ||
       quietMs < podStartMs && this.view.pods.list().some(isStarting);
   }
 
   lostNodes(): LostNodes {
     return this.#lostNodes;
-  }
-
-  /** A heartbeat from before the story began is known only by the time in its Lease. */
-  #heartbeatOf(node: string): number | undefined {
-    const renewedAtMs = parseTime(this.view.leases.get(`kube-node-lease/${node}`)?.spec?.renewTime ?? "");
-    return this.timeline.heartbeatOf(node) ??
-      (renewedAtMs && renewedAtMs - this.#subject.platform.clock.now() + this.#nowMs);
-  }
-
-  /** Returns, for each lost node that is still Ready, the milliseconds since its last heartbeat. */
-  #silences(): Map<string, number> {
-    const silences = new Map<string, number>();
-    for (const name of this.lostNodes().keys()) {
-      const node = this.view.nodes.get(name);
-      const heartbeatAtMs = this.#heartbeatOf(name);
-      if (node && isReady(node) && heartbeatAtMs !== undefined) silences.set(name, this.#nowMs - heartbeatAtMs);
-    }
-    return silences;
   }
 
   isQuiet(): boolean {
@@ -237,22 +193,9 @@ export class Story implements AsyncDisposable {
       store: this.#store.members,
       isApiWorking,
       // No timer runs while no controller can act.
-      countdowns: isApiWorking && this.#hasControllers ? this.#countdowns() : [],
+      countdowns: isApiWorking ? this.#countdowns.running(this.#lostNodes.keys()) : [],
       shortened: this.#upstream && { own: this.#timers, upstream: this.#upstream },
     };
-  }
-
-  #countdowns(): Countdown[] {
-    const { graceMs } = this.#timers;
-    const sinceElectionMs = this.#nowMs - this.#electedAtMs;
-    const wallMs = this.#subject.platform.clock.now();
-    return [
-      ...[...this.#silences()].map(([node, silenceMs]): Countdown => {
-        const leftMs = Math.max(0, graceMs - Math.min(silenceMs, sinceElectionMs));
-        return { node, until: "NotReady", leftMs, totalMs: graceMs };
-      }),
-      ...evictionCountdowns(this.view, wallMs, wallMs - sinceElectionMs),
-    ];
   }
 
   /** Ends the account. Traffic that is disposed of later leaves its objects behind. */
