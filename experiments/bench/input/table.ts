@@ -9,7 +9,7 @@ import type { ColumnReading, TableReading } from "../report/reading_types.ts";
 import { isUnitName } from "./cells.ts";
 import type { ColumnMapping, FieldInfo } from "./columns.ts";
 import { FieldReader } from "./field_reader.ts";
-import type { TableFormat } from "./formats/format.ts";
+import type { RowRule, TableFormat } from "./formats/format.ts";
 import { unsupportedTextOf } from "./formats/unsupported.ts";
 import { ambiguityOf, type Column, findHeader, type Header, titleIndex } from "./header.ts";
 import { cellsOf, type FreeText, lineAt, rejoined, splitRows, type Syntax } from "./rows.ts";
@@ -30,6 +30,13 @@ export interface TableKind<Field extends string, Format> {
   readonly formats: readonly Format[];
   /** Whether the text was made from a list of entries, so that messages count those and not lines. */
   readonly isConverted?: boolean;
+}
+
+/** A rule with the indexes of its columns. */
+interface CompiledRule {
+  readonly reason: string;
+  readonly tests: readonly (readonly [index: number, pattern: RegExp])[];
+  readonly equal: readonly number[];
 }
 
 /** Thrown for a row after which nothing more can be read, so that `--skip-bad-rows` does not apply. */
@@ -72,7 +79,7 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
   /** The number of cells up to the last title. */
   readonly #width: number;
   readonly #readers = new Map<Field, FieldReader>();
-  readonly #rules: readonly { reason: string; tests: readonly (readonly [index: number, pattern: RegExp])[] }[];
+  readonly #rules: readonly CompiledRule[];
   readonly #leftOut = new Map<string, { reason: string; rows: number; firstLine: number }>();
   #rows = 0;
 
@@ -96,9 +103,7 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
         shapes: new Map(this.#testsOf(format.unquoted.shapes)),
       }
       : undefined;
-    this.#rules = (format.leftOut ?? [])
-      .map(({ reason, when }) => ({ reason, tests: this.#testsOf(when), size: Object.keys(when).length }))
-      .filter(({ tests, size }) => tests.length === size);
+    this.#rules = (format.leftOut ?? []).flatMap((rule) => this.#compiled(rule) ?? []);
     const taken = new Set(Object.values<readonly Column[] | undefined>(columns).flat().map((each) => each?.index));
     const others = titles.map((title, index) => ({ index, title: title.trim() }))
       .filter(({ index, title }) => title !== "" && !taken.has(index));
@@ -111,6 +116,15 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
   #testsOf(patterns: Readonly<Record<string, RegExp>>): (readonly [index: number, pattern: RegExp])[] {
     return Object.entries(patterns)
       .flatMap(([title, pattern]) => this.#find(title).slice(0, 1).map((index) => [index, pattern] as const));
+  }
+
+  /** Returns null if the table lacks a column of the rule. */
+  #compiled({ reason, when, equal: titles }: RowRule): CompiledRule | null {
+    const tests = this.#testsOf(when);
+    const equal = titles?.flatMap((title) => this.indexOf(title) ?? []) ?? [];
+    return tests.length === Object.keys(when).length && equal.length === (titles?.length ?? 0)
+      ? { reason, tests, equal }
+      : null;
   }
 
   #lineAt(offset: number): number {
@@ -174,7 +188,8 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
   }
 
   #ruleFor(cells: Cells): string | undefined {
-    for (const { reason, tests } of this.#rules) {
+    for (const { reason, tests, equal } of this.#rules) {
+      if (equal.length > 0 && cells[equal[0] ?? 0]?.trim() !== cells[equal[1] ?? 0]?.trim()) continue;
       if (tests.every(([index, pattern]) => pattern.test(cells[index]?.trim() ?? ""))) return reason;
     }
     return undefined;

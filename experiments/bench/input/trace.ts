@@ -1,12 +1,13 @@
 /** Reads the table of a trace's jobs, in any of its formats, as pods. */
 import type { Node } from "../../../api/gen/types.ts";
 import { ValueError } from "../../../base/values/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
+import { CliError, usageError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { type PodField, podFields } from "./columns.ts";
 import type { FieldReader } from "./field_reader.ts";
 import type { TraceFormat } from "./formats/format.ts";
+import { generic } from "./formats/generic.ts";
 import { traceFormats } from "./formats/mod.ts";
 import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_fields.ts";
 import { FatalRowError, openTable, type Table, type TableOptions } from "./table.ts";
@@ -49,12 +50,16 @@ export function openTrace(text: string, options: TraceOptions): Trace {
   const lacking = format.needs?.fields.find((any) =>
     any.every((field) => table.columnsOf(field).length === 0 && options.mapping?.[field] === undefined)
   );
-  // A user who names the column of CPUs has chosen the columns that matter.
-  if (lacking !== undefined && !table.columnsOf("cpu")[0]?.isMapped) {
-    const titles = lacking.flatMap((field) => format.columns[field] ?? []).map(({ title }) => title);
-    throw usageError(`Cannot use ${options.file} as ${format.label}: it has no column ${titles.join(" or ")}`, {
-      hint: format.needs?.hint ?? "",
-    });
+  if (lacking !== undefined) {
+    const own = options.format === undefined ? asGenericTable(text, options) : null;
+    if (own !== null && own.mappedFields.length >= mappedFields.length) return own;
+    // A user who names the column of CPUs has chosen the columns that matter.
+    if (!table.columnsOf("cpu")[0]?.isMapped) {
+      const titles = lacking.flatMap((field) => format.columns[field] ?? []).map(({ title }) => title);
+      throw usageError(`Cannot use ${options.file} as ${format.label}: it has no column ${titles.join(" or ")}`, {
+        hint: format.needs?.hint ?? "",
+      });
+    }
   }
   return {
     format,
@@ -62,6 +67,16 @@ export function openTrace(text: string, options: TraceOptions): Trace {
     machineCpus: format.cpusOf?.(head),
     read: (nodes) => readJobs(table, capacityOf(nodes)),
   };
+}
+
+/** A table of the user's own may have a few titles of a known format. Returns null if it is no such table. */
+function asGenericTable(text: string, options: TraceOptions): Trace | null {
+  try {
+    return openTrace(text, { ...options, format: generic.name });
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return null;
+  }
 }
 
 function convert(text: string, { conversion, label }: TraceFormat, file: string): string {
@@ -136,12 +151,13 @@ function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read
 }
 
 /** A spreadsheet may save a date as the days since 1899, and those of the years 2000 to 2050 would pass for seconds. */
-function refuseSerialDates(table: TraceTable, { originMs, spanMs }: TraceRows, file: string): void {
+function refuseSerialDates(table: TraceTable, rows: TraceRows, file: string): void {
+  const { originMs, spanMs, count } = rows;
   const [column] = [...table.columnsOf("arrival"), ...table.columnsOf("start")];
-  const hasFractions = originMs % 1_000 !== 0 || spanMs % 1_000 !== 0;
-  if (column === undefined || column.unit || !hasFractions || originMs < 36_526e3 || originMs + spanMs > 54_789e3) {
-    return;
-  }
+  if (column === undefined || column.unit || originMs < 36_526e3 || originMs + spanMs > 54_789e3) return;
+  // Few times of day are whole thousandths of a day, whereas seconds seldom have more than three decimals.
+  const isFine = (ms: number) => Math.abs(ms - Math.round(ms)) > 1e-3;
+  if (!Array.from({ length: count }).some((_, i) => isFine(originMs + rows.at(i).arrivalMs))) return;
   throw usageError(`Cannot use ${file}: the numbers in ${column.title} could be seconds or a spreadsheet's dates`, {
     hint: `write dates as 2026-01-31T12:00:00, or say that they are seconds with --columns arrival=${column.title}:s`,
   });
@@ -194,12 +210,13 @@ function timesReader(table: TraceTable) {
     estimate: table.field("estimate"),
   };
   const { hasEarlierPods } = table.format;
-  const arrivalTitle = read.arrival.title ?? read.start.title;
-  const needsStart = read.start.title !== undefined && read.end.title !== undefined && !hasEarlierPods;
   return (cells: Cells): Pick<JobRow, "arrivalMs" | "lifetimeMs" | "estimateMs" | "recordedWaitMs"> | null => {
     const submitted = read.arrival.amount(cells);
     const start = read.start.amount(cells);
     const duration = read.duration.amount(cells);
+    // The column of starts is dropped if its first value turns out to be no time.
+    const arrivalTitle = read.arrival.title ?? read.start.title;
+    const needsStart = read.start.title !== undefined && read.end.title !== undefined && !hasEarlierPods;
     if (needsStart && start === undefined && duration === undefined) return null;
     const arrival = read.arrival.title === undefined ? start : submitted;
     if (arrival === undefined && arrivalTitle !== undefined && !hasEarlierPods) {

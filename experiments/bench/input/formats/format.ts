@@ -18,6 +18,8 @@ export interface Source {
   readonly per?: "cpu" | "pod";
   /** The title of a column whose text completes a name. */
   readonly suffix?: string;
+  /** Whether the title may stand for something else. The column is then not used if its first value does not parse. */
+  readonly mayBeOther?: boolean;
   /** Whether the column is read only if `--columns` names it. */
   readonly isOnRequest?: boolean;
   /**
@@ -31,6 +33,8 @@ export interface Source {
 export interface RowRule {
   readonly reason: string;
   readonly when: Readonly<Record<string, RegExp>>;
+  /** The cells of these two columns must also be equal. */
+  readonly equal?: readonly [string, string];
 }
 
 export interface TableFormat<Field extends string> {

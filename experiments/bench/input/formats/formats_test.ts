@@ -225,7 +225,7 @@ Deno.test("a title that could change the meaning is refused until --columns take
   assert.equal(read(["CPU,Count", "1,3"]).pods.count, 3);
   assert.deepEqual(read(["cpu,model", "1,resnet"]).reading.unusedColumns, ["model"]);
   assert.match(read(["cpu,group,arrival", "1,a,0", "1,a,9"]).reading.notes.join(), /arrive at different times.*: 1\./);
-  assert.throws(() => read(["cpu,mem", "1,4194304"]), /has no unit/);
+  assert.throws(() => read(["cpu,mem", "1,4096"]), /has no unit/);
   assert.throws(() => read(["cpu,arrival", "1,1700000000000"]), /too large for seconds/);
   assert.throws(() => read(["cpu,arrival", "1,46027.33333"]), /a spreadsheet's dates/);
   for (const row of [",-,-", "text,m,Mi", ",[cores],(GiB)"]) {
@@ -315,4 +315,28 @@ Deno.test("the pods of any sacct job add up to the job, form a gang of their own
     }),
     { seed: 1 },
   );
+});
+
+Deno.test("a job that Slurm recorded as starting when it was cancelled never ran", () => {
+  const trace = read([
+    "JobID|Submit|Start|End|State|AllocTRES",
+    "1|2026-03-02T08:00:00|2026-03-02T08:00:00|2026-03-02T08:00:00|FAILED|cpu=8,node=1",
+    "2|2026-03-02T08:01:00|2026-03-04T08:00:00|2026-03-04T08:00:00|CANCELLED by 1000|cpu=8,node=1",
+    "3|2026-03-02T08:02:00|2026-03-02T08:02:00|2026-03-02T08:03:00|CANCELLED by 1000|cpu=8,node=1",
+  ]);
+  assert.deepEqual(podsOf(trace), ["1 8 0 0 0 0", "3 8 0 0 120 60"]);
+  assert.deepEqual(leftOutOf(trace), ["jobs that never ran 1 3"]);
+});
+
+Deno.test("a generic table stays readable if some of its titles are Slurm's, or a column of a known title holds something else", () => {
+  const expected = ["a 2 1024 0 0 10"];
+  assert.deepEqual(
+    podsOf(read(["JobID,NCPUS,memory,arrival,duration", "a,2,1Gi,0,10"], "name=JobID,cpu=NCPUS")),
+    expected,
+  );
+  assert.deepEqual(podsOf(read(["name,cpu,mem,arrival,duration", "a,2,1073741824,40000.25,10"])), expected);
+  const foreign = read(["name,cpu,memory,nodes,Estimate,start,duration", "a,2,1Gi,node-1,high,31/01/2026,10"]);
+  assert.deepEqual([podsOf(foreign), foreign.reading.unusedColumns], [expected, ["nodes", "Estimate", "start"]]);
+  assert.throws(() => read(["cpu,estimate", "1,60", "1,high"]), /line 3: estimate "high" is not a time/);
+  assert.throws(() => read(["cpu,estimate", "1,high"], "estimate=estimate"), /line 2: estimate "high"/);
 });

@@ -1,6 +1,5 @@
 /** The generic table, whose titles are the names of the fields or common synonyms. Alibaba's openb trace is one. */
-import { ValueError } from "../../../../base/values/mod.ts";
-import { type Dimension, parseAmount, units } from "../cells.ts";
+import { type Dimension, units } from "../cells.ts";
 import { type NodeFormat, type Source, titled, type TraceFormat } from "./format.ts";
 
 /** Adds each unit as a suffix to each name, such as `memory_mib`. */
@@ -10,18 +9,15 @@ function withUnits(dimension: Dimension, ...names: string[]): Source[] {
   );
 }
 
-/** Batch systems write `mem` in kilobytes or megabytes, so a bare number cannot be taken for bytes. */
-function memoryWithUnit(text: string): number {
-  if (!/^[\d.]+$/.test(text) || Number(text) === 0) return parseAmount(text, "memory");
-  throw new ValueError("has no unit: name the column's, as in --columns memory=COLUMN:MiB");
+function perhaps(sources: readonly Source[]): Source[] {
+  return sources.map((source) => ({ ...source, mayBeOther: true }));
 }
 
 const shared = {
   name: titled("name", "sn", "pod_name", "job_name", "hostname"),
   cpu: [...withUnits("cpu", "cpu", "cpu_request"), ...titled("cpus", "cores")],
   memory: [
-    { title: "mem", parse: memoryWithUnit, notation: "quantity" },
-    ...withUnits("memory", "memory", "mem", "memory_request").filter(({ title }) => title !== "mem"),
+    ...withUnits("memory", "memory", "mem", "memory_request"),
     { title: "memory_bytes", unit: "b" },
   ],
   gpu: titled("gpu", "gpus", "num_gpu", "gpu_request", "gpu_count", "nvidia_com_gpu"),
@@ -54,13 +50,13 @@ export const generic: TraceFormat = {
     ...shared,
     gpu_milli: titled("gpu_milli"),
     arrival: withUnits("time", "arrival", "arrival_time", "creation_time", "submit_time"),
-    start: withUnits("time", "start", "start_time"),
+    start: perhaps(withUnits("time", "start", "start_time")),
     duration: withUnits("time", "duration", "lifetime", "runtime"),
     end: withUnits("time", "end", "end_time", "deletion_time")
       .map((source) => source.title === "end" ? { ...source, ambiguous: "inOwnTable" } : source),
-    estimate: withUnits("time", "estimate"),
+    estimate: perhaps(withUnits("time", "estimate")),
     user: titled("user"),
-    nodes: [{ title: "nodes", ambiguous: "always" }],
+    nodes: perhaps([{ title: "nodes", ambiguous: "always" }]),
     priority: [{ title: "priority", ambiguous: "always" }],
     group: [{ title: "group", ambiguous: "always" }, { title: "gang" }],
     pinned_node: titled("pinned_node"),

@@ -142,6 +142,8 @@ export const sacct: TraceFormat = {
     { reason: neverRan, when: { NodeList: /^None assi/i } },
     { reason: neverRan, when: { State: /^CA/i, Elapsed: zeroTime } },
     { reason: neverRan, when: { State: /^CA/i, ElapsedRaw: /^0$/ } },
+    // Older versions of Slurm record the time of the cancellation as the start.
+    { reason: neverRan, when: { State: /^CA/i }, equal: ["Start", "End"] },
     { reason: notEnded, when: { State: /^(RUNNING|R|SUSPENDED|S)$/i } },
     { reason: notEnded, when: { End: noTime } },
   ],
