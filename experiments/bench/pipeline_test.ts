@@ -317,3 +317,11 @@ Deno.test("a trace's recorded waits stand beside the replay's, scaled by --speed
   assert.equal((await jobsWith({ speed: 10 }))?.recorded?.waitMs.mean, 7_500);
   assert.equal((await jobsWith({ rate: 1 }))?.recorded, null);
 });
+
+Deno.test("an inflated trace copies a gang as a whole, and each copy starts together or not at all", async () => {
+  const { report, pods } = await bench(
+    { "nodes.csv": "cpu,gpu,count\n4,2,5", "pods.csv": "name,gpu,nodes\nj,4,2" },
+    { inflate: 1.3 },
+  );
+  assert.deepEqual([report.runs[0]?.pods, report.runs[0]?.bound, Object.keys(pods).length], [6, 4, 6]);
+});

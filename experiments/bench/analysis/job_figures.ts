@@ -69,7 +69,7 @@ class Tally {
     else if ((runMs ?? 0) > estimateMs + toleranceMs) counts.pastEstimate++;
     const heldUntilMs = table.log.heldUntilMs.get(job);
     if (heldUntilMs !== undefined) counts.held++;
-    if (startedMs > (heldUntilMs ?? Infinity) + toleranceMs) counts.late++;
+    if ((table.startedMs[job] ?? NaN) > (heldUntilMs ?? Infinity) + toleranceMs) counts.late++;
     let span = this.#spans.get(table);
     if (span === undefined) this.#spans.set(table, span = { fromMs: Infinity, untilMs: 0, cpuTime: 0, gpuTime: 0 });
     span.fromMs = Math.min(span.fromMs, arrivedMs);
@@ -132,7 +132,8 @@ function sizeClassOf(milli: number): number {
   return milli === 0 ? 0 : milli < 1_000 ? 0.5 : 2 ** Math.ceil(Math.log2(milli / 1_000));
 }
 
-function sizeText(size: number, unit: "CPU" | "GPU"): string {
+function sizeText(size: number, unit: "CPU" | "GPU", hasFractions: boolean): string {
+  if (size > 1 && hasFractions) return `up to ${size} ${unit}s`;
   if (size <= 1) return `${size === 0 ? "no" : size === 1 ? "1" : "under 1"} ${unit}`;
   return `${size === 2 ? 2 : `${size / 2 + 1}-${size}`} ${unit}s`;
 }
@@ -157,13 +158,16 @@ export function jobSummaryOf(runs: readonly { readonly table: JobTable; readonly
   const hasGpus = tables.some(({ log }) => log.gpuMillis.some((milli) => milli > 0));
   const useOf = (figures: JobFigures) => (hasGpus ? figures.gpuUtilisation : figures.cpuUtilisation) ?? 0;
   const sizes = groupsBy(({ log }, job) => sizeClassOf((hasGpus ? log.gpuMillis : log.cpus)[job] ?? 0));
+  const hasFractions = tables.some(({ log }) =>
+    (hasGpus ? log.gpuMillis : log.cpus).some((milli) => milli > 1_000 && milli % 1_000 !== 0)
+  );
   const means = runs.flatMap(({ figures }) => figures.waitMs.mean ?? []);
   return {
     ...runs.length === 1 && runs[0] ? runs[0].figures : all.figures(tables, all),
     meanWaitIntervalMs: pairedDifference(means.map((each) => [0, each]))?.interval ?? null,
     byUser: groupsBy(({ log }, job) => log.users[job] ?? "").map(([name, figures]) => ({ name, ...figures }))
       .sort((a, b) => useOf(b) - useOf(a)),
-    bySize: inOrder(sizes, (size) => sizeText(size, hasGpus ? "GPU" : "CPU")),
+    bySize: inOrder(sizes, (size) => sizeText(size, hasGpus ? "GPU" : "CPU", hasFractions)),
     byPriority: inOrder(groupsBy(({ log }, job) => log.priorities[job] ?? 0), String),
   };
 }

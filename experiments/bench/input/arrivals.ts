@@ -103,8 +103,22 @@ export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
   };
 }
 
+/** Returns the indexes of the pods of each job. */
+function jobsOf({ count, podAt }: PodList): number[][] {
+  const indexes = Array.from({ length: count }, (_, i) => i);
+  return [...Map.groupBy(indexes, (i) => podAt(i).spec?.schedulingGroup?.podGroupName ?? i).values()];
+}
+
+/** Puts the pod of a copied gang into a gang of its own. @param copy is 0 for the original */
+function inCopyOfGang(pod: Pod, copy: number): Pod {
+  const name = pod.spec?.schedulingGroup?.podGroupName;
+  if (copy === 0 || name === undefined) return pod;
+  const schedulingGroup = { podGroupName: `copy-${copy}-${name}`.slice(0, 63).replace(/[.-]+$/, "") };
+  return { ...pod, spec: { containers: [], ...pod.spec, schedulingGroup } };
+}
+
 /**
- * Shuffles the pods, and adds random copies or drops pods until they ask for `factor` times the cluster's GPUs, or its
+ * Shuffles the jobs, and adds random copies or drops jobs until they ask for `factor` times the cluster's GPUs, or its
  * CPUs if no pod asks for a GPU. They arrive one by one, and none ends.
  * @see Weng et al., "Beware of Fragmentation", USENIX ATC 2023, section 6.1
  */
@@ -121,24 +135,32 @@ export function inflated(
       `--inflate needs pods that ask for ${resource === "cpu" ? "CPU" : "GPUs"}, and nodes that have some`,
     );
   }
+  const jobs = jobsOf(list);
   const random = prng(seed).fork().fork();
-  const shuffled = shuffledIndexes(list.count, random);
+  const shuffled = shuffledIndexes(jobs.length, random);
   const indexes: number[] = [];
-  for (let room = factor * capacity[resource];;) {
-    const index = shuffled[indexes.length] ?? random.int(list.count);
-    room -= demands[index]?.[resource] ?? 0;
+  /** The place of each chosen pod's job in the order of arrival. */
+  const places: number[] = [];
+  for (let place = 0, room = factor * capacity[resource];; place++) {
+    const job = jobs[shuffled[place] ?? random.int(jobs.length)] ?? [];
+    for (const index of job) room -= demands[index]?.[resource] ?? 0;
     if (room < 0) break;
-    if (indexes.push(index) > limits.maxVirtualPods) {
+    for (const index of job) {
+      indexes.push(index);
+      places.push(place);
+    }
+    if (indexes.length > limits.maxVirtualPods) {
       throw usageError(`--inflate ${factor} needs too many pods: the limit is ${limits.maxVirtualPods}`);
     }
   }
   const { count, podAt, nameAt, rowAt } = select(list, indexes);
+  const copyAt = (i: number) => Math.max(0, (places[i] ?? 0) - jobs.length + 1);
   return {
     count,
-    podAt,
+    podAt: (i) => inCopyOfGang(podAt(i), copyAt(i)),
     rowAt,
-    nameAt: nameAt && ((i) => i < list.count ? nameAt(i) : `${nameAt(i)}-copy-${i - list.count + 1}`),
-    arrivalAt: (i) => 10 * i,
+    nameAt: nameAt && ((i) => copyAt(i) === 0 ? nameAt(i) : `${nameAt(i)}-copy-${copyAt(i)}`),
+    arrivalAt: (i) => 10 * (places[i] ?? 0),
   };
 }
 

@@ -145,13 +145,13 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   const rate = options.rate ?? (isTrace || options.inflate !== undefined ? undefined : defaults.rate);
   if (rate === undefined || rate === Infinity) refuse(options, ["arrivals"], "needs a --rate");
   if (!isTrace) refuse(options, ["speed"], "is for a trace");
-  const groups = podGroupsOf(list);
-  if (groups.length > 0) refuse(options, ["inflate"], "cannot copy the pods of gangs");
+  const listedGroups = podGroupsOf(list);
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
   const workloadFor = (seed: number): Workload => {
     const chosen = options.inflate === undefined
       ? list
       : inflated(list, options.inflate, capacityOf(nodes).total, seed);
+    const groups = chosen === list ? listedGroups : podGroupsOf(chosen);
     const operations: Operation[] = [
       { opcode: "createNodes", count: nodes.length, template: (i) => nodes[i] ?? {} },
       ...[...Map.groupBy(groups, ({ metadata }) => metadata?.namespace ?? namespace)].map(([namespace, own]) => (

@@ -44,7 +44,10 @@ export class BatchQueue {
   readonly #allocated = new Map<string, Mutable<SchedulerResources>>();
   /** The pods of each gang that is not complete yet. */
   readonly #gathering = new Map<string, Member[]>();
+  /** The holds of the present call, with their times. */
   readonly #held = new Map<Job, number>();
+  /** The jobs that the scheduler has rejected in the present call, although the nodes' sums had room for them. */
+  readonly #rejected = new Set<Job>();
   /** The jobs that the scheduler's filters rejected on the empty cluster. They leave the queue, or they would block it. */
   readonly #impossible: Job[] = [];
   /** The job that the scheduler is placing. */
@@ -117,6 +120,7 @@ export class BatchQueue {
       this.#policy.admit(queue);
       isOver = true;
       this.#held.clear();
+      this.#rejected.clear();
       this.#room.releaseHolds();
       for (const job of this.#impossible.splice(0)) if (this.#waiting.has(job)) this.#drop(job);
     }
@@ -144,11 +148,12 @@ export class BatchQueue {
       this.#room.apply({ node: node.index, amounts, count: -1 }, period);
     };
     this.#starting = { members, period };
-    const isBound = this.#scheduler.bindTogether(job.members.map(({ info }) => info), nowMs, take);
+    const isBound = this.#scheduler.bindTogether(job.inOrderOfPlacement(), nowMs, take);
     this.#starting = null;
     if (!isBound) {
       for (const change of job.occupied.values()) this.#room.apply(change, period);
       job.occupied.clear();
+      this.#rejected.add(job);
       if (this.#running.size === 0 && !this.#room.hasHolds) this.#impossible.push(job);
       return false;
     }
@@ -157,7 +162,7 @@ export class BatchQueue {
     this.#running.set(runningKey(job), job);
     for (const uid of members.keys()) this.#jobOfPod.set(uid, job);
     this.#account(job.user, job.requests, 1);
-    this.#moveHold(nowMs);
+    this.#moveHold();
     return true;
   }
 
@@ -165,16 +170,21 @@ export class BatchQueue {
    * Chooses the nodes of a hold again, since the job that has just started may free its own in time. The hold's time
    * stays the same only if it is the only hold and its pods are equal, so other holds keep their nodes.
    */
-  #moveHold(nowMs: number): void {
-    const [job] = this.#held.keys();
-    if (this.#held.size !== 1 || job?.parts.length !== 1 || job.members.length === 1) return;
-    this.#room.releaseHolds();
-    this.#room.hold(job.parts, nowMs, job.estimateMs, this.#expectedEnds());
+  #moveHold(): void {
+    if (this.#held.size !== 1) return;
+    for (const [{ parts, members, estimateMs }, atMs] of this.#held) {
+      if (parts.length !== 1 || members.length === 1) return;
+      this.#room.releaseHolds();
+      this.#room.hold(parts, atMs, estimateMs, this.#expectedEnds());
+    }
   }
 
   #hold(job: Job, nowMs: number): number {
     return this.#held.getOrInsertComputed(job, () => {
-      const atMs = this.#room.hold(job.parts, nowMs, job.estimateMs, this.#expectedEnds());
+      // The sums would promise a rejected job the present time, but nothing changes for it before the next end.
+      const [next] = this.#rejected.has(job) ? this.#running : [];
+      const fromMs = next === undefined ? nowMs : Math.max(nowMs, expectedEndMs(next));
+      const atMs = this.#room.hold(job.parts, fromMs, job.estimateMs, this.#expectedEnds());
       this.#observer.held(must(job.members[0], "a job has a pod").info, atMs);
       return atMs;
     });

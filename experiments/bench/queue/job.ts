@@ -5,7 +5,7 @@ import { resourcesOf } from "../../../scheduler/extension/context.ts";
 import type { QueuedJob } from "../../../scheduler/extension/queue_policy.ts";
 import type { SchedulerResources } from "../../../scheduler/extension/user_plugin.ts";
 import type { TraceRow } from "../input/workload.ts";
-import { type Change, type Part, Room } from "./room.ts";
+import { byDifficulty, type Change, type Part, Room } from "./room.ts";
 
 /** A pod as it arrives in the queue. */
 export interface Member {
@@ -42,6 +42,14 @@ export class Job implements QueuedJob {
     this.members = members;
     this.parts = members.length === 1 ? [part] : Room.merged(members.map(({ part }) => part));
     this.sequence = sequence;
+  }
+
+  /** Returns the pods in the order of the parts, in which a hold plans their nodes too. */
+  inOrderOfPlacement(): PodInfo[] {
+    const members = this.parts.length === 1
+      ? this.members
+      : this.members.toSorted((a, b) => byDifficulty(a.part, b.part));
+    return members.map(({ info }) => info);
   }
 
   get pods(): Readonly<Pod>[] {

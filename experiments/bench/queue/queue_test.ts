@@ -256,3 +256,26 @@ Deno.test("sortKey() orders as its number does, and then as its sequence number"
     { seed: 1, examples: [[[0, 1], [-0, 2]], [[-Infinity, 1], [-1, 0]]] },
   );
 });
+
+Deno.test("a gang of unequal pods starts under a queue policy, because its largest pods are placed first", async () => {
+  const trace = "name,cpu,gang,duration\na,1,g,10\nb,1,g,10\nc,3,g,10\nd,3,g,10";
+  const outcome = await bench({ "nodes.csv": "cpu,count\n4,2", "pods.csv": trace }, { policy: ["fcfs"] });
+  assert.deepEqual(startsOf(outcome), { g: 0 });
+});
+
+Deno.test("shares of GPUs that fit only in sum neither stop backfilling nor block the queue", async () => {
+  const nodes = { "nodes.csv": "cpu,gpu\n4,2" };
+  const held = "name,gpu,arrival,duration\na,0.6,0,100\nb,0.6,0,100\nhead,0.6,1,10\nshort,0.3,2,5";
+  const backfilled = await bench({ ...nodes, "pods.csv": held }, { policy: ["easy"] });
+  assert.deepEqual(startsOf(backfilled), { a: 0, b: 0, head: 100, short: 2 });
+  assert.equal(backfilled.report.runs[0]?.jobs?.late, 0);
+  const large = "name,gpu,count,gang,arrival,duration\na,0.1,1,,0,1000\nbig,0.6,3,big,1,10\nb,0.1,1,,2,10";
+  const refused = await bench({ ...nodes, "pods.csv": large }, { policy: ["fcfs"] });
+  assert.deepEqual([startsOf(refused).b, jobsOf(refused).big?.outcome], [2, "too large"]);
+});
+
+Deno.test("a job that is held behind one without an end has no time of its hold, and is not late", async () => {
+  const outcome = await bench({ ...fourCpus, "pods.csv": "name,cpu,duration\na,3,\nb,4,10" }, { policy: ["easy"] });
+  assert.deepEqual([jobsOf(outcome).b?.held_until_ms, jobsOf(outcome).b?.outcome], ["", "never started"]);
+  assert.equal(outcome.report.runs[0]?.jobs?.late, 0);
+});

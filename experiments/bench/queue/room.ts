@@ -63,6 +63,13 @@ function addTo(free: Float64Array, offset: number, amounts: Vector, count: numbe
   for (let i = 0; i < amounts.length; i++) free[offset + i] = (free[offset + i] ?? 0) + count * (amounts[i] ?? 0);
 }
 
+/** Orders pods so that easy ones do not take the room of hard ones: by their nodes, and then by GPUs, CPU and memory. */
+export function byDifficulty(a: Part, b: Part): number {
+  const difference = (i: number) => (b.amounts[i] ?? 0) - (a.amounts[i] ?? 0);
+  const extended = a.amounts.findLastIndex((_, i) => i >= 4 && difference(i) !== 0);
+  return a.nodes.length - b.nodes.length || difference(extended) || difference(1) || difference(2);
+}
+
 export class Room {
   readonly #snapshot: Snapshot;
   readonly #nodes: readonly NodeInfo[];
@@ -121,23 +128,19 @@ export class Room {
     return { amounts, count: 1, nodes };
   }
 
-  /** Merges the equal parts of a job's pods. The most constrained come first, so that others do not take their room. */
+  /** Merges the equal parts of a job's pods. */
   static merged(parts: readonly Part[]): Part[] {
     const groups = Map.groupBy(parts, ({ nodes }) => nodes).values()
       .flatMap((own) => Map.groupBy(own, ({ amounts }) => amounts.join()).values());
     const merged = Array.from(groups, (equal) => ({ ...must(equal[0], "a group has a member"), count: equal.length }));
-    const size = ({ amounts }: Part, i: number) => amounts[i] ?? 0;
-    return merged.sort((a, b) =>
-      a.nodes.length - b.nodes.length || size(b, b.amounts.length - 1) - size(a, a.amounts.length - 1) ||
-      size(b, 1) - size(a, 1)
-    );
+    return merged.sort(byDifficulty);
   }
 
   /** Returns false only if the job certainly fits on no empty cluster: a part does not by itself, or the sums do not. */
   mayEverFit(parts: readonly Part[]): boolean {
     const hasRoom = ({ amounts, count, nodes }: Part) => {
       let slots = 0;
-      return nodes.some((node) => (slots += slotsIn(this.#empty, node * this.#width, amounts)) >= count);
+      return nodes.some((node) => (slots += this.#slotsWhenEmpty(node, amounts)) >= count);
     };
     if (!parts.every(hasRoom)) return false;
     if (parts.length === 1) return true;
@@ -145,6 +148,14 @@ export class Room {
     this.#empty.forEach((amount, i) => left[i % this.#width] = (left[i % this.#width] ?? 0) + amount);
     for (const { amounts, count } of parts) addTo(left, 0, amounts, -count);
     return left.every((amount) => amount >= 0);
+  }
+
+  #slotsWhenEmpty(node: number, amounts: Vector): number {
+    const slots = slotsIn(this.#empty, node * this.#width, amounts);
+    const share = amounts[this.#sharedGpus] ?? 0;
+    if (share % 1_000 === 0) return slots;
+    const devices = Math.ceil((this.#empty[node * this.#width + this.#sharedGpus] ?? 0) / 1_000);
+    return Math.min(slots, devices * Math.floor(1_000 / share));
   }
 
   /** Returns whether the pods of a part fit now, and leave the held room alone. */
@@ -209,9 +220,9 @@ export class Room {
   /**
    * Holds room for a job at the earliest time at which it fits.
    * @param ends the ends of the running jobs, in the order of their times. One that is overdue is expected now.
-   * @returns that time, or Infinity
+   * @returns that time, which is `fromMs` or later, and may be Infinity
    */
-  hold(parts: readonly Part[], nowMs: number, durationMs: number, ends: Iterable<Expected>): number {
+  hold(parts: readonly Part[], fromMs: number, durationMs: number, ends: Iterable<Expected>): number {
     const first = must(parts[0], "a job has a pod");
     const free = this.#free.slice();
     const expected = mergedByTime(ends, this.#held);
@@ -221,7 +232,7 @@ export class Room {
     let sum = 0;
     let changed = [...first.nodes];
     let next = expected.next();
-    for (let atMs = nowMs;; atMs = next.value.atMs) {
+    for (let atMs = fromMs;; atMs = next.value.atMs) {
       for (; !next.done && next.value.atMs <= atMs; next = expected.next()) {
         for (const { node, amounts, count } of next.value.changes) {
           addTo(free, node * this.#width, amounts, count);

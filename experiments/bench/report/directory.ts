@@ -52,7 +52,7 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
 }
 
 function rounded(value = NaN, digits = 3): number | "" {
-  return Number.isNaN(value) ? "" : Math.round(value * 10 ** digits) / 10 ** digits;
+  return !Number.isFinite(value) ? "" : Math.round(value * 10 ** digits) / 10 ** digits;
 }
 
 function jobCells(table: JobTable, job: number): (string | number)[] {
