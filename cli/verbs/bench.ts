@@ -153,7 +153,17 @@ export const bench = defineVerb({
       parse: (text: string) => text.split(/[,|]/),
     },
     skipBadRows: { help: "leave out the rows of a table that cannot be read, and count them" },
-    speed: { value: "<factor>", help: "play a trace this much faster", parse: parseFactor },
+    speed: {
+      value: "<factor>",
+      help: "divide all times of a trace by this factor, its durations too, which leaves its load the same",
+      parse: parseFactor,
+    },
+    loadFactor: {
+      value: "<factor>",
+      help: "multiply the load of a trace by this factor: its jobs arrive faster, and run as long as before",
+      parse: parseFactor,
+    },
+    splitJobs: { help: "make a gang of each job of your own table that is larger than any node" },
     inflate: {
       value: "<factor>",
       help: "shuffle and copy the pods until they request this many times the cluster's GPUs; no pod ends",
@@ -209,6 +219,8 @@ export const bench = defineVerb({
       "columns",
       "header",
       "skipBadRows",
+      "splitJobs",
+      "loadFactor",
       "speed",
       "inflate",
       "only",

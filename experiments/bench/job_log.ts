@@ -19,6 +19,8 @@ export class JobLog {
   readonly tooLarge = new Set<number>();
   /** The row of the first job's first pod in the log of pods. All later rows belong to jobs. */
   readonly firstRow: number;
+  /** Whether the run stopped early, so that the jobs that had not ended have no outcome. */
+  isInterrupted = false;
   readonly #jobOfPod: number[] = [];
   readonly #podCpus: number[] = [];
   readonly #podGpuMillis: number[] = [];

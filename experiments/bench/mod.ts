@@ -37,6 +37,8 @@ export interface BenchmarkOptions {
   readonly header?: Names;
   readonly skipBadRows?: boolean;
   readonly speed?: number;
+  readonly loadFactor?: number;
+  readonly splitJobs?: boolean;
   readonly inflate?: number;
   readonly only?: Names;
   readonly labels?: Names;

@@ -42,6 +42,8 @@ export interface BenchHooks {
   readonly onFinished: (result: BenchRun, runs: number, label: string, isAnswer: boolean) => void;
 }
 
+const interruptedProblem = "the run was interrupted";
+
 /** @throws CliError for bad input, before any run */
 export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
   // A cluster's kubeconfig never starts a live run, which could be mistaken for one on that cluster.
@@ -104,7 +106,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       : await (await import("./live/run.ts")).runLive(workload, contender, seed, { ...options, signal, onStatus });
     if (recording === null) break;
     const identity = { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed };
-    const run = finishedRun(identity, recording, workload);
+    const problems = [...recording.problems, ...signal.aborted && question === null ? [interruptedProblem] : []];
+    const run = finishedRun(identity, { ...recording, problems }, workload);
     if (recording.answer !== undefined) capacity.push({ ...identity, ...recording.answer });
     finished.push(run);
     if (signal.aborted || recording.problems.length > 0) broken.add(run);
@@ -150,7 +153,13 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     },
     schedulers: contenders,
     skipped,
-    notes: [...new Set([...input.notes, ...notes, ...question ? [] : notesOn(runs, contenders, options)])],
+    notes: [
+      ...new Set([
+        ...input.notes,
+        ...notes,
+        ...question ? [] : notesOn(shown.map(({ result }) => result), contenders, options),
+      ]),
+    ],
     tables: input.tables ?? [],
     summaries,
     comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),

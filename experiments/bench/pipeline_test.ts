@@ -304,7 +304,7 @@ Deno.test("an inflated trace is plotted against the demand that has arrived, and
   assert.doesNotMatch(benchText(report), /wait, /);
 });
 
-Deno.test("a trace's recorded waits stand beside the replay's, scaled by --speed and dropped by --rate", async () => {
+Deno.test("a trace's recorded waits stand beside the replay's, unless a flag changes the trace's times", async () => {
   const trace = "name,cpu,priority,arrival,start,end\na,4,0,0,30,130\nb,4,-1,10,130,150";
   const jobsWith = async (options: BenchOptions) =>
     (await bench({ ...oneNode, "pods.csv": trace }, options)).report.summaries[0]?.jobs;
@@ -314,7 +314,9 @@ Deno.test("a trace's recorded waits stand beside the replay's, scaled by --speed
     "0",
     1.3,
   ]]);
-  assert.equal((await jobsWith({ speed: 10 }))?.recorded?.waitMs.mean, 7_500);
+  assert.equal((await jobsWith({ speed: 10 }))?.recorded, null);
+  const denser = await jobsWith({ loadFactor: 2 });
+  assert.deepEqual([denser?.waitMs.mean, denser?.makespanMs, denser?.recorded], [47_500, 120_000, null]);
   assert.equal((await jobsWith({ rate: 1 }))?.recorded, null);
 });
 
@@ -324,4 +326,33 @@ Deno.test("an inflated trace copies a gang as a whole, and each copy starts toge
     { inflate: 1.3 },
   );
   assert.deepEqual([report.runs[0]?.pods, report.runs[0]?.bound, Object.keys(pods).length], [6, 4, 6]);
+});
+
+Deno.test("a virtual run ends with its last pod, and not when a preempted pod would have ended", async () => {
+  const trace = "name,cpu,arrival,duration,priority\nlow,4,0,1000,0\nhigh,4,100,100,10";
+  const { report: { runs: [run] } } = await bench({ ...oneNode, "pods.csv": trace });
+  assert.deepEqual([run?.durationMs, run?.usage.allocated_cpu.mean], [200_000, 1]);
+});
+
+Deno.test("an interrupted run has a problem, and its unfinished jobs are not blamed on the policy", async () => {
+  const stop = new AbortController();
+  const stopper = 'export default { admit: () => dispatchEvent(new Event("stop-the-benchmark")) };';
+  addEventListener("stop-the-benchmark", () => stop.abort(), { once: true });
+  const { report, files } = await bench(
+    { ...oneNode, "pods.csv": "name,cpu,duration\na,1,10", "stopper.ts": stopper },
+    { policy: ["stopper.ts"] },
+    stop.signal,
+  );
+  assert.deepEqual([report.runs[0]?.problems, report.runs[0]?.unboundReason], [["the run was interrupted"], null]);
+  assert.match(files["job-results.csv"] ?? "", /^1,a,.*,interrupted,/m);
+});
+
+Deno.test("the account of a trace names the nodes, their defaults, and the work of jobs that are too large, which can be split", async () => {
+  const trace = { "pods.csv": "name,cpu,memory,duration\nbig,16,1Gi,3600\nsmall,4,1Gi,3600" };
+  const text = benchText((await bench(trace, { nodeShape: { cpu: 8_000 } })).report);
+  assert.match(text, /nodes +100 with 800 CPUs, 3200 GiB of memory in all/);
+  assert.match(text, /The nodes have these defaults: --nodes 100, memory=32Gi\./);
+  assert.match(text, /too large for these nodes, and can never run: 1, with 80.0 % of the CPU hours.*--split-jobs/);
+  const { report } = await bench(trace, { nodeShape: { cpu: 8_000 }, splitJobs: true });
+  assert.deepEqual([report.runs[0]?.bound, report.runs[0]?.jobs?.jobs], [3, 2]);
 });

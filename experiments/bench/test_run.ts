@@ -10,7 +10,11 @@ export interface Outcome {
 }
 
 /** Runs in virtual time. The inputs are written to files, which their names assign to options; a policy may name one too. */
-export async function bench(inputs: Readonly<Record<string, string>>, options: BenchOptions = {}): Promise<Outcome> {
+export async function bench(
+  inputs: Readonly<Record<string, string>>,
+  options: BenchOptions = {},
+  signal = new AbortController().signal,
+): Promise<Outcome> {
   const directory = await Deno.makeTempDir();
   try {
     for (const [name, text] of Object.entries(inputs)) await Deno.writeTextFile(`${directory}/${name}`, text);
@@ -23,7 +27,7 @@ export async function bench(inputs: Readonly<Record<string, string>>, options: B
       nodesFile: pathOf("nodes.csv", "nodes.yaml")[0],
       ...options,
       ...options.policy && { policy: options.policy.map((word) => pathOf(word)[0] ?? word) },
-    }, { signal: new AbortController().signal, onStatus: () => {}, onFinished: () => {} });
+    }, { signal, onStatus: () => {}, onFinished: () => {} });
     const files = Object.fromEntries(
       [...Deno.readDirSync(`${directory}/out`)].map((
         { name },

@@ -75,7 +75,7 @@ export function finishedRun(
       live: live ?? null,
       jobs: jobs && jobFiguresOf(jobs),
       slowPods: countSlowPods(log.slowPods.values()),
-      problems: problems.length > 0 && rows.length === 0 ? problems : [...problems, ...own],
+      problems: problems.length > 0 && (rows.length === 0 || jobLog?.isInterrupted) ? problems : [...problems, ...own],
     },
     waitsMs,
     stagesMs,

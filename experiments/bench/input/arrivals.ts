@@ -17,6 +17,8 @@ export interface Pacing {
   readonly lifetime?: Lifetime | undefined;
   /** Divides the list's own arrivals and lifetimes. */
   readonly speed?: number | undefined;
+  /** Divides only the list's own arrivals, and so multiplies the load. */
+  readonly loadFactor?: number | undefined;
 }
 
 /** Returns the pods of `list` at the given indexes. */
@@ -53,14 +55,14 @@ function drawLifetimeMs(lifetime: Lifetime, random: Prng): number {
   return lifetime[0] + (lifetime[1] - lifetime[0]) * random.next();
 }
 
-/** Scales a row's times. An estimate is void once the lifetime is replaced, and a recorded wait once any time is. */
-function pacedRow(row: TraceRow, { rate, lifetime, speed = 1 }: Pacing): TraceRow {
-  const scaled = (ms: number | undefined, isValid: boolean) => ms !== undefined && isValid ? ms / speed : undefined;
+/** An estimate is void once the lifetime is replaced, and a recorded wait once any time is changed. */
+function pacedRow(row: TraceRow, { rate, lifetime, speed = 1, loadFactor = 1 }: Pacing): TraceRow {
+  const isAsRecorded = lifetime === undefined && rate === undefined && speed === 1 && loadFactor === 1;
   return {
     job: row.job,
     user: row.user,
-    estimateMs: scaled(row.estimateMs, lifetime === undefined),
-    recordedWaitMs: scaled(row.recordedWaitMs, lifetime === undefined && rate === undefined),
+    estimateMs: lifetime === undefined && row.estimateMs !== undefined ? row.estimateMs / speed : undefined,
+    recordedWaitMs: isAsRecorded ? row.recordedWaitMs : undefined,
     columns: () => row.columns(),
   };
 }
@@ -77,7 +79,7 @@ function lifetimesOf({ count, podAt, rowAt }: PodList, lifetime: Lifetime, rando
 }
 
 export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
-  const { rate, arrivals, lifetime, speed = 1 } = pacing;
+  const { rate, arrivals, lifetime, speed = 1, loadFactor = 1 } = pacing;
   const { count, arrivalAt, lifetimeAt, rowAt, ...rest } = list;
   const random = prng(seed);
   const forArrivals = random.fork();
@@ -92,7 +94,7 @@ export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
     ...rest,
     count,
     arrivalAt: rate === undefined
-      ? arrivalAt && ((i) => arrivalAt(i) / speed)
+      ? arrivalAt && ((i) => arrivalAt(i) / speed / loadFactor)
       : rate === Infinity
       ? undefined
       : column((i) => units(i) * 1_000 / rate),

@@ -11,7 +11,7 @@ import { readInputFile, readKubeconfigCluster } from "./files.ts";
 import { type ManifestParts, partsOf, type PodTemplate } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
 import { readNodeTable } from "./node_table.ts";
-import { generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
+import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
 import { clusterOf, isReplay, questionFlagOf } from "./question.ts";
 import { notesOfReading } from "./reading_notes.ts";
@@ -38,7 +38,6 @@ export interface BenchInput {
 
 /** The pod is scheduler_perf's default. */
 const defaults = {
-  nodes: 100,
   pods: 1_500,
   rate: 100,
   pod: { cpu: 100, memory: 500 * 2 ** 20, gpuMilli: 0 },
@@ -64,7 +63,7 @@ function readParts(file: string, { objects: read }: Input, notes: string[]): Man
 /** @throws CliError for a bad file, or a flag that does not apply to it */
 export async function readInput(given: InputOptions): Promise<BenchInput> {
   // The CLI passes false for a switch that was not given, and only a flag that was given may be refused.
-  const options = { ...given, skipBadRows: given.skipBadRows || undefined };
+  const options = { ...given, skipBadRows: given.skipBadRows || undefined, splitJobs: given.splitJobs || undefined };
   const { kubeconfig, context } = options;
   if (kubeconfig !== undefined && options.input !== undefined) {
     throw usageError(`--kubeconfig goes without a file: either it or ${options.input} is the input`, {
@@ -85,12 +84,12 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   refuse(options, ["only", "labels"], "chooses among the cases of a scheduler_perf file");
   if (input !== null) refuse(options, ["requests"], `goes without a file: ${input.file} has the pods`);
   if (options.inflate !== undefined) {
-    refuse(options, ["lifetime", "speed"], "goes without --inflate, where no pod ends");
+    refuse(options, ["lifetime", "speed", "loadFactor"], "goes without --inflate, where no pod ends");
   }
 
   const notes: string[] = [];
   const isTrace = input?.format === "table";
-  if (!isTrace) refuse(options, ["format", "header"], "is for a trace");
+  if (!isTrace) refuse(options, ["format", "header", "splitJobs"], "is for a trace");
   const tableOptions = { mapping: options.columns, skipBadRows: options.skipBadRows };
   const trace = isTrace
     ? openTrace(input.text, { ...tableOptions, file: input.file, format: options.format, titles: options.header })
@@ -123,7 +122,7 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   const implied = trace && withNodesFor(trace, options);
   const taken = nodesOf(listed, implied?.options ?? options);
   const nodes = taken.map(({ node }) => node);
-  const jobs = trace?.read(nodes);
+  const jobs = trace?.read(nodes, options.splitJobs);
   const tables = [
     ...jobs
       ? [{ ...jobs.reading, notes: [...jobs.reading.notes, ...implied?.notes ?? [], ...changeNotes(options)] }]
@@ -144,7 +143,9 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
 
   const rate = options.rate ?? (isTrace || options.inflate !== undefined ? undefined : defaults.rate);
   if (rate === undefined || rate === Infinity) refuse(options, ["arrivals"], "needs a --rate");
-  if (!isTrace) refuse(options, ["speed"], "is for a trace");
+  if (!isTrace) refuse(options, ["speed", "loadFactor"], "is for a trace");
+  if (rate !== undefined) refuse(options, ["loadFactor"], "goes without --rate, which replaces the arrivals");
+  if (whole.arrivalAt === undefined) refuse(options, ["loadFactor"], "needs a trace with arrivals");
   const listedGroups = podGroupsOf(list);
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
   const workloadFor = (seed: number): Workload => {
@@ -176,7 +177,20 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
 async function readPerfCases(file: string, options: InputOptions): Promise<BenchInput> {
   refuse(
     options,
-    ["nodesFile", "nodes", "nodeShape", "zones", "pods", "requests", "inflate", "columns", "speed", "skipBadRows"],
+    [
+      "nodesFile",
+      "nodes",
+      "nodeShape",
+      "zones",
+      "pods",
+      "requests",
+      "inflate",
+      "columns",
+      "speed",
+      "skipBadRows",
+      "loadFactor",
+      "splitJobs",
+    ],
     `goes without a scheduler_perf file: ${file} has its own nodes and pods`,
   );
   if (options.rate === undefined) refuse(options, ["arrivals"], "needs a --rate");
@@ -212,7 +226,7 @@ function repeating(templates: readonly PodTemplate[], count: number): PodList {
 
 /** Returns the generated nodes, or `--nodes` of the listed ones. */
 function nodesOf(listed: readonly Node[], options: InputOptions): TakenNode[] {
-  const { nodes: count = listed.length || defaults.nodes, nodeShape, zones } = options;
+  const { nodes: count = listed.length || defaultNodeCount, nodeShape, zones } = options;
   if (listed.length > 0) refuse(options, ["nodeShape", "zones"], "goes without a file's nodes");
   return takeNodes(listed.length > 0 ? listed : generatedNodes(count, nodeShape, zones), count);
 }
@@ -246,10 +260,14 @@ function drawingNotes(file: string, { withoutClaims }: ManifestParts, drawn: num
 
 /** Returns a note if flags make the run's work or load differ from those of the trace. */
 function changeNotes(options: InputOptions): string[] {
-  const flags = (["pods", "rate", "lifetime", "speed", "inflate"] as const).filter((name) =>
-    options[name] !== undefined
-  );
-  return flags.length === 0 ? [] : [`The work and the load are the file's, before --${flags.join(" and --")}.`];
+  const flags = (["pods", "rate", "lifetime", "speed", "loadFactor", "inflate"] as const)
+    .filter((name) => options[name] !== undefined).map(kebabCase);
+  return [
+    ...flags.length === 0 ? [] : [`The work and the load are the file's, before --${flags.join(" and --")}.`],
+    ...options.speed === undefined
+      ? []
+      : ["--speed shortens the durations too, so the load stays the same. --load-factor changes it."],
+  ];
 }
 
 /** Returns a PodGroup for each gang, which needs all of its pods. */

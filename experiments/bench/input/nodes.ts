@@ -11,7 +11,9 @@ export interface TakenNode {
 }
 
 /** This is scheduler_perf's default. */
-const defaultShape: Amounts = { cpu: 4_000, memory: 32 * 2 ** 30, gpuMilli: 0 };
+export const defaultShape: Amounts = { cpu: 4_000, memory: 32 * 2 ** 30, gpuMilli: 0 };
+
+export const defaultNodeCount = 100;
 
 /** Matches the labels by which EKS, Karpenter, GKE, AKS, kOps, Cluster API and people themselves name a pool. */
 const poolLabel = /(^|\/)((gke-)?(node|agent|worker|machine)?[-_]?pool|node[-_]?group|instancegroup)(-name)?$/i;

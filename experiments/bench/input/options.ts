@@ -33,6 +33,8 @@ export interface InputOptions extends Pacing, QuestionOptions {
   /** The titles of a trace that has no header. */
   readonly header?: readonly string[] | undefined;
   readonly skipBadRows?: boolean | undefined;
+  /** Whether a job that is larger than any node becomes a gang, as it always does in the format of a batch system. */
+  readonly splitJobs?: boolean | undefined;
   readonly only?: readonly string[] | undefined;
   readonly labels?: readonly string[] | undefined;
 }

@@ -19,6 +19,7 @@ const drawingFlags = [
   "lifetime",
   "inflate",
   "speed",
+  "loadFactor",
   "columns",
   "format",
   "header",

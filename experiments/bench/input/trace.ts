@@ -3,7 +3,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
-import type { TableReading } from "../report/reading_types.ts";
+import type { TableReading, TraceTotals } from "../report/reading_types.ts";
 import { type PodField, podFields } from "./columns.ts";
 import type { FieldReader } from "./field_reader.ts";
 import type { TraceFormat } from "./formats/format.ts";
@@ -30,8 +30,9 @@ export interface Trace {
   readonly mappedFields: readonly string[];
   /** The number of CPUs of the recorded machine, if the file names it. */
   readonly machineCpus: number | undefined;
+  has(field: PodField): boolean;
   /** Returns the pods in the order of the file. The nodes decide how a job without a number of nodes is split. */
-  read(nodes: readonly Node[]): { readonly pods: PodList; readonly reading: TableReading };
+  read(nodes: readonly Node[], splitsJobs?: boolean): { readonly pods: PodList; readonly reading: TableReading };
 }
 
 /** Returns whether a text is a trace that would otherwise be taken for manifests, because it is JSON. */
@@ -65,7 +66,8 @@ export function openTrace(text: string, options: TraceOptions): Trace {
     format,
     mappedFields,
     machineCpus: format.cpusOf?.(head),
-    read: (nodes) => readJobs(table, capacityOf(nodes)),
+    has: (field) => table.columnsOf(field).length > 0,
+    read: (nodes, splitsJobs = format.isBatch ?? false) => readJobs(table, capacityOf(nodes), splitsJobs),
   };
 }
 
@@ -88,14 +90,15 @@ function convert(text: string, { conversion, label }: TraceFormat, file: string)
   }
 }
 
-function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read"]> {
+function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): ReturnType<Trace["read"]> {
   const shared = sharedReaders(table);
-  const amountsOf = amountsReader(table, shared, capacity);
+  const amountsOf = amountsReader(table, shared, capacity, splitsJobs);
   const timesOf = timesReader(table);
   const kindOf = kindReader(table, shared);
   const user = table.field("user");
   const rows = new TraceRows();
   let splitJobs = 0;
+  const seen = new Set<string>();
   table.forEach((cells, start, end) => {
     const { size, cpu, memory, gpuMilli, sharesGpus, isSplit } = amountsOf(cells);
     const times = timesOf(cells);
@@ -105,6 +108,11 @@ function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read
     const copies = shared.copies(cells);
     if (copies === 0) return "rows with a count of 0";
     if (size === 0) return "jobs without nodes";
+    // A name that ends with a plus sign was cut short, and may stand for several jobs.
+    const isIdentified = table.format.mayRepeatJobs && !name.endsWith("+");
+    if (isIdentified && seen.size === seen.add(`${name} ${Object.values(times)}`).size) {
+      return "repetitions of an earlier row's job";
+    }
     if (rows.pods + copies * size > limits.maxVirtualPods) {
       throw new FatalRowError(`too many pods: the limit is ${limits.maxVirtualPods}`);
     }
@@ -133,7 +141,7 @@ function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read
   if (rows.count === 0) throw emptyTableError(reading, "pod");
   refuseSerialDates(table, rows, reading.file);
 
-  const { totals, staggered } = totalsOf(rows, capacity);
+  const { totals, staggered, oversizedWork } = totalsOf(rows, capacity);
   const uses = (field: PodField) => reading.columns.some((column) => column.field === field);
   const notes = [
     ...reading.notes,
@@ -142,12 +150,20 @@ function readJobs(table: TraceTable, capacity: Capacity): ReturnType<Trace["read
     splitJobs > 0 && `Jobs that are larger than a node, and are split into gangs: ${splitJobs}.`,
     staggered > 0 &&
     `Gangs whose pods arrive at different times, and wait for the last: ${staggered}. --columns group= ignores the column.`,
-    totals.oversizedJobs > 0 && `Jobs that are too large for these nodes, and can never run: ${totals.oversizedJobs}.`,
+    totals.oversizedJobs > 0 && oversizedNote(totals, oversizedWork, !splitsJobs && !uses("nodes")),
   ].filter((note) => typeof note === "string");
   return {
     pods: rows.toPodList(uses("arrival") || uses("start"), (start, end) => table.cellsBetween(start, end)),
     reading: { ...reading, notes, holds: "jobs", jobs: totals, nodes: null },
   };
+}
+
+function oversizedNote(totals: TraceTotals, work: { cpuHours: number; gpuHours: number }, maySplit: boolean): string {
+  const resource = work.gpuHours > 0 ? "gpuHours" : "cpuHours";
+  const percent = (100 * work[resource] / totals[resource]).toFixed(1);
+  const share = work[resource] > 0 ? `, with ${percent} % of the ${resource === "gpuHours" ? "GPU" : "CPU"} hours` : "";
+  const hint = maySplit ? " --split-jobs makes gangs of those that are larger than a node." : "";
+  return `Jobs that are too large for these nodes, and can never run: ${totals.oversizedJobs}${share}.${hint}`;
 }
 
 /** A spreadsheet may save a date as the days since 1899, and those of the years 2000 to 2050 would pass for seconds. */
@@ -164,7 +180,7 @@ function refuseSerialDates(table: TraceTable, rows: TraceRows, file: string): vo
 }
 
 /** Returns a function that reads a job's number of pods, and what they request together. */
-function amountsReader(table: TraceTable, read: SharedReaders, { largest }: Capacity) {
+function amountsReader(table: TraceTable, read: SharedReaders, { largest }: Capacity, splitsJobs: boolean) {
   const nodesField = table.field("nodes");
   const shareField = table.field("gpu_milli");
   function totalOf(field: FieldReader, cells: Cells, pods: number, cpu: number): number | undefined {
@@ -188,7 +204,7 @@ function amountsReader(table: TraceTable, read: SharedReaders, { largest }: Capa
     }
     const sharesGpus = pods > 1 && isShare && (read.gpu.column?.per === "pod" || gpuMilli % 1_000 !== 0);
     const job = { size: pods, cpu, memory, gpuMilli, sharesGpus, isSplit: false };
-    if (nodes !== undefined || !table.format.isBatch || gpuMilli % 1_000 !== 0) return job;
+    if (nodes !== undefined || !splitsJobs || gpuMilli % 1_000 !== 0) return job;
     for (const name of amountNames) {
       // A pod gets whole cores, so the fraction of a core that a node may have does not help.
       const room = name === "cpu" ? largest.cpu - largest.cpu % 1_000 : largest[name];

@@ -9,6 +9,7 @@ export const amountNames = ["cpu", "memory", "gpuMilli"] as const;
 type Sums = Record<typeof amountNames[number], number>;
 
 export interface Capacity {
+  readonly nodes: number;
   readonly total: Readonly<Sums>;
   /** The most that any one node has of each resource. */
   readonly largest: Readonly<Sums>;
@@ -28,7 +29,7 @@ export function capacityOf(nodes: readonly Node[]): Capacity {
       largest[name] = Math.max(largest[name], amounts[name]);
     }
   }
-  return { total, largest };
+  return { nodes: nodes.length, total, largest };
 }
 
 function exceeds(amounts: Readonly<Sums>, bound: Readonly<Sums>): boolean {
@@ -41,11 +42,23 @@ function addTo(sums: Sums, amounts: Readonly<Sums>, factor: number): void {
   sums.gpuMilli += amounts.gpuMilli * factor;
 }
 
-/** Returns the totals, and the number of named gangs whose pods do not all arrive at the same time. */
-export function totalsOf(rows: TraceRows, { total, largest }: Capacity): { totals: TraceTotals; staggered: number } {
+export interface TraceSums {
+  readonly totals: TraceTotals;
+  /** The number of named gangs whose pods do not all arrive at the same time. */
+  readonly staggered: number;
+  /** The work of the rows that are too large for the nodes. */
+  readonly oversizedWork: Pick<TraceTotals, "cpuHours" | "gpuHours">;
+}
+
+function hoursOf({ cpu, gpuMilli }: Sums): TraceSums["oversizedWork"] {
+  return { cpuHours: cpu / 3.6e9, gpuHours: gpuMilli / 3.6e9 };
+}
+
+export function totalsOf(rows: TraceRows, { nodes, total, largest }: Capacity): TraceSums {
   const { spanMs, pods } = rows;
   const work = zeros();
   const offered = zeros();
+  const oversized = zeros();
   const counts = { jobs: 0, gangs: 0, endlessPods: 0, oversizedJobs: 0 };
   const groups = new Map<string, { arrivalMs: number; isStaggered: boolean; isOversized: boolean; sums: Sums }>();
   for (let i = 0; i < rows.count; i++) {
@@ -56,6 +69,7 @@ export function totalsOf(rows: TraceRows, { total, largest }: Capacity): { total
     else addTo(work, row, copies * lifetimeMs);
     addTo(offered, row, spanMs === 0 ? copies : copies * (isEndless ? spanMs - arrivalMs : lifetimeMs) / spanMs);
     const isOversized = exceeds(row, total) || exceeds(size === 1 ? row : podAmountsOf(row, 0), largest);
+    if (isOversized && !isEndless) addTo(oversized, row, copies * lifetimeMs);
     if (kind.group) {
       const group = groups.getOrInsert(kind.group, { arrivalMs, isStaggered: false, isOversized, sums: zeros() });
       addTo(group.sums, row, copies);
@@ -73,12 +87,16 @@ export function totalsOf(rows: TraceRows, { total, largest }: Capacity): { total
     jobs: counts.jobs + groups.size,
     pods,
     gangs: counts.gangs + groups.size,
-    cpuHours: work.cpu / 3.6e9,
-    gpuHours: work.gpuMilli / 3.6e9,
+    ...hoursOf(work),
     endlessPods: counts.endlessPods,
     spanMs,
+    cluster: { nodes, cpus: total.cpu / 1_000, memoryBytes: total.memory, gpus: total.gpuMilli / 1_000 },
     load: { cpu: share("cpu"), memory: share("memory"), gpu: share("gpuMilli") },
     oversizedJobs: counts.oversizedJobs + named.filter(({ isOversized }) => isOversized).length,
   };
-  return { totals, staggered: named.filter(({ isStaggered }) => isStaggered).length };
+  return {
+    totals,
+    staggered: named.filter(({ isStaggered }) => isStaggered).length,
+    oversizedWork: hoursOf(oversized),
+  };
 }

@@ -12,7 +12,10 @@ import { OrderedSet, sortKey } from "./ordered_set.ts";
 import type { Expected, Period, Room } from "./room.ts";
 import { WaitingJobs } from "./waiting_jobs.ts";
 
-export interface QueueObserver {
+/** The run that a queue is part of. */
+export interface QueueHost {
+  /** Returns an object that stands for the GPU of which a placed pod has a share. */
+  deviceOf(uid: string): object | undefined;
   /** The job will never start, and has left the queue so that it blocks no other. */
   refused(pods: readonly PodInfo[], reason: string): void;
   held(pod: PodInfo, untilMs: number): void;
@@ -35,8 +38,7 @@ export class BatchQueue {
   readonly #policy: Required<QueuePolicy>;
   readonly #scheduler: InstantScheduler;
   readonly #room: Room;
-  readonly #observer: QueueObserver;
-  readonly #capacity: SchedulerResources;
+  readonly #host: QueueHost;
   readonly #waiting = new WaitingJobs();
   /** The running jobs, by the end of their estimates. */
   readonly #running = new OrderedSet<Job>();
@@ -55,12 +57,11 @@ export class BatchQueue {
   #arrivals = 0;
   #isChanged = false;
 
-  constructor(policy: Required<QueuePolicy>, scheduler: InstantScheduler, room: Room, observer: QueueObserver) {
+  constructor(policy: Required<QueuePolicy>, scheduler: InstantScheduler, room: Room, host: QueueHost) {
     this.#policy = policy;
     this.#scheduler = scheduler;
     this.#room = room;
-    this.#observer = observer;
-    this.#capacity = Object.freeze(room.totals());
+    this.#host = host;
   }
 
   /** A gang enters the queue with its last pod. */
@@ -68,7 +69,7 @@ export class BatchQueue {
     const { info } = pod;
     const profile = this.#scheduler.profileOf(info);
     if (profile === undefined) {
-      return this.#observer.refused([info], `no scheduler is named ${info.pod.spec?.schedulerName}`);
+      return this.#host.refused([info], `no scheduler is named ${info.pod.spec?.schedulerName}`);
     }
     const members = info.group === null ? [] : this.#gathering.getOrInsert(info.group, []);
     members.push({ ...pod, part: this.#room.partOf(info, profile) });
@@ -79,7 +80,7 @@ export class BatchQueue {
     const job = new Job(members, nowMs, this.#arrivals++);
     const pods = members.map(({ info }) => info);
     const reason = this.#room.mayEverFit(job.parts) ? this.#scheduler.gateTogether(pods) : tooLargeReason;
-    if (reason !== null) return this.#observer.refused(pods, reason);
+    if (reason !== null) return this.#host.refused(pods, reason);
     this.#waiting.add(job, this.#policy.jobOrder(job));
     this.#isChanged = true;
   }
@@ -108,7 +109,7 @@ export class BatchQueue {
       };
       const queue: JobQueue = {
         nowMs,
-        capacity: this.#capacity,
+        capacity: this.#room.capacity,
         waiting: (user) => Iterator.from(this.#waiting.inOrder(user)),
         fitting: () => this.#waiting.fitting(this.#room, nowMs).filter((job) => !this.#held.has(job)),
         running: () => Iterator.from(this.#running),
@@ -144,8 +145,7 @@ export class BatchQueue {
     const members = new Map(job.members.map((member) => [member.info.uid, member]));
     const take = ({ uid }: PodInfo, node: NodeInfo) => {
       const { amounts } = must(members.get(uid), "the scheduler places the job's pods").part;
-      job.occupied.set(uid, { node: node.index, amounts, count: 1 });
-      this.#room.apply({ node: node.index, amounts, count: -1 }, period);
+      job.occupied.set(uid, this.#room.take(node.index, amounts, period, this.#host.deviceOf(uid)));
     };
     this.#starting = { members, period };
     const isBound = this.#scheduler.bindTogether(job.inOrderOfPlacement(), nowMs, take);
@@ -185,7 +185,7 @@ export class BatchQueue {
       const [next] = this.#rejected.has(job) ? this.#running : [];
       const fromMs = next === undefined ? nowMs : Math.max(nowMs, expectedEndMs(next));
       const atMs = this.#room.hold(job.parts, fromMs, job.estimateMs, this.#expectedEnds());
-      this.#observer.held(must(job.members[0], "a job has a pod").info, atMs);
+      this.#host.held(must(job.members[0], "a job has a pod").info, atMs);
       return atMs;
     });
   }

@@ -279,3 +279,44 @@ Deno.test("a job that is held behind one without an end has no time of its hold,
   assert.deepEqual([jobsOf(outcome).b?.held_until_ms, jobsOf(outcome).b?.outcome], ["", "never started"]);
   assert.equal(outcome.report.runs[0]?.jobs?.late, 0);
 });
+
+Deno.test("backfilling keeps its holds when pods share GPUs, under every placement", async () => {
+  const job = fc.tuple(
+    fc.constantFrom(0, 0.2, 0.3, 0.5, 0.6, 0.7, 1, 2),
+    fc.constantFrom(1, 1, 1, 2),
+    fc.nat(60),
+    fc.nat(30),
+  );
+  const rows = fc.sample(job, { seed: 1, numRuns: 400, unbiased: true })
+    .map(([gpu, count, time, spare], i) => `j${i},1,${gpu},${count},j${i},${3 * i},${time + 1},${time + 1 + spare}`);
+  const trace = ["name,cpu,gpu,count,gang,arrival,duration,estimate", ...rows].join("\n");
+  const { report } = await bench(
+    { "nodes.csv": "cpu,gpu,count\n6,2,2\n6,4,1", "pods.csv": trace },
+    { policy: ["easy", "easy+spread", "easy+fgd", "easy+best-fit"] },
+  );
+  for (const { jobs } of report.runs) {
+    assert.ok((jobs?.held ?? 0) > 50);
+    assert.deepEqual([jobs?.late, jobs?.neverStarted], [0, 0]);
+  }
+});
+
+Deno.test("the manual's conservative backfilling starts no job later than its first hold", async () => {
+  const page = await Deno.readTextFile(new URL("../../../docs/queues.md", import.meta.url));
+  const [, policy = ""] = /```ts\n([^]*?)```/.exec(page) ?? [];
+  const rows = plainJobs(4, 8).map(({ size, arrival, duration, estimate }) => [size, arrival, duration, estimate]);
+  const trace = ["cpu,arrival,duration,estimate", ...rows].join("\n");
+  const { report } = await bench({ "nodes.csv": "cpu\n10", "pods.csv": trace, "own.ts": policy }, {
+    policy: ["own.ts"],
+  });
+  assert.ok((report.runs[0]?.jobs?.held ?? 0) > 100);
+  assert.equal(report.runs[0]?.jobs?.late, 0);
+});
+
+Deno.test("sjf lets a short job pass and blocks behind the shortest, and a job that a filter rules out leaves the queue", async () => {
+  const trace = "name,cpu,arrival,duration\na,3,0,100\nlong,4,1,50\nshort,4,2,20\nsmall,1,3,30";
+  const sorted = await bench({ ...fourCpus, "pods.csv": trace }, { policy: ["sjf"] });
+  assert.deepEqual(startsOf(sorted), { a: 0, long: 150, short: 100, small: 120 });
+  const picky = 'export default { jobOrder: () => 0, filter: (pod) => pod.metadata.name === "long" ? "no" : null };';
+  const filtered = await bench({ ...fourCpus, "pods.csv": trace, "picky.ts": picky }, { policy: ["picky.ts"] });
+  assert.deepEqual(startsOf(filtered), { a: 0, long: null, short: 100, small: 120 });
+});

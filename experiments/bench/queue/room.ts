@@ -1,13 +1,11 @@
 /** Computes where jobs fit, now and later, from the free resources of each node and the room that is held on it. */
 import { must } from "../../../base/assert.ts";
-import type { NodeInfo, PodInfo, Resources } from "../../../scheduler/core/node_info.ts";
+import type { NodeInfo, PodInfo } from "../../../scheduler/core/node_info.ts";
 import type { Profile } from "../../../scheduler/core/profile.ts";
 import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
 import { passesSignatureFilters } from "../../../scheduler/core/waiting_for_room.ts";
-import { gpuMilliResource } from "../input/shapes.ts";
-
-/** One amount for each resource: the number of pods, CPU, memory, storage, and then each extended resource. */
-export type Vector = readonly number[];
+import type { SchedulerResources } from "../../../scheduler/extension/job_facts.ts";
+import { addTo, largestFirst, Layout, slotsInSums, type Vector } from "./layout.ts";
 
 /** The pods of a job that request the same, and may use the same nodes. */
 export interface Part {
@@ -46,42 +44,25 @@ function covers({ fromMs, untilMs }: Period, atMs: number): boolean {
   return fromMs <= atMs && (untilMs > atMs || untilMs === Infinity);
 }
 
-/** Returns how many pods fit into the resources that begin at `offset`. */
-function slotsIn(free: Float64Array, offset: number, amounts: Vector): number {
-  let slots = Infinity;
-  for (let i = 0; i < amounts.length; i++) {
-    const amount = amounts[i] ?? 0;
-    if (amount === 0) continue;
-    const left = free[offset + i] ?? 0;
-    if (left < amount) return 0;
-    slots = Math.min(slots, left / amount);
-  }
-  return Math.floor(slots);
-}
-
-function addTo(free: Float64Array, offset: number, amounts: Vector, count: number): void {
-  for (let i = 0; i < amounts.length; i++) free[offset + i] = (free[offset + i] ?? 0) + count * (amounts[i] ?? 0);
-}
-
-/** Orders pods so that easy ones do not take the room of hard ones: by their nodes, and then by GPUs, CPU and memory. */
+/** Orders pods so that easy ones do not take the room of hard ones. */
 export function byDifficulty(a: Part, b: Part): number {
-  const difference = (i: number) => (b.amounts[i] ?? 0) - (a.amounts[i] ?? 0);
-  const extended = a.amounts.findLastIndex((_, i) => i >= 4 && difference(i) !== 0);
-  return a.nodes.length - b.nodes.length || difference(extended) || difference(1) || difference(2);
+  return a.nodes.length - b.nodes.length || largestFirst(a.amounts, b.amounts);
 }
 
 export class Room {
+  /** The sums of the resources of the empty cluster. */
+  readonly capacity: SchedulerResources;
   readonly #snapshot: Snapshot;
   readonly #nodes: readonly NodeInfo[];
-  readonly #extended: readonly string[];
+  readonly #layout: Layout;
   readonly #width: number;
   /** These hold the vectors of all nodes, one after the other. */
   readonly #empty: Float64Array;
   readonly #free: Float64Array;
   readonly #totalFree: Float64Array;
   readonly #nodesBySignature = new Map<string, readonly number[]>();
-  /** The place of the GPUs in a vector if pods share devices, or else -1. */
-  readonly #sharedGpus: number;
+  /** The place in its node's vector of each device that pods share. */
+  readonly #devices = new WeakMap<object, number>();
   readonly #spares = new Map<number, Spare[]>();
   /** The starts and ends of the held jobs. */
   #held: Expected[] = [];
@@ -91,36 +72,24 @@ export class Room {
     snapshot.sort();
     this.#snapshot = snapshot;
     this.#nodes = [...snapshot.nodes];
-    this.#extended = [...new Set(this.#nodes.flatMap(({ allocatable }) => [...allocatable.extended.keys()]))];
-    this.#width = 4 + this.#extended.length;
+    this.#layout = new Layout(this.#nodes, hasSharedGpus);
+    this.#width = this.#layout.width;
     this.#empty = new Float64Array(this.#nodes.length * this.#width);
     this.#totalFree = new Float64Array(this.#width);
-    for (const { index, allocatable, used, pods } of this.#nodes) {
-      const taken = this.#vectorOf(pods.size, used);
-      const left = this.#vectorOf(allocatable.pods, allocatable).map((all, i) => Math.max(0, all - (taken[i] ?? 0)));
-      addTo(this.#empty, index * this.#width, left, 1);
+    for (const node of this.#nodes) {
+      const left = this.#layout.freeOn(node);
+      addTo(this.#empty, node.index * this.#width, left, 1);
       addTo(this.#totalFree, 0, left, 1);
     }
     this.#free = this.#empty.slice();
-    const gpus = this.#extended.indexOf(gpuMilliResource);
-    this.#sharedGpus = hasSharedGpus && gpus >= 0 ? 4 + gpus : -1;
-  }
-
-  /** Returns the sums of the free resources by name. */
-  totals(): { cpu: number; memory: number; [extended: string]: number } {
-    const extended = this.#extended.map((name, i) => [name, this.#totalFree[4 + i] ?? 0]);
-    return { cpu: this.#totalFree[1] ?? 0, memory: this.#totalFree[2] ?? 0, ...Object.fromEntries(extended) };
-  }
-
-  #vectorOf(pods: number, { cpu, memory, ephemeral, extended }: Readonly<Resources>): number[] {
-    return [pods, cpu, memory, ephemeral, ...this.#extended.map((name) => extended.get(name) ?? 0)];
+    this.capacity = Object.freeze(this.#layout.byName(this.#totalFree));
   }
 
   /** Returns the part that a single pod makes. */
   partOf(waiting: PodInfo, profile: Profile): Part {
     const pod = profile.complete(waiting, this.#snapshot);
-    const amounts = this.#vectorOf(1, { ...pod.request, extended: new Map(pod.request.extended) });
-    const isUnknown = pod.request.extended.some(([name, amount]) => amount > 0 && !this.#extended.includes(name));
+    const amounts = this.#layout.vectorOf(1, { ...pod.request, extended: new Map(pod.request.extended) });
+    const isUnknown = pod.request.extended.some(([name, amount]) => amount > 0 && !this.#layout.has(name));
     const nodes = isUnknown ? [] : this.#nodesBySignature.getOrInsertComputed(
       `${profile.name} ${pod.signature}`,
       () => this.#nodes.flatMap((node, i) => passesSignatureFilters(profile, pod, node, this.#snapshot) ? i : []),
@@ -140,7 +109,7 @@ export class Room {
   mayEverFit(parts: readonly Part[]): boolean {
     const hasRoom = ({ amounts, count, nodes }: Part) => {
       let slots = 0;
-      return nodes.some((node) => (slots += this.#slotsWhenEmpty(node, amounts)) >= count);
+      return nodes.some((node) => (slots += this.#layout.slotsIn(this.#empty, node * this.#width, amounts)) >= count);
     };
     if (!parts.every(hasRoom)) return false;
     if (parts.length === 1) return true;
@@ -150,17 +119,9 @@ export class Room {
     return left.every((amount) => amount >= 0);
   }
 
-  #slotsWhenEmpty(node: number, amounts: Vector): number {
-    const slots = slotsIn(this.#empty, node * this.#width, amounts);
-    const share = amounts[this.#sharedGpus] ?? 0;
-    if (share % 1_000 === 0) return slots;
-    const devices = Math.ceil((this.#empty[node * this.#width + this.#sharedGpus] ?? 0) / 1_000);
-    return Math.min(slots, devices * Math.floor(1_000 / share));
-  }
-
   /** Returns whether the pods of a part fit now, and leave the held room alone. */
   fits({ amounts, count, nodes }: Part, period: Period): boolean {
-    if (slotsIn(this.#totalFree, 0, amounts) < count) return false;
+    if (slotsInSums(this.#totalFree, 0, amounts) < count) return false;
     let slots = 0;
     for (const node of nodes) {
       slots += this.#slotsOn(node, amounts, this.#free, period);
@@ -171,17 +132,29 @@ export class Room {
 
   /** Returns those of the nodes on which one pod with these amounts fits now. */
   nodesWithRoom(amounts: Vector, nodes: readonly number[]): number[] {
-    if (slotsIn(this.#totalFree, 0, amounts) === 0) return [];
-    return nodes.filter((node) => slotsIn(this.#free, node * this.#width, amounts) > 0);
+    if (slotsInSums(this.#totalFree, 0, amounts) === 0) return [];
+    return nodes.filter((node) => this.#layout.slotsIn(this.#free, node * this.#width, amounts) > 0);
   }
 
   /** Returns the nodes on which a pod would use held room. */
   nodesHeldAgainst(amounts: Vector, period: Period): NodeInfo[] {
     return [...this.#spares].flatMap(([node, spares]) =>
-      spares.some(({ atMs, free }) => covers(period, atMs) && slotsIn(free, 0, amounts) === 0)
+      spares.some(({ atMs, free }) => covers(period, atMs) && slotsInSums(free, 0, amounts) === 0)
         ? must(this.#nodes[node], "room is held only on known nodes")
         : []
     );
+  }
+
+  /**
+   * Takes the room of a pod that the scheduler has placed, and returns the change that frees it.
+   * @param device stands for the GPU that the pod shares, if it shares one
+   */
+  take(node: number, request: Vector, period: Period, device: object | undefined): Change {
+    const place = device && this.#devices.get(device);
+    const amounts = this.#layout.taken(this.#free, node * this.#width, request, 1, place ?? -1);
+    if (device !== undefined) this.#devices.set(device, this.#layout.deviceOf(amounts));
+    this.apply({ node, amounts, count: -1 }, period);
+    return { node, amounts, count: 1 };
   }
 
   /** Applies a change now. @param period for how long it lasts, if room may be held */
@@ -198,11 +171,11 @@ export class Room {
   }
 
   #slotsOn(node: number, amounts: Vector, free: Float64Array, period: Period): number {
-    let slots = slotsIn(free, node * this.#width, amounts);
+    let slots = this.#layout.slotsIn(free, node * this.#width, amounts);
     if (slots === 0 || this.#spares.size === 0) return slots;
     // Free room shrinks only when a held job starts, so those are the only other times to check.
     for (const spare of this.#spares.get(node) ?? []) {
-      if (covers(period, spare.atMs)) slots = Math.min(slots, slotsIn(spare.free, 0, amounts));
+      if (covers(period, spare.atMs)) slots = Math.min(slots, slotsInSums(spare.free, 0, amounts));
     }
     return slots;
   }
@@ -266,11 +239,13 @@ export class Room {
         for (const node of nodes) {
           if (missing === 0) break;
           const slots = this.#slotsOn(node, amounts, free, period);
-          const spared = sparesFreeRoom && slots > 0 ? slotsIn(this.#free, node * this.#width, amounts) : 0;
+          const spared = sparesFreeRoom && slots > 0
+            ? this.#layout.slotsIn(this.#free, node * this.#width, amounts)
+            : 0;
           const taken = Math.min(missing, slots - spared);
           if (taken <= 0) continue;
-          const change = { node, amounts, count: -taken };
-          addTo(free, node * this.#width, amounts, -taken);
+          const change = { node, amounts: this.#layout.taken(free, node * this.#width, amounts, taken), count: -1 };
+          addTo(free, node * this.#width, change.amounts, -1);
           this.#changeSpares(change, period);
           plan.push(change);
           missing -= taken;
@@ -287,8 +262,7 @@ export class Room {
     for (const [node, changes] of Map.groupBy(plan, ({ node }) => node)) {
       const free = freeThen.slice(node * this.#width, (node + 1) * this.#width);
       for (const { amounts, count } of changes) addTo(free, 0, amounts, count);
-      // The sums do not tell which devices will be free, so a job that needs a GPU keeps others off all of the node's.
-      if (changes.some(({ amounts }) => amounts[this.#sharedGpus])) free[this.#sharedGpus] = 0;
+      for (const { amounts } of changes) this.#layout.closeGpus(free, amounts);
       this.#spares.getOrInsert(node, []).push({ atMs: fromMs, free });
     }
     this.#held.push(

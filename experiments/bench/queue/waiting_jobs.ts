@@ -12,6 +12,9 @@ interface Entry extends Request {
   readonly tree: RequestTree<Entry>;
 }
 
+/** Stands for an infinite estimate in a tree, which subtracts amounts from each other. */
+const noEnd = Number.MAX_VALUE;
+
 export class WaitingJobs {
   readonly #entries = new Map<Job, Entry>();
   readonly #all = new OrderedSet<Job>();
@@ -35,7 +38,7 @@ export class WaitingJobs {
       job,
       key: sortKey(order, job.sequence),
       tree: this.#trees.getOrInsertComputed(nodes, () => new RequestTree()),
-      amounts: [count, Math.min(job.estimateMs, Number.MAX_VALUE), ...amounts],
+      amounts: [count, Math.min(job.estimateMs, noEnd), ...amounts],
       priority: -order,
       order: job.sequence,
     };
@@ -70,7 +73,10 @@ export class WaitingJobs {
     const searches = [...this.#trees].flatMap(([allowed, tree]) => {
       const nodes = tree.size === 0 ? [] : room.nodesWithRoom(tree.least().slice(2), allowed);
       const fits = ([count = 0, estimateMs = 0, ...amounts]: readonly number[]) =>
-        room.fits({ amounts, count, nodes }, { fromMs: nowMs, untilMs: nowMs + estimateMs });
+        room.fits({ amounts, count, nodes }, {
+          fromMs: nowMs,
+          untilMs: estimateMs === noEnd ? Infinity : nowMs + estimateMs,
+        });
       return nodes.length === 0 ? [] : { tree, fits };
     });
     while (true) {

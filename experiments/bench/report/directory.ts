@@ -68,7 +68,7 @@ function jobCells(table: JobTable, job: number): (string | number)[] {
     table.pods[job] ?? 0,
     (log.cpus[job] ?? 0) / 1_000,
     (log.gpuMillis[job] ?? 0) / 1_000,
-    outcome,
+    log.isInterrupted && outcome.startsWith("never") ? "interrupted" : outcome,
     rounded(arrivedMs),
     rounded(startedMs),
     rounded(endedMs),

@@ -106,20 +106,19 @@ export function jobNotes(summaries: readonly BenchSummary[], queued: readonly { 
     all.find(({ scheduler }) => queued.some(({ name, queue }) => name === scheduler && counts(queue)))?.jobs;
   const estimating = jobsOf((queue) => queue !== "fcfs" && queue !== "drf");
   const jobs = (count: number) => counted(Math.round(count), "job");
+  const holding = all.find(({ jobs }) => jobs.held > 0)?.jobs;
   const tooLarge = all[0]?.jobs.tooLarge ?? 0;
   const notes = [
     tooLarge > 0 &&
-    `The figures of jobs leave out ${
-      jobs(tooLarge)
-    } that the cluster could not run even if it were empty: are the nodes right?`,
+    `The figures of jobs leave out ${jobs(tooLarge)} that the cluster could not run even if it were empty.`,
     queued.length > 0 &&
     "A queue policy preempts nothing and kills no job at its time limit. It has no partitions, quotas or dependencies.",
     estimating !== undefined && estimating.withoutEstimate > 0 &&
     `For ${
       jobs(estimating.withoutEstimate)
     } without an estimate, the queue knows the real duration, as no real scheduler does.`,
-    estimating !== undefined && estimating.pastEstimate > 0 &&
-    `${jobs(estimating.pastEstimate)} ran for longer than estimated, which can delay a job that room is held for.`,
+    holding !== undefined && holding.pastEstimate > 0 &&
+    `${jobs(holding.pastEstimate)} ran for longer than estimated, which can delay a job that room is held for.`,
     jobsOf((queue) => queue === "drf")?.byUser.length === 0 &&
     "All jobs have the same user, or none, so drf is first come, first served.",
     all.some(({ jobs }) => jobs.recorded !== null) &&

@@ -42,6 +42,15 @@ function workOf({ jobs, pods, gangs, cpuHours, gpuHours, endlessPods, spanMs }: 
   ].filter((item) => typeof item === "string");
 }
 
+function clusterText({ nodes, cpus, memoryBytes, gpus }: TraceTotals["cluster"]): string {
+  const sums = [
+    cpus > 0 && counted(Number(cpus.toFixed(1)), "CPU"),
+    memoryBytes > 0 && `${Number((memoryBytes / 2 ** 30).toFixed(1))} GiB of memory`,
+    gpus > 0 && counted(gpus, "GPU"),
+  ].filter((item) => typeof item === "string");
+  return `${nodes} with ${sums.join(", ") || "no resources"} in all`;
+}
+
 function loadOf({ load, spanMs }: TraceTotals): string[] {
   const shares = ([["CPU", load.cpu], ["memory", load.memory], ["GPUs", load.gpu]] as const)
     .flatMap(([name, share]) => share ? `${name} ${(100 * share).toFixed(1)} %` : []);
@@ -61,6 +70,7 @@ function factsOf(reading: TableReading, maxUnused: number): Fact[] {
       leftOut.map(({ rows, reason, firstLine }) => `${reason} (${counted(rows, "row")}, from ${place} ${firstLine})`),
     ],
     ["work", jobs === null ? [] : workOf(jobs)],
+    ["nodes", jobs === null ? [] : [clusterText(jobs.cluster)]],
     ["load", jobs === null ? [] : loadOf(jobs)],
     ["nodes", nodes === null ? [] : [`${nodes}`]],
     ...notes.map((note): Fact => ["note", [note]]),

@@ -31,6 +31,13 @@ export interface TraceTotals {
   readonly endlessPods: number;
   /** The time from the first arrival to the last. */
   readonly spanMs: number;
+  /** The nodes that the load is measured against, and the sums of their resources. */
+  readonly cluster: {
+    readonly nodes: number;
+    readonly cpus: number;
+    readonly memoryBytes: number;
+    readonly gpus: number;
+  };
   /**
    * The work as a share of what the nodes can do in that span, in which a pod that never ends runs until the last
    * arrival. If the span is 0, it is the requests as a share of the nodes' capacity. It is null for a resource that the

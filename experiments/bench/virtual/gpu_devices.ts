@@ -64,6 +64,10 @@ export class GpuDevices {
     return resource === gpuMilliResource ? largestOf(this.of(node)) : undefined;
   }
 
+  deviceOf(uid: string): object | undefined {
+    return this.#deviceOfPod.get(uid);
+  }
+
   forget(uid: string): void {
     this.#deviceOfPod.delete(uid);
   }

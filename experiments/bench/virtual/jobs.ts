@@ -8,6 +8,7 @@ import { JobLog } from "../job_log.ts";
 import type { PodLog } from "../pod_log.ts";
 import { BatchQueue } from "../queue/batch_queue.ts";
 import { Room } from "../queue/room.ts";
+import type { GpuDevices } from "./gpu_devices.ts";
 
 /** Returns the operation that creates the jobs, if it is the last one and nothing else changes the cluster meanwhile. */
 export function jobStepOf({ operations }: Workload): OperationOf<"createPods"> | null {
@@ -32,7 +33,8 @@ export interface JobsSetup {
   readonly scheduler: InstantScheduler;
   readonly log: PodLog;
   readonly policy: Required<QueuePolicy> | null;
-  readonly hasSharedGpus: boolean;
+  /** It is null if no pod asks for a share of a GPU. */
+  readonly devices: GpuDevices | null;
   readonly rowOf: (pod: PodInfo) => number;
 }
 
@@ -46,9 +48,10 @@ export class Jobs {
   constructor(setup: JobsSetup) {
     const { scheduler, log, policy, rowOf } = setup;
     this.#setup = setup;
-    this.#room = new Room(scheduler.view.snapshot, setup.hasSharedGpus);
+    this.#room = new Room(scheduler.view.snapshot, setup.devices !== null);
     this.log = new JobLog(log.count);
     this.queue = policy && new BatchQueue(policy, scheduler, this.#room, {
+      deviceOf: (uid) => setup.devices?.deviceOf(uid),
       refused: (pods, reason) => pods.forEach((pod) => log.explain(rowOf(pod), reason)),
       held: (pod, untilMs) => void this.log.heldUntilMs.getOrInsert(this.log.jobOf(rowOf(pod)), untilMs),
     });
@@ -62,12 +65,13 @@ export class Jobs {
   }
 
   /** Finds out which of the jobs that still wait at the end could never have started. */
-  finish(active: Iterable<PodInfo>): void {
+  finish(active: Iterable<PodInfo>, isInterrupted: boolean): void {
+    this.log.isInterrupted = isInterrupted;
     const { scheduler, log, rowOf } = this.#setup;
     const waiting = Iterator.from(active).filter((pod) => rowOf(pod) >= this.log.firstRow && log.isWaiting(rowOf(pod)));
     for (const [job, pods] of Map.groupBy(waiting, (pod) => this.log.jobOf(rowOf(pod)))) {
       for (const row of pods.map(rowOf)) {
-        if (log.reasonOf(row) === undefined && this.queue !== null) {
+        if (log.reasonOf(row) === undefined && this.queue !== null && !isInterrupted) {
           log.explain(row, "the queue policy never started it");
         }
       }

@@ -43,6 +43,7 @@ const localPlugins = new Set(
   ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit", gpuDevicesName],
 );
 const eventsPerPause = 2_000;
+const slowEventsPerPause = 8;
 /** A timestamp cannot be later than this. */
 const maxDateMs = 8.64e15;
 
@@ -141,6 +142,8 @@ interface TimedEvent {
   readonly atMs: number;
   readonly order: number;
   readonly happen: () => void;
+  /** An event that no longer does anything must not advance the clock. */
+  readonly isVoid: (() => boolean) | undefined;
 }
 
 /** A pod that waits or runs. */
@@ -207,7 +210,7 @@ class VirtualRun {
     for (const operation of this.#workload.operations) await this.#execute(operation);
     // Lifetimes cost no time here, so the run lasts until the last pod has ended.
     await this.#advance(() => false);
-    this.jobs?.finish(this.#pods.values().map(({ info }) => info));
+    this.jobs?.finish(this.#pods.values().map(({ info }) => info), this.#setup.mustStop());
     this.#log.finish(this.#nowMs);
     return this.#log;
   }
@@ -315,7 +318,7 @@ class VirtualRun {
       scheduler: this.#scheduler,
       log: this.#log,
       policy: this.#setup.queuePolicy,
-      hasSharedGpus: this.#setup.devices !== null,
+      devices: this.#setup.devices,
       rowOf: (pod) => this.#activeOf(pod).row,
     });
   }
@@ -323,7 +326,8 @@ class VirtualRun {
   #onBound(pod: ActivePod, node: string): void {
     this.#log.bind(pod.row, node, this.#nowMs);
     this.#settle(pod);
-    if (pod.lifetimeMs !== Infinity) this.#at(this.#nowMs + pod.lifetimeMs, 0, () => this.#end(pod));
+    if (pod.lifetimeMs === Infinity) return;
+    this.#at(this.#nowMs + pod.lifetimeMs, 0, () => this.#end(pod), () => !this.#pods.has(pod.info.uid));
   }
 
   #settle({ step }: ActivePod): void {
@@ -344,8 +348,8 @@ class VirtualRun {
     this.#log.end(row, this.#nowMs, isPreempted);
   }
 
-  #at(atMs: number, phase: 0 | 1, happen: () => void): void {
-    this.#events.push({ atMs, order: phase * 2 ** 40 + this.#eventCount++, happen });
+  #at(atMs: number, phase: 0 | 1, happen: () => void, isVoid?: () => boolean): void {
+    this.#events.push({ atMs, order: phase * 2 ** 40 + this.#eventCount++, happen, isVoid });
   }
 
   async #sleep(ms: number): Promise<void> {
@@ -374,10 +378,12 @@ class VirtualRun {
       while (this.#events.peek()?.atMs === this.#nowMs) this.#events.pop()?.happen();
       this.jobs?.queue?.admit(this.#nowMs);
       const isQuiet = this.#scheduler.run(this.#nowMs, eventsPerPause);
-      // A user's queue policy can take long in a single instant.
-      if (!isQuiet || count % (this.#setup.hasUserPlugins ? 1 : eventsPerPause) === 0) {
+      // A queue policy or a plug-in can take long in a single instant.
+      const isSlow = this.#setup.hasUserPlugins || this.#setup.queuePolicy !== null;
+      if (!isQuiet || count % (isSlow ? slowEventsPerPause : eventsPerPause) === 0) {
         await pause(this.#log.count / this.#podCount);
       }
+      while (this.#events.peek()?.isVoid?.()) this.#events.pop();
       const atMs = this.#events.peek()?.atMs;
       if (!isQuiet || atMs === this.#nowMs) continue;
       if (atMs === undefined && this.#scheduler.retryPassedOver()) continue;

@@ -75,6 +75,8 @@ export interface TraceFormat extends TableFormat<PodField> {
   readonly isBatch?: boolean;
   /** The table must have a column for one field of each list. The hint says how to get such a table. */
   readonly needs?: { readonly fields: readonly (readonly PodField[])[]; readonly hint: string };
+  /** Whether a job's name, arrival and start identify it, so that files which overlap can be joined. */
+  readonly mayRepeatJobs?: boolean;
   /** Whether an empty arrival or start means that the pod already ran when the recording began. */
   readonly hasEarlierPods?: boolean;
   /** Returns the number of CPUs of the recorded machine, if the start of the file names it. */

@@ -82,6 +82,7 @@ Deno.test("the report of a reading names each column, the rows that were left ou
     "  left out  steps of jobs (1 row, from line 3); jobs that never ran (2 rows, from line 5)",
     "            jobs that had not ended (1 row, from line 7)",
     "  work      2 jobs of 3 pods; 1 gang; 4.1 CPU hours; 0.05 GPU hours; arrivals over 60.0 s",
+    "  nodes     4 with 256 CPUs, 1024 GiB of memory, 32 GPUs in all",
     "  load      CPU 95.7 %, memory 93.9 %, GPUs 9.4 % of the nodes, over the time of the arrivals",
     "  note      A duration is the end minus the start.",
   ]);
@@ -292,8 +293,8 @@ Deno.test("the pods of any sacct job add up to the job, form a gang of their own
   fc.assert(
     fc.property(fc.array(job, { minLength: 1 }), (jobs) => {
       // All jobs have the same ID, as the runs of a requeued job have.
-      const lines = jobs.map(({ name, nodes, cpus, mib, gpus }) =>
-        `1|${name}|1700000000|01:00:00|cpu=${cpus},gres/gpu=${gpus},mem=${mib}M,node=${nodes}`
+      const lines = jobs.map(({ name, nodes, cpus, mib, gpus }, i) =>
+        `1|${name}|${1_700_000_000 + i}|01:00:00|cpu=${cpus},gres/gpu=${gpus},mem=${mib}M,node=${nodes}`
       );
       const { pods, reading } = read(["JobID|JobName|Submit|Elapsed|AllocTRES", ...lines]);
       const indexes = Array.from({ length: pods.count }, (_, i) => i);
@@ -339,4 +340,12 @@ Deno.test("a generic table stays readable if some of its titles are Slurm's, or 
   assert.deepEqual([podsOf(foreign), foreign.reading.unusedColumns], [expected, ["nodes", "Estimate", "start"]]);
   assert.throws(() => read(["cpu,estimate", "1,60", "1,high"]), /line 3: estimate "high" is not a time/);
   assert.throws(() => read(["cpu,estimate", "1,high"], "estimate=estimate"), /line 2: estimate "high"/);
+});
+
+Deno.test("a job that two joined exports of sacct both list is read once, and a requeued one twice", () => {
+  const header = "JobID|Submit|Start|Elapsed|NCPUS";
+  const row = (start: string) => `1|2026-03-31T08:00:00|2026-03-31T${start}:00:00|10:00|1`;
+  const trace = read([header, row("09"), header, row("09"), row("10")]);
+  assert.deepEqual([trace.pods.count, leftOutOf(trace)], [2, ["repetitions of an earlier row's job 1 4"]]);
+  assert.equal(read([header, row("09"), row("09")].map((line) => line.replace(/^1/, "12345678_1+"))).pods.count, 2);
 });

@@ -90,6 +90,8 @@ export const sacct: TraceFormat = {
   name: "sacct",
   label: "the output of Slurm's sacct",
   isBatch: true,
+  // An export lists every job that was alive in its period, so those of two periods overlap.
+  mayRepeatJobs: true,
   signature: [["JobID", "JobIDRaw", "Submit"], ["AllocTRES", "ReqTRES", "AllocCPUS", "NCPUS", "ReqCPUS"]],
   needs: {
     fields: [["name"], ["arrival", "start"], ["duration", "end"]],
