@@ -292,12 +292,19 @@ export class PodWorker {
     const startedAt = clock.monotonic();
     const type = this.#syncType;
     this.#syncType = "sync";
+    const startsBefore = this.#starting.size;
     const [sandboxes, containers] = await Promise.all([
       runtime.listPodSandboxes(this.uid),
       runtime.listContainers(this.uid),
     ]);
     if (this.#stopped) return;
     this.#observed = { sandboxes, containers: await this.#terminationMessages.addTo(this.#pod, containers) };
+    // A start that ended during the listing may be missing from it, and the pod would seem to have no container.
+    if (this.#starting.size < startsBefore) {
+      this.#syncType = type;
+      this.#needsAnotherStep = true;
+      return;
+    }
     for (const [name, start] of this.#starting) {
       const latest = latestInstance(this.#observed, name);
       if (latest?.attempt === start.attempt && latest.state === "exited") start.abort.abort(new Error("it ended"));

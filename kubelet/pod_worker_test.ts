@@ -302,3 +302,31 @@ Deno.test("the containers of pods that were deleted while no kubelet ran get 2 s
   await node.pass(1_000);
   deepEqual(await node.runtime.listPodSandboxes(), []);
 });
+
+for (const listMs of [0, 700]) {
+  Deno.test(`a pod deleted while its container starts is not terminal until that has stopped (listing takes ${listMs} ms)`, async () => {
+    using node = new TestNode();
+    const { runtime, platform: { timers } } = node;
+    const start = runtime.startContainer.bind(runtime);
+    const list = runtime.listContainers.bind(runtime);
+    runtime.startContainer = async (id) => {
+      node.delete("p", 30);
+      await timers.sleep(500);
+      await start(id);
+    };
+    // A slow listing returns the state from before the start, although the start has ended meanwhile.
+    runtime.listContainers = async (uid) => {
+      const containers = await list(uid);
+      if (uid !== undefined && listMs > 0) await timers.sleep(listMs);
+      return containers;
+    };
+    const seen = new Set<string>();
+    node.onStatus = ({ status }) =>
+      seen.add(`${status?.phase} ${Object.keys(status?.containerStatuses?.[0]?.state ?? {})}`);
+    node.put(podOf("p", { containers: [{ name: "c", image: "stubborn" }] }));
+    await node.pass(40_000);
+    seen.delete("Pending waiting");
+    deepEqual([...seen], ["Running running", "Failed terminated"]);
+    deepEqual([node.pods.has("p"), await list()], [false, []]);
+  });
+}

@@ -354,7 +354,9 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   const { pod, observed } = input;
   const spec: Readonly<PodSpec> = pod.spec ?? { containers: [] };
   const isInitialized = isPastInit(spec, observed);
-  const isNothingRunning = !observed.containers.some((each) => each.state === "running");
+  // A start in flight may still produce a running container, and a terminal phase cannot be taken back.
+  const isStarting = memory.inFlight.values().some((name) => name.startsWith("start:"));
+  const isNothingRunning = !isStarting && !observed.containers.some((each) => each.state === "running");
   const terminal = pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
   // The pod's containers were removed to free disk space, so the reported status is all that is known.
   if (terminal && pod.status !== undefined && observed.containers.length === 0) return pod.status;
