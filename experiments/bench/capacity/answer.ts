@@ -8,6 +8,7 @@ import { poolOf, zoneOf } from "../input/nodes.ts";
 import { ownerText } from "../input/owners.ts";
 import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
 import { budgetsOf } from "./budgets.ts";
+import { judgeControlPlane } from "./control_plane.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import type { Scenario, ScenarioResult } from "./scenario.ts";
 import type { PodState } from "./simulation.ts";
@@ -75,10 +76,21 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const verdict = counts.unfit + counts.lost > 0 ? "does not fit" : counts.unchecked > 0 ? "unknown" : "fits";
+  const controlPlane = judgeControlPlane(scenario);
+  const isUnfit = counts.unfit + counts.lost > 0 || controlPlane?.verdict === "does not fit";
+  const isUnknown = counts.unchecked > 0 || controlPlane?.verdict === "unknown";
+  // The summary begins with what decides the verdict.
+  const sentences = [
+    ...controlPlane?.verdict === "does not fit" ? [controlPlane.text] : [],
+    ...reasonsOf(scenario, counts),
+    ...controlPlane?.verdict === "unknown" ? [controlPlane.text] : [],
+    summaryOf(scenario, pods, details),
+    ...warningsOf(scenario, result, pods),
+    ...controlPlane?.verdict === "fits" ? [controlPlane.text] : [],
+  ];
   return {
-    verdict,
-    summary: [summaryOf(scenario, pods, details), ...warningsOf(scenario, result, pods)].join(" "),
+    verdict: isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
+    summary: sentences.join(" "),
     ...details,
   };
 }
@@ -139,7 +151,16 @@ function poolResultsOf(given: readonly Node[], nodes: readonly NodeResult[], { b
   });
 }
 
-/** Says what was done and what came of it, with every pod that has no node accounted for. */
+/** Says which pods keep the verdict from being `fits`. */
+function reasonsOf({ hasQuestion }: Scenario, { unfit, lost, unchecked }: OutcomeCounts): string[] {
+  return [
+    hasQuestion && unfit > 0 && `${counted(unfit, "pod")} ${unfit === 1 ? "does" : "do"} not fit.`,
+    lost > 0 && `${counted(lost, "pod")} without a controller ${lost === 1 ? "is" : "are"} lost.`,
+    unchecked > 0 && `${counted(unchecked, "pod")} without a node could not be checked.`,
+  ].filter((each) => each !== false);
+}
+
+/** Says what was done and what came of it. */
 function summaryOf(
   { added, customResources, removedNodes, hasQuestion }: Scenario,
   pods: readonly JudgedPod[],
@@ -160,16 +181,17 @@ function summaryOf(
     isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
     isScenario && hasQuestion && added.size + removedNodes.size === 0 &&
     "The manifests add no pod to those of the cluster.",
-    isScenario && (added.size > 0 || preemptions.length > 0) && `Pods that are preempted: ${preemptions.length}.`,
+    isScenario && (added.size > 0 || preemptions.length > 0) && preemptedText(preemptions.length),
     isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,
-    hasQuestion && counts.unfit > 0 && `Pods that do not fit: ${counts.unfit}.`,
-    counts.lost > 0 && `Pods without a controller, which are lost: ${counts.lost}.`,
-    counts.unchecked > 0 && `Pods that need a node and were not checked: ${counts.unchecked}.`,
     customResources > 0 && `Added custom resources, whose pods are not counted: ${customResources}.`,
     counts.pending > 0 && `Pods that were pending before, and still are: ${counts.pending}.`,
   ];
   return sentences.filter((each) => each !== false).join(" ");
+}
+
+function preemptedText(count: number): string {
+  return count === 0 ? "No pod is preempted." : `${counted(count, "pod")} ${count === 1 ? "is" : "are"} preempted.`;
 }
 
 /** Says what may keep pods from running although the scheduler has given them nodes. */

@@ -100,7 +100,7 @@ export interface FewestNodes {
 
 /** The answer for one scheduler and one seed. */
 export interface CapacityAnswer {
-  /** It is `unknown` if nothing failed, but some pods were not checked. */
+  /** It is `unknown` if nothing failed, but some pods were not checked, or etcd may have lost its quorum. */
   readonly verdict: "fits" | "does not fit" | "unknown";
   /** A sentence that says what the verdict covers. */
   readonly summary: string;

@@ -1,0 +1,57 @@
+/** Judges whether the control plane survives the removal of nodes. Without it, no evicted pod is replaced. */
+import { isControlPlane, zoneOf } from "../input/nodes.ts";
+import type { CapacityAnswer } from "../report/capacity_types.ts";
+import type { ClusterPod } from "./contents.ts";
+import type { Scenario } from "./scenario.ts";
+
+export interface ControlPlaneResult {
+  readonly verdict: CapacityAnswer["verdict"];
+  /** The sentences for the summary. */
+  readonly text: string;
+}
+
+/** k3s and RKE run etcd without a pod, on the nodes that have this label. */
+const etcdRole = "node-role.kubernetes.io/etcd";
+const componentAnnotation = "sauropod.dev/component";
+const condition = "The other figures assume a working control plane.";
+
+/** Returns null if there is nothing to say, as for a managed cluster, whose dump shows no control plane. */
+export function judgeControlPlane({ contents: { nodes, pods }, removedNodes }: Scenario): ControlPlaneResult | null {
+  const removedOf = (names: readonly string[]) => names.filter((name) => removedNodes.has(name)).length;
+  const losesQuorum = (names: readonly string[]) => names.length > 0 && 2 * removedOf(names) >= names.length;
+  const shareOf = (names: readonly string[]) => `${removedOf(names)} of ${names.length}`;
+
+  const controlPlanes = nodes.filter(isControlPlane).map(({ metadata }) => metadata?.name ?? "");
+  // Sauropod shows its store's members on workers if it has no control-plane nodes, but they do not run there.
+  const isOnlyShown = ({ pod, from }: ClusterPod) =>
+    pod.metadata?.annotations?.[componentAnnotation] !== undefined && !controlPlanes.includes(from ?? "");
+  const etcdPods = pods.filter(isEtcdMember);
+  const shownOn = etcdPods.filter(isOnlyShown).flatMap(({ from }) => from ?? []);
+  const members = etcdPods.length > 0
+    ? etcdPods.filter((each) => !isOnlyShown(each)).flatMap(({ from }) => from ?? [])
+    : nodes.flatMap(({ metadata }) => metadata?.labels?.[etcdRole] === undefined ? [] : metadata.name ?? []);
+
+  if (losesQuorum(members)) {
+    const loss = `The removed nodes run ${shareOf(members)} members of etcd, which loses its quorum`;
+    return { verdict: "does not fit", text: `${loss}, so no pod can be scheduled. ${condition}` };
+  }
+  if (controlPlanes.length > 0 && removedOf(controlPlanes) === controlPlanes.length) {
+    return { verdict: "does not fit", text: `No control-plane node is left, so no pod can be scheduled. ${condition}` };
+  }
+  if (members.length === 0 && losesQuorum(controlPlanes)) {
+    const loss = `The removed nodes include ${shareOf(controlPlanes)} control-plane nodes`;
+    return { verdict: "unknown", text: `${loss}. If etcd runs on those, it loses its quorum. ${condition}` };
+  }
+  if (removedOf(shownOn) === 0) return null;
+  const mirrors = "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
+  const zonesLeft = new Set(nodes.filter(({ metadata }) => !removedNodes.has(metadata?.name ?? "")).map(zoneOf));
+  // Sauropod's control planes are dealt to the zones as its workers are, so they can go with a whole zone.
+  return losesQuorum(shownOn) && nodes.some((node) => !zonesLeft.has(zoneOf(node)))
+    ? { verdict: "unknown", text: `Sauropod's store may lose its quorum with the zone. ${mirrors} ${condition}` }
+    : { verdict: "fits", text: mirrors };
+}
+
+function isEtcdMember({ pod: { metadata }, owner }: ClusterPod): boolean {
+  return owner.managedBy === "kubelet" && metadata?.namespace === "kube-system" &&
+    metadata.labels?.component === "etcd";
+}
