@@ -356,3 +356,11 @@ Deno.test("the account of a trace names the nodes, their defaults, and the work 
   const { report } = await bench(trace, { nodeShape: { cpu: 8_000 }, splitJobs: true });
   assert.deepEqual([report.runs[0]?.bound, report.runs[0]?.jobs?.jobs], [3, 2]);
 });
+
+Deno.test("a waiting gang is tried again only when the nodes together have room for it", async () => {
+  const singles = Array.from({ length: 4 }, (_, i) => `s${i},4,1,0,${10 * (i + 1)}`);
+  const trace = ["name,cpu,nodes,arrival,duration", ...singles, "wide,12,3,1,100", "pair,8,2,2,5"].join("\n");
+  const { pods } = await bench({ "nodes.csv": "cpu,count\n4,4", "pods.csv": trace });
+  const startAndAttempts = (name: string) => pods[name]?.split(" ").filter((_, i) => i === 1 || i === 4);
+  assert.deepEqual(["pair-1", "wide-1"].map(startAndAttempts), [["20000", "2"], ["30000", "2"]]);
+});

@@ -3,7 +3,7 @@ import { type Placement, rejectedPlacement, undoPlacement } from "./placement.ts
 import type { PostFilterResult } from "./plugin.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-const plugin = "GangScheduling";
+export const gangPluginName = "GangScheduling";
 
 /** Returns how many more pods of the gang need a node before any can be bound. */
 export function missingGangPodCount({ listers, groups }: Snapshot, { group }: PodInfo): number {
@@ -44,7 +44,7 @@ export function placeGang(
   return plain.map((each) => {
     const message = isWaiting ? waitingMessage : "pod group is unschedulable";
     if (!each.decision.ok && each.decision.remedy?.kind === "deallocate") return each;
-    return withPostFilterResult(each.decision.ok ? rejectedPlacement(each, plugin, message) : each, {
+    return withPostFilterResult(each.decision.ok ? rejectedPlacement(each, gangPluginName, message) : each, {
       kind: isWaiting ? "wait" : "none",
       message,
     });
@@ -65,7 +65,7 @@ function simulatePreemption(
     const { decision } = placement;
     if (decision.ok) {
       undo.push(() => undoPlacement(snapshot, placement));
-      return withPostFilterResult(rejectedPlacement(placement, plugin, waitingMessage), {
+      return withPostFilterResult(rejectedPlacement(placement, gangPluginName, waitingMessage), {
         kind: "preempt",
         node: decision.node,
         victims: [],

@@ -1,6 +1,6 @@
 import { must } from "../../base/assert.ts";
 import { Deque } from "../../base/deque.ts";
-import { missingGangPodCount, placeGang } from "./gang.ts";
+import { gangPluginName, missingGangPodCount, placeGang } from "./gang.ts";
 import type { Listers } from "./listers.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import { type Placement, placePod, undoPlacement } from "./placement.ts";
@@ -8,6 +8,7 @@ import type { Evaluator, Profile } from "./profile.ts";
 import { type QueuedPod, SchedulingQueue } from "./queue.ts";
 import { ClusterView } from "./view.ts";
 import { type LargestGrant, preemptsBelow, WaitingForRoom } from "./waiting_for_room.ts";
+import { type WaitingGang, WaitingGangs } from "./waiting_gangs.ts";
 
 export interface InstantObserver {
   /** @param failure why the pod got no node, or null if `bound` follows */
@@ -43,6 +44,7 @@ interface Line {
  *
  * Two things keep a long queue from costing its square. Only the first of the equal pods that wait is in the queue.
  * A pod that only lacks room stays in flight, and is put back when it is the first that fits on a node that gained room.
+ * The same holds for a gang, with the room of all nodes.
  */
 export class InstantScheduler {
   readonly view: ClusterView;
@@ -54,6 +56,7 @@ export class InstantScheduler {
   /** The pods behind the head of a line that have not been removed. */
   readonly #parked = new Set<string>();
   readonly #waitingForRoom: WaitingForRoom;
+  readonly #waitingGangs: WaitingGangs;
   /** Whether a plug-in has ranked a pod by something other than its priority. */
   #hasCustomOrder = false;
   /** The preemptions whose victims have not ended yet. */
@@ -79,10 +82,12 @@ export class InstantScheduler {
     const nodeFreed = (name: string) => {
       const node = this.view.snapshot.node(name);
       if (node !== undefined) this.#waitingForRoom.nodeFreed(node);
+      this.#waitingGangs.nodeFreed();
     };
     const hasProfile = (name: string) => this.#evaluators.has(name);
     this.view = new ClusterView(this.#queue, hasProfile, { unreadable, nodeFreed }, options.listers);
     this.#waitingForRoom = new WaitingForRoom(this.view.snapshot, options.largestGrant);
+    this.#waitingGangs = new WaitingGangs(this.view.snapshot);
   }
 
   /** The time to pass to the methods of `view`. */
@@ -93,6 +98,7 @@ export class InstantScheduler {
   /** @returns why the pod will not be tried for now, or null */
   add(info: PodInfo): string | null {
     const { schedulerName = "", nodeName } = info.pod.spec ?? {};
+    this.#putBackGang(this.#waitingGangs.take(info.group));
     if (nodeName) {
       this.view.setPod(undefined, info.pod, ++this.#turn);
       this.#observer.bound(info, nodeName);
@@ -149,6 +155,7 @@ export class InstantScheduler {
 
   /** Removes a pod that runs or waits. */
   remove(info: PodInfo): void {
+    this.#putBackGang(this.#waitingGangs.take(info.group));
     this.#waitingForRoom.delete(info.uid);
     this.view.removePod(info.pod, this.#turn);
     this.#parked.delete(info.uid);
@@ -173,6 +180,9 @@ export class InstantScheduler {
       const members = needed === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
       const pods = [info, ...members.flatMap((uid) => this.#queue.take(uid)?.info ?? [])];
       const placements = needed === 0 ? [place(info)] : placeGang(snapshot, pods, needed, place);
+      if (
+        needed > 0 && this.#parkGang({ group: info.group ?? "", pods, needed, order: queued.timestamp }, placements)
+      ) continue;
       for (const placement of placements) this.#apply(placement, nowMs);
     }
     return false;
@@ -199,9 +209,31 @@ export class InstantScheduler {
 
   /** Queues the first pod that now fits. If a plug-in orders the queue, any may be first, so it queues them all. */
   #wakeFitting(): void {
+    for (let gang; (gang = this.#waitingGangs.takeFirstFitting()) !== undefined;) {
+      this.#putBackGang(gang);
+      if (!this.#hasCustomOrder) break;
+    }
     for (let pod; (pod = this.#waitingForRoom.takeFirstFitting()) !== undefined;) {
       if (this.#queue.putBack(pod.info.uid) && !this.#hasCustomOrder) return;
     }
+  }
+
+  #putBackGang(gang: WaitingGang | undefined): void {
+    for (const { uid } of gang?.pods ?? []) this.#queue.putBack(uid);
+  }
+
+  /** Keeps a gang in flight if it has failed only for lack of room, and could preempt nothing. */
+  #parkGang(gang: WaitingGang, placements: readonly Placement[]): boolean {
+    const { snapshot } = this.view;
+    const isLocal = (name: string) => name === gangPluginName || this.#options.localPlugins.has(name);
+    const lacksOnlyRoom = ({ pod, decision }: Placement) =>
+      !decision.ok && decision.remedy?.kind === "none" && decision.plugins.every(isLocal) &&
+      !snapshot.hasBelow(preemptsBelow(pod));
+    const isWhole = gang.pods.length === snapshot.groups.members(gang.group).size;
+    if (!isWhole || snapshot.nominations.size > 0 || !placements.every(lacksOnlyRoom)) return false;
+    for (const { pod, decision } of placements) this.#observer.attempted(pod, decision.ok ? null : decision.message);
+    this.#waitingGangs.add(gang);
+    return true;
   }
 
   #apply({ pod, decision, release }: Placement, nowMs: number): void {

@@ -100,8 +100,7 @@ export class WaitingForRoom {
 
   #index(pod: WaitingPod): void {
     const { info, profile, order } = pod;
-    const resources = [...nativeResources.keys(), ...info.request.extended.map(([name]) => name)]
-      .filter((name) => amountOf(info.request, name) > 0);
+    const resources = requestedResources(info.request);
     const key = `${profile.name} ${info.pod.spec?.preemptionPolicy === "Never"} ${resources} ${info.signature}`;
     const group = this.#groups.getOrInsertComputed(
       key,
@@ -151,12 +150,18 @@ const nativeResources = new Map<string, "cpu" | "memory" | "ephemeral">([
   ["ephemeral-storage", "ephemeral"],
 ]);
 
-function amountOf(request: PodRequest, resource: string): number {
+export function requestedResources(request: PodRequest): string[] {
+  return [...nativeResources.keys(), ...request.extended.map(([name]) => name)].filter((name) =>
+    amountOf(request, name) > 0
+  );
+}
+
+export function amountOf(request: PodRequest, resource: string): number {
   const field = nativeResources.get(resource);
   return field === undefined ? extendedRequest(request, resource) : request[field];
 }
 
-function totalOf(resources: Resources, resource: string): number {
+export function totalOf(resources: Resources, resource: string): number {
   const field = nativeResources.get(resource);
   return field === undefined ? resources.extended.get(resource) ?? 0 : resources[field];
 }

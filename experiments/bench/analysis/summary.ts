@@ -51,6 +51,7 @@ function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figu
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
   const meanWait = figure("mean wait", "ms", ({ jobs, waitMs }) => (jobs?.waitMs ?? waitMs).mean);
   const ofJobs = runs.every(({ jobs }) => jobs === null) ? [] : [
+    figure("longest wait", "ms", ({ jobs }) => jobs?.waitMs.max ?? null),
     figure("mean bounded slowdown", "ratio", ({ jobs }) => jobs?.boundedSlowdown.mean ?? null),
     figure("makespan", "ms", ({ jobs }) => jobs?.makespanMs ?? null),
   ];

@@ -42,8 +42,8 @@ export interface VirtualDeps extends Pick<LoadedPluginDeps, "modules" | "clock">
 const localPlugins = new Set(
   ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit", gpuDevicesName],
 );
-const eventsPerPause = 2_000;
-const slowEventsPerPause = 8;
+/** A plug-in or a large gang can make each event slow, so the run looks at the clock often. */
+const eventsPerPause = 16;
 /** A timestamp cannot be later than this. */
 const maxDateMs = 8.64e15;
 
@@ -378,11 +378,7 @@ class VirtualRun {
       while (this.#events.peek()?.atMs === this.#nowMs) this.#events.pop()?.happen();
       this.jobs?.queue?.admit(this.#nowMs);
       const isQuiet = this.#scheduler.run(this.#nowMs, eventsPerPause);
-      // A queue policy or a plug-in can take long in a single instant.
-      const isSlow = this.#setup.hasUserPlugins || this.#setup.queuePolicy !== null;
-      if (!isQuiet || count % (isSlow ? slowEventsPerPause : eventsPerPause) === 0) {
-        await pause(this.#log.count / this.#podCount);
-      }
+      if (!isQuiet || count % eventsPerPause === 0) await pause(this.#log.count / this.#podCount);
       while (this.#events.peek()?.isVoid?.()) this.#events.pop();
       const atMs = this.#events.peek()?.atMs;
       if (!isQuiet || atMs === this.#nowMs) continue;
