@@ -6,7 +6,7 @@ export const promises: Readonly<Record<string, string>> = {
   "unattended.md": `
     Nothing ends or is deleted merely because a directory is absent => tests/e2e/displaced_home_test.ts => still runs, but its directory
     of clusters that were started in this home => tests/e2e/displaced_home_test.ts => spares its namesake in another home
-    down deletes only the copy => tests/e2e/displaced_home_test.ts => a copy of a home does not touch the original
+    down deletes the copy, and leaves the running cluster alone => tests/e2e/displaced_home_test.ts => a copy of a home does not touch the original
     without the step => tests/sim/month/workloads.ts => the TTL is not over
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
