@@ -67,7 +67,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "multi-cluster-services.md": ["tests/long/multicluster_services_test.ts", '"federation", "kubeconfig", "--path"'],
   "pod-certificates.md": ["tests/long/storage_test.ts", "--feature-gates=ClusterTrustBundle,PodCertificateRequest"],
   "recovery.md": ["tests/long/recovery_test.ts", '"member", "replace", "store-1"'],
-  "requirements.md": ["tests/e2e/displaced_home_test.ts", '"doctor"'],
+  "requirements.md": ["tests/long/displaced_home_test.ts", '"doctor"'],
   "rootless.md": ["tests/long/ordinary_user_test.ts", '"up", "--runtime", "container"'],
   "scheduling.md": ["tests/long/scheduling_test.ts", '"why"'],
   "several-machines.md": ["tests/long/pod_network_test.ts", '"--listen"'],

@@ -4,9 +4,9 @@
  */
 export const promises: Readonly<Record<string, string>> = {
   "unattended.md": `
-    Nothing ends or is deleted merely because a directory is absent => tests/e2e/displaced_home_test.ts => still runs, but its directory
-    of clusters that were started in this home => tests/e2e/displaced_home_test.ts => spares its namesake in another home
-    down deletes the copy, and leaves the running cluster alone => tests/e2e/displaced_home_test.ts => a copy of a home does not touch the original
+    Nothing ends or is deleted merely because a directory is absent => tests/long/displaced_home_test.ts => still runs, but its directory
+    of clusters that were started in this home => tests/long/displaced_home_test.ts => spares its namesake in another home
+    down deletes the copy, and leaves the running cluster alone => tests/long/displaced_home_test.ts => a copy of a home does not touch the original
     without the step => tests/sim/month/workloads.ts => the TTL is not over
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
@@ -14,7 +14,7 @@ export const promises: Readonly<Record<string, string>> = {
   "versions.md": `
     Going down or skipping a version is refused => tests/long/kubernetes_upgrade_test.ts => cannot skip a version
     those releases refuse to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
-    If the command is interrupted, run it again => tests/sim/reshape_interruption_test.ts => a killed upgrade of the Kubernetes version
+    If the command is interrupted, run it again => tests/long/sim/reshape_interruption_test.ts => a killed upgrade of the Kubernetes version
     refused, as in Kubernetes => api/feature_gates_test.ts => refuses an unknown, removed or locked gate
   `,
   "containers.md": `
@@ -22,8 +22,8 @@ export const promises: Readonly<Record<string, string>> = {
     still find the container => cluster/operations/control/cleanup_test.ts => kills a container whose shim was killed
   `,
   "experiments.md": `
-    the same words in => tests/sim/experiment_reports_test.ts => mean by their words what the earlier step meant
-    make the expectations of the application's traffic inconclusive => tests/sim/experiment_reports_test.ts => misses the application is inconclusive
+    the same words in => tests/long/sim/experiment_reports_test.ts => mean by their words what the earlier step meant
+    make the expectations of the application's traffic inconclusive => tests/long/sim/experiment_reports_test.ts => misses the application is inconclusive
   `,
   "input.md": `
     never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
@@ -75,7 +75,7 @@ export const promises: Readonly<Record<string, string>> = {
     a file of that name, once the new one is complete => cluster/system/user_file_test.ts => keeps the former content
     it refuses a name that is taken => tests/long/promises_test.ts => snapshot save touches no file beside its own
     that Sauropod did not write => cluster/host/kubeconfig/kubeconfig_file_test.ts => neither replaced nor removed
-    replaces only its own scripts => tests/e2e/envtest_test.ts => real binaries is left alone
+    replaces only its own scripts => tests/long/envtest_test.ts => real binaries is left alone
     No image loses its last name to a restore => tests/long/backup_test.ts => keeps an image whose name it takes
     No removal descends into a mounted file system => platform/deno/disk_test.ts => does not descend into a mounted volume
     mean the cluster default => cli/chosen_cluster_test.ts => instead of picking the only existing cluster
@@ -166,7 +166,7 @@ export const promises: Readonly<Record<string, string>> = {
     only 10 s after a deletion => store/quota_test.ts => stays in NoSpace until a key is deleted
   `,
   "security.md": `
-    all that they signed are refused => tests/e2e/key_rotation_test.ts => drop the old ones only when asked
+    all that they signed are refused => tests/long/key_rotation_test.ts => drop the old ones only when asked
     no symbolic link in either leads => tests/e2e/isolation_steps.ts => no mount leads out
     each refuse all others => tests/e2e/isolation_steps.ts => can do no more there than under runc
     also to RUN in builds => containers/build/run_test.ts => restricts its devices

@@ -38,6 +38,7 @@ const cpuBound: readonly string[] = [
   "scheduler/",
   "tests/long/bad_objects_test.ts",
   "tests/long/lasting_faults_test.ts",
+  "tests/long/sim/",
   "tests/long/store_seeds_test.ts",
   "tests/sim/",
 ];
@@ -62,6 +63,7 @@ const sharesIsolate: readonly string[] = [
   "scheduler/",
   "store/",
   "tests/integration/",
+  "tests/long/sim/",
   "tests/sim/",
 ];
 
@@ -85,6 +87,7 @@ const slowest: readonly string[] = [
   "tests/long/recovery_test.ts",
   "tests/long/dashboard_test.ts",
   "tests/long/store_seeds_test.ts",
+  "tests/long/sim/",
   "tests/e2e/first_light_test.ts",
   // Two clusters that started together would each build the bundle.
   "tests/integration/",
@@ -131,8 +134,8 @@ function isIn(prefixes: readonly string[], file: string): boolean {
 }
 
 function jobNameOf(file: string): string {
+  if (isIn(["tests/sim/", "tests/long/sim/"], file)) return file.replace(/[^/]+$/, "");
   if (isIn(live, file) || isIn(runsAlone, file)) return file;
-  if (file.startsWith("tests/sim/")) return file.replace(/[^/]+$/, "");
   return file.split("/").slice(0, file.startsWith("tests/") ? 2 : 1).join("/") + "/";
 }
 

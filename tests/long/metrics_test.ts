@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
-import { run, TestHome } from "./harness.ts";
+import { run, TestHome } from "../e2e/harness.ts";
 
 /** The metrics that each kind of component must have, besides those that all have. */
 const wanted: Readonly<Record<string, readonly string[]>> = {

@@ -4,7 +4,7 @@ import { configMaps, namespaces, pods, serviceAccounts } from "../../api/resourc
 import { isNotFound } from "../../client/mod.ts";
 import { EnvtestDriver } from "../../cluster/compat/envtest/testing.ts";
 import { Cluster } from "../../mod.ts";
-import { cliFlags, processesUnder, run, succeeded, TestHome } from "./harness.ts";
+import { cliFlags, processesUnder, run, succeeded, TestHome } from "../e2e/harness.ts";
 
 // node:child_process closes its pipes after the test.
 const withChild = { sanitizeOps: false, sanitizeResources: false };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 Deno.test("cluster: certificates rotate and encryption rotate move everything to new keys, and drop the old ones only when asked", async () => {
   await using test = await TestHome.make();

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
-import { surveyFiles } from "../../experiments/survey/report/files.ts";
-import { survey } from "../../experiments/survey/of_files.ts";
-import { examples, run } from "./virtual_experiment.ts";
+import type { ExperimentReport } from "../../../experiments/engine/analysis/report.ts";
+import { readExperiment } from "../../../experiments/engine/file/read.ts";
+import { surveyFiles } from "../../../experiments/survey/report/files.ts";
+import { survey } from "../../../experiments/survey/of_files.ts";
+import { examples, run } from "../../sim/virtual_experiment.ts";
 
 const small = { controlPlanes: 1, workers: 3, manifests: ["hello.yaml"] };
 
@@ -94,7 +94,7 @@ async function findingsIn(path: string, fullSimulation: boolean): Promise<string
 }
 
 Deno.test("a workload resilience check reports each planted weakness, such as a missing probe, and none for a sound workload", async () => {
-  const path = new URL("testdata/weak_application.yaml", import.meta.url).pathname;
+  const path = new URL("../../sim/testdata/weak_application.yaml", import.meta.url).pathname;
   const findings = await findingsIn(path, false);
   assert.deepEqual(findings, await findingsIn(path, true), "the full simulation of the whole application agrees");
   assert.deepEqual(findings, [

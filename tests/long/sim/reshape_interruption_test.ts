@@ -1,25 +1,25 @@
 /** Kills each change of a simulated cluster's shape before each of its effects, and then repeats the command. */
 import assert from "node:assert/strict";
-import type { Node } from "../../api/gen/types.ts";
-import { nodes } from "../../api/resources.ts";
-import { featuresOf } from "../../api/versions/mod.ts";
-import { storeMemberName, storeMembers } from "../../cluster/model/mod.ts";
-import { writeProgressRecord } from "../../cluster/operations/control/mod.ts";
-import { scaleControlPlanes } from "../../cluster/operations/reshape/control_planes.ts";
-import { checkVersionStep, upgradeKubernetes } from "../../cluster/operations/reshape/kubernetes_upgrade.ts";
+import type { Node } from "../../../api/gen/types.ts";
+import { nodes } from "../../../api/resources.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
+import { storeMemberName, storeMembers } from "../../../cluster/model/mod.ts";
+import { writeProgressRecord } from "../../../cluster/operations/control/mod.ts";
+import { scaleControlPlanes } from "../../../cluster/operations/reshape/control_planes.ts";
+import { checkVersionStep, upgradeKubernetes } from "../../../cluster/operations/reshape/kubernetes_upgrade.ts";
 import {
   addingRecord,
   addMember,
   listMembers,
   removeMember,
   replaceMember,
-} from "../../cluster/operations/reshape/members.ts";
-import { scaleWorkers } from "../../cluster/operations/reshape/nodes.ts";
-import type { ReconfigureContext } from "../../cluster/operations/reshape/reshaping.ts";
-import { SimMachineSet } from "../../cluster/sim/fleet.ts";
-import { defaultCapacity } from "../../cluster/sim/limits.ts";
-import { createWorld } from "../../platform/sim/mod.ts";
-import { MachineSetChanges } from "../../cluster/sim/fleet_changes.ts";
+} from "../../../cluster/operations/reshape/members.ts";
+import { scaleWorkers } from "../../../cluster/operations/reshape/nodes.ts";
+import type { ReconfigureContext } from "../../../cluster/operations/reshape/reshaping.ts";
+import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
+import { defaultCapacity } from "../../../cluster/sim/limits.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import { MachineSetChanges } from "../../../cluster/sim/fleet_changes.ts";
 
 type Change = (context: ReconfigureContext) => Promise<unknown>;
 

@@ -1,10 +1,10 @@
 /** Runs a whole simulated cluster at each version of Kubernetes. */
 import assert from "node:assert/strict";
-import type { Node, Pod } from "../../api/gen/types.ts";
-import { controllerRevisions, jobs, namespaces, nodes, pods, replicaSets } from "../../api/resources.ts";
-import { kubernetesVersions } from "../../api/versions/mod.ts";
-import { Cluster, type SimCluster } from "../../mod.ts";
-import { parseMetrics } from "../../platform/deno/metrics_testing.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { controllerRevisions, jobs, namespaces, nodes, pods, replicaSets } from "../../../api/resources.ts";
+import { kubernetesVersions } from "../../../api/versions/mod.ts";
+import { Cluster, type SimCluster } from "../../../mod.ts";
+import { parseMetrics } from "../../../platform/deno/metrics_testing.ts";
 
 const namespace = "default";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { processesUnder, run, succeeded, TestHome } from "./harness.ts";
+import { processesUnder, run, succeeded, TestHome } from "../e2e/harness.ts";
 
 const mainPath = new URL("../../cluster/main.ts", import.meta.url).pathname;
 const small = ["--all-in-one", "--workers", "1", "--runtime", "hollow", "--addons", "none"];
