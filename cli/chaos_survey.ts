@@ -38,9 +38,7 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
     const resolved = { ...options, out, workers, zones, controlPlanes, cluster, accepted, signal, onProgress };
     const { inputFiles, ...report } = await survey(resolved).finally(line.clear);
     print(options.output === "json" ? JSON.stringify(report, null, 2) : surveyText(report, out));
-    const ofFindings = report.findings.flatMap(({ experiment, patch }) =>
-      patch === null ? [experiment] : [experiment, patch]
-    );
+    const ofFindings = report.findings.flatMap(({ experiment, patch }) => [experiment, ...patch?.files ?? []]);
     const files = {
       ...inputFiles,
       ...Object.fromEntries(ofFindings.map(({ name, text }) => [name, text])),

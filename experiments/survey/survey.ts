@@ -38,12 +38,29 @@ export interface JudgeOptions extends TrialOptions {
   readonly onProgress: (done: number, all: number, what: "losses" | "remedies") => void;
 }
 
+export interface Patch {
+  /** The name of the first of `files`. */
+  readonly name: string;
+  /** The documents of all files together. */
+  readonly text: string;
+  /** Each object has a file, because `kubectl patch` reads one document, and Kustomize's `patches` creates no object. */
+  readonly files: readonly PatchFile[];
+  readonly after: Effect;
+}
+
+export interface PatchFile {
+  readonly name: string;
+  readonly text: string;
+  /** Whether the file holds a whole object to be added, instead of a strategic merge patch. */
+  readonly isNewObject: boolean;
+}
+
 export interface Finding extends Omit<Weakness, "remedy" | "needs" | "blockedNodes">, Effect {
   readonly remedy: string;
   /** The losses that show it. `outage` and `impact` are those of the first. */
   readonly losses: readonly string[];
   /** The patch that removed the finding when the survey tried it, with the worst effect of such a loss afterwards. */
-  readonly patch: { readonly name: string; readonly text: string; readonly after: Effect } | null;
+  readonly patch: Patch | null;
   /** Whether the survey tried a patch that did not remove the finding, and therefore offers none. */
   readonly isPatchRejected: boolean;
   /** The team's reason, which may be "", if the finding is accepted. Otherwise it is null. */
@@ -210,10 +227,15 @@ function findingOf(
   trial: RemedyTrial | undefined,
   { fileName, input }: { readonly fileName: string; readonly input: SurveyInput },
 ): Omit<Finding, "accepted" | "experiment"> {
+  const name = `remedies/${fileName}`;
+  const files = remedy.patches.map((each, i) =>
+    patchFileOf(each, i === 0 ? name : name.replace(/\.yaml$/, `.${i + 1}.yaml`), input)
+  );
   const patch = trial?.removesFinding
     ? {
-      name: `remedies/${fileName}`,
-      text: remedy.patches.map((each) => patchText(each, input)).join("---\n"),
+      name,
+      text: files.map(({ text }) => text).join("---\n"),
+      files,
       after: { outage: trial.outage, impact: trial.impact },
     }
     : null;
@@ -228,10 +250,10 @@ function findingOf(
   };
 }
 
-function patchText(patch: KubeObject, { application }: SurveyInput): string {
+function patchFileOf(patch: KubeObject, name: string, { application }: SurveyInput): PatchFile {
   const isNew = patch.kind === "PodDisruptionBudget" && !application.budgets.some(({ name }) => name === nameOf(patch));
   const comment = isNew ? "# This is a whole object, to be added to the manifests, and no patch.\n" : "";
-  return comment + stringify(patch, { aliasDuplicateObjects: false });
+  return { name, text: comment + stringify(patch, { aliasDuplicateObjects: false }), isNewObject: isNew };
 }
 
 function unmeasuredOf({ application }: SurveyInput, { services }: Coverage): string[] {

@@ -3,7 +3,7 @@ import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
 import { placeOf, standardInput } from "../../engine/input/portable.ts";
 import { counted, setupText, type Table, timeText } from "../../engine/report/tables.ts";
 import { type Effect, type Impact, type Outage, partialCauses } from "../findings.ts";
-import type { Finding, SurveyReport } from "../survey.ts";
+import type { Finding, Patch, SurveyReport } from "../survey.ts";
 import { causes } from "../weakness.ts";
 
 export interface FindingGroup {
@@ -100,8 +100,20 @@ export function patchText(finding: Finding, out: string | null): string {
   const limit = isPreference
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
     : "";
-  const named = out === null ? "the patch below" : `the patch ${out}/${patch.name}`;
+  const named = out === null ? "the patch below" : filesText(patch, out);
   return `With ${named}, the finding is gone${effect && `: ${effect}`}.${limit}`;
+}
+
+function filesText({ files }: Patch, out: string): string {
+  return files.map(({ name, isNewObject }) => `the ${isNewObject ? "new object" : "patch"} ${out}/${name}`).join(
+    " and ",
+  );
+}
+
+/** Returns the remedy of a finding that gets only one line. */
+export function shortRemedyText({ patch, remedy }: Finding, out: string | null): string {
+  if (patch === null) return `It has no patch. ${remedy}`;
+  return out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`;
 }
 
 export function repeatText({ experiment: { name, isVirtual } }: Finding, out: string): string {

@@ -42,7 +42,9 @@ function tableOf({ files, outages, impacts, coverage }: SurveyReport): string {
 function groupText({ title, meaning, findings }: words.FindingGroup, out: string | null): string {
   const lines = findings.slice(0, shown.byName).flatMap((finding, i) => {
     const name = `  ${oneLine(`${finding.object} (${words.sourceText(finding)})`)}`;
-    if (i >= shown.inFull) return [`${name}: ${oneLine(words.seenText(finding))}`];
+    if (i >= shown.inFull) {
+      return [`${name}: ${oneLine(`${words.seenText(finding)} ${words.shortRemedyText(finding, out)}`)}`];
+    }
     const patch = out === null ? finding.patch?.text.trimEnd().split("\n") ?? [] : [];
     return [
       name,

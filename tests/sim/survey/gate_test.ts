@@ -120,3 +120,12 @@ Deno.test("a pod with matchLabelKeys is restored as it was, and so is replaced a
   });
   assert.deepEqual(impacts.map(({ lowest, after }) => [lowest, after]), [[1, 2]]);
 });
+
+Deno.test("a finding that the text shows in one line names its patch, or says why it has none", async () => {
+  const single = (name: string, image: string) =>
+    JSON.parse(JSON.stringify(web({ spec: { replicas: 1 }, container: { image } })).replaceAll('"web"', `"${name}"`));
+  const objects = [..."abcd"].map((name) => single(name, "app")).concat(single("e", "redis"));
+  const text = surveyText(await surveyOf(objects, { ...small, only: ["node"] }), "out");
+  assert.equal(text.match(/the patch out\/remedies\/deployment-.-single-replica\.yaml/g)?.length, 4);
+  assert.match(text, /deployment\/e .* It has no patch\. Its image suggests that it keeps data/);
+});

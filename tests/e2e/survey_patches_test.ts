@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { parseAllDocuments } from "yaml";
+import { manifestText } from "../../experiments/engine/input/testing.ts";
+import { web } from "../sim/survey/manifests.ts";
+import { findKubectl, run, succeeded, TestHome } from "./harness.ts";
+
+Deno.test("the real Kustomize takes the files of a remedy that has two patches and a new budget", async () => {
+  await using test = await TestHome.make();
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const spec = { maxReplicas: 3, scaleTargetRef };
+  const autoscaler = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "web" }, spec };
+  const app = `${test.home}/app.yaml`;
+  await Deno.writeTextFile(app, manifestText([web(), autoscaler]));
+  const small = ["--control-planes", "1", "--workers", "2", "--zones", "2", "--only", "node"];
+  const { stdout } = await test.cluster(["chaos", "survey", "-f", app, ...small, "--out", `${test.home}/out`]);
+  const namedAs = (what: string) =>
+    [...stdout.matchAll(RegExp(`the ${what} \\S+/(out/remedies/\\S+\\.yaml)`, "g"))].map(([, path]) => path);
+  const kustomization = {
+    resources: ["app.yaml", ...namedAs("new object")],
+    patches: namedAs("patch").map((path) => ({ path })),
+  };
+  await Deno.writeTextFile(`${test.home}/kustomization.yaml`, JSON.stringify(kustomization));
+  const built = succeeded(await run(await findKubectl(), ["kustomize", test.home]));
+  const specs = Object.fromEntries(parseAllDocuments(built).map((each) => [each.get("kind"), each.toJS().spec]));
+  assert.equal(specs.Deployment.template.spec.topologySpreadConstraints.length, 2);
+  assert.equal(specs.HorizontalPodAutoscaler.minReplicas, 2);
+  assert.equal(specs.PodDisruptionBudget.maxUnavailable, 1);
+  // `kubectl patch` reads only a file's first document.
+  for (const { path } of kustomization.patches) {
+    assert.equal(parseAllDocuments(await Deno.readTextFile(`${test.home}/${path}`)).length, 1);
+  }
+});
