@@ -17,6 +17,8 @@ export class JobLog {
   readonly heldUntilMs = new Map<number, number>();
   /** The jobs that fit on no empty cluster. */
   readonly tooLarge = new Set<number>();
+  /** The other jobs for which no placement was found even on the empty cluster. */
+  readonly unplaceable = new Set<number>();
   /** The row of the first job's first pod in the log of pods. All later rows belong to jobs. */
   readonly firstRow: number;
   /** Whether the run stopped early, so that the jobs that had not ended have no outcome. */

@@ -51,10 +51,11 @@ export function jobTableOf(jobs: JobLog, log: PodLog): JobTable {
   return table;
 }
 
-export type JobOutcome = "finished" | "too large" | "never started" | "preempted" | "never ended";
+export type JobOutcome = "finished" | "too large" | "unplaceable" | "never started" | "preempted" | "never ended";
 
 export function outcomeOf({ log, startedMs, endedMs, preempted }: JobTable, job: number): JobOutcome {
-  if (Number.isNaN(startedMs[job])) return log.tooLarge.has(job) ? "too large" : "never started";
+  if (log.tooLarge.has(job)) return "too large";
+  if (Number.isNaN(startedMs[job])) return log.unplaceable.has(job) ? "unplaceable" : "never started";
   return preempted.has(job) ? "preempted" : Number.isNaN(endedMs[job]) ? "never ended" : "finished";
 }
 

@@ -30,7 +30,15 @@ function timesOf({ waitMs, completionMs, boundedSlowdown }: JobSamples): JobTime
 const toleranceMs = 0.01;
 
 type Counts = Record<
-  "jobs" | "tooLarge" | "neverStarted" | "unfinished" | "withoutEstimate" | "pastEstimate" | "held" | "late",
+  | "jobs"
+  | "tooLarge"
+  | "unplaceable"
+  | "neverStarted"
+  | "unfinished"
+  | "withoutEstimate"
+  | "pastEstimate"
+  | "held"
+  | "late",
   number
 >;
 
@@ -41,6 +49,7 @@ class Tally {
   readonly #counts: Counts = {
     jobs: 0,
     tooLarge: 0,
+    unplaceable: 0,
     neverStarted: 0,
     unfinished: 0,
     withoutEstimate: 0,
@@ -55,6 +64,7 @@ class Tally {
     const outcome = outcomeOf(table, job);
     counts.jobs++;
     if (outcome === "too large") return void counts.tooLarge++;
+    if (outcome === "unplaceable") return void counts.unplaceable++;
     const arrivedMs = table.arrivedMs[job] ?? 0;
     const startedMs = outcome === "never started" ? table.endMs : table.startedMs[job] ?? 0;
     const endedMs = table.endedMs[job] ?? NaN;
@@ -97,6 +107,7 @@ class Tally {
     return {
       jobs: perRun("jobs"),
       tooLarge: perRun("tooLarge"),
+      unplaceable: perRun("unplaceable"),
       neverStarted: perRun("neverStarted"),
       unfinished: perRun("unfinished"),
       withoutEstimate: perRun("withoutEstimate"),

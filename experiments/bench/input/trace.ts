@@ -13,7 +13,7 @@ import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_
 import { FatalRowError, openTable, type Table, type TableOptions } from "./table.ts";
 import { parseTolerations } from "./taint_cells.ts";
 import { type JobAmounts, type JobRow, type PodKind, TraceRows } from "./trace_rows.ts";
-import { amountNames, type Capacity, capacityOf, totalsOf } from "./trace_totals.ts";
+import { type Capacity, capacityOf, splitSizeOf, totalsOf } from "./trace_totals.ts";
 import type { PodList } from "./workload.ts";
 
 type Cells = readonly string[];
@@ -180,7 +180,7 @@ function refuseSerialDates(table: TraceTable, rows: TraceRows, file: string): vo
 }
 
 /** Returns a function that reads a job's number of pods, and what they request together. */
-function amountsReader(table: TraceTable, read: SharedReaders, { largest }: Capacity, splitsJobs: boolean) {
+function amountsReader(table: TraceTable, read: SharedReaders, capacity: Capacity, splitsJobs: boolean) {
   const nodesField = table.field("nodes");
   const shareField = table.field("gpu_milli");
   function totalOf(field: FieldReader, cells: Cells, pods: number, cpu: number): number | undefined {
@@ -205,11 +205,7 @@ function amountsReader(table: TraceTable, read: SharedReaders, { largest }: Capa
     const sharesGpus = pods > 1 && isShare && (read.gpu.column?.per === "pod" || gpuMilli % 1_000 !== 0);
     const job = { size: pods, cpu, memory, gpuMilli, sharesGpus, isSplit: false };
     if (nodes !== undefined || !splitsJobs || gpuMilli % 1_000 !== 0) return job;
-    for (const name of amountNames) {
-      // A pod gets whole cores, so the fraction of a core that a node may have does not help.
-      const room = name === "cpu" ? largest.cpu - largest.cpu % 1_000 : largest[name];
-      if (room > 0) job.size = Math.max(job.size, Math.ceil(job[name] / room));
-    }
+    job.size = splitSizeOf(job, capacity);
     job.isSplit = job.size > 1;
     return job;
   };

@@ -3,9 +3,9 @@ import type { Node } from "../../../api/gen/types.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
 import type { TraceTotals } from "../report/reading_types.ts";
 import { gpuMilliIn } from "./shapes.ts";
-import { podAmountsOf, type TraceRows } from "./trace_rows.ts";
+import { type JobAmounts, podAmountsOf, type TraceRows } from "./trace_rows.ts";
 
-export const amountNames = ["cpu", "memory", "gpuMilli"] as const;
+const amountNames = ["cpu", "memory", "gpuMilli"] as const;
 type Sums = Record<typeof amountNames[number], number>;
 
 export interface Capacity {
@@ -13,6 +13,8 @@ export interface Capacity {
   readonly total: Readonly<Sums>;
   /** The most that any one node has of each resource. */
   readonly largest: Readonly<Sums>;
+  /** The different sizes of nodes, and how many nodes have each. */
+  readonly shapes: readonly { readonly amounts: Readonly<Sums>; readonly count: number }[];
 }
 
 function zeros(): Sums {
@@ -22,14 +24,39 @@ function zeros(): Sums {
 export function capacityOf(nodes: readonly Node[]): Capacity {
   const total = zeros();
   const largest = zeros();
+  const shapes = new Map<string, { amounts: Sums; count: number }>();
   for (const { cpu, memory, extended } of nodes.map(allocatableOf)) {
     const amounts = { cpu, memory, gpuMilli: gpuMilliIn(extended) };
+    shapes.getOrInsert(Object.values(amounts).join(), { amounts, count: 0 }).count++;
     for (const name of amountNames) {
       total[name] += amounts[name];
       largest[name] = Math.max(largest[name], amounts[name]);
     }
   }
-  return { nodes: nodes.length, total, largest };
+  return { nodes: nodes.length, total, largest, shapes: [...shapes.values()] };
+}
+
+/** Returns the fewest pods into which a job can be divided so that each fits on a node of this size. */
+function podsFor(job: Readonly<Sums>, node: Readonly<Sums>): number {
+  // A pod gets whole cores, so the fraction of a core that a node may have does not help.
+  const room = { ...node, cpu: node.cpu - node.cpu % 1_000 };
+  return Math.max(1, ...amountNames.map((name) => room[name] > 0 ? Math.ceil(job[name] / room[name]) : 1));
+}
+
+/** Returns the fewest pods into which a job can be divided so that the empty nodes hold them all, if there are such. */
+export function splitSizeOf(job: JobAmounts, { total, largest, shapes }: Capacity): number {
+  const fewest = podsFor(job, largest);
+  if (shapes.length === 1 || exceeds(job, total)) return fewest;
+  function isHeld(size: number): boolean {
+    const pod = podAmountsOf({ ...job, size }, 0);
+    const slotsOn = (node: Sums) =>
+      Math.min(size, ...amountNames.map((name) => pod[name] > 0 ? node[name] / pod[name] : size));
+    return shapes.reduce((sum, { amounts, count }) => sum + count * Math.floor(slotsOn(amounts)), 0) >= size;
+  }
+  // A job is not divided further than into single cores or GPUs, unless its memory demands that.
+  const most = Math.max(fewest, job.cpu / 1_000, job.gpuMilli / 1_000);
+  for (let size = fewest; size <= most; size++) if (isHeld(size)) return size;
+  return fewest;
 }
 
 function exceeds(amounts: Readonly<Sums>, bound: Readonly<Sums>): boolean {

@@ -18,6 +18,8 @@ export interface QueueHost {
   deviceOf(uid: string): object | undefined;
   /** The job will never start, and has left the queue so that it blocks no other. */
   refused(pods: readonly PodInfo[], reason: string): void;
+  /** The job is not too large, but no way was found to place it even on the empty cluster. It has left the queue. */
+  unplaceable(pod: PodInfo): void;
   held(pod: PodInfo, untilMs: number): void;
 }
 
@@ -81,6 +83,10 @@ export class BatchQueue {
     const pods = members.map(({ info }) => info);
     const reason = this.#room.mayEverFit(job.parts) ? this.#scheduler.gateTogether(pods) : tooLargeReason;
     if (reason !== null) return this.#host.refused(pods, reason);
+    if (!this.#room.packsWhenEmpty(job.parts)) {
+      this.#host.refused(pods, "no way was found to place the job's unequal pods, even on the empty cluster");
+      return this.#host.unplaceable(info);
+    }
     this.#waiting.add(job, this.#policy.jobOrder(job));
     this.#isChanged = true;
   }
@@ -129,6 +135,7 @@ export class BatchQueue {
 
   #drop(job: Job): void {
     this.#waiting.delete(job);
+    this.#host.unplaceable(must(job.members[0], "a job has a pod").info);
     this.#isChanged = true;
   }
 

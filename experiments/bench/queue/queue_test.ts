@@ -320,3 +320,21 @@ Deno.test("sjf lets a short job pass and blocks behind the shortest, and a job t
   const filtered = await bench({ ...fourCpus, "pods.csv": trace, "picky.ts": picky }, { policy: ["picky.ts"] });
   assert.deepEqual(startsOf(filtered), { a: 0, long: null, short: 100, small: 120 });
 });
+
+Deno.test("a gang that the scheduler cannot place even on the empty cluster blocks no queue, and is not in the waits", async () => {
+  const trace = "name,cpu,nodes,arrival,duration\na,1,1,0,100\nuneven,65,2,1,10\nb,1,1,2,10";
+  const outcome = await bench({ "nodes.csv": "cpu\n64\n16", "pods.csv": trace }, { policy: ["fcfs", "default"] });
+  for (const { run, jobs } of outcome.report.runs) {
+    assert.deepEqual([jobsOf(outcome, run).uneven?.outcome, jobs?.unplaceable, jobs?.waitMs.max], [
+      "unplaceable",
+      1,
+      0,
+    ]);
+  }
+});
+
+Deno.test("a job that is split for unequal nodes gets pods that those nodes can hold", async () => {
+  const inputs = { "nodes.csv": "cpu,count\n64,1\n16,4", "pods.csv": "name,cpu,duration\na,64,1\nb,65,1\nc,128,1" };
+  const jobs = Object.values(jobsOf(await bench(inputs, { splitJobs: true, policy: ["fcfs"] })));
+  assert.deepEqual(jobs.map(({ pods, outcome }) => `${pods} ${outcome}`), ["1 finished", "5 finished", "8 finished"]);
+});

@@ -119,6 +119,11 @@ export class Room {
     return left.every((amount) => amount >= 0);
   }
 
+  /** Returns whether the pods fit on the empty cluster if each takes the first node with room, as a hold plans them. */
+  packsWhenEmpty(parts: readonly Part[]): boolean {
+    return parts.length === 1 || this.#plan(parts, this.#empty, { fromMs: 0, untilMs: 0 }, false) !== null;
+  }
+
   /** Returns whether the pods of a part fit now, and leave the held room alone. */
   fits({ amounts, count, nodes }: Part, period: Period): boolean {
     if (slotsInSums(this.#totalFree, 0, amounts) < count) return false;
@@ -229,13 +234,13 @@ export class Room {
   }
 
   /** Chooses nodes for a held job. It prefers room that is busy now, so that the free room is left for backfilling. */
-  #plan(parts: readonly Part[], freeThen: Float64Array, period: Period): Change[] | null {
+  #plan(parts: readonly Part[], freeThen: Float64Array, period: Period, prefersBusy = true): Change[] | null {
     const free = freeThen.slice();
     const plan: Change[] = [];
     const undo = () => plan.forEach((change) => this.#changeSpares({ ...change, count: -change.count }, period));
     for (const { amounts, count, nodes } of parts) {
       let missing = count;
-      for (const sparesFreeRoom of [true, false]) {
+      for (const sparesFreeRoom of prefersBusy ? [true, false] : [false]) {
         for (const node of nodes) {
           if (missing === 0) break;
           const slots = this.#slotsOn(node, amounts, free, period);

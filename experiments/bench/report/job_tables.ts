@@ -39,6 +39,7 @@ export function jobTable(summaries: readonly BenchSummary[]): Table | null {
     ["", ...columns.map(({ scheduler }) => scheduler), ...recorded === null ? [] : ["as recorded"]],
     row("jobs", ({ jobs }) => valueText(jobs, "count"), valueText(recordedJobs, "count")),
     ...countIfAny("too large, and left out", ({ tooLarge }) => tooLarge),
+    ...countIfAny("unplaceable, and left out", ({ unplaceable }) => unplaceable),
     ...countIfAny("never started", ({ neverStarted }) => neverStarted),
     ...countIfAny("preempted or never ended", ({ unfinished }) => unfinished),
     ...countIfAny("started later than first held", ({ late }) => late),
@@ -111,6 +112,8 @@ export function jobNotes(summaries: readonly BenchSummary[], queued: readonly { 
   const notes = [
     tooLarge > 0 &&
     `The figures of jobs leave out ${jobs(tooLarge)} that the cluster could not run even if it were empty.`,
+    all.some(({ jobs }) => jobs.unplaceable > 0) &&
+    "An unplaceable job found no nodes even on the empty cluster. Its pods are placed one by one, so another order might fit.",
     queued.length > 0 &&
     "A queue policy preempts nothing and kills no job at its time limit. It has no partitions, quotas or dependencies.",
     estimating !== undefined && estimating.withoutEstimate > 0 &&

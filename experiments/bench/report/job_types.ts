@@ -19,6 +19,8 @@ export interface JobFigures extends JobTimes {
   readonly jobs: number;
   /** These fit on no empty cluster. No other figure but `jobs` includes them. */
   readonly tooLarge: number;
+  /** These are left out likewise, because no placement was found for them even on the empty cluster. */
+  readonly unplaceable: number;
   readonly neverStarted: number;
   /** These started, but were preempted or never ended. */
   readonly unfinished: number;

@@ -53,6 +53,7 @@ export class Jobs {
     this.queue = policy && new BatchQueue(policy, scheduler, this.#room, {
       deviceOf: (uid) => setup.devices?.deviceOf(uid),
       refused: (pods, reason) => pods.forEach((pod) => log.explain(rowOf(pod), reason)),
+      unplaceable: (pod) => void this.log.unplaceable.add(this.log.jobOf(rowOf(pod))),
       held: (pod, untilMs) => void this.log.heldUntilMs.getOrInsert(this.log.jobOf(rowOf(pod)), untilMs),
     });
   }
@@ -68,7 +69,10 @@ export class Jobs {
   finish(active: Iterable<PodInfo>, isInterrupted: boolean): void {
     this.log.isInterrupted = isInterrupted;
     const { scheduler, log, rowOf } = this.#setup;
-    const waiting = Iterator.from(active).filter((pod) => rowOf(pod) >= this.log.firstRow && log.isWaiting(rowOf(pod)));
+    const left = [...active].filter((pod) => rowOf(pod) >= this.log.firstRow);
+    const waiting = left.filter((pod) => log.isWaiting(rowOf(pod)));
+    // Without a queue, the scheduler has tried each waiting job after the last one ended.
+    const failedWhenEmpty = this.queue === null && !isInterrupted && waiting.length === left.length;
     for (const [job, pods] of Map.groupBy(waiting, (pod) => this.log.jobOf(rowOf(pod)))) {
       for (const row of pods.map(rowOf)) {
         if (log.reasonOf(row) === undefined && this.queue !== null && !isInterrupted) {
@@ -78,6 +82,7 @@ export class Jobs {
       if (pods.some((pod) => scheduler.profileOf(pod) === undefined)) continue;
       const parts = pods.map((pod) => this.#room.partOf(pod, must(scheduler.profileOf(pod), "it was checked")));
       if (!this.#room.mayEverFit(Room.merged(parts))) this.log.tooLarge.add(job);
+      else if (failedWhenEmpty) this.log.unplaceable.add(job);
     }
   }
 }
