@@ -167,3 +167,17 @@ Deno.test("the experiment file's JSON schema has a step for every fault kind, wi
     assert.deepEqual(Object.keys(step.properties), [...Object.keys(options), verb]);
   }
 });
+
+Deno.test("a list in vary gives each variant its own fields, and needs variants that differ", async () => {
+  const listed = (list: string) => checked(sound.replace(/^vary: .*$/m, `vary: ${list}`));
+  const { variants } = await listed("[{ steps.0.for: 1s, expect: {} }, { steps.0.for: 2s, expect.gap: 5s }]");
+  assert.deepEqual(variants.map(({ name, expect }) => [name, expect]), [
+    ["steps.0.for=1s", {}],
+    ["steps.0.for=2s", { outage: 60_000, failed: 0, gap: 5_000 }],
+  ]);
+  await assert.rejects(listed("[]"), /needs a list of variants/);
+  await assert.rejects(listed("[3]"), /must set a field other than expect/);
+  await assert.rejects(listed("[{ expect.gap: 1s }]"), /must set a field other than expect/);
+  await assert.rejects(listed("[{ seed: 1 }]"), /must begin with cluster/);
+  await assert.rejects(listed("[{ steps.0.for: 1s }, { steps.0.for: 1s, expect.gap: 1s }]"), /same variant twice/);
+});

@@ -98,9 +98,11 @@ export function experimentJsonSchema(): Schema {
         default: 1,
       },
       vary: {
-        description: "paths of fields, each with its values",
-        type: "object",
-        additionalProperties: { type: "array" },
+        description: "paths of fields, each with its values, or a list of variants that each give paths one value",
+        anyOf: [
+          { type: "object", additionalProperties: { type: "array" } },
+          { type: "array", items: { type: "object" } },
+        ],
       },
       repeat: { description: "runs of each variant", type: "integer", minimum: 1, maximum: limits.maxRuns, default: 1 },
       seed: { description: "seed of the first repetition", type: "integer", minimum: 0, default: 1 },

@@ -1,4 +1,4 @@
-/** Expands `vary` into one document for each combination of its values. */
+/** Expands `vary` into one document for each combination of its values, or for each variant that it lists. */
 import type { ConfigReader, DocumentNode } from "../../../cluster/compat/config/mod.ts";
 import * as limits from "../limits.ts";
 
@@ -12,16 +12,16 @@ export function expandVary(reader: ConfigReader, tree: DocumentNode): VariedDocu
   const vary = tree.kind === "mapping" ? tree.entries.get("vary") : undefined;
   let documents: VariedDocument[] = [{ name: "", tree }];
   if (vary === undefined || vary.kind === "scalar" && vary.text === "") return documents;
+  if (vary.kind === "listing") return listedVariants(reader, tree, vary);
   if (vary.kind !== "mapping") {
     reader.refuse(vary, "must give fields a list of values each, such as cluster.workers: [3, 6]");
     return documents;
   }
   for (const [path, list] of vary.entries) {
-    const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
     const values = reader.items(list);
-    if (!["cluster", "traffic", "steps", "targets", "containers", "expect"].includes(keys[0] ?? "")) {
-      reader.refuse(list, "must begin with cluster, traffic, steps, targets, containers or expect");
-    } else if (values.length === 0) reader.refuse(list, "needs a list of values");
+    const keys = keysOf(reader, path, list);
+    if (keys === null) continue;
+    if (values.length === 0) reader.refuse(list, "needs a list of values");
     else if (new Set(values.map(flowText)).size < values.length) {
       reader.refuse(list, "has a value twice; repeat runs one again");
     } else if (documents.length * values.length > limits.maxRuns) {
@@ -36,6 +36,39 @@ export function expandVary(reader: ConfigReader, tree: DocumentNode): VariedDocu
     }
   }
   return documents;
+}
+
+/** Each item sets its fields together, so that a variant can have its own `expect`. */
+function listedVariants(reader: ConfigReader, base: DocumentNode, vary: DocumentNode): VariedDocument[] {
+  const items = reader.items(vary);
+  if (items.length === 0 || items.length > limits.maxRuns) {
+    reader.refuse(vary, `needs a list of variants, of which the limit is ${limits.maxRuns}`);
+    return [{ name: "", tree: base }];
+  }
+  const names = new Set<string>();
+  return items.map((item) => {
+    let tree = base;
+    const settings: string[] = [];
+    for (const [path, value] of item.kind === "mapping" ? item.entries : []) {
+      const keys = keysOf(reader, path, value);
+      if (keys !== null) tree = withValue(reader, tree, keys, value, value);
+      // Limits judge a run without changing it, so they are no part of its name.
+      if (keys?.[0] !== "expect") settings.push(`${path}=${flowText(value)}`);
+    }
+    const name = settings.join(", ");
+    if (name === "") reader.refuse(item, "must set a field other than expect, such as { cluster.workers: 3 }");
+    else if (names.has(name)) reader.refuse(item, "lists the same variant twice; repeat runs one again");
+    names.add(name);
+    return { name, tree };
+  });
+}
+
+/** Splits a field's path. Returns null, and refuses `origin`, if that field cannot vary. */
+function keysOf(reader: ConfigReader, path: string, origin: DocumentNode): string[] | null {
+  const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
+  if (["cluster", "traffic", "steps", "targets", "containers", "expect"].includes(keys[0] ?? "")) return keys;
+  reader.refuse(origin, "must begin with cluster, traffic, steps, targets, containers or expect");
+  return null;
 }
 
 function flowText(tree: DocumentNode): string {

@@ -20,7 +20,11 @@ export function timeText(ms: number): string {
 }
 
 export function shareText(share: number): string {
-  return `${Number((100 * share).toPrecision(2))} %`;
+  return `${percentNumber(share)} %`;
+}
+
+function percentNumber(share: number): string {
+  return String(Number((100 * share).toPrecision(2)));
 }
 
 export function counted(count: number, what: string): string {
@@ -112,10 +116,11 @@ export function outageTable({ traffic, timeline }: RunResult): Table {
   ];
 }
 
-function differenceText({ mean, interval, isShown }: Difference, format: (value: number) => string): string {
+/** @param unit follows the mean, if `format` gives no unit itself */
+function differenceText({ mean, interval, isShown }: Difference, format: (value: number) => string, unit = ""): string {
   const signed = (value: number) => (value > 0 ? "+" : "") + format(value);
-  if (interval === null) return `${signed(mean)} in one run`;
-  return isShown ? `${signed(mean)} (${interval.map(signed).join(" to ")})` : "no difference shown";
+  if (interval === null) return `${signed(mean)}${unit} in one run`;
+  return isShown ? `${signed(mean)}${unit} (${interval.map(signed).join(" to ")})` : "no difference shown";
 }
 
 export function comparisonTable(comparisons: readonly Comparison[]): Table {
@@ -127,7 +132,7 @@ export function comparisonTable(comparisons: readonly Comparison[]): Table {
       differenceText(outageSumMs, timeText),
       differenceText(outageMs, timeText),
       differenceText(gapMs, timeText),
-      differenceText(failedShare, shareText),
+      differenceText(failedShare, percentNumber, " points"),
     ]),
   ];
 }
