@@ -4,7 +4,7 @@ import { createInformer } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { adminClient, cliPlatform } from "../cluster/host/access/mod.ts";
 import { type TimelineEvent, timelineEventOfLogLine } from "./events/timeline_event.ts";
-import { toTimelineEvent } from "./events/kubernetes_event.ts";
+import { mirroredComponentsOf, toTimelineEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
 import { type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
 import { followLogs } from "./logs.ts";
@@ -77,8 +77,9 @@ function columnsOfTerminal(entries: readonly TimelineEvent[]): number {
 function followApi(spec: ClusterSpec, platform: Platform) {
   const found: TimelineEvent[] = [];
   const informer = createInformer<CoreV1Event>(adminClient(spec, platform), eventResource, {}, platform);
+  const mirrored = mirroredComponentsOf(spec);
   const add = (event: Readonly<CoreV1Event>) => {
-    const timelineEvent = toTimelineEvent(event);
+    const timelineEvent = toTimelineEvent(event, mirrored);
     if (timelineEvent !== null) found.push(timelineEvent);
   };
   informer.subscribe({ added: add, updated: (_, event) => add(event) });

@@ -141,6 +141,13 @@ function upgradeWarning({ name, upgradingFrom, kubernetesVersion }: ClusterSpec)
   ];
 }
 
+/** Returns a row's DETAIL. Without a word on it, `etcd-N` beside `store-N` looks like a second database. */
+export function detailOf({ name, detail }: Pick<ComponentStatus, "name" | "detail">): string {
+  const number = /^etcd-(\d+)$/.exec(name)?.[1];
+  if (number === undefined) return detail;
+  return `etcd API gateway to store-${number}${detail === "" ? "" : `: ${detail}`}`;
+}
+
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
   const supervisor = await queryStatus(spec.name, platform);
   const detail = `Kubernetes ${featuresOf(spec).gitVersion}`;
@@ -158,7 +165,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     hostSystem.hasProcfs ? formatMegabytes(resident[i] ?? 0) : "-",
     String(each.restarts),
     each.address,
-    each.detail,
+    detailOf(each),
   ]);
   const faults = supervisor === null ? [] : await faultLines(spec, platform);
   const isDown = (name: string) => !components.some((each) => each.name === name && each.ready);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createLog } from "../../platform/log.ts";
 import { type TimelineEvent, timelineEventOfLogLine } from "./timeline_event.ts";
-import { toTimelineEvent } from "./kubernetes_event.ts";
+import { mirroredComponentsOf, toTimelineEvent } from "./kubernetes_event.ts";
 import { drawTimeLine } from "./picture.ts";
 
 const at = Date.UTC(2026, 0, 1, 10);
@@ -90,4 +90,29 @@ Deno.test("drawTimeLine() draws one row per component, and shows the most severe
     ". change   e event   L election   ! warning   x fault   R restart",
   ]);
   assert.equal(drawTimeLine(happened.slice(0, 1), 20)[1], "store-0  R");
+});
+
+Deno.test("an Event of a mirror pod says that its component does not run on the node", () => {
+  const mirrored = mirroredComponentsOf({
+    version: 1,
+    name: "demo",
+    clusterId: "0",
+    hollowNodes: 0,
+    timers: "fast",
+    slice: 64,
+    port: 1,
+    controlPlanes: 3,
+    workers: 3,
+    runtime: "container",
+  });
+  const says = (namespace: string, name: string) =>
+    toTimelineEvent({
+      metadata: { creationTimestamp: new Date(at).toISOString() },
+      involvedObject: { kind: "Pod", namespace, name },
+      reason: "NodeNotReady",
+      message: "Node is not ready",
+    }, mirrored)?.says ?? "";
+  assert.match(says("kube-system", "etcd-worker-2"), /ready \(only a mirror pod: store-1 does not run on this node\)$/);
+  assert.match(says("kube-system", "kube-proxy-worker-2"), /ready$/);
+  assert.match(says("default", "etcd-worker-2"), /ready$/);
 });

@@ -168,6 +168,7 @@ export {
   standbyTimeoutMs,
   stopGraceMs,
 } from "./supervision.ts";
+export { systemPodsOf } from "./system_pods.ts";
 export { readTimer, type TimerName, timerNames, timerProblem } from "./named_timers.ts";
 export {
   alignsPeriodicRequests,
