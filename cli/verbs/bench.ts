@@ -95,7 +95,7 @@ export const bench = defineVerb({
     },
     pods: {
       value: "<n>",
-      help: "how many pods to generate, or how many to take from the start of a trace",
+      help: "how many pods to generate, or how many jobs to take from the start of a trace",
       parse: positiveIntegerParser(limits.maxVirtualPods),
       defaultText: "1500",
     },

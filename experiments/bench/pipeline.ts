@@ -254,8 +254,6 @@ function notesOn(
   const inMemory = allInOne ? ", and all in one it calls the apiserver in memory" : "";
   const notes = [
     unbound && hasTimes && unbound.jobs === null && "A pod without a node counts as waiting until the end of its run.",
-    runs.some(({ jobs }) => jobs?.neverStarted) &&
-    "A job that never started counts as waiting until the end of its run.",
     unbound?.problems.length === 0 && unbound.unboundReason !== null && `One such pod: ${unbound.unboundReason}`,
     hasTimes && sparse !== undefined &&
     `A percentile is left out where fewer than ten ${sparse.jobs === null ? "pods" : "jobs"} lie beyond it.`,

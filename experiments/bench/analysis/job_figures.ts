@@ -66,20 +66,22 @@ class Tally {
     if (outcome === "too large") return void counts.tooLarge++;
     if (outcome === "unplaceable") return void counts.unplaceable++;
     const arrivedMs = table.arrivedMs[job] ?? 0;
-    const startedMs = outcome === "never started" ? table.endMs : table.startedMs[job] ?? 0;
+    const startedMs = table.startedMs[job] ?? NaN;
     const endedMs = table.endedMs[job] ?? NaN;
     const runMs = outcome === "finished" ? endedMs - startedMs : null;
-    addSample(this.replayed, startedMs - arrivedMs, runMs);
     const recordedMs = table.log.recordedWaitsMs[job] ?? NaN;
-    if (!Number.isNaN(recordedMs)) addSample(this.recorded, recordedMs, runMs);
     if (outcome === "never started") counts.neverStarted++;
-    else if (runMs === null) counts.unfinished++;
+    else {
+      addSample(this.replayed, startedMs - arrivedMs, runMs);
+      if (!Number.isNaN(recordedMs)) addSample(this.recorded, recordedMs, runMs);
+      if (runMs === null) counts.unfinished++;
+    }
     const estimateMs = table.log.estimatesMs[job] ?? NaN;
     if (Number.isNaN(estimateMs)) counts.withoutEstimate++;
     else if ((runMs ?? 0) > estimateMs + toleranceMs) counts.pastEstimate++;
     const heldUntilMs = table.log.heldUntilMs.get(job);
     if (heldUntilMs !== undefined) counts.held++;
-    if ((table.startedMs[job] ?? NaN) > (heldUntilMs ?? Infinity) + toleranceMs) counts.late++;
+    if (startedMs > (heldUntilMs ?? Infinity) + toleranceMs) counts.late++;
     let span = this.#spans.get(table);
     if (span === undefined) this.#spans.set(table, span = { fromMs: Infinity, untilMs: 0, cpuTime: 0, gpuTime: 0 });
     span.fromMs = Math.min(span.fromMs, arrivedMs);

@@ -1,5 +1,6 @@
 /** Pools the runs of each scheduler, and compares the schedulers. */
 import { mean, pairedDifference, percentiles, supportedOnly } from "../../engine/common/statistics.ts";
+import type { JobFigures } from "../report/job_types.ts";
 import {
   type BenchComparison,
   type BenchRun,
@@ -49,18 +50,21 @@ function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figu
     };
   }
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
-  const meanWait = figure("mean wait", "ms", ({ jobs, waitMs }) => (jobs?.waitMs ?? waitMs).mean);
-  const ofJobs = runs.every(({ jobs }) => jobs === null) ? [] : [
-    figure("longest wait", "ms", ({ jobs }) => jobs?.waitMs.max ?? null),
-    figure("mean bounded slowdown", "ratio", ({ jobs }) => jobs?.boundedSlowdown.mean ?? null),
-    figure("makespan", "ms", ({ jobs }) => jobs?.makespanMs ?? null),
+  // If some jobs never started, each scheduler's times are those of other jobs, and cannot be compared.
+  const ofAllJobs = (name: string, unit: Unit, of: (jobs: JobFigures) => number | null) =>
+    figure(name, unit, ({ jobs }) => jobs === null || jobs.neverStarted > 0 ? null : of(jobs));
+  const times = runs.every(({ jobs }) => jobs === null) ? [figure("mean wait", "ms", ({ waitMs }) => waitMs.mean)] : [
+    ofAllJobs("mean wait", "ms", ({ waitMs }) => waitMs.mean),
+    ofAllJobs("longest wait", "ms", ({ waitMs }) => waitMs.max),
+    ofAllJobs("mean bounded slowdown", "ratio", ({ boundedSlowdown }) => boundedSlowdown.mean),
+    ofAllJobs("makespan", "ms", ({ makespanMs }) => makespanMs),
   ];
   const length = hasEnds ? [figure("length of a run", "ms", ({ durationMs }) => durationMs)] : [];
   const main = hasGpus ? 2 : 0;
   return {
     shown: [...counts, waited, ...length, inUse, ...allocated, ...stranded],
     compared: [
-      ...hasEnds ? [meanWait, ...ofJobs, waited] : [],
+      ...hasEnds ? [...times, waited] : [],
       unbound,
       ...preempted,
       inUse,

@@ -24,13 +24,14 @@ export interface Pacing {
 /** Returns the pods of `list` at the given indexes. */
 function select(list: PodList, indexes: ArrayLike<number>): PodList {
   const through = <T>(at: (i: number) => T) => (i: number) => at(indexes[i] ?? 0);
-  const { podAt, nameAt, arrivalAt, lifetimeAt, rowAt } = list;
+  const { podAt, nameAt, arrivalAt, lifetimeAt, continuesJobAt, rowAt } = list;
   return {
     count: indexes.length,
     podAt: through(podAt),
     ...nameAt && { nameAt: through(nameAt) },
     ...arrivalAt && { arrivalAt: through(arrivalAt) },
     ...lifetimeAt && { lifetimeAt: through(lifetimeAt) },
+    ...continuesJobAt && { continuesJobAt: through(continuesJobAt) },
     ...rowAt && { rowAt: through(rowAt) },
   };
 }
@@ -67,25 +68,16 @@ function pacedRow(row: TraceRow, { rate, lifetime, speed = 1, loadFactor = 1 }: 
   };
 }
 
-/** Draws a lifetime for each pod. The pods of a trace's gang get the same one, because they are one job. */
-function lifetimesOf({ count, podAt, rowAt }: PodList, lifetime: Lifetime, random: Prng): (i: number) => number {
-  const ofGangs = new Map<string, number>();
-  const values = Float64Array.from({ length: count }, (_, i) => {
-    const drawn = drawLifetimeMs(lifetime, random);
-    const gang = rowAt && podAt(i).spec?.schedulingGroup?.podGroupName;
-    return gang === undefined ? drawn : ofGangs.getOrInsert(gang, drawn);
-  });
-  return (i) => values[i] ?? 0;
-}
-
 export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
   const { rate, arrivals, lifetime, speed = 1, loadFactor = 1 } = pacing;
   const { count, arrivalAt, lifetimeAt, rowAt, ...rest } = list;
   const random = prng(seed);
   const forArrivals = random.fork();
   const forLifetimes = random.fork();
-  const column = (next: (i: number) => number) => {
-    const values = Float64Array.from({ length: count }, (_, i) => next(i));
+  /** Computes a value for each job, from the job's number, and gives it to all of the job's pods. */
+  const column = (next: (job: number) => number) => {
+    const values = new Float64Array(count);
+    for (let i = 0, job = 0; i < count; i++) values[i] = list.continuesJobAt?.(i) ? values[i - 1] ?? 0 : next(job++);
     return (i: number) => values[i] ?? 0;
   };
   let sum = 0;
@@ -100,7 +92,7 @@ export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
       : column((i) => units(i) * 1_000 / rate),
     lifetimeAt: lifetime === undefined
       ? lifetimeAt && ((i) => lifetimeAt(i) / speed)
-      : lifetimesOf(list, lifetime, forLifetimes),
+      : column(() => drawLifetimeMs(lifetime, forLifetimes)),
     rowAt: rowAt && ((i) => pacedRow(rowAt(i), pacing)),
   };
 }

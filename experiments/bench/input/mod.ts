@@ -17,7 +17,7 @@ import { clusterOf, isReplay, questionFlagOf } from "./question.ts";
 import { notesOfReading } from "./reading_notes.ts";
 import { hostLabel, podWith } from "./shapes.ts";
 import { openTrace } from "./trace.ts";
-import { countOfWholeJobs, podLimitFor, withNodesFor } from "./trace_nodes.ts";
+import { podLimitFor, podsOfFirstJobs, withNodesFor } from "./trace_nodes.ts";
 import { capacityOf } from "./trace_totals.ts";
 import type { Operation, PodList, Workload } from "./workload.ts";
 
@@ -133,8 +133,7 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
     ? inOrderOfArrival(jobs.pods)
     : repeating(templates, templates.length === 0 ? 0 : options.pods ?? defaults.pods);
   const kept = isTrace && nodes.length < listed.length ? withoutPodsOfLeftNodes(whole, listed, nodes, notes) : whole;
-  const wanted = Math.min(kept.count, options.pods ?? Infinity);
-  const drawn = { ...kept, count: trace?.format.isBatch ? countOfWholeJobs(kept, wanted) : wanted };
+  const drawn = { ...kept, count: podsOfFirstJobs(kept, options.pods ?? Infinity) };
   const nodePods = nodePodList(parts?.daemons ?? [], parts?.podsByNode ?? new Map(), taken);
   // A file with nothing but DaemonSets is a benchmark of their pods.
   const list = templates.length === 0 ? nodePods : drawn;

@@ -61,7 +61,7 @@ export function openTable<Field extends string, Format extends TableFormat<Field
   const format = kind.formats.length === 1 ? ` as ${kind.formats[0]?.label}` : "";
   throw usageError(`Cannot use ${file}${format}: no line names a column for ${needed.join(" or ")}`, {
     hint:
-      "name yours with --columns cpu=TITLE or cpu=NUMBER, or give --header or --format; docs/traces.md has the details",
+      "name yours with --columns cpu=TITLE or cpu=NUMBER, or give --header or --format; cells must be separated by commas, semicolons, tabs or |. docs/traces.md has the details",
   });
 }
 

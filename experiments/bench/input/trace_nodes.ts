@@ -46,11 +46,10 @@ export function withNodesFor(trace: Trace, options: InputOptions): { options: In
   };
 }
 
-/** Returns the greatest number of pods, up to `count`, that cuts no job in two, unless that would be none. */
-export function countOfWholeJobs({ count: all, podAt }: PodList, count: number): number {
-  const gangAt = (i: number) => podAt(i).spec?.schedulingGroup?.podGroupName;
-  if (count >= all || gangAt(count) === undefined) return Math.min(count, all);
-  let whole = count;
-  while (whole > 0 && gangAt(whole - 1) === gangAt(count)) whole--;
-  return whole || count;
+/** Returns the number of pods that the first jobs of a list have. */
+export function podsOfFirstJobs({ count, continuesJobAt }: PodList, jobs: number): number {
+  if (continuesJobAt === undefined || jobs >= count) return Math.min(count, jobs);
+  let pods = 0;
+  for (let left = jobs; pods < count && (continuesJobAt(pods) || left-- > 0);) pods++;
+  return pods;
 }

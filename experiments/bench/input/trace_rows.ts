@@ -216,6 +216,7 @@ export class TraceRows {
       },
       ...hasArrivals && { arrivalAt: (pod: number) => this.#arrivals.at(this.#rowOf(pod)) - this.#firstArrivalMs },
       lifetimeAt: (pod) => this.#lifetimes.at(this.#rowOf(pod)),
+      continuesJobAt: (pod) => this.#firstOfJob(pod) !== pod,
       rowAt: (pod) => {
         const { kind, user, estimateMs, recordedWaitMs, start, end } = this.at(this.#rowOf(pod));
         const job = kind.groupText || this.#jobName(pod);

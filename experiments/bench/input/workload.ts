@@ -47,6 +47,8 @@ export interface PodList {
   readonly arrivalAt?: ((index: number) => number) | undefined;
   /** Milliseconds from a pod's binding to its end, which may be Infinity. */
   readonly lifetimeAt?: ((index: number) => number) | undefined;
+  /** Whether a pod belongs to the same job as the one before it, because one row of a trace was divided into both. */
+  readonly continuesJobAt?: ((index: number) => boolean) | undefined;
   readonly rowAt?: ((index: number) => TraceRow) | undefined;
 }
 

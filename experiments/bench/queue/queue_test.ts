@@ -338,3 +338,21 @@ Deno.test("a job that is split for unequal nodes gets pods that those nodes can 
   const jobs = Object.values(jobsOf(await bench(inputs, { splitJobs: true, policy: ["fcfs"] })));
   assert.deepEqual(jobs.map(({ pods, outcome }) => `${pods} ${outcome}`), ["1 finished", "5 finished", "8 finished"]);
 });
+
+Deno.test("waits are not compared if some jobs never start, because a run that is stuck ends early", async () => {
+  const trace = "name,cpu,arrival,duration\nservice,2,0,\nbig,4,1,10\nsmall,1,2,100000";
+  const { report } = await bench({ ...fourCpus, "pods.csv": trace }, { policy: ["fcfs", "easy"] });
+  assert.deepEqual(report.runs.map(({ jobs }) => [jobs?.neverStarted, jobs?.waitMs.count, jobs?.waitMs.mean]), [[
+    2,
+    1,
+    0,
+  ], [1, 2, 0]]);
+  assert.deepEqual(report.comparisons.filter(({ figure }) => /(mean|longest) wait|slowdown|makespan/.test(figure)), []);
+  assert.match(benchText(report), /Some jobs never started/);
+});
+
+Deno.test("--pods and --rate count the jobs of a trace, and not the pods that a job is divided into", async () => {
+  const trace = "name,cpu,nodes,duration\na,3,3,1\nb,2,2,1\nc,1,1,1\nd,1,1,1";
+  const jobs = Object.values(jobsOf(await bench({ ...fourCpus, "pods.csv": trace }, { pods: 3, rate: 0.1 })));
+  assert.deepEqual(jobs.map(({ pods, arrived_ms }) => `${pods} ${arrived_ms}`), ["3 0", "2 10000", "1 20000"]);
+});

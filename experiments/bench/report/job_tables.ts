@@ -112,6 +112,8 @@ export function jobNotes(summaries: readonly BenchSummary[], queued: readonly { 
   const notes = [
     tooLarge > 0 &&
     `The figures of jobs leave out ${jobs(tooLarge)} that the cluster could not run even if it were empty.`,
+    all.some(({ jobs }) => jobs.neverStarted > 0) &&
+    "Some jobs never started. The waits are only those of the others, so they do not tell which scheduler is better.",
     all.some(({ jobs }) => jobs.unplaceable > 0) &&
     "An unplaceable job found no nodes even on the empty cluster. Its pods are placed one by one, so another order might fit.",
     queued.length > 0 &&
@@ -126,6 +128,8 @@ export function jobNotes(summaries: readonly BenchSummary[], queued: readonly { 
     "All jobs have the same user, or none, so drf is first come, first served.",
     all.some(({ jobs }) => jobs.recorded !== null) &&
     "The recorded waits come from the real cluster, with its own policy and with whatever the trace leaves out.",
+    all.some(({ jobs: { recorded, waitMs } }) => recorded !== null && recorded.waitMs.count < waitMs.count) &&
+    "Only some jobs have a recorded wait, so the recorded figures are not of the same jobs as the replay's.",
   ];
   return notes.filter((note) => typeof note === "string");
 }

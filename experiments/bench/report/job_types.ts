@@ -6,7 +6,7 @@ export interface Distribution extends Percentiles {
 }
 
 export interface JobTimes {
-  /** From arrival to start. A job that never started counts until the end of the run. */
+  /** From arrival to start, for the jobs that started. */
   readonly waitMs: Distribution;
   /** From arrival to end, for the jobs that ran to their end. */
   readonly completionMs: Distribution;

@@ -134,7 +134,7 @@ Deno.test("an SWF job that is larger than a node is split into a gang, and memor
   assert.equal(podsOf(read(swf, "memory=requested_memory"))[0], "1-1 44 44 0 0 60 gang");
 });
 
-Deno.test("a compressed SWF log runs on the machine of its header, without a limit of pods, and --pods cuts no job", async () => {
+Deno.test("a compressed SWF log runs on the machine of its header, without a limit of pods, and --pods counts jobs", async () => {
   const bytes = gzipSync(utf8(swf.join("\n")));
   const workload = (await readFile("a.swf.gz", bytes)).cases[0]?.workloadFor(1);
   const [creation] = workload?.operations ?? [];
@@ -144,7 +144,7 @@ Deno.test("a compressed SWF log runs on the machine of its header, without a lim
 
   const twice = utf8([swf.at(-3), swf.at(-4)?.replace("10", "20")].join("\n"));
   const cut = (await readFile("a", twice, { nodes: 4, nodeShape: { cpu: 64_000 }, pods: 3 })).cases[0]?.workloadFor(1);
-  assert.equal(cut && podListsOf(cut)[0]?.count, 1);
+  assert.equal(cut && podListsOf(cut)[0]?.count, 4);
   await assert.rejects(readFile("a.gz", bytes.subarray(0, 60)), /damaged or incomplete/);
   const member = gzipSync(new Uint8Array(2 ** 24));
   const bomb = new Uint8Array(await new Blob(Array(1_000).fill(member)).arrayBuffer());
