@@ -342,6 +342,11 @@ Deno.test("a generic table stays readable if some of its titles are Slurm's, or 
   assert.throws(() => read(["cpu,estimate", "1,high"], "estimate=estimate"), /line 2: estimate "high"/);
 });
 
+Deno.test("a cell of AllocTRES that is no list of resources is a bad row, and not a job without CPUs", () => {
+  const lines = ["JobID|Submit|Elapsed|AllocTRES", "1|2026-03-31T08:00:00|10:00|a comment"];
+  assert.throws(() => read(lines), /line 2: AllocTRES "a comment" is not a list of resources/);
+});
+
 Deno.test("a job that two joined exports of sacct both list is read once, and a requeued one twice", () => {
   const header = "JobID|Submit|Start|Elapsed|NCPUS";
   const row = (start: string) => `1|2026-03-31T08:00:00|2026-03-31T${start}:00:00|10:00|1`;

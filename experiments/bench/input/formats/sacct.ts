@@ -43,6 +43,7 @@ function tres(title: string, resource: string, amountOf: (text: string) => numbe
   return {
     title,
     parse(text) {
+      if (!text.includes("=") && !isCut(text)) throw new ValueError("is not a list of resources, such as cpu=4,node=1");
       const value = entry.exec(text)?.[1];
       return value === undefined || isCut(value) ? undefined : amountOf(value);
     },
