@@ -19,6 +19,13 @@ interface Figure {
   readonly of: (run: BenchRun) => number | null;
 }
 
+/** Returns whether the schedulers started the same jobs. If not, their times are those of different jobs. */
+function haveSameJobs(runs: readonly BenchRun[]): boolean {
+  return runs.every(({ jobs }) => !jobs?.neverStarted) &&
+    Map.groupBy(runs, ({ seed }) => seed).values()
+      .every((paired) => new Set(paired.map(({ jobs }) => jobs?.unplaceable)).size === 1);
+}
+
 /** Returns the figures that mean something for these runs, and those of them that are compared. */
 function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figure[] } {
   const isLive = runs.some(({ live }) => live !== null);
@@ -50,15 +57,17 @@ function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figu
     };
   }
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
-  // If some jobs never started, each scheduler's times are those of other jobs, and cannot be compared.
-  const ofAllJobs = (name: string, unit: Unit, of: (jobs: JobFigures) => number | null) =>
-    figure(name, unit, ({ jobs }) => jobs === null || jobs.neverStarted > 0 ? null : of(jobs));
-  const times = runs.every(({ jobs }) => jobs === null) ? [figure("mean wait", "ms", ({ waitMs }) => waitMs.mean)] : [
-    ofAllJobs("mean wait", "ms", ({ waitMs }) => waitMs.mean),
-    ofAllJobs("longest wait", "ms", ({ waitMs }) => waitMs.max),
-    ofAllJobs("mean bounded slowdown", "ratio", ({ boundedSlowdown }) => boundedSlowdown.mean),
-    ofAllJobs("makespan", "ms", ({ makespanMs }) => makespanMs),
+  const ofJobs = (name: string, unit: Unit, of: (jobs: JobFigures) => number | null) =>
+    figure(name, unit, ({ jobs }) => jobs && of(jobs));
+  const jobTimes = !haveSameJobs(runs) ? [] : [
+    ofJobs("mean wait", "ms", ({ waitMs }) => waitMs.mean),
+    ofJobs("longest wait", "ms", ({ waitMs }) => waitMs.max),
+    ofJobs("mean bounded slowdown", "ratio", ({ boundedSlowdown }) => boundedSlowdown.mean),
+    ofJobs("makespan", "ms", ({ makespanMs }) => makespanMs),
   ];
+  const times = runs.some(({ jobs }) => jobs !== null)
+    ? jobTimes
+    : [figure("mean wait", "ms", ({ waitMs }) => waitMs.mean)];
   const length = hasEnds ? [figure("length of a run", "ms", ({ durationMs }) => durationMs)] : [];
   const main = hasGpus ? 2 : 0;
   return {

@@ -1,4 +1,5 @@
 /** Judges whether the control plane survives the removal of nodes. Without it, no evicted pod is replaced. */
+import type { Node } from "../../../api/gen/types.ts";
 import { isControlPlane, zoneOf } from "../input/nodes.ts";
 import type { CapacityAnswer } from "../report/capacity_types.ts";
 import type { ClusterPod } from "./contents.ts";
@@ -31,8 +32,11 @@ export function judgeControlPlane({ contents: { nodes, pods }, removedNodes }: S
     ? etcdPods.filter((each) => !isOnlyShown(each)).flatMap(({ from }) => from ?? [])
     : nodes.flatMap(({ metadata }) => metadata?.labels?.[etcdRole] === undefined ? [] : metadata.name ?? []);
 
-  if (losesQuorum(members)) {
-    const loss = `The removed nodes run ${shareOf(members)} members of etcd, which loses its quorum`;
+  const unready = new Set(nodes.filter(isUnready).map(({ metadata }) => metadata?.name));
+  const lost = members.filter((name) => removedNodes.has(name) || unready.has(name)).length;
+  if (removedOf(members) > 0 && 2 * lost >= members.length) {
+    const which = lost > removedOf(members) ? "The removed and the unready nodes" : "The removed nodes";
+    const loss = `${which} run ${lost} of ${members.length} members of etcd, which loses its quorum`;
     return { verdict: "does not fit", text: `${loss}, so no pod can be scheduled. ${condition}` };
   }
   if (controlPlanes.length > 0 && removedOf(controlPlanes) === controlPlanes.length) {
@@ -49,6 +53,10 @@ export function judgeControlPlane({ contents: { nodes, pods }, removedNodes }: S
   return losesQuorum(shownOn) && nodes.some((node) => !zonesLeft.has(zoneOf(node)))
     ? { verdict: "unknown", text: `Sauropod's store may lose its quorum with the zone. ${mirrors} ${condition}` }
     : { verdict: "fits", text: mirrors };
+}
+
+function isUnready({ status }: Readonly<Node>): boolean {
+  return status?.conditions?.some(({ type, status }) => type === "Ready" && status !== "True") ?? false;
 }
 
 function isEtcdMember({ pod: { metadata }, owner }: ClusterPod): boolean {

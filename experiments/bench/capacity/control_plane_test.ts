@@ -32,6 +32,9 @@ Deno.test("--without-nodes does not fit if etcd loses its quorum, or no control 
   const stacked = [...controlPlanes, ...names.map((name) => etcdOn(name))];
   assert.match(await without(stacked, "c0"), /^fits: 5 of 6 nodes/);
   assert.match(await without(stacked, "c0,c1"), /^does not fit: The removed nodes run 2 of 3 members of etcd/);
+  const down = { ...withRoles("c2", "control-plane"), status: { conditions: [{ type: "Ready", status: "Unknown" }] } };
+  const degraded = stacked.map((each) => each.metadata?.name === "c2" ? down : each);
+  assert.match(await without(degraded, "c0"), /^does not fit: The removed and the unready nodes run 2 of 3 members/);
   const even = [...controlPlanes, etcdOn("c0"), etcdOn("c1")];
   assert.match(await without(even, "c0"), /^does not fit: The removed nodes run 1 of 2 members of etcd/);
   const embedded = [...zonedNodes(1), ...names.map((name) => withRoles(name, "control-plane", "etcd"))];

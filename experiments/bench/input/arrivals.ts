@@ -154,6 +154,7 @@ export function inflated(
     podAt: (i) => inCopyOfGang(podAt(i), copyAt(i)),
     rowAt,
     nameAt: nameAt && ((i) => copyAt(i) === 0 ? nameAt(i) : `${nameAt(i)}-copy-${copyAt(i)}`),
+    continuesJobAt: (i) => places[i] === places[i - 1],
     arrivalAt: (i) => 10 * (places[i] ?? 0),
   };
 }

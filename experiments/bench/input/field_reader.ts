@@ -28,7 +28,7 @@ function unitNameOf({ unit = "", notation }: Column, { dimension }: FieldInfo, s
 export class FieldReader {
   readonly #field: string;
   readonly #info: FieldInfo;
-  #columns: readonly Column[];
+  readonly #columns: readonly Column[];
   readonly #delimiter: string;
   readonly #empty: RegExp | undefined;
   /** The first text that each column gave. A column without one was never needed. */
@@ -94,7 +94,6 @@ export class FieldReader {
         return amount;
       } catch (cause) {
         if (!(cause instanceof ValueError)) throw cause;
-        if (column.mayBeOther && !column.isMapped && this.#samples.length === 0) return void (this.#columns = []);
         throw new ValueError(`${column.title} "${text.slice(0, 60)}" ${cause.message}`);
       }
     }

@@ -55,7 +55,7 @@ export function openTable<Field extends string, Format extends TableFormat<Field
   const fields = Object.keys(kind.fields).filter((name): name is Field => name in kind.fields);
   const query = { formats: kind.formats, fields, mapping, titles };
   const header = findHeader(text, { ...query, needed: fields.filter((field) => needed.some((is) => is === field)) });
-  if (header !== null) return new Table(text, header, options, kind);
+  if (header !== null) return new Table(text, withoutOtherColumns(text, header, kind.fields), options, kind);
   const other = unsupportedTextOf(text);
   if (other) throw usageError(`Cannot use ${file}: it is ${other.what}, which is not a known format`, other);
   const format = kind.formats.length === 1 ? ` as ${kind.formats[0]?.label}` : "";
@@ -63,6 +63,32 @@ export function openTable<Field extends string, Format extends TableFormat<Field
     hint:
       "name yours with --columns cpu=TITLE or cpu=NUMBER, or give --header or --format; cells must be separated by commas, semicolons, tabs or |. docs/traces.md has the details",
   });
+}
+
+/** Drops each column whose title may stand for something else, if it has values in the first rows and none of them parses. */
+function withoutOtherColumns<Field extends string, Format extends TableFormat<Field>>(
+  text: string,
+  header: Header<Field, Format>,
+  fields: Readonly<Record<Field, FieldInfo>>,
+): Header<Field, Format> {
+  const { end, syntax } = header;
+  const columns = { ...header.columns };
+  for (const field in header.columns) {
+    const [column, ...others] = header.columns[field] ?? [];
+    if (!column?.mayBeOther || column.isMapped || others.length > 0) continue;
+    const reader = new FieldReader(field, fields[field], [column], { delimiter: syntax.delimiter, empty: undefined });
+    const counts = { valid: 0, invalid: 0 };
+    splitRows(text.slice(0, end + limits.maxHeaderLength), end, syntax, (cells) => {
+      try {
+        if (reader.amount(cells) !== undefined) counts.valid++;
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+        counts.invalid++;
+      }
+    });
+    if (counts.valid === 0 && counts.invalid > 0) delete columns[field];
+  }
+  return { ...header, columns };
 }
 
 export class Table<Field extends string, Format extends TableFormat<Field>> {

@@ -98,6 +98,7 @@ function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): R
   const user = table.field("user");
   const rows = new TraceRows();
   let splitJobs = 0;
+  const hasIds = table.format.mayRepeatJobs && table.columnsOf("name").some(({ isMapped }) => !isMapped);
   const seen = new Set<string>();
   table.forEach((cells, start, end) => {
     const { size, cpu, memory, gpuMilli, sharesGpus, isSplit } = amountsOf(cells);
@@ -109,7 +110,7 @@ function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): R
     if (copies === 0) return "rows with a count of 0";
     if (size === 0) return "jobs without nodes";
     // A name that ends with a plus sign was cut short, and may stand for several jobs.
-    const isIdentified = table.format.mayRepeatJobs && !name.endsWith("+");
+    const isIdentified = hasIds && !name.endsWith("+");
     if (isIdentified && seen.size === seen.add(`${name} ${Object.values(times)}`).size) {
       return "repetitions of an earlier row's job";
     }
@@ -222,13 +223,12 @@ function timesReader(table: TraceTable) {
     estimate: table.field("estimate"),
   };
   const { hasEarlierPods } = table.format;
+  const arrivalTitle = read.arrival.title ?? read.start.title;
+  const needsStart = read.start.title !== undefined && read.end.title !== undefined && !hasEarlierPods;
   return (cells: Cells): Pick<JobRow, "arrivalMs" | "lifetimeMs" | "estimateMs" | "recordedWaitMs"> | null => {
     const submitted = read.arrival.amount(cells);
     const start = read.start.amount(cells);
     const duration = read.duration.amount(cells);
-    // The column of starts is dropped if its first value turns out to be no time.
-    const arrivalTitle = read.arrival.title ?? read.start.title;
-    const needsStart = read.start.title !== undefined && read.end.title !== undefined && !hasEarlierPods;
     if (needsStart && start === undefined && duration === undefined) return null;
     const arrival = read.arrival.title === undefined ? start : submitted;
     if (arrival === undefined && arrivalTitle !== undefined && !hasEarlierPods) {

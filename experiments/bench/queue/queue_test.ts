@@ -349,6 +349,10 @@ Deno.test("waits are not compared if some jobs never start, because a run that i
   ], [1, 2, 0]]);
   assert.deepEqual(report.comparisons.filter(({ figure }) => /(mean|longest) wait|slowdown|makespan/.test(figure)), []);
   assert.match(benchText(report), /Some jobs never started/);
+  const uneven = { "nodes.csv": "cpu,count\n10,2", "pods.csv": "cpu,nodes,duration\n20,8,100\n1,1,5" };
+  const { report: unequal } = await bench(uneven, { policy: ["fcfs", "default"] });
+  assert.deepEqual(unequal.runs.map(({ jobs }) => jobs?.unplaceable), [1, 0]);
+  assert.ok(!unequal.comparisons.some(({ figure }) => figure === "mean wait"));
 });
 
 Deno.test("--pods and --rate count the jobs of a trace, and not the pods that a job is divided into", async () => {

@@ -18,7 +18,7 @@ export interface Source {
   readonly per?: "cpu" | "pod";
   /** The title of a column whose text completes a name. */
   readonly suffix?: string;
-  /** Whether the title may stand for something else. The column is then not used if its first value does not parse. */
+  /** Whether the title may stand for something else. The column is then not used if none of its first values parses. */
   readonly mayBeOther?: boolean;
   /** Whether the column is read only if `--columns` names it. */
   readonly isOnRequest?: boolean;

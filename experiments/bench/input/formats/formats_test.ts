@@ -339,6 +339,7 @@ Deno.test("a generic table stays readable if some of its titles are Slurm's, or 
   const foreign = read(["name,cpu,memory,nodes,Estimate,start,duration", "a,2,1Gi,node-1,high,31/01/2026,10"]);
   assert.deepEqual([podsOf(foreign), foreign.reading.unusedColumns], [expected, ["nodes", "Estimate", "start"]]);
   assert.throws(() => read(["cpu,estimate", "1,60", "1,high"]), /line 3: estimate "high" is not a time/);
+  assert.throws(() => read(["cpu,estimate", "1,high", "1,60"]), /line 2: estimate "high" is not a time/);
   assert.throws(() => read(["cpu,estimate", "1,high"], "estimate=estimate"), /line 2: estimate "high"/);
 });
 
@@ -352,5 +353,6 @@ Deno.test("a job that two joined exports of sacct both list is read once, and a 
   const row = (start: string) => `1|2026-03-31T08:00:00|2026-03-31T${start}:00:00|10:00|1`;
   const trace = read([header, row("09"), header, row("09"), row("10")]);
   assert.deepEqual([trace.pods.count, leftOutOf(trace)], [2, ["repetitions of an earlier row's job 1 4"]]);
+  assert.equal(read([header, row("09"), row("09").replace(/^1/, "2")], "name=NCPUS").pods.count, 2);
   assert.equal(read([header, row("09"), row("09")].map((line) => line.replace(/^1/, "12345678_1+"))).pods.count, 2);
 });
