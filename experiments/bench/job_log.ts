@@ -1,7 +1,7 @@
 /** Records the jobs of a virtual run. A job is a single pod, or a gang. */
 import type { PodInfo } from "../../scheduler/core/node_info.ts";
 import { demandOf } from "./input/shapes.ts";
-import type { TraceRow } from "./input/workload.ts";
+import { jobNameOf, type TraceRow } from "./input/workload.ts";
 
 /** The rows are columns of numbers, in which NaN is a value that is not known, because a trace has millions. */
 export class JobLog {
@@ -52,7 +52,7 @@ export class JobLog {
   addPod({ name, group, priority, pod }: PodInfo, row: TraceRow | undefined): void {
     const job = group === null ? this.count : this.#gangs.getOrInsert(group, this.count);
     if (job === this.count) {
-      this.names.push(row?.job ?? pod.spec?.schedulingGroup?.podGroupName ?? name);
+      this.names.push(jobNameOf({ name, pod }, row));
       this.users.push(row?.user ?? "");
       this.priorities.push(priority);
       this.estimatesMs.push(row?.estimateMs ?? NaN);

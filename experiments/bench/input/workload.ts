@@ -52,6 +52,14 @@ export interface PodList {
   readonly rowAt?: ((index: number) => TraceRow) | undefined;
 }
 
+/** Returns the name of a pod's job: that of its row in a trace, of its gang, or else its own. */
+export function jobNameOf(
+  { name, pod }: { readonly name: string; readonly pod: Readonly<Pod> },
+  row: TraceRow | undefined,
+): string {
+  return row?.job ?? pod.spec?.schedulingGroup?.podGroupName ?? name;
+}
+
 /** Returns the duration that the user asked for, or else the real one. */
 export function estimateMsOf({ lifetimeAt }: PodList, index: number, row: TraceRow | undefined): number {
   return row?.estimateMs ?? lifetimeAt?.(index) ?? Infinity;

@@ -4,7 +4,7 @@ import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import { resourcesOf } from "../../../scheduler/extension/context.ts";
 import type { QueuedJob } from "../../../scheduler/extension/queue_policy.ts";
 import type { SchedulerResources } from "../../../scheduler/extension/user_plugin.ts";
-import type { TraceRow } from "../input/workload.ts";
+import { jobNameOf, type TraceRow } from "../input/workload.ts";
 import { byDifficulty, type Change, type Part, Room } from "./room.ts";
 
 /** A pod as it arrives in the queue. */
@@ -34,7 +34,7 @@ export class Job implements QueuedJob {
 
   constructor(members: readonly Member[], arrivedMs: number, sequence: number) {
     const { info, row, part } = must(members[0], "a job has a pod");
-    this.name = row?.job ?? info.pod.spec?.schedulingGroup?.podGroupName ?? info.name;
+    this.name = jobNameOf(info, row);
     this.user = row?.user ?? "";
     this.priority = info.priority;
     this.arrivedMs = arrivedMs;

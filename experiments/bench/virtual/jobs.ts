@@ -14,12 +14,12 @@ import type { GpuDevices } from "./gpu_devices.ts";
 export function jobStepOf({ operations }: Workload): OperationOf<"createPods"> | null {
   const last = operations.at(-1);
   if (last?.opcode !== "createPods" || !last.collectMetrics) return null;
-  const isOver = operations.slice(0, -1).every((each) =>
+  const isOnlySetUpBefore = operations.slice(0, -1).every((each) =>
     each.opcode === "createPods"
       ? !each.collectMetrics && !each.skipWaitToCompletion && each.pods.lifetimeAt === undefined
       : each.opcode !== "startCollectingMetrics" && each.opcode !== "deletePods"
   );
-  return isOver ? last : null;
+  return isOnlySetUpBefore ? last : null;
 }
 
 /** Returns whether any job has a duration. If none has, the figures of jobs mean nothing. */
