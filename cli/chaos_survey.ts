@@ -1,6 +1,7 @@
 /** Implements `chaos survey`. */
 import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
 import { writeFiles } from "../experiments/engine/common/output_files.ts";
+import { kubeconfigFlagOf } from "../experiments/engine/input/kubeconfig_source.ts";
 import { parseAccepted } from "../experiments/survey/accepted.ts";
 import { surveyFiles } from "../experiments/survey/report/files.ts";
 import { surveyText } from "../experiments/survey/report/text.ts";
@@ -52,13 +53,9 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
 /** @throws CliError if the flags contradict each other */
 function clusterSourceOf(options: ChaosSurveyOptions): SurveyOptions["cluster"] {
   const { paths, cluster, kubeconfig, context, workers, zones, controlPlanes } = options;
-  if (cluster !== undefined && kubeconfig !== undefined) throw usageError("Give either --cluster or --kubeconfig");
-  if (context !== undefined && kubeconfig === undefined) throw usageError("--context needs --kubeconfig");
-  const source = kubeconfig !== undefined
-    ? { kubeconfig, context }
-    : cluster !== undefined
-    ? { file: cluster }
-    : undefined;
+  const flag = kubeconfigFlagOf(options);
+  if (cluster !== undefined && flag !== undefined) throw usageError(`Give either --cluster or ${flag}`);
+  const source = flag !== undefined ? { kubeconfig, context } : cluster !== undefined ? { file: cluster } : undefined;
   if (source === undefined && paths.length === 0) {
     throw usageError("A survey needs -f with manifests, or --cluster or --kubeconfig with a cluster");
   }

@@ -196,7 +196,7 @@ export const bench = defineVerb({
       parse: path,
       defaultText: "bench record uses kubectl's",
     },
-    context: { value: "<name>", help: "the context of that kubeconfig" },
+    context: { value: "<name>", help: "the context to read, from --kubeconfig or else from kubectl's files" },
     for: {
       value: "<duration>",
       help: "how long to watch the cluster, after listing the pods that exist",

@@ -28,7 +28,7 @@ export const chaosSurvey = defineVerb({
       help: "like --cluster, but read a running cluster, without changing it",
       parse: path,
     },
-    context: { value: "<name>", help: "the context of that kubeconfig to use" },
+    context: { value: "<name>", help: "the context to read, from --kubeconfig or else from kubectl's files" },
     failOn: {
       value: "<severity>",
       help: "the lowest severity that gives exit code 4",

@@ -7,6 +7,7 @@ import { resolveVersionSettings } from "../../cluster/options/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { createClock, createTimers } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
+import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
 import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
 import type { Question } from "./capacity/mod.ts";
@@ -47,7 +48,7 @@ const interruptedProblem = "the run was interrupted";
 /** @throws CliError for bad input, before any run */
 export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
   // A cluster's kubeconfig never starts a live run, which could be mistaken for one on that cluster.
-  const virtualFlag = questionFlagOf(given) ?? (given.kubeconfig === undefined ? undefined : "--kubeconfig");
+  const virtualFlag = questionFlagOf(given) ?? kubeconfigFlagOf(given);
   const options = virtualFlag === undefined ? given : { ...given, virtual: true };
   const { virtual = false, repeat = 1, seed = 1 } = options;
   const out = options.out === undefined ? undefined : resolve(options.out);

@@ -6,6 +6,7 @@ import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { maxSimWorkers } from "../../cluster/sim/limits.ts";
 import { usageError } from "../../cluster/system/portable.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
+import { kubeconfigNameOf } from "../engine/input/kubeconfig_source.ts";
 import type { Assumption, ClusterSource, Input } from "../engine/input/mod.ts";
 import { dumpText, nameOf, placeOf, standardInput } from "../engine/input/portable.ts";
 import { assumption, claimsOf, isBuiltIn, ofKind } from "../engine/input/objects.ts";
@@ -134,7 +135,7 @@ function onCluster(
   manifests: Input,
   source: ClusterSource,
 ): ClusterDescription {
-  const from = "file" in source ? source.file : source.kubeconfig;
+  const from = "file" in source ? source.file : kubeconfigNameOf(source);
   let restored: RestoredCluster;
   try {
     restored = restoredCluster(dump);

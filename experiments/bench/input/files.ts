@@ -7,6 +7,7 @@ import {
   readUserBytes,
   usageError,
 } from "../../../cluster/system/mod.ts";
+import { kubeconfigNameOf } from "../../engine/input/kubeconfig_source.ts";
 import type { ClusterSource, Input } from "../../engine/input/mod.ts";
 import { maxInputBytes } from "../../engine/limits.ts";
 import * as limits from "../limits.ts";
@@ -62,6 +63,6 @@ export async function readInputFile(path: string, isTable = false): Promise<Inpu
 }
 
 /** Lists the objects of a running cluster. @throws CliError */
-export function readKubeconfigCluster(kubeconfig: string, context: string | undefined): Promise<InputFile> {
-  return readManifests(kubeconfig, { kubeconfig, context });
+export function readKubeconfigCluster(kubeconfig: string | undefined, context: string | undefined): Promise<InputFile> {
+  return readManifests(kubeconfigNameOf({ kubeconfig, context }), { kubeconfig, context });
 }

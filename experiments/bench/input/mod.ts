@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
+import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
 import type { Assumption, Input } from "../../engine/input/mod.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
@@ -65,13 +66,13 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   // The CLI passes false for a switch that was not given, and only a flag that was given may be refused.
   const options = { ...given, skipBadRows: given.skipBadRows || undefined, splitJobs: given.splitJobs || undefined };
   const { kubeconfig, context } = options;
-  if (kubeconfig !== undefined && options.input !== undefined) {
-    throw usageError(`--kubeconfig goes without a file: either it or ${options.input} is the input`, {
+  const clusterFlag = kubeconfigFlagOf(options);
+  if (clusterFlag !== undefined && options.input !== undefined) {
+    throw usageError(`${clusterFlag} goes without a file: either it or ${options.input} is the input`, {
       hint: `to add an application to the cluster, give --add ${options.input}`,
     });
   }
-  if (kubeconfig === undefined) refuse(options, ["context"], "needs --kubeconfig");
-  const input = kubeconfig !== undefined
+  const input = clusterFlag !== undefined
     ? await readKubeconfigCluster(kubeconfig, context)
     : options.input === undefined
     ? null

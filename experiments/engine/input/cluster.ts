@@ -5,6 +5,7 @@ import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { ApiRules } from "./api_rules.ts";
 import { configuredCluster, isConfiguration } from "./configured_cluster.ts";
 import { listKubeconfig } from "./kubeconfig.ts";
+import { kubeconfigNameOf } from "./kubeconfig_source.ts";
 import { problemText, refuseProblems } from "./manifests.ts";
 import { assumption, groupOf, nameOf } from "./objects.ts";
 import { Redactor } from "./redact.ts";
@@ -16,7 +17,7 @@ export type ClusterSource =
   | { readonly file: string }
   /** The text of a file that was already read. */
   | { readonly file: string; readonly text: string }
-  | { readonly kubeconfig: string; readonly context?: string | undefined };
+  | { readonly kubeconfig: string | undefined; readonly context?: string | undefined };
 
 /**
  * Returns the objects with their status, owners and UIDs, and without the values that may be passwords. They are not
@@ -63,5 +64,5 @@ async function sourceObjectsOf(source: ClusterSource): Promise<SourceObjects> {
   if ("text" in source) return await readSource({ name: source.file, text: source.text });
   if ("file" in source) return await readSource({ path: source.file });
   const { objects, assumptions } = await listKubeconfig(source.kubeconfig, source.context);
-  return { objects: objects.map((object) => ({ object, file: source.kubeconfig })), assumptions };
+  return { objects: objects.map((object) => ({ object, file: kubeconfigNameOf(source) })), assumptions };
 }

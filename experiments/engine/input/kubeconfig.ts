@@ -22,7 +22,7 @@ export async function accessFor(
 }
 
 /** @throws CliError if the cluster does not respond, or refuses its nodes or pods */
-export async function listKubeconfig(path: string, context: string | undefined): Promise<ListedCluster> {
+export async function listKubeconfig(path: string | undefined, context: string | undefined): Promise<ListedCluster> {
   const access = await accessFor(path, context);
   const transport = createTransport(access, cliPlatform());
   try {
