@@ -7,8 +7,9 @@ import { findOnPath } from "../cluster/system/find_program.ts";
 import { engineFlags } from "../cluster/model/engine_flags.ts";
 import { denoRunCommand, ownProgram } from "../cluster/directory/program.ts";
 import { dockerArchive } from "../containers/images/testing.ts";
-import { busybox, makeBusyboxRoot } from "../containers/launch/testing.ts";
+import { makeBusyboxRoot } from "../containers/launch/testing.ts";
 import { describeMachine } from "./machine.ts";
+import { programPath } from "../platform/deno/test_tools.ts";
 
 const definitions = 20;
 const replicas = 10;
@@ -61,7 +62,7 @@ export async function benchRestore(rounds: number, log: (line: string) => void) 
   const seconds: Record<string, Record<string, number[]>> = {};
   try {
     await makeBusyboxRoot(`${home}/root`);
-    const layer = await run(busybox, ["tar", "-c", "-C", "root", "."]);
+    const layer = await run(programPath("busybox"), ["tar", "-c", "-C", "root", "."]);
     await Deno.writeFile(`${home}/image.tar`, dockerArchive({ name: container.image, layers: [layer] }));
     await cluster("image", "load", "image.tar");
     const objects = [...Array.from({ length: definitions }, (_, i) => definition(i)), deployment];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requires, skipIf } from "../platform/deno/test_tools.ts";
+import { testWith } from "../platform/deno/test_tools.ts";
 import { manualPage } from "./man.ts";
 import { manualText } from "./man_words.ts";
 import { defineVerb } from "./verb.ts";
@@ -26,14 +26,11 @@ Deno.test("the man page escapes dots, quotes, dashes and backslashes, so that no
   assert.ok(lines.includes("\\&'quoted'") && lines.includes("\\&.de x") && lines.includes("a\\eb \\-c"));
 });
 
-Deno.test({
-  ...skipIf(requires("groff"), "groff renders the man page without a warning"),
-  async fn() {
-    const child = new Deno.Command("groff", { args: ["-man", "-Tutf8", "-ww", "-z"], stdin: "piped", stderr: "piped" })
-      .spawn();
-    const writer = child.stdin.getWriter();
-    await writer.write(new TextEncoder().encode(page));
-    await writer.close();
-    assert.equal(new TextDecoder().decode((await child.output()).stderr), "");
-  },
+testWith(["groff"], "groff renders the man page without a warning", async () => {
+  const child = new Deno.Command("groff", { args: ["-man", "-Tutf8", "-ww", "-z"], stdin: "piped", stderr: "piped" })
+    .spawn();
+  const writer = child.stdin.getWriter();
+  await writer.write(new TextEncoder().encode(page));
+  await writer.close();
+  assert.equal(new TextDecoder().decode((await child.output()).stderr), "");
 });

@@ -10,6 +10,7 @@ import {
   type TxnRequest,
   type WatchRequest,
 } from "./types.ts";
+import { testWith } from "../platform/deno/test_tools.ts";
 
 /**
  * The subject of the contract tests: an in-memory store, a member over frames, a real etcd or our etcd gateway. Each
@@ -20,25 +21,21 @@ export interface StoreUnderTest {
   readonly close: () => Promise<void>;
 }
 
-/** Registers the contract tests. `open` is called once. `ignore` is a reason to skip them, or null. */
+/** Registers the contract tests. `open` is called once. `programs` are the outside programs that it starts. */
 export function registerStoreContractTests(
   name: string,
   open: () => Promise<StoreUnderTest>,
-  ignore: string | null = null,
+  programs: readonly string[] = [],
 ): void {
-  Deno.test({
-    name: `store contract: ${name}${ignore === null ? "" : ` (skipped: ${ignore})`}`,
-    ignore: ignore !== null,
-    async fn(t) {
-      const { store, close } = await open();
-      try {
-        for (const [sentence, test] of Object.entries(tests)) {
-          await t.step(sentence, () => test(new PrefixFixture(store, `/${name}/${sentence.length}-${++count}/`)));
-        }
-      } finally {
-        await close();
+  testWith(programs, `store contract: ${name}`, async (t) => {
+    const { store, close } = await open();
+    try {
+      for (const [sentence, test] of Object.entries(tests)) {
+        await t.step(sentence, () => test(new PrefixFixture(store, `/${name}/${sentence.length}-${++count}/`)));
       }
-    },
+    } finally {
+      await close();
+    }
   });
 }
 

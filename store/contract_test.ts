@@ -1,6 +1,5 @@
 import { createDenoPlatform, http2, sha256 } from "../platform/deno/mod.ts";
 import { createNextTurn } from "../platform/deno/in_process/mod.ts";
-import { requires } from "../platform/deno/test_tools.ts";
 import { registerStoreContractTests, type StoreUnderTest } from "./contract.ts";
 import { connectEtcd, createGateway } from "./etcd/mod.ts";
 import { startEtcd } from "./etcd/test_etcd.ts";
@@ -74,4 +73,4 @@ registerStoreContractTests("three members of a real etcd", async () => {
       await etcd.stop();
     },
   };
-}, requires("etcd"));
+}, ["etcd"]);

@@ -2,11 +2,12 @@ import { basename } from "node:path";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { ownProgram } from "../../cluster/directory/program.ts";
-import { upstreamMissing } from "../../tests/long/upstream.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { type ClusterStep, clusterSteps } from "../step_names.ts";
 import { steps } from "./steps.ts";
 import { kubeconfigSubject, kubernetesSubject, sauropodCheckoutSubject, type Subject } from "./subject.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
+import { upstreamPrograms } from "../../tests/long/upstream.ts";
 
 export interface ClusterOptions {
   readonly only: readonly ClusterStep[] | undefined;
@@ -58,7 +59,7 @@ export async function benchCluster(input: ClusterOptions, log: (line: string) =>
 
 async function peerOf(peer: string, controlPlanes: number): Promise<Subject> {
   if (peer === "kubernetes") {
-    const missing = upstreamMissing();
+    const missing = requires(...upstreamPrograms());
     if (missing === null) return kubernetesSubject(controlPlanes);
     throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
   }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { dockerArchive } from "../../containers/images/testing.ts";
-import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
+import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { openImageStore } from "../../cluster/host/images/mod.ts";
 import { startContainerd, testImage } from "../../kubelet/runtime/cri/testing.ts";
 import type { Figure } from "../apiserver/run.ts";
@@ -9,6 +9,7 @@ import { profileCluster } from "../profile.ts";
 import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { openPodLoad } from "./pods.ts";
 import { cpuByProcessKind, pidsOf, privateBytes } from "./processes.ts";
+import { programPath } from "../../platform/deno/test_tools.ts";
 
 /** Options for measuring pod start latency and cost on a full cluster with real containers. */
 export interface LiveOptions {
@@ -152,7 +153,9 @@ async function loadImage(cluster: LiveCluster): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-bench-image-" });
   try {
     await makeBusyboxRoot(`${directory}/root`);
-    const { stdout } = await new Deno.Command(busybox, { args: ["tar", "-c", "-C", `${directory}/root`, "."] })
+    const { stdout } = await new Deno.Command(programPath("busybox"), {
+      args: ["tar", "-c", "-C", `${directory}/root`, "."],
+    })
       .output();
     const archive = dockerArchive({ name: testImage, layers: [stdout], config: { Env: ["PATH=/bin"] } });
     const images = await openImageStore(cluster.platform);

@@ -1,4 +1,4 @@
-import { containerdMissing } from "../../kubelet/runtime/cri/testing.ts";
+import { containerdObstacle, containerdPrograms } from "../../kubelet/runtime/cri/testing.ts";
 import type { Figure } from "../apiserver/run.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import type { ContainerStep } from "../step_names.ts";
@@ -6,6 +6,7 @@ import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { benchLiveCluster, type LiveOptions, type LiveResult } from "./live.ts";
 import { benchContainerStart, type ContainerStartResult } from "./start.ts";
 import { benchUnpack, type UnpackCosts } from "./unpack.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 
 export { formatResultTable } from "../apiserver/run.ts";
 
@@ -38,7 +39,7 @@ export async function benchContainers(options: ContainersOptions): Promise<Conta
   const start = steps.includes("start") ? await benchContainerStart({ runs: options.starts }) : null;
   const unpack = steps.includes("unpack") ? await benchUnpack({ pairs: unpackPairs, seed: options.seed }) : null;
   const pods = steps.includes("pods") ? await benchLiveCluster("container", options) : null;
-  const missing = steps.includes("containerd") ? containerdMissing() : null;
+  const missing = steps.includes("containerd") ? containerdObstacle() ?? requires(...containerdPrograms) : null;
   if (missing !== null) log(`containerd is left out: ${missing}`);
   const containerd = steps.includes("containerd") && missing === null ? await benchLiveCluster("cri", options) : null;
   return {

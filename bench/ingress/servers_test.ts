@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { startServers } from "./servers.ts";
 
-Deno.test(skipIf(requires("nginx"), "startServers() starts two working proxies, and stops them"), async () => {
+testWith(["nginx"], "startServers() starts two working proxies, and stops them", async () => {
   await using stack = new AsyncDisposableStack();
   const servers = Object.values(await startServers(2, stack));
   for (const { ports } of servers) {

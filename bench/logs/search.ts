@@ -4,8 +4,9 @@ import { askBy, sampleMappings, sampleStartMs, testStore } from "../../addons/lo
 import { prng } from "../../base/prng.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { run } from "../../tests/e2e/harness.ts";
-import { openSearchMissing, startOpenSearch } from "../../tests/long/opensearch.ts";
+import { startOpenSearch } from "../../tests/long/opensearch.ts";
 import type { Figures } from "./figures.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 
 export interface SearchOptions {
   readonly lines: number;
@@ -45,7 +46,7 @@ export async function benchSearch(
   signal: AbortSignal,
 ): Promise<void> {
   await using stack = new AsyncDisposableStack();
-  const missing = against && openSearchMissing();
+  const missing = against && requires("opensearch");
   if (missing) throw new CliError(exitCode.usage, missing);
   // The lines fill about half of this limit.
   const store = stack.use(await testStore({ maxBytes: Math.max(1024 ** 3, 1_000 * lines) }));

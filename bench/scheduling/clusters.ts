@@ -8,9 +8,10 @@ import { cliPlatform } from "../../cluster/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import type { MeasuredCluster } from "../../experiments/bench/live/measure.ts";
-import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
+import { startUpstream, upstreamPrograms } from "../../tests/long/upstream.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 
 function cpuReader(pids: ReadonlyMap<string, number>): () => Map<string, number> {
   return () => new Map(pids.entries().map(([name, pid]) => [name, cpuSeconds(pid)]));
@@ -23,7 +24,7 @@ export async function measuredSauropod({ spec, platform, direct, pids }: LiveClu
 
 /** @throws CliError if a program of Kubernetes is not on the PATH */
 export function requireKubernetes(): void {
-  const missing = upstreamMissing();
+  const missing = requires(...upstreamPrograms());
   if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
 }
 

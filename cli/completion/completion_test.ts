@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { verbs } from "../verbs/mod.ts";
 import { completionScript, type Shell } from "./mod.ts";
 import { completionTable } from "./table.ts";
@@ -43,9 +43,10 @@ const programs: Readonly<Partial<Record<Shell, string>>> = { powershell: "pwsh" 
 
 for (const [shell, ask] of Object.entries(asking) as [Shell, string][]) {
   const program = programs[shell] ?? shell;
-  Deno.test({
-    ...skipIf(requires(program), `completionScript("${shell}") offers verbs, flags, their values, clusters and files`),
-    async fn() {
+  testWith(
+    [program],
+    `completionScript("${shell}") offers verbs, flags, their values, clusters and files`,
+    async () => {
       const home = await Deno.makeTempDir({ prefix: "completion-" });
       try {
         for (const name of ["alpha", "beta", "no-cluster"]) await Deno.mkdir(`${home}/${name}`);
@@ -65,7 +66,7 @@ for (const [shell, ask] of Object.entries(asking) as [Shell, string][]) {
         await Deno.remove(home, { recursive: true });
       }
     },
-  });
+  );
 }
 
 Deno.test("no two completion words of one command differ only in case, which PowerShell ignores", () => {

@@ -1,6 +1,6 @@
 /** Helpers for tests that start real containers. They need only root, Linux and Debian's busybox-static package. */
 import { match, rejects, strictEqual as equal } from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { programPath, skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { defaultCapabilities } from "../confinement/capabilities.ts";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { createProcesses } from "../../platform/deno/processes.ts";
@@ -12,14 +12,10 @@ import { createLauncher } from "./launcher.ts";
 import type { RelayStarter } from "./relay.ts";
 import type { ContainerSpec, Launcher, MountSpec, SandboxSpec } from "./types.ts";
 
-export const busybox = "/bin/busybox";
-
-function reason(): string | null {
+function obstacle(): string | null {
   if (Deno.build.os !== "linux") return "containers need Linux";
-  if (Deno.uid() !== 0) return "this test runs as root";
-  return requires(busybox);
+  return Deno.uid() === 0 ? null : "this test runs as root";
 }
-const missing = reason();
 
 export interface RunResult {
   readonly exitCode: number | null;
@@ -127,10 +123,7 @@ export function containerTest(
   change: Partial<SandboxSpec> = {},
   tools: readonly string[] = [],
 ): void {
-  Deno.test({
-    ...skipIf(missing ?? requires(...tools), name),
-    fn: () => withWorld(test, change),
-  });
+  testWith(["busybox", ...tools], skipIf(obstacle(), name), () => withWorld(test, change));
 }
 
 export function openLauncher(
@@ -230,7 +223,9 @@ async function runModule(
   return out ?? "";
 }
 
+/** Writes a rootfs with nothing but busybox, which the calling test must declare. */
 export async function makeBusyboxRoot(root: string): Promise<void> {
+  const busybox = programPath("busybox");
   await Deno.mkdir(`${root}/bin`, { recursive: true, mode: 0o755 });
   await Deno.mkdir(`${root}/etc`);
   await Deno.copyFile(busybox, `${root}/bin/busybox`);

@@ -1,5 +1,5 @@
 import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { firstCallRowAddress, instructions, machineCode } from "./machine_code.ts";
 import { type CpuArchitecture, syscallNumber } from "./numbers.ts";
 import { addressOf, Call, encodeSyscallList, valueAt, wordArray } from "./program.ts";
@@ -73,21 +73,19 @@ const disassemblers = {
 for (const processor of processors) {
   const [program, machine] = disassemblers[processor];
   const isX86Linux = Deno.build.os === "linux" && Deno.build.arch === "x86_64";
-  Deno.test({
-    ...skipIf(isX86Linux ? requires(program) : "needs Linux on x86_64", `machineCode() is what ${program} reads, too`),
-    async fn() {
-      const file = await Deno.makeTempFile();
-      try {
-        await Deno.writeFile(file, machineCode(processor));
-        const args = ["-D", "-b", "binary", "-m", machine, "-M", processor === "x86_64" ? "intel" : "no-aliases", file];
-        const { stdout } = await new Deno.Command(program, { args }).output();
-        const lines = new TextDecoder().decode(stdout).split("\n").filter((line) => /^\s+[0-9a-f]+:\t/.test(line));
-        const mnemonics = lines.map((line) => line.split("\t")[2]?.trim().split(/\s/)[0]);
-        deepEqual(mnemonics, instructions[processor].map(([, text]) => text.split(" ")[0]).map(plain));
-      } finally {
-        await Deno.remove(file);
-      }
-    },
+  const title = skipIf(isX86Linux ? null : "needs Linux on x86_64", `machineCode() is what ${program} reads, too`);
+  testWith([program], title, async () => {
+    const file = await Deno.makeTempFile();
+    try {
+      await Deno.writeFile(file, machineCode(processor));
+      const args = ["-D", "-b", "binary", "-m", machine, "-M", processor === "x86_64" ? "intel" : "no-aliases", file];
+      const { stdout } = await new Deno.Command(program, { args }).output();
+      const lines = new TextDecoder().decode(stdout).split("\n").filter((line) => /^\s+[0-9a-f]+:\t/.test(line));
+      const mnemonics = lines.map((line) => line.split("\t")[2]?.trim().split(/\s/)[0]);
+      deepEqual(mnemonics, instructions[processor].map(([, text]) => text.split(" ")[0]).map(plain));
+    } finally {
+      await Deno.remove(file);
+    }
   });
 }
 

@@ -1,6 +1,6 @@
 /** Lists carried out for real: on this processor by the kernel, on the other one by qemu's, where that is installed. */
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { AT_FDCWD, CLONE } from "./constants.ts";
 import { errorNumber } from "./errors.ts";
 import { bootProgram, syscallListAddress } from "./executable.ts";
@@ -56,8 +56,10 @@ function say(steps: SyscallListBuilder, text: string): void {
 
 for (const processor of ["x86_64", "aarch64"] as const) {
   const isRunnable = processor === Deno.build.arch || emulator(processor) !== null;
-  const missing = Deno.build.os !== "linux" ? "needs Linux" : isRunnable ? null : requires(`qemu-${processor}`);
-  const test = (name: string, fn: () => Promise<void>) => Deno.test(skipIf(missing, `${processor}: ${name}`), fn);
+  const programs = isRunnable ? [] : [`qemu-${processor}`];
+  const obstacle = Deno.build.os === "linux" ? null : "needs Linux";
+  const test = (name: string, fn: () => Promise<void>) =>
+    testWith(programs, skipIf(obstacle, `${processor}: ${name}`), fn);
 
   test("a failing system call step reports its name and errno and exits, unless that errno is marked as tolerated", async () => {
     const outcome = await run(processor, (steps) => {
@@ -87,8 +89,11 @@ for (const processor of ["x86_64", "aarch64"] as const) {
 }
 
 Deno.test({
-  name: "a prepared list of syscalls runs in a helper process that shares memory, and in a thread that can be joined",
-  ignore: Deno.build.os !== "linux", // qemu's user mode does not know such processes
+  // Only the machine's own processor is tried, because qemu's user mode does not know such processes.
+  ...skipIf(
+    Deno.build.os === "linux" ? null : "needs Linux",
+    "a prepared list of syscalls runs in a helper process that shares memory, and in a thread that can be joined",
+  ),
   async fn() {
     const outcome = await run(Deno.build.arch, (steps) => {
       const ends = new Uint8Array(16);

@@ -3,6 +3,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { parseLogLine } from "../core/cri_log.ts";
 import { type ContainerConfig, type ContainerRuntime, RuntimeError, type SandboxConfig } from "./types.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 
 /** A runtime fixture for the contract test suite. Each test gets a new one. */
 export interface RuntimeUnderTest {
@@ -47,9 +48,13 @@ async function untilPrinted(runtime: ContainerRuntime, id: string): Promise<void
   }, { description: "the container has printed a line" });
 }
 
-export function registerRuntimeContractTests(name: string, make: () => Promise<RuntimeUnderTest>): void {
+export function registerRuntimeContractTests(
+  name: string,
+  make: () => Promise<RuntimeUnderTest>,
+  programs: readonly string[] = [],
+): void {
   function contract(promise: string, body: (under: RuntimeUnderTest) => Promise<void>): void {
-    Deno.test(`${name} runtime: ${promise}`, async () => {
+    testWith(programs, `${name} runtime: ${promise}`, async () => {
       const subject = await make();
       try {
         await subject.runtime.start();

@@ -2,10 +2,14 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { type ByteConnection, NetworkError } from "../mod.ts";
 import { createStreams } from "./streams.ts";
+import { skipIf } from "./test_tools.ts";
 
 Deno.test({
-  name: "dial() connects over TCP from a given source IP, supports half-close, and reports a refused connection",
-  ignore: Deno.build.os !== "linux", // other systems have only 127.0.0.1
+  // Other systems have only 127.0.0.1.
+  ...skipIf(
+    Deno.build.os === "linux" ? null : "needs Linux",
+    "dial() connects over TCP from a given source IP, supports half-close, and reports a refused connection",
+  ),
   async fn() {
     const streams = createStreams();
     const accepted = Promise.withResolvers<ByteConnection>();

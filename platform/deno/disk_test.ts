@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { createDisk } from "./disk.ts";
+import { skipIf } from "./test_tools.ts";
 
 Deno.test("writeFileAtomic() succeeds for every writer of one path, and leaves one whole content", async () => {
   const directory = await Deno.makeTempDir();
@@ -20,8 +21,10 @@ const canMount = await new Deno.Command("unshare", { args: [...unshare, "true"] 
   .then(({ success }) => success, () => false);
 
 Deno.test(
-  "remove() does not descend into a mounted volume (needs a mount namespace)",
-  { ignore: !canMount },
+  skipIf(
+    canMount ? null : "this user cannot mount",
+    "remove() does not descend into a mounted volume (needs a mount namespace)",
+  ),
   async () => {
     const directory = await Deno.makeTempDir();
     try {

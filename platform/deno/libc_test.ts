@@ -1,9 +1,12 @@
 import { notStrictEqual as notEqual, strictEqual as equal } from "node:assert/strict";
 import { openLibc } from "./libc.ts";
+import { skipIf } from "./test_tools.ts";
 
 Deno.test({
-  name: "openLibc() loads the library once for all concurrent users",
-  ignore: Deno.build.os !== "linux",
+  ...skipIf(
+    Deno.build.os === "linux" ? null : "needs Linux",
+    "openLibc() loads the library once for all concurrent users",
+  ),
   fn() {
     const first = openLibc();
     const second = openLibc();

@@ -12,6 +12,7 @@ import {
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority, type TestAuthority } from "./test_certificates.ts";
 import { until } from "./test_wait.ts";
+import { skipIf } from "./test_tools.ts";
 
 function platform(): Platform {
   return createDenoPlatform({ component: "test", logSink: () => {} });
@@ -127,8 +128,10 @@ function listeningPorts(): number[] {
 }
 
 Deno.test({
-  name: "Http.serve with TLS rejects direct connections to the plaintext server behind it",
-  ignore: Deno.build.os !== "linux",
+  ...skipIf(
+    Deno.build.os === "linux" ? null : "needs Linux",
+    "Http.serve with TLS rejects direct connections to the plaintext server behind it",
+  ),
   async fn() {
     let handled = 0;
     await withServer(() => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { createDenoPlatform, createMetrics, openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import type { Policies } from "../core/policies.ts";
 import { NftablesWriter, type WriterEvents } from "./writer.ts";
@@ -47,7 +47,7 @@ inOwnNetwork(import.meta.url, () => {
     const name = `the writer repairs what nft does to its tables, and rewrites them for nothing else: notifications ${
       areLost ? "lost" : "read"
     }`;
-    Deno.test(skipIf(requires("nft"), name), async () => {
+    testWith(["nft"], name, async () => {
       await using stack = new AsyncDisposableStack();
       const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
       const platform = createDenoPlatform({ component: "test", logLevel: "error" });

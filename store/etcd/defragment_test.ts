@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform, http2, sha256 } from "../../platform/deno/mod.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { connectStore, startMember } from "../mod.ts";
 import { createGateway } from "./gateway.ts";
 import { etcdctl } from "./test_etcd.ts";
 
-const missing = requires("etcdctl");
 const quotaBytes = 600_000;
 
 interface Sizes {
@@ -52,11 +51,10 @@ async function bytesUnder(directory: string): Promise<number> {
   return bytes;
 }
 
-Deno.test({
-  name: "etcdctl compact, defrag and alarm disarm recover a store that is over its quota, as DB SIZE shows" +
-    (missing === null ? "" : ` (skipped: ${missing})`),
-  ignore: missing !== null,
-  async fn() {
+testWith(
+  ["etcdctl"],
+  "etcdctl compact, defrag and alarm disarm recover a store that is over its quota, as DB SIZE shows",
+  async () => {
     await withMember(async (endpoints, directory) => {
       const ask = (args: string[], options: { stdin?: string; mayFail?: boolean } = {}) =>
         etcdctl(endpoints, args, options);
@@ -98,4 +96,4 @@ Deno.test({
       await ask(["put", "a"], { stdin: "b" });
     });
   },
-});
+);

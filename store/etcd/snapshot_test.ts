@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { createDenoPlatform, http2, sha256 } from "../../platform/deno/mod.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import type { GrpcError, GrpcMethod, GrpcStream } from "../../platform/grpc/mod.ts";
 import { createWorld, type World } from "../../platform/sim/mod.ts";
 import { createLocalStore } from "../local.ts";
@@ -14,14 +14,10 @@ import { etcdLimits } from "./limits.ts";
 import { snapshotService } from "./snapshot.ts";
 import { etcdctl, serveEtcd } from "./test_etcd.ts";
 
-const missing = requires("etcd", "etcdctl");
-
-Deno.test({
-  name:
-    `Snapshot: etcdctl saves one from our gateway, and a real etcd restored from it has every pair, lease and revision` +
-    (missing === null ? "" : ` (skipped: ${missing})`),
-  ignore: missing !== null,
-  async fn() {
+testWith(
+  ["etcd", "etcdctl"],
+  "Snapshot: etcdctl saves one from our gateway, and a real etcd restored from it has every pair, lease and revision",
+  async () => {
     const platform = createDenoPlatform({ component: "test", logLevel: "error" });
     const directory = await Deno.makeTempDir({ prefix: "etcd-snapshot-" });
     const store = createLocalStore(platform);
@@ -75,7 +71,7 @@ Deno.test({
     store.close();
     await Deno.remove(directory, { recursive: true });
   },
-});
+);
 
 Deno.test("the writer of etcd's bbolt snapshot format emits whole pages in order, for any data size", () => {
   for (const count of [0, 1, 30, 5000]) {

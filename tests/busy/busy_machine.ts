@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { dockerArchive, tarOf } from "../../containers/images/testing.ts";
-import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
+import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
+import { programPath, testWith } from "../../platform/deno/test_tools.ts";
 
 /** `deno task soak:busy`: a default cluster under ten busy loops per core, while images unpack and their pods start. */
 
@@ -56,11 +57,12 @@ async function historyOf(test: TestHome): Promise<{ components: string[]; nodes:
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("a busy machine makes no node NotReady, evicts no pod and restarts nothing", async () => {
+  testWith(["busybox"], "a busy machine makes no node NotReady, evicts no pod and restarts nothing", async () => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await makeBusyboxRoot(`${test.home}/root`);
-    const base = (await new Deno.Command(busybox, { args: ["tar", "-c", "-C", `${test.home}/root`, "."] }).output())
-      .stdout;
+    const base =
+      (await new Deno.Command(programPath("busybox"), { args: ["tar", "-c", "-C", `${test.home}/root`, "."] }).output())
+        .stdout;
     await test.clusterOk("up");
     await startPods(test, base, 0);
     const before = await historyOf(test);

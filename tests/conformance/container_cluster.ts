@@ -1,8 +1,8 @@
 /** The cluster on which the checks that need real containers run. */
 import { errorMessage } from "../../base/errors.ts";
 import { dockerArchive, tarOf } from "../../containers/images/testing.ts";
-import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
+import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
+import { programPath, requires } from "../../platform/deno/test_tools.ts";
 import { findKubectl, run, TestHome } from "../e2e/harness.ts";
 import { image as volumeImage, User } from "../e2e/storage_user.ts";
 import { checkVolumeBehaviours } from "./volume_pods.ts";
@@ -30,7 +30,7 @@ async function loadBusyboxImages(test: TestHome): Promise<void> {
   // The image's files must belong to root, whoever makes it. Any other owner would be a subordinate ID when unpacked.
   const [program = "", ...args] = [
     ...Deno.uid() === 0 ? [] : ["unshare", "--map-root-user"],
-    busybox,
+    programPath("busybox"),
     "tar",
     "-c",
     ".",

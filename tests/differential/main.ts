@@ -1,13 +1,14 @@
 /** `deno task differential`: docs/development/differential.md. Exit code 1 when a difference is unexplained. */
 import { resolve } from "node:path";
 import { Argument, Command, Option } from "commander";
-import { defaultUpstreamVersion, upstreamMissing, type UpstreamVersion, upstreamVersions } from "../long/upstream.ts";
+import { defaultUpstreamVersion, upstreamPrograms, type UpstreamVersion, upstreamVersions } from "../long/upstream.ts";
 import { corpusSuite } from "./corpus.ts";
 import { record } from "./excuses.ts";
 import { recorded, writeRecorded } from "./recorded.ts";
 import { listing, table, unexplained } from "./report.ts";
 import { runSuites, suites } from "./run.ts";
 import { laterGates } from "./target.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 
 const command = new Command("differential")
   .description("Sends the same requests to Kubernetes and to Sauropod, and compares the responses.")
@@ -35,7 +36,7 @@ const { only, slice, cache, kubernetesVersion, ...flags } = command.opts<
 if (flags.laterGates && kubernetesVersion !== "1.34") command.error("--later-gates needs --kubernetes-version 1.34.");
 const target = { kubernetesVersion, featureGates: flags.laterGates ? laterGates : [] };
 
-const missing = upstreamMissing(kubernetesVersion);
+const missing = requires(...upstreamPrograms(kubernetesVersion));
 if (missing !== null) command.error(`Cannot compare: ${missing}. Run .ci/install DIR, and put DIR/bin on the PATH.`);
 
 const [first, directory, ...surplus] = command.args;

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { run, TestHome } from "./harness.ts";
+import { get } from "node:http";
+import { text } from "node:stream/consumers";
+import { TestHome } from "./harness.ts";
 
 /** The whole of it: three of everything and three workers as processes, driven by real kubectl. */
 
@@ -12,6 +14,14 @@ interface PodList {
 }
 
 const helloManifest = "examples/hello.yaml";
+
+/** A Service chooses a pod for each connection, so none is reused. @returns the body, or "" if the request fails */
+function getOnNewConnection(host: string, port: number): Promise<string> {
+  return new Promise<string>((resolve, reject) => {
+    const request = get({ host, port, agent: false, timeout: 2_000 }, (response) => resolve(text(response)));
+    request.on("error", reject).on("timeout", () => request.destroy());
+  }).catch(() => "");
+}
 
 Deno.test("a cluster of 3 control planes and 3 workers runs basic kubectl workflows, survives kills, and is removed cleanly", async (t) => {
   await using test = await TestHome.make();
@@ -66,9 +76,7 @@ Deno.test("a cluster of 3 control planes and 3 workers runs basic kubectl workfl
     const address = (await test.ok("get", "service", "hello", "-o", "jsonpath={.spec.clusterIP}")).trim();
     const seen = new Set<string>();
     await test.until("all three pods answered through the ClusterIP", async () => {
-      // A connection each: the choice is made when one is opened.
-      const ran = await run("curl", ["-s", "--max-time", "2", `http://${address}:8080/`]);
-      const name = /hello-[a-z0-9]+-[a-z0-9]{5}/.exec(ran.stdout);
+      const name = /hello-[a-z0-9]+-[a-z0-9]{5}/.exec(await getOnNewConnection(address, 8080));
       if (name !== null) seen.add(name[0]);
       return seen.size === 3;
     }, 20_000);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { runByRunc } from "../../containers/launch/test_runc.ts";
 import { withWorld } from "../../containers/launch/testing.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { stepWith } from "../../platform/deno/test_tools.ts";
 import { probePods } from "../isolation/pods.ts";
 import { probeScript } from "../isolation/probe.ts";
 import type { TestHome } from "./harness.ts";
@@ -24,19 +24,16 @@ export async function isolationSteps(t: Deno.TestContext, test: TestHome, image:
     ours = findings[0]?.report ?? "";
   });
 
-  await t.step({
-    ...skipIf(requires("runc"), "a default pod can do no more there than under runc"),
-    fn: () =>
-      withWorld(async (world) => {
-        const theirs = await runByRunc(world, world.spec(probeScript));
-        // These mounts are the kubelet's additions, and those that make our device nodes usable in a nodev /dev.
-        const added = /cgroup|\/tools|\/etc\/|serviceaccount|termination-log|\/dev\/(full|null|u?random|tty|zero)/;
-        const facts = (report: string) =>
-          [...new Set(report.split("\n"))].filter((line) =>
-            /^(mount|writes|opens|finds)/.test(line) && !added.test(line)
-          );
-        assert.ok(facts(theirs).length > 10, theirs);
-        assert.deepEqual(facts(ours).sort(), facts(theirs).sort());
-      }),
-  });
+  await stepWith(t, ["runc"], "a default pod can do no more there than under runc", () =>
+    withWorld(async (world) => {
+      const theirs = await runByRunc(world, world.spec(probeScript));
+      // These mounts are the kubelet's additions, and those that make our device nodes usable in a nodev /dev.
+      const added = /cgroup|\/tools|\/etc\/|serviceaccount|termination-log|\/dev\/(full|null|u?random|tty|zero)/;
+      const facts = (report: string) =>
+        [...new Set(report.split("\n"))].filter((line) =>
+          /^(mount|writes|opens|finds)/.test(line) && !added.test(line)
+        );
+      assert.ok(facts(theirs).length > 10, theirs);
+      assert.deepEqual(facts(ours).sort(), facts(theirs).sort());
+    }));
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { busybox } from "../../containers/launch/testing.ts";
 import { run, TestHome } from "./harness.ts";
+import { programPath } from "../../platform/deno/test_tools.ts";
 
 export const homeAddress = "192.168.77.1";
 const awayAddress = "192.168.77.2";
@@ -101,7 +101,7 @@ async function tryVolumesAndImages(home: TestHome, away: TestHome): Promise<void
   for (const [machine, name] of [[home, "from-home:1"], [away, "from-away:1"]] as const) {
     const context = `${machine.home}/context`;
     await Deno.mkdir(context);
-    await Deno.copyFile(busybox, `${context}/busybox`);
+    await Deno.copyFile(programPath("busybox"), `${context}/busybox`);
     await Deno.writeTextFile(`${context}/Dockerfile`, `FROM scratch\nCOPY busybox /\nENV NAME=${name}`);
     const built = await machine.cluster(["image", "build", context, "-t", name]);
     assert.equal(built.code, 0, built.stderr);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform, http2, sha256 } from "../../platform/deno/mod.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { createGateway } from "../../store/etcd/mod.ts";
 import { etcdctl, spawnEtcdctl, startEtcd } from "../../store/etcd/test_etcd.ts";
@@ -10,27 +10,21 @@ import { connectStore, startMember } from "../../store/mod.ts";
  * One session of Debian's etcdctl, against three members of a real etcd and against three of ours: every line that it prints
  * must be the same, but for what cannot be (ids, terms, addresses, sizes, times). Revisions are compared.
  */
-const missing = requires("etcd", "etcdctl");
-
-Deno.test({
-  name: "etcdctl prints the same for our store as for a real etcd" + (missing === null ? "" : ` (skipped: ${missing})`),
-  ignore: missing !== null,
-  async fn() {
-    const [theirs, ours] = await Promise.all([startEtcd(3), startOurs()]);
-    try {
-      const expected = new Session(theirs.endpoints);
-      const got = new Session(ours.endpoints);
-      await Promise.all([play(expected), play(got)]);
-      const different = expected.steps.flatMap((step, i) =>
-        got.steps[i] === step ? [] : [`etcd:\n${step}\n\nours:\n${got.steps[i]}\n`]
-      );
-      assert.equal(different.join("\n"), "");
-      assert.equal(got.steps.length, expected.steps.length);
-      assert.ok(got.steps.length > 70, `${got.steps.length} steps`);
-    } finally {
-      await Promise.all([theirs.stop(), ours.stop()]);
-    }
-  },
+testWith(["etcd", "etcdctl"], "etcdctl prints the same for our store as for a real etcd", async () => {
+  const [theirs, ours] = await Promise.all([startEtcd(3), startOurs()]);
+  try {
+    const expected = new Session(theirs.endpoints);
+    const got = new Session(ours.endpoints);
+    await Promise.all([play(expected), play(got)]);
+    const different = expected.steps.flatMap((step, i) =>
+      got.steps[i] === step ? [] : [`etcd:\n${step}\n\nours:\n${got.steps[i]}\n`]
+    );
+    assert.equal(different.join("\n"), "");
+    assert.equal(got.steps.length, expected.steps.length);
+    assert.ok(got.steps.length > 70, `${got.steps.length} steps`);
+  } finally {
+    await Promise.all([theirs.stop(), ours.stop()]);
+  }
 });
 
 async function startOurs(): Promise<{ endpoints: string[]; stop(): Promise<void> }> {

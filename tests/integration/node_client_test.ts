@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { admin, start } from "../../apiserver/testing.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
 
 const name = "the client's objects, leader election, informer and work queue behave the same on Node as on Deno";
 
-Deno.test(skipIf(requires("node"), name), async () => {
+testWith(["node"], name, async () => {
   const home = await Deno.makeTempDir({ prefix: "sauropod-node-client-" });
   await using server = await start();
   const authority = await createTestAuthority("test");

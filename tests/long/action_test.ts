@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded } from "../e2e/harness.ts";
 import { action } from "./github_action.ts";
 
 /** package_test.ts runs the action's script. */
-Deno.test(skipIf(requires("actionlint"), "actionlint accepts the action, and the manual's workflow"), async () => {
+testWith(["actionlint"], "actionlint accepts the action, and the manual's workflow", async () => {
   const project = await Deno.makeTempDir({ prefix: "sauropod-action-" });
   async function lint(workflow: string) {
     await Deno.writeTextFile(`${project}/.github/workflows/test.yml`, workflow);

@@ -5,9 +5,9 @@ import { escapeHtml } from "../../experiments/engine/common/page.ts";
 import type { SchedulingResult } from "../../bench/scheduling/basic.ts";
 import type { CostBreakdownResult } from "../../bench/account/run.ts";
 import type { SweepResult } from "../../bench/scheduling/sweep.ts";
-import { skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { processesUnder, run } from "../e2e/harness.ts";
-import { upstreamMissing } from "./upstream.ts";
+import { upstreamPrograms } from "./upstream.ts";
 
 /** The benchmarks, tiny: that they run, that their numbers fit together, that nothing stays. Not how fast. */
 
@@ -64,9 +64,10 @@ Deno.test("the scheduling benchmark binds every pod once, reports each pod's lat
   }
 });
 
-Deno.test({
-  ...skipIf(upstreamMissing(), "bench scheduling measures each rate on both clusters, A B B A, and plots them"),
-  async fn() {
+testWith(
+  upstreamPrograms(),
+  "bench scheduling measures each rate on both clusters, A B B A, and plots them",
+  async () => {
     await using stack = new AsyncDisposableStack();
     const out = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
     const ran = await bench(
@@ -90,7 +91,7 @@ Deno.test({
       assert.ok(plots.includes(escapeHtml(part)), part);
     }
   },
-});
+);
 
 Deno.test("the cost benchmark (`bench account`) reports each process's cost per API write and per pod, beside a baseline", async () => {
   const ran = await bench(

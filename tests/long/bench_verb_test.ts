@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { BenchReport } from "../../experiments/bench/mod.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { type Ran, succeeded, TestHome } from "../e2e/harness.ts";
 
 function reportOf(ran: Ran): BenchReport {
@@ -44,27 +44,24 @@ Deno.test("the scheduling benchmark places pods identically on live and simulate
   assert.equal(succeeded(await test.cluster(["list", "-o", "json"])).trim(), "[]");
 });
 
-Deno.test(
-  skipIf(requires("kube-scheduler"), "bench measures the real kube-scheduler through --scheduler-command"),
-  async () => {
-    await using test = await TestHome.make();
-    const command = "--scheduler-command=kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0";
-    const flags = [
-      "--all-in-one",
-      "--kubernetes-version=1.34",
-      "--warm-up=0",
-      "--pods=40",
-      "--nodes=3",
-      "--lifetime=300ms",
-      "--rate=20",
-    ];
-    const { runs: [run] } = reportOf(
-      await test.cluster(["bench", command, ...flags, "--output=json"], { timeoutMs: 180_000 }),
-    );
-    assert.deepEqual([run?.bound, Object.keys(run?.stagesMs ?? {})], [40, ["create"]]);
-    assert.ok(run && run.ended > 0 && run.preempted === 0 && (run.live?.schedulerCpuMs ?? 0) > 0);
-  },
-);
+testWith(["kube-scheduler"], "bench measures the real kube-scheduler through --scheduler-command", async () => {
+  await using test = await TestHome.make();
+  const command = "--scheduler-command=kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0";
+  const flags = [
+    "--all-in-one",
+    "--kubernetes-version=1.34",
+    "--warm-up=0",
+    "--pods=40",
+    "--nodes=3",
+    "--lifetime=300ms",
+    "--rate=20",
+  ];
+  const { runs: [run] } = reportOf(
+    await test.cluster(["bench", command, ...flags, "--output=json"], { timeoutMs: 180_000 }),
+  );
+  assert.deepEqual([run?.bound, Object.keys(run?.stagesMs ?? {})], [40, ["create"]]);
+  assert.ok(run && run.ended > 0 && run.preempted === 0 && (run.live?.schedulerCpuMs ?? 0) > 0);
+});
 
 Deno.test("a live benchmark reports an extender's time as a stage, and fails if a plug-in was disabled", async () => {
   await using test = await TestHome.make();

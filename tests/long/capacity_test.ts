@@ -8,10 +8,10 @@ import { prng } from "../../base/prng.ts";
 import { keyOf, splitKey } from "../../client/mod.ts";
 import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts";
 import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import * as generated from "./capacity/random_cluster.ts";
 import { diskDriver, RealCluster } from "./capacity/real_cluster.ts";
-import { upstreamMissing } from "./upstream.ts";
+import { upstreamPrograms } from "./upstream.ts";
 
 /**
  * Kubernetes's own controllers and scheduler fill a random cluster. `bench` answers each question from kubectl's dump,
@@ -205,8 +205,9 @@ async function install(cluster: RealCluster, files: readonly string[]): Promise<
   return items.map(({ status: _status, ...object }) => ({ ...object, metadata: splitKey(keyOf(object)) }));
 }
 
-Deno.test(
-  skipIf(upstreamMissing() ?? requires("kubectl"), "the answers of bench on a dump are what Kubernetes then does"),
+testWith(
+  [...upstreamPrograms(), "kubectl"],
+  "the answers of bench on a dump are what Kubernetes then does",
   async () => {
     await using stack = new AsyncDisposableStack();
     const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { stepWith } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 /** `tests/client_node/main.ts`, running: what it says, line by line, and a way to tell it something. */
@@ -69,37 +69,34 @@ Deno.test("@kubernetes/client-node works on Deno and on Node, where its informer
   }];
   runtimes.push({ name: "node", args: ["node", "--import", shim, bundle] });
   for (const { name, args: [command = "", ...args] } of runtimes) {
-    await t.step({
-      ...skipIf(requires(command), name),
-      async fn() {
-        await test.ok("create", "namespace", name);
-        await using program = new Program(command, [...args, name], env);
-        const learns = async (object: string) => {
-          await test.until(`${object} is created`, async () =>
-            (await test.kubectl(["create", "configmap", object, "-n", name])).code === 0);
-          await test.ok("label", "configmap", object, "-n", name, "informed=yes");
-          await program.tell(object);
-          await program.says(`knows ${object}`);
-        };
-        for (const what of ["KubeConfig", "CRUD", "patches", "watch", "exec", "port-forward", "log", "metrics"]) {
-          await program.says(`ok ${what}`);
-        }
-        await program.says("informer ready");
-        await learns("first");
-        // Deno 2.9.6 does not tell an open HTTP/2 stream of node:http2, on which client-node stands, that its connection has
-        // gone: the same program hears "terminated" on Node at once, and on Deno nothing, ever.
-        if (name === "deno") {
-          await program.tell("end");
-          return await program.says("done");
-        }
-        assert.equal((await test.cluster(["chaos", "kill", "apiserver"])).code, 0);
-        await learns("after-kill");
-        assert.equal((await test.cluster(["stop"])).code, 0);
-        assert.equal((await test.cluster(["start"], { timeoutMs: 120_000 })).code, 0);
-        await learns("after-start");
+    await stepWith(t, [command], name, async () => {
+      await test.ok("create", "namespace", name);
+      await using program = new Program(command, [...args, name], env);
+      const learns = async (object: string) => {
+        await test.until(`${object} is created`, async () =>
+          (await test.kubectl(["create", "configmap", object, "-n", name])).code === 0);
+        await test.ok("label", "configmap", object, "-n", name, "informed=yes");
+        await program.tell(object);
+        await program.says(`knows ${object}`);
+      };
+      for (const what of ["KubeConfig", "CRUD", "patches", "watch", "exec", "port-forward", "log", "metrics"]) {
+        await program.says(`ok ${what}`);
+      }
+      await program.says("informer ready");
+      await learns("first");
+      // Deno 2.9.6 does not tell an open HTTP/2 stream of node:http2, on which client-node stands, that its connection has
+      // gone: the same program hears "terminated" on Node at once, and on Deno nothing, ever.
+      if (name === "deno") {
         await program.tell("end");
-        await program.says("done");
-      },
+        return await program.says("done");
+      }
+      assert.equal((await test.cluster(["chaos", "kill", "apiserver"])).code, 0);
+      await learns("after-kill");
+      assert.equal((await test.cluster(["stop"])).code, 0);
+      assert.equal((await test.cluster(["start"], { timeoutMs: 120_000 })).code, 0);
+      await learns("after-start");
+      await program.tell("end");
+      await program.says("done");
     });
   }
 });

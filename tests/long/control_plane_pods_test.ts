@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
 
 const objects = `
@@ -36,7 +36,7 @@ spec:
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test(skipIf(requires("curl"), "the control plane appears as kube-system pods, as in kind"), async (t) => {
+  testWith(["curl"], "the control plane appears as kube-system pods, as in kind", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "" });
     const shape = ["--control-planes", "1", "--workers", "1", "--runtime", "container", "--addons", "storage"];
     const up = await test.cluster(["up", ...shape, "--wait", "120s"], { timeoutMs: 180_000 });

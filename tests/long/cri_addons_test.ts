@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
-import { containerdMissing, inOwnNamespaces, startContainerd, testImage } from "../../kubelet/runtime/cri/testing.ts";
+import {
+  containerdObstacle,
+  containerdPrograms,
+  inOwnNamespaces,
+  startContainerd,
+  testImage,
+} from "../../kubelet/runtime/cri/testing.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 
 /** @param directory containerd's */
 async function runAddOns(directory: string): Promise<void> {
@@ -32,11 +39,10 @@ async function runAddOns(directory: string): Promise<void> {
 
 if (Deno.args[0] === "inside") await runAddOns(Deno.args[1] ?? "");
 else {
-  const missing = containerdMissing();
-  Deno.test({
-    name: `DNS and other built-in images run under containerd${missing === null ? "" : ` (skipped: ${missing})`}`,
-    ignore: missing !== null,
-    async fn() {
+  testWith(
+    containerdPrograms,
+    skipIf(containerdObstacle(), "DNS and other built-in images run under containerd"),
+    async () => {
       const directory = await Deno.makeTempDir({ prefix: "sauropod-cri-" });
       const args = [
         "run",
@@ -52,5 +58,5 @@ else {
       await Deno.remove(directory, { recursive: true });
       assert.ok(success, new TextDecoder().decode(stderr));
     },
-  });
+  );
 }

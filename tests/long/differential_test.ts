@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { skipReason } from "../../containers/testing/own_network.ts";
-import { skipIf } from "../../platform/deno/test_tools.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { listing, unexplained } from "../differential/report.ts";
 import { runSuites, suites } from "../differential/run.ts";
 import { laterGates, type Target } from "../differential/target.ts";
 import { run, succeeded } from "../e2e/harness.ts";
-import { upstreamMissing } from "./upstream.ts";
+import { upstreamPrograms } from "./upstream.ts";
 
 /** The scenarios of lost nodes wait for half a minute, and need a machine that is not busy. */
 const all = Object.keys(suites).filter((name) => name !== "lost-nodes" && name !== "connections");
@@ -25,8 +25,9 @@ const runs: readonly [title: string, target: Target, suites: readonly string[]][
 ];
 
 for (const [title, target, names] of runs) {
-  const obstacle = upstreamMissing(target.kubernetesVersion) ?? (names.includes("connections") ? skipReason() : null);
-  Deno.test(
+  const obstacle = names.includes("connections") ? skipReason() : null;
+  testWith(
+    upstreamPrograms(target.kubernetesVersion),
     skipIf(obstacle, `Sauropod responds like Kubernetes ${title}`),
     async (t) => {
       for await (const [name, results] of runSuites(names, { only: /^/, slice: true, cache: false, target })) {
@@ -39,8 +40,9 @@ for (const [title, target, names] of runs) {
   );
 }
 
-Deno.test(
-  skipIf(upstreamMissing("1.34"), "deno task differential finds no difference from the objects of Kubernetes 1.34"),
+testWith(
+  upstreamPrograms("1.34"),
+  "deno task differential finds no difference from the objects of Kubernetes 1.34",
   async () => {
     const args = ["task", "--quiet", "differential", "objects", "--slice", "--kubernetes-version", "1.34"];
     assert.match(succeeded(await run(Deno.execPath(), args, { timeoutMs: 590_000 })), /^[1-9]\d* passed, 0 failed$/m);

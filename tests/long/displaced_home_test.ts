@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { processesUnder, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
 
 const mainPath = new URL("../../cluster/main.ts", import.meta.url).pathname;
 const small = ["--all-in-one", "--workers", "1", "--runtime", "hollow", "--addons", "none"];
@@ -22,8 +23,10 @@ Deno.test("cluster: down stops a cluster whose directory was deleted, and spares
 });
 
 Deno.test({
-  name: "the `doctor` command still prints its diagnosis when the disk is full",
-  ignore: Deno.uid() !== 0,
+  ...skipIf(
+    Deno.uid() === 0 ? null : "this test runs as root",
+    "the `doctor` command still prints its diagnosis when the disk is full",
+  ),
   async fn() {
     await using test = await TestHome.make();
     const script = 'mount -t tmpfs -o size=4k none "$0" && echo x >"$0/fill" && SAUROPOD_HOME="$0" exec "$@"';

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
-import { requires } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { etcdctl, startEtcd } from "../../store/etcd/test_etcd.ts";
 import { type Ran, run, TestHome } from "../e2e/harness.ts";
 
-const missing = requires("etcd", "etcdctl");
-const skipped = missing === null ? "" : ` (skipped: ${missing})`;
 const env = { ETCDCTL_API: "3" };
 const small = ["--control-planes", "1", "--workers", "1", "--wait", "90s"];
 
@@ -34,10 +32,10 @@ async function assertMutualTls(test: TestHome): Promise<void> {
   assert.equal(stranger.stdout, "");
 }
 
-Deno.test({
-  name: `a member added to a running store has an etcd endpoint, through restarts, until it is removed${skipped}`,
-  ignore: missing !== null,
-  async fn(t) {
+testWith(
+  ["etcd", "etcdctl"],
+  "a member added to a running store has an etcd endpoint, through restarts, until it is removed",
+  async (t) => {
     await using test = await TestHome.make();
     const up = await test.cluster(["up", ...small], { timeoutMs: 120_000 });
     assert.equal(up.code, 0, up.stderr);
@@ -100,12 +98,12 @@ Deno.test({
     await Promise.all([cluster("member", "add"), cluster("member", "add")]);
     await healthy(3);
   },
-});
+);
 
-Deno.test({
-  name: `removing a member with etcdctl from a single-process cluster does not stop the other members${skipped}`,
-  ignore: missing !== null,
-  async fn() {
+testWith(
+  ["etcd", "etcdctl"],
+  "removing a member with etcdctl from a single-process cluster does not stop the other members",
+  async () => {
     await using test = await TestHome.make();
     const flags = ["--all-in-one", "--control-planes", "3", "--workers", "1", "--wait", "90s"];
     const up = await test.cluster(["up", ...flags], { timeoutMs: 120_000 });
@@ -117,13 +115,12 @@ Deno.test({
     await test.until("both are healthy", async () => (await ask("endpoint", "health")).code === 0);
     await test.ok("get", "namespaces");
   },
-});
+);
 
-Deno.test({
-  name:
-    `up passes etcd's quota and compaction flags to the store, where they take effect and persist across start${skipped}`,
-  ignore: missing !== null,
-  async fn() {
+testWith(
+  ["etcd", "etcdctl"],
+  "up passes etcd's quota and compaction flags to the store, where they take effect and persist across start",
+  async () => {
     await using test = await TestHome.make();
     const flags = ["--quota-backend-bytes", "4000000", "--corrupt-check-time", "0", "--encrypt-secrets"];
     const compaction = ["--auto-compaction-mode", "revision", "--auto-compaction-retention", "20"];
@@ -164,28 +161,24 @@ Deno.test({
       assert.equal((await test.cluster(["start"], { timeoutMs: 120_000 })).code, 0);
     }
   },
-});
+);
 
-Deno.test({
-  name: `up --store etcd:// runs a cluster that stores its objects in a real etcd${skipped}`,
-  ignore: missing !== null,
-  async fn() {
-    await using test = await TestHome.make();
-    const etcd = await startEtcd(1);
-    try {
-      const url = etcd.endpoints.map((endpoint) => endpoint.replace("tcp:", "")).join();
-      const flags = ["--all-in-one", "--store", `etcd://${url}`];
-      const up = await test.cluster(["up", ...small, ...flags], { timeoutMs: 120_000 });
-      assert.equal(up.code, 0, up.stderr);
-      assert.deepEqual((await test.status()).etcd, [`http://${url}`]);
-      await test.ok("create", "configmap", "there", "--from-literal=a=b");
-      const { stdout } = await etcdctl(etcd.endpoints, ["get", "/registry/configmaps/default/there"]);
-      assert.match(stdout, /"a":"b"/);
-      await test.ok("apply", "-f", "examples/hello.yaml");
-      await test.ok("rollout", "status", "deploy/hello", "--timeout=60s");
-    } finally {
-      await test.cluster(["down", "--all"]);
-      await etcd.stop();
-    }
-  },
+testWith(["etcd", "etcdctl"], "up --store etcd:// runs a cluster that stores its objects in a real etcd", async () => {
+  await using test = await TestHome.make();
+  const etcd = await startEtcd(1);
+  try {
+    const url = etcd.endpoints.map((endpoint) => endpoint.replace("tcp:", "")).join();
+    const flags = ["--all-in-one", "--store", `etcd://${url}`];
+    const up = await test.cluster(["up", ...small, ...flags], { timeoutMs: 120_000 });
+    assert.equal(up.code, 0, up.stderr);
+    assert.deepEqual((await test.status()).etcd, [`http://${url}`]);
+    await test.ok("create", "configmap", "there", "--from-literal=a=b");
+    const { stdout } = await etcdctl(etcd.endpoints, ["get", "/registry/configmaps/default/there"]);
+    assert.match(stdout, /"a":"b"/);
+    await test.ok("apply", "-f", "examples/hello.yaml");
+    await test.ok("rollout", "status", "deploy/hello", "--timeout=60s");
+  } finally {
+    await test.cluster(["down", "--all"]);
+    await etcd.stop();
+  }
 });

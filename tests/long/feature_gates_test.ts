@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { gateHistories, type GateName } from "../../api/versions/gates.ts";
 import { featuresOf, gateState } from "../../api/versions/mod.ts";
 import { versionDocument } from "../../apiserver/discovery/documents.ts";
-import { skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { startKubernetes } from "../differential/servers.ts";
-import { upstreamMissing, upstreamVersions } from "./upstream.ts";
+import { upstreamPrograms, upstreamVersions } from "./upstream.ts";
 
 for (const version of upstreamVersions) {
   const name = `the table of gates and /version equal those of kube-apiserver ${version}`;
-  Deno.test(skipIf(upstreamMissing(version), name), async () => {
+  testWith(upstreamPrograms(version), name, async () => {
     const target = { kubernetesVersion: version, featureGates: [] };
     await using server = await startKubernetes(target);
     const metrics = await (await server.fetch("/metrics")).text();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { FederationStatus } from "../../cli/federation/status.ts";
-import { skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { type Ran, TestHome } from "../e2e/harness.ts";
-import { startUpstream, upstreamMissing } from "./upstream.ts";
+import { startUpstream, upstreamPrograms } from "./upstream.ts";
 
 /** The life cycle of a federation and of its members. tutorial_test.ts has the failover, with containers. */
 
@@ -229,8 +229,9 @@ Deno.test("federation commands do not mistake a user's cluster for a deleted mem
   });
 });
 
-Deno.test(
-  skipIf(upstreamMissing(), "a real kube-apiserver joins a federation, receives objects, keeps its own, and leaves"),
+testWith(
+  upstreamPrograms(),
+  "a real kube-apiserver joins a federation, receives objects, keeps its own, and leaves",
   async () => {
     await using upstream = await startUpstream();
     await using test = await TestHome.make(simulated);

@@ -3,7 +3,7 @@ import type { NetworkPolicy, Pod } from "../../api/gen/types.ts";
 import { networkPolicies, pods } from "../../api/resources.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { type Machine, runShell, subnet } from "../../experiments/engine/subjects/machines.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { eventually, makeNetwork } from "../machines/network.ts";
 
 /** Drops what a machine sends, as a cloud's network does. @param match an nftables expression */
@@ -15,7 +15,7 @@ EOF`);
 
 asRootInOwnNetwork(import.meta.url, () => {
   const name = "joining a machine falls back to VXLAN if pod IPs are dropped, and status reports if that fails too";
-  Deno.test(skipIf(requires("nft", "iptables"), name), async () => {
+  testWith(["nft", "iptables"], name, async () => {
     await using network = await makeNetwork();
     const a = await network.add("filtered-a");
     const b = await network.add("filtered-b");
@@ -43,8 +43,9 @@ asRootInOwnNetwork(import.meta.url, () => {
     assert.doesNotMatch(await runShell(`${a.enter} iptables -S`), /sauropod/);
   });
 
-  Deno.test(
-    skipIf(requires("nft", "iptables"), "two machines that share a cgroup tree and a cluster name do not interfere"),
+  testWith(
+    ["nft", "iptables"],
+    "two machines that share a cgroup tree and a cluster name do not interfere",
     async (t) => {
       await using network = await makeNetwork();
       const a = await network.add("twin");

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { shellWord } from "../../base/shell.ts";
 import { fetchedTool, helmTool } from "../../cli/npm_tools.ts";
 import { skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { findKubectl, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { runOnTutorialCluster } from "../manual/openings.ts";
 import { consoleBlocks, isPrinted, type Step } from "../manual/pages.ts";
@@ -18,17 +18,18 @@ const timeoutMs = 300_000;
 
 /** Returns a page's steps. Before its last step removes the shared cluster, other pages' first commands use it. */
 function stepsOf(page: string): Step[] {
+  // The README's first block is for a clone, and `install` has run its second.
+  if (page === readme) return consoleBlocks(page).slice(2).flat();
   const steps = consoleBlocks(page).flat();
-  if (page === readme) return steps.slice(1); // `install` has run the first.
   if (page !== pageWithSharedCluster) return steps;
   const waitForDns = { command: "kubectl -n kube-system rollout status deployment/coredns", shown: [] };
   const openings = runOnTutorialCluster.flatMap((other) => consoleBlocks(other)[0] ?? assert.fail(other));
   return steps.toSpliced(-1, 0, waitForDns, ...openings);
 }
 
-/** Runs the README's first command, and then deletes the clone. @return the directory of the installed programs */
+/** Runs the README's command that installs the package, and then deletes the clone. @return the directory of the installed programs */
 async function install(directory: string): Promise<string> {
-  const [first, second = ""] = consoleBlocks(readme)[0]?.[0]?.command.split(" && ") ?? [];
+  const [first, second = ""] = consoleBlocks(readme)[1]?.[0]?.command.split(" && ") ?? [];
   assert.equal(first, packCommand);
   assert.ok(second.includes(tarballName), second);
   const clone = `${directory}/clone`;
@@ -116,13 +117,12 @@ async function followPage(page: string, programs: string, denoCache: string): Pr
   }
 }
 
-const missing = Deno.uid() !== 0
-  ? "this test runs as root"
-  : whyCannotPack ?? skipReason() ?? requires("curl", "busybox");
+const obstacle = Deno.uid() !== 0 ? "this test runs as root" : whyCannotPack ?? skipReason();
 
 /** Registers a test that installs the package, and has a step for each page. */
 export function testPages(pages: readonly string[]): void {
-  Deno.test(skipIf(missing, `the installed package runs the commands of ${pages.join(", ")}`), async (t) => {
+  const title = skipIf(obstacle, `the installed package runs the commands of ${pages.join(", ")}`);
+  testWith(["curl", "busybox"], title, async (t) => {
     await using stack = new AsyncDisposableStack();
     const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
     const programs = await install(directory);

@@ -21,7 +21,8 @@ import {
   PodSubmitter,
   startOurs,
 } from "./scheduling_clusters.ts";
-import { startUpstream, upstreamMissing, type UpstreamVersion } from "./upstream.ts";
+import { startUpstream, upstreamPrograms, type UpstreamVersion } from "./upstream.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 
 /**
  * Random pods go one by one to our scheduler and to the real kube-scheduler, which must decide the same. An extender
@@ -145,8 +146,7 @@ async function compareWithUpstream(
 }
 
 function testAgainst(version: UpstreamVersion, title: string, body: () => Promise<void>): void {
-  const missing = upstreamMissing(version);
-  Deno.test(`${title}${missing === null ? "" : ` (skipped: ${missing})`}`, { ignore: missing !== null }, body);
+  testWith(upstreamPrograms(version), title, body);
 }
 
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {

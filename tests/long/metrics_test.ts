@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 /** The metrics that each kind of component must have, besides those that all have. */
@@ -110,7 +110,7 @@ for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]
   });
 }
 
-Deno.test(skipIf(requires("promtool"), "Prometheus accepts the example configuration"), async () => {
+testWith(["promtool"], "Prometheus accepts the example configuration", async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-prometheus-" });
   try {
     for (const file of ["prometheus.yml", "alerts.yml"]) {

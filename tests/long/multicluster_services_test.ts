@@ -5,6 +5,7 @@ import { until } from "../../platform/deno/test_wait.ts";
 import { processesUnder, type Ran, succeeded, TestHome } from "../e2e/harness.ts";
 import { busyboxArchive } from "./busybox_image.ts";
 import { ordinaryUser } from "./ordinary_user.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 
 interface User {
   readonly home: string;
@@ -118,12 +119,12 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("members of a federation run by root reach each other's Services", async (t) => {
+  testWith(["busybox"], "members of a federation run by root reach each other's Services", async (t) => {
     await using home = await TestHome.make();
     await tryFederation(t, home);
   });
 
-  Deno.test("members of a rootless federation reach each other's Services", async (t) => {
+  testWith(["busybox"], "members of a rootless federation reach each other's Services", async (t) => {
     const user = await ordinaryUser(54_322, 710_000_000);
     try {
       await tryFederation(t, { ...user, kubectl: (args) => user.run(user.kubectl, args) });

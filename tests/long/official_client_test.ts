@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { featuresOf } from "../../api/versions/mod.ts";
 import { type AnyJson, start } from "../../apiserver/testing.ts";
-import { findTool, requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { findTool, testWith } from "../../platform/deno/test_tools.ts";
 
 const featureGates = [
   "ClusterTrustBundle",
@@ -71,31 +71,28 @@ function modelOf(models: Models, type: string): Readonly<Record<string, string>>
 
 for (const kubernetesVersion of ["1.35", "1.36", "1.37"] as const) {
   const tool = `python-client-${kubernetesVersion}`;
-  Deno.test(
-    skipIf(requires(tool), `${kubernetesVersion} has the paths, kinds and fields of the official client`),
-    async () => {
-      const client = `${dirname(Deno.realPathSync(findTool(tool) ?? ""))}/client`;
-      const models = readModels(client);
-      const theirPaths = readPaths(client);
-      await using server = await start({ config: { features: featuresOf({ kubernetesVersion, featureGates }) } });
-      const { paths, definitions } = (await server.get("/openapi/v2")).body;
+  testWith([tool], `${kubernetesVersion} has the paths, kinds and fields of the official client`, async () => {
+    const client = `${dirname(Deno.realPathSync(findTool(tool) ?? ""))}/client`;
+    const models = readModels(client);
+    const theirPaths = readPaths(client);
+    await using server = await start({ config: { features: featuresOf({ kubernetesVersion, featureGates }) } });
+    const { paths, definitions } = (await server.get("/openapi/v2")).body;
 
-      const ourPaths = new Set(
-        Object.keys(paths).filter((path) => path.startsWith("/api") && !path.includes("/watch/")),
-      );
-      assert.deepEqual([...ourPaths.difference(theirPaths)], []);
-      const lacking = [...theirPaths.difference(ourPaths)].filter((path) => /^\/(api|apis\/[^/{]+)\/v\d+\//.test(path));
-      assert.deepEqual(lacking.filter((path) => !gatedPaths.includes(path)), []);
+    const ourPaths = new Set(
+      Object.keys(paths).filter((path) => path.startsWith("/api") && !path.includes("/watch/")),
+    );
+    assert.deepEqual([...ourPaths.difference(theirPaths)], []);
+    const lacking = [...theirPaths.difference(ourPaths)].filter((path) => /^\/(api|apis\/[^/{]+)\/v\d+\//.test(path));
+    assert.deepEqual(lacking.filter((path) => !gatedPaths.includes(path)), []);
 
-      const types = Object.entries<AnyJson>(definitions).filter(([type, { properties }]) =>
-        properties && /\.v\d/.test(type)
-      );
-      assert.ok(types.length > 500);
-      for (const [type, { properties }] of types) {
-        const ours = Object.entries(properties).map(([name, schema]) => [name, pythonType(schema, definitions)]);
-        const theirs = Object.entries(modelOf(models, type) ?? {}).map(([name, python]) => [name, normalized(python)]);
-        assert.deepEqual({ [type]: Object.fromEntries(ours) }, { [type]: Object.fromEntries(theirs) });
-      }
-    },
-  );
+    const types = Object.entries<AnyJson>(definitions).filter(([type, { properties }]) =>
+      properties && /\.v\d/.test(type)
+    );
+    assert.ok(types.length > 500);
+    for (const [type, { properties }] of types) {
+      const ours = Object.entries(properties).map(([name, schema]) => [name, pythonType(schema, definitions)]);
+      const theirs = Object.entries(modelOf(models, type) ?? {}).map(([name, python]) => [name, normalized(python)]);
+      assert.deepEqual({ [type]: Object.fromEntries(ours) }, { [type]: Object.fromEntries(theirs) });
+    }
+  });
 }

@@ -1,14 +1,8 @@
 import { askBy } from "../../addons/logging/testing.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
 import { run, succeeded } from "../e2e/harness.ts";
 import { Background } from "./background.ts";
-
-/** Why there is none; null when there is one. */
-export function openSearchMissing(): string | null {
-  return requires("opensearch");
-}
 
 /** One node of OpenSearch on loopback, which ends with `stack`. @param javaFlags its heap, for one */
 export async function startOpenSearch(stack: AsyncDisposableStack, javaFlags: readonly string[]) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findTool, requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { findTool, testWith } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
 
@@ -8,7 +8,7 @@ const cwd = `${root}examples/operator`;
 const go = `${root}.ci/go`;
 const timeoutMs = 600_000;
 
-Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "envtest and explore run a real operator"), async (t) => {
+testWith(["go", "etcd", "kube-apiserver"], "envtest and explore run a real operator", async (t) => {
   await using test = await TestHome.make();
   const operator = `${test.home}/operator`;
   const suite = `${test.home}/suite`;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import type { ExperimentReport } from "../../experiments/mod.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { stepWith, testWith } from "../../platform/deno/test_tools.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
 import { eventuallyEquals } from "../../proxy/testing/world.ts";
 import { root, run, TestHome } from "../e2e/harness.ts";
@@ -132,130 +132,136 @@ async function loseWorkers(test: TestHome, { mode, ok }: Awaited<ReturnType<type
 }
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("Services, DNS and NetworkPolicies work in two clusters on one host, with the nftables and userspace proxies", async (t) => {
-    await using test = await TestHome.make();
-    const nft = await upCluster(test, "nft");
-    const userspace = await upCluster(test, "userspace");
-    const inBoth = (use: (cluster: typeof nft) => Promise<unknown>) => () => Promise.all([nft, userspace].map(use));
-    const balancerOf = ({ field }: typeof nft) => field("service/web", ".status.loadBalancer.ingress[0].ip");
-    async function step(name: string, programs: string, fn: () => Promise<unknown>) {
-      await t.step({ ...skipIf(requires(...programs.split(" ")), name), fn: async () => void await fn() });
-    }
-    await inBoth(({ ok }) => ok("wait", "--for=condition=Ready", "pods", "--all", "-A", "--timeout=55s"))();
+  // Pods of the process runtime use these too, so the clusters must be started with them.
+  testWith(
+    ["curl", "dig"],
+    "Services, DNS and NetworkPolicies work in two clusters on one host, with the nftables and userspace proxies",
+    async (t) => {
+      await using test = await TestHome.make();
+      const nft = await upCluster(test, "nft");
+      const userspace = await upCluster(test, "userspace");
+      const inBoth = (use: (cluster: typeof nft) => Promise<unknown>) => () => Promise.all([nft, userspace].map(use));
+      const balancerOf = ({ field }: typeof nft) => field("service/web", ".status.loadBalancer.ingress[0].ip");
+      async function step(name: string, programs: string, fn: () => Promise<unknown>) {
+        await stepWith(t, programs.split(" "), name, async () => void await fn());
+      }
+      await inBoth(({ ok }) => ok("wait", "--for=condition=Ready", "pods", "--all", "-A", "--timeout=55s"))();
 
-    await step(
-      "1,000 requests to a balancer's address are spread evenly",
-      "curl",
-      inBoth(async (cluster) => {
-        const address = await balancerOf(cluster);
-        await test.until("all pods answer", async () => new Set(await answers(address, 30)).size === 3);
-        const all = await answers(address, 1_000);
-        const counts = servers.map((name) => all.filter((each) => each === name).length);
-        assert.equal(all.length, 1_000);
-        // Two degrees of freedom, p = 1e-6.
-        assert.ok(counts.reduce((sum, count) => sum + (count - 1_000 / 3) ** 2 / (1_000 / 3), 0) < 27.6, `${counts}`);
-      }),
-    );
+      await step(
+        "1,000 requests to a balancer's address are spread evenly",
+        "curl",
+        inBoth(async (cluster) => {
+          const address = await balancerOf(cluster);
+          await test.until("all pods answer", async () => new Set(await answers(address, 30)).size === 3);
+          const all = await answers(address, 1_000);
+          const counts = servers.map((name) => all.filter((each) => each === name).length);
+          assert.equal(all.length, 1_000);
+          // Two degrees of freedom, p = 1e-6.
+          assert.ok(counts.reduce((sum, count) => sum + (count - 1_000 / 3) ** 2 / (1_000 / 3), 0) < 27.6, `${counts}`);
+        }),
+      );
 
-    await step(
-      "dig is answered in a pod and on the machine",
-      "dig",
-      inBoth(async ({ field, inPod }) => {
-        const web = await field("service/web", ".spec.clusterIP");
-        await eventuallyEquals(
-          () => inPod("client-0", "dig +short +search web; dig +short +search +tcp web"),
-          `${web}\n${web}`,
-        );
-        const dns = await field("service/kube-dns", ".spec.clusterIP", "-n", "kube-system");
-        assert.equal(await test.runs("dig", "+short", `@${dns}`, "web.default.svc.cluster.local"), `${web}\n`);
-      }),
-    );
+      await step(
+        "dig is answered in a pod and on the machine",
+        "dig",
+        inBoth(async ({ field, inPod }) => {
+          const web = await field("service/web", ".spec.clusterIP");
+          await eventuallyEquals(
+            () => inPod("client-0", "dig +short +search web; dig +short +search +tcp web"),
+            `${web}\n${web}`,
+          );
+          const dns = await field("service/kube-dns", ".spec.clusterIP", "-n", "kube-system");
+          assert.equal(await test.runs("dig", "+short", `@${dns}`, "web.default.svc.cluster.local"), `${web}\n`);
+        }),
+      );
 
-    await step(
-      "pods reach their own cluster's balancer and not the other's",
-      "curl",
-      inBoth(async (cluster) => {
-        for (const other of [nft, userspace]) {
-          const said = await cluster.inPod("client-0", `curl -s -m 5 http://${await balancerOf(other)}/healthz`);
-          assert.equal(said, other === cluster ? "ok" : "");
-        }
-      }),
-    );
+      await step(
+        "pods reach their own cluster's balancer and not the other's",
+        "curl",
+        inBoth(async (cluster) => {
+          for (const other of [nft, userspace]) {
+            const said = await cluster.inPod("client-0", `curl -s -m 5 http://${await balancerOf(other)}/healthz`);
+            assert.equal(said, other === cluster ? "ok" : "");
+          }
+        }),
+      );
 
-    await step(
-      "3 x 3 pods reach each other as the evaluator says, by address and by name",
-      "curl",
-      inBoth(async ({ apply, list, field, inPod }) => {
-        await apply(policies);
-        const objects = { policies: await list("netpol"), pods: await list("pods"), namespaces: await list("ns") };
-        const addresses = async (app: string) =>
-          (await field("pods", ".items[*].status.podIP", "-l", `app=${app}`)).split(" ");
-        const targets = await addresses("web");
-        const expected = (await addresses("client")).map((from) =>
-          targets.flatMap((to, i) =>
-            evaluate(objects, { from, to, protocol: "TCP", port: 8080 }) ? [`${to}:8080`, servers[i]] : []
-          ).sort()
-        );
-        assert.deepEqual(expected.map(({ length }) => length / 2), [2, 1, 1]);
-        const all = [...targets.map((ip) => `${ip}:8080`), ...servers].join(" ");
-        const script = `for to in ${all}; do curl -sf -m 1.5 -o /dev/null http://$to/healthz && echo $to & done; wait`;
-        await eventuallyEquals(
-          () => Promise.all(clients.map(async (name) => (await inPod(name, script)).split("\n").sort())),
-          expected,
-        );
-      }),
-    );
+      await step(
+        "3 x 3 pods reach each other as the evaluator says, by address and by name",
+        "curl",
+        inBoth(async ({ apply, list, field, inPod }) => {
+          await apply(policies);
+          const objects = { policies: await list("netpol"), pods: await list("pods"), namespaces: await list("ns") };
+          const addresses = async (app: string) =>
+            (await field("pods", ".items[*].status.podIP", "-l", `app=${app}`)).split(" ");
+          const targets = await addresses("web");
+          const expected = (await addresses("client")).map((from) =>
+            targets.flatMap((to, i) =>
+              evaluate(objects, { from, to, protocol: "TCP", port: 8080 }) ? [`${to}:8080`, servers[i]] : []
+            ).sort()
+          );
+          assert.deepEqual(expected.map(({ length }) => length / 2), [2, 1, 1]);
+          const all = [...targets.map((ip) => `${ip}:8080`), ...servers].join(" ");
+          const script =
+            `for to in ${all}; do curl -sf -m 1.5 -o /dev/null http://$to/healthz && echo $to & done; wait`;
+          await eventuallyEquals(
+            () => Promise.all(clients.map(async (name) => (await inPod(name, script)).split("\n").sort())),
+            expected,
+          );
+        }),
+      );
 
-    await step("nft reads the tables", "nft", async () => {
-      const rules = await test.runs("nft", "list", "ruleset");
-      assert.ok(rules.includes(`${await balancerOf(nft)} . tcp . 80 . `), rules);
-      assert.ok(!rules.includes(`${await balancerOf(userspace)} . tcp`), rules);
-    });
+      await step("nft reads the tables", "nft", async () => {
+        const rules = await test.runs("nft", "list", "ruleset");
+        assert.ok(rules.includes(`${await balancerOf(nft)} . tcp . 80 . `), rules);
+        assert.ok(!rules.includes(`${await balancerOf(userspace)} . tcp`), rules);
+      });
 
-    await step(
-      "of 1,000 requests at most 1 % are lost with a pod, and none after",
-      "curl",
-      inBoth(async (cluster) => {
-        const address = await balancerOf(cluster);
-        const [during] = await Promise.all([answers(address, 1_000), cluster.ok("delete", "pod", "web-2")]);
-        console.log(
-          `${cluster.mode}: ${1_000 - during.length} lost, ${
-            during.filter((name) => name === "web-2").length
-          } by the pod`,
-        );
-        // The kernel tries no second endpoint: what it loses depends on how fast the machine tells it.
-        if (cluster === userspace) assert.ok(during.length >= 990);
-        await eventuallyEquals(
-          async () => (await answers(address, 100)).filter((name) => name !== "web-2").length,
-          100,
-        );
-      }),
-    );
+      await step(
+        "of 1,000 requests at most 1 % are lost with a pod, and none after",
+        "curl",
+        inBoth(async (cluster) => {
+          const address = await balancerOf(cluster);
+          const [during] = await Promise.all([answers(address, 1_000), cluster.ok("delete", "pod", "web-2")]);
+          console.log(
+            `${cluster.mode}: ${1_000 - during.length} lost, ${
+              during.filter((name) => name === "web-2").length
+            } by the pod`,
+          );
+          // The kernel tries no second endpoint: what it loses depends on how fast the machine tells it.
+          if (cluster === userspace) assert.ok(during.length >= 990);
+          await eventuallyEquals(
+            async () => (await answers(address, 100)).filter((name) => name !== "web-2").length,
+            100,
+          );
+        }),
+      );
 
-    await step("three members of etcd find each other by name", "etcd etcdctl", async () => {
-      await nft.apply(etcd);
-      const at = (i: number) => `ETCDCTL_API=3 etcdctl --command-timeout 2s --endpoints http://etcd-${i}.etcd:2379`;
-      const script = `${at(0)} put key value && ${at(1)} get key && ${at(2)} get key`;
-      await test.until("all have what one was told", async () =>
-        await nft.inPod("client-0", script) === "OK\nkey\nvalue\nkey\nvalue");
-    });
+      await step("three members of etcd find each other by name", "etcd etcdctl", async () => {
+        await nft.apply(etcd);
+        const at = (i: number) => `ETCDCTL_API=3 etcdctl --command-timeout 2s --endpoints http://etcd-${i}.etcd:2379`;
+        const script = `${at(0)} put key value && ${at(1)} get key && ${at(2)} get key`;
+        await test.until("all have what one was told", async () =>
+          await nft.inPod("client-0", script) === "OK\nkey\nvalue\nkey\nvalue");
+      });
 
-    await step(
-      "with nftables, a Service recovers while either worker is cut off or dead",
-      "nft",
-      () => loseWorkers(test, nft),
-    );
+      await step(
+        "with nftables, a Service recovers while either worker is cut off or dead",
+        "nft",
+        () => loseWorkers(test, nft),
+      );
 
-    await step("down takes one cluster's tables away, and the other goes on", "nft curl", async () => {
-      assert.equal((await test.cluster(["down", "--name", "nft"])).code, 0);
-      assert.match(await test.runs("nft", "list", "tables"), /^(table ip sauropod-\d+(-policies)?\n){2}$/);
-      assert.equal(await userspace.inPod("client-0", "curl -s http://web-1/healthz"), "ok");
-    });
+      await step("down takes one cluster's tables away, and the other goes on", "nft curl", async () => {
+        assert.equal((await test.cluster(["down", "--name", "nft"])).code, 0);
+        assert.match(await test.runs("nft", "list", "tables"), /^(table ip sauropod-\d+(-policies)?\n){2}$/);
+        assert.equal(await userspace.inPod("client-0", "curl -s http://web-1/healthz"), "ok");
+      });
 
-    await step(
-      "in user space, a Service recovers while either worker is cut off or dead",
-      "nft",
-      () => loseWorkers(test, userspace),
-    );
-  });
+      await step(
+        "in user space, a Service recovers while either worker is cut off or dead",
+        "nft",
+        () => loseWorkers(test, userspace),
+      );
+    },
+  );
 });

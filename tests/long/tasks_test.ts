@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
 import { smallestForms } from "../tasks/forms.ts";
 
 for (const [task, form] of Object.entries(smallestForms)) {
   const { args = [], env, prints, exitCodes = [0], needsRoot, programs = [] } = form;
-  const obstacle = needsRoot && Deno.uid() !== 0 ? "this test runs as root" : requires(...programs);
-  Deno.test(skipIf(obstacle, `deno task ${task} passes a minimal smoke run`), async () => {
+  const obstacle = needsRoot && Deno.uid() !== 0 ? "this test runs as root" : null;
+  testWith(programs, skipIf(obstacle, `deno task ${task} passes a minimal smoke run`), async () => {
     const home = await Deno.makeTempDir({ prefix: "sauropod-tasks-" });
     await using cleanUp = new AsyncDisposableStack();
     cleanUp.defer(() => Deno.remove(home, { recursive: true }));

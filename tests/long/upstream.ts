@@ -4,7 +4,6 @@ import { createRestClient, createTransport, type RestClient } from "../../client
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { apiServerFlags, Program, writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
 
@@ -39,10 +38,10 @@ export interface UpstreamOptions {
 
 const readyMs = 180_000;
 
-/** Why there is none; null when there is one. */
-export function upstreamMissing(version = defaultUpstreamVersion): string | null {
+/** Returns the programs of a real control plane, which a test that starts one declares. */
+export function upstreamPrograms(version = defaultUpstreamVersion): string[] {
   const programs = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-  return requires(...programs.map((name) => upstreamProgram(name, version)), "etcd");
+  return [...programs.map((name) => upstreamProgram(name, version)), "etcd"];
 }
 
 /** Returns the command of a program. Other versions than the default are installed beside a directory of the PATH. */

@@ -5,7 +5,7 @@ import { leases } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { readRoster } from "../../cluster/operations/machines/roster_object.ts";
 import { type Machine, runShell } from "../../experiments/engine/subjects/machines.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { succeeded } from "../e2e/harness.ts";
 import { eventually, figure, makeNetwork, readySince, secondsOf, setting, sleep, Writer } from "./network.ts";
 
@@ -48,71 +48,67 @@ async function delayCables(machines: readonly Machine[], delayMs: number): Promi
 }
 
 export function defineFigureTests(): void {
-  Deno.test(
-    skipIf(requires("curl"), "figures: no write is lost in joins, leader machine losses and a partition"),
-    async (t) => {
-      await using network = await makeNetwork();
-      const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;
-      const [a, b, c] = all;
-      await a.up("--workers", "1", "--addons", "none");
-      const command = await a.invite("--control-plane");
-      await t.step("no write fails during a join", async () => {
-        using client = a.client();
+  testWith(["curl"], "figures: no write is lost in joins, leader machine losses and a partition", async (t) => {
+    await using network = await makeNetwork();
+    const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;
+    const [a, b, c] = all;
+    await a.up("--workers", "1", "--addons", "none");
+    const command = await a.invite("--control-plane");
+    await t.step("no write fails during a join", async () => {
+      using client = a.client();
+      await using writer = new Writer(client);
+      figure("join", [await secondsOf(() => b.join(command)), await secondsOf(() => c.join(command))]);
+      await c.untilSurvivesAnyLoss();
+      await writer.assertNoneLost(client);
+      assert.deepEqual(writer.failures, []);
+    });
+    await t.step("no write is lost with the leader's machine, and no other node is NotReady", async () => {
+      const gaps: number[] = [];
+      const takeovers: number[] = [];
+      for (let loss = 0; loss < setting("LOSSES", 50); loss++) {
+        const leads = await Promise.all(all.map(memberOf));
+        const lost = all[leads.findIndex(({ isLeader }) => isLeader)] ?? a;
+        const witness = lost === b ? c : b;
+        using client = witness.client();
+        const before = await readySince(client);
+        const holder = await holderOf(client);
+        const lostNumbers = (await readRoster(client))?.roster.machines.find(({ address }) => address === lost.address)
+          ?.controlPlanes;
         await using writer = new Writer(client);
-        figure("join", [await secondsOf(() => b.join(command)), await secondsOf(() => c.join(command))]);
-        await c.untilSurvivesAnyLoss();
-        await writer.assertNoneLost(client);
-        assert.deepEqual(writer.failures, []);
-      });
-      await t.step("no write is lost with the leader's machine, and no other node is NotReady", async () => {
-        const gaps: number[] = [];
-        const takeovers: number[] = [];
-        for (let loss = 0; loss < setting("LOSSES", 50); loss++) {
-          const leads = await Promise.all(all.map(memberOf));
-          const lost = all[leads.findIndex(({ isLeader }) => isLeader)] ?? a;
-          const witness = lost === b ? c : b;
-          using client = witness.client();
-          const before = await readySince(client);
-          const holder = await holderOf(client);
-          const lostNumbers = (await readRoster(client))?.roster.machines.find(({ address }) =>
-            address === lost.address
-          )?.controlPlanes;
-          await using writer = new Writer(client);
-          await writer.untilMore();
-          const lostAt = performance.now();
-          await lost.powerOff();
-          if (lostNumbers?.some((number) => holder === `controller-manager-${number}`)) {
-            await eventually("another controller manager leads", async () => await holderOf(client) !== holder);
-            takeovers.push((performance.now() - lostAt) / 1000);
-          }
-          await writer.untilMore();
-          await writer.assertNoneLost(client);
-          gaps.push(writer.longestGapMs / 1000);
-          // Past the grace period of nodes.
-          await sleep(lostAt + 14_000 - performance.now());
-          const after = await readySince(client);
-          const lostNode = lost === a ? "worker-1" : lost.name;
-          assert.deepEqual({ ...after, [lostNode]: null }, { ...before, [lostNode]: null });
-          succeeded(await lost.powerOn());
-          await witness.untilSurvivesAnyLoss();
+        await writer.untilMore();
+        const lostAt = performance.now();
+        await lost.powerOff();
+        if (lostNumbers?.some((number) => holder === `controller-manager-${number}`)) {
+          await eventually("another controller manager leads", async () => await holderOf(client) !== holder);
+          takeovers.push((performance.now() - lostAt) / 1000);
         }
-        figure("writes work again", gaps);
-        figure("controllers lead again", takeovers);
-      });
-      await t.step("a member is back after a partition", async () => {
-        await c.setLink("down");
-        await eventually("it has lost its leader", async () => !(await memberOf(c)).hasLeader);
-        await sleep(setting("PARTITION_SECONDS", 180) * 1000);
-        await c.setLink("up");
-        figure("member back", [
-          await secondsOf(() => eventually("it has a leader", async () => (await memberOf(c)).hasLeader)),
-        ]);
-        await c.untilSurvivesAnyLoss();
-      });
-    },
-  );
+        await writer.untilMore();
+        await writer.assertNoneLost(client);
+        gaps.push(writer.longestGapMs / 1000);
+        // Past the grace period of nodes.
+        await sleep(lostAt + 14_000 - performance.now());
+        const after = await readySince(client);
+        const lostNode = lost === a ? "worker-1" : lost.name;
+        assert.deepEqual({ ...after, [lostNode]: null }, { ...before, [lostNode]: null });
+        succeeded(await lost.powerOn());
+        await witness.untilSurvivesAnyLoss();
+      }
+      figure("writes work again", gaps);
+      figure("controllers lead again", takeovers);
+    });
+    await t.step("a member is back after a partition", async () => {
+      await c.setLink("down");
+      await eventually("it has lost its leader", async () => !(await memberOf(c)).hasLeader);
+      await sleep(setting("PARTITION_SECONDS", 180) * 1000);
+      await c.setLink("up");
+      figure("member back", [
+        await secondsOf(() => eventually("it has a leader", async () => (await memberOf(c)).hasLeader)),
+      ]);
+      await c.untilSurvivesAnyLoss();
+    });
+  });
 
-  Deno.test(skipIf(requires("curl"), "figures with delay: a round trip of 20 ms causes no election"), async () => {
+  testWith(["curl"], "figures with delay: a round trip of 20 ms causes no election", async () => {
     await using network = await makeNetwork();
     const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;
     const [a, b, c] = all;

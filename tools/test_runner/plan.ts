@@ -11,10 +11,10 @@ const needsRegistry: readonly string[] = [
   "tests/e2e/clients_test.ts",
   "tests/long/client_node_test.ts",
   "tests/long/dashboard_test.ts",
-  "tests/long/federation_helm_test.ts",
+  "tests/soak/federation_helm_test.ts",
   "tests/long/kubectl_suite_test.ts",
   "tests/long/long_life_test.ts",
-  "tests/long/observing_test.ts",
+  "tests/soak/observing_test.ts",
   "tests/long/operator_test.ts",
   "tests/long/package_test.ts",
   "tests/long/readme_test.ts",
@@ -27,7 +27,7 @@ const needsRegistry: readonly string[] = [
 const makesOwnNetworks: readonly string[] = ["tests/long/readme_test.ts", "tests/long/tutorial_test.ts"];
 
 /** Tests that start clusters. Each file has a process of its own. */
-const live: readonly string[] = ["tests/e2e/", "tests/long/"];
+const live: readonly string[] = ["tests/e2e/", "tests/long/", "tests/soak/"];
 
 /** Tests that compute on a simulated clock. They run at a low priority, in the time that the others spend waiting. */
 const cpuBound: readonly string[] = [
@@ -37,7 +37,7 @@ const cpuBound: readonly string[] = [
   "controllers/",
   "scheduler/",
   "tests/long/bad_objects_test.ts",
-  "tests/long/lasting_faults_test.ts",
+  "tests/soak/lasting_faults_test.ts",
   "tests/long/sim/",
   "tests/long/store_seeds_test.ts",
   "tests/sim/",
@@ -75,7 +75,7 @@ const slowest: readonly string[] = [
   "tests/long/package_test.ts",
   "tests/long/long_life_test.ts",
   "tests/long/kubectl_suite_test.ts",
-  "tests/long/observing_test.ts",
+  "tests/soak/observing_test.ts",
   "tests/long/operator_test.ts",
   "tests/long/storage_test.ts",
   // These two install the tarball that package_test.ts has built by then.
@@ -83,7 +83,7 @@ const slowest: readonly string[] = [
   "tests/long/readme_test.ts",
   "tests/long/etcd_test.ts",
   "tests/long/backup_test.ts",
-  "tests/long/bench_cluster_test.ts",
+  "tests/soak/bench_cluster_test.ts",
   "tests/long/recovery_test.ts",
   "tests/long/dashboard_test.ts",
   "tests/long/store_seeds_test.ts",

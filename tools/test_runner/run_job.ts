@@ -1,5 +1,6 @@
 import { pathToFileURL } from "node:url";
 import { ownNetworkVariable, ranToItsEnd, unshareArgs } from "../../containers/testing/own_network.ts";
+import { hidePrograms } from "../../platform/deno/test_tools.ts";
 import { cliFlags, processesUnder, run } from "../../tests/e2e/harness.ts";
 import { repositoryRoot } from "../files.ts";
 import type { Job } from "./plan.ts";
@@ -36,8 +37,14 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
       ...[`--config=${repositoryRoot()}/deno.json`, ...modules],
     ],
     cwd: root,
-    // With GOGC, kubectl and the other Go programs collect garbage less often, which saves a fifth of their CPU time.
-    env: { NO_COLOR: "1", GOGC: "400", TMPDIR: directory, ...job.hasOwnNetwork ? { [ownNetworkVariable]: "own" } : {} },
+    env: {
+      NO_COLOR: "1",
+      // kubectl and the other Go programs then collect garbage less often, which saves a fifth of their CPU time.
+      GOGC: "400",
+      TMPDIR: directory,
+      PATH: await hidePrograms(directory),
+      ...job.hasOwnNetwork ? { [ownNetworkVariable]: "own" } : {},
+    },
     stdin: "null",
   }).spawn();
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
-import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { testWith } from "../../../platform/deno/test_tools.ts";
 import { parseSpec } from "../../directory/mod.ts";
 import { workerOf } from "../../model/mod.ts";
 import { runCommand } from "../../system/mod.ts";
@@ -21,7 +21,7 @@ async function shell(script: string): Promise<string> {
 const iptables = (line: string) => shell(`iptables ${line}`);
 
 function test(name: string, body: (home: string) => Promise<void>): void {
-  Deno.test(skipIf(requires("iptables", "iptables-legacy", "nft"), name), async () => {
+  testWith(["iptables", "iptables-legacy", "nft"], name, async () => {
     using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
     try {
       await body(scratch.path);

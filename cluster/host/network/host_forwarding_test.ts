@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
-import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { testWith } from "../../../platform/deno/test_tools.ts";
 import { parseSpec } from "../../directory/mod.ts";
 import { workerOf } from "../../model/mod.ts";
 import { runCommand } from "../../system/mod.ts";
@@ -43,7 +43,7 @@ async function startNeighbour(link: string, subnet: number) {
 }
 
 function test(name: string, body: (network: Record<"up" | "down", () => Promise<unknown>>) => Promise<void>): void {
-  Deno.test(skipIf(requires("ip", "nsenter"), name), async () => {
+  testWith(["ip", "nsenter"], name, async () => {
     using scratch = new ScratchHome({ "demo/cluster.json": JSON.stringify(spec) });
     const directory = `${scratch.path}/network`;
     await shell("echo 0 | tee */forwarding");

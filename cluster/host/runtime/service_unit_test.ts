@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fromUtf8 } from "../../../base/bytes.ts";
-import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { testWith } from "../../../platform/deno/test_tools.ts";
 import { unitName, unitText } from "./service_unit.ts";
 
 const odd = 'a b%n"\\$HOME;';
@@ -13,34 +13,31 @@ const settings = {
   usesCriSocket: true,
 };
 
-Deno.test(
-  skipIf(requires("systemd-analyze"), "systemd accepts the unit without a warning, and reads odd paths unchanged"),
-  async () => {
-    const directory = await Deno.makeTempDir();
-    try {
-      const path = `${directory}/${unitName("demo")}`;
-      await Deno.writeTextFile(path, unitText(settings));
-      // At this level it prints what it has understood.
-      const env = { SYSTEMD_LOG_LEVEL: "debug" };
-      const { success, stdout, stderr } = await new Deno.Command("systemd-analyze", { args: ["verify", path], env })
-        .output();
-      assert.ok(success, fromUtf8(stderr));
-      assert.doesNotMatch(fromUtf8(stderr), /sauropod-demo\.service:\d+:/);
-      for (
-        const line of [
-          `Environment: SAUROPOD_HOME=${odd}\n`,
-          "/a b%n/cluster.json",
-          "Delegate: yes",
-          "After: containerd.service",
-        ]
-      ) {
-        assert.ok(fromUtf8(stdout).includes(line), `${line} in ${fromUtf8(stdout)}`);
-      }
-    } finally {
-      await Deno.remove(directory, { recursive: true });
+testWith(["systemd-analyze"], "systemd accepts the unit without a warning, and reads odd paths unchanged", async () => {
+  const directory = await Deno.makeTempDir();
+  try {
+    const path = `${directory}/${unitName("demo")}`;
+    await Deno.writeTextFile(path, unitText(settings));
+    // At this level it prints what it has understood.
+    const env = { SYSTEMD_LOG_LEVEL: "debug" };
+    const { success, stdout, stderr } = await new Deno.Command("systemd-analyze", { args: ["verify", path], env })
+      .output();
+    assert.ok(success, fromUtf8(stderr));
+    assert.doesNotMatch(fromUtf8(stderr), /sauropod-demo\.service:\d+:/);
+    for (
+      const line of [
+        `Environment: SAUROPOD_HOME=${odd}\n`,
+        "/a b%n/cluster.json",
+        "Delegate: yes",
+        "After: containerd.service",
+      ]
+    ) {
+      assert.ok(fromUtf8(stdout).includes(line), `${line} in ${fromUtf8(stdout)}`);
     }
-  },
-);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
 
 Deno.test("unitText() rejects a line break, which would inject another systemd setting", () => {
   assert.throws(() => unitText({ ...settings, environment: { PATH: "/bin\nUser=x" } }), /cannot hold/);

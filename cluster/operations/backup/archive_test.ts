@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { encodeEntry, entryWithDefaults, type TarEntry, TarReader } from "../../../containers/mod.ts";
 import { loadArchives } from "../../../platform/deno/mod.ts";
-import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { skipIf, testWith } from "../../../platform/deno/test_tools.ts";
 import type { FileTree } from "../../../platform/mod.ts";
 import { cliPlatform } from "../../host/access/tool_platform.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
@@ -62,10 +62,11 @@ class Scratch {
   }
 }
 
-const missing = Deno.build.os === "linux" ? requires("tar") : "file trees need Linux";
+const obstacle = Deno.build.os === "linux" ? null : "file trees need Linux";
 
-Deno.test(
-  skipIf(missing, "a backup preserves a volume's links, FIFOs and sparse files, is readable by GNU tar, omits logs"),
+testWith(
+  ["tar"],
+  skipIf(obstacle, "a backup preserves a volume's links, FIFOs and sparse files, is readable by GNU tar, omits logs"),
   async () => {
     using scratch = new Scratch();
     await scratch.sh(`
@@ -91,7 +92,7 @@ Deno.test(
   },
 );
 
-Deno.test(skipIf(missing, "verifyBackup() refuses a file that is cut, changed or extended anywhere"), async () => {
+Deno.test(skipIf(obstacle, "verifyBackup() refuses a file that is cut, changed or extended anywhere"), async () => {
   using scratch = new Scratch();
   await scratch.save();
   const whole = Deno.readFileSync(scratch.file);
@@ -105,7 +106,7 @@ Deno.test(skipIf(missing, "verifyBackup() refuses a file that is cut, changed or
   }
 });
 
-Deno.test(skipIf(missing, "verifyBackup() names a newer format, whatever follows its manifest"), async () => {
+Deno.test(skipIf(obstacle, "verifyBackup() names a newer format, whatever follows its manifest"), async () => {
   using scratch = new Scratch();
   await scratch.save({
     manifest: { ...manifest, format: 2 },
@@ -114,7 +115,7 @@ Deno.test(skipIf(missing, "verifyBackup() names a newer format, whatever follows
   await assert.rejects(verifyBackup(disk, scratch.file), /its format is 2, and this version reads 1/);
 });
 
-Deno.test(skipIf(missing, "a crafted backup is refused, and writes nothing outside its directory"), async () => {
+Deno.test(skipIf(obstacle, "a crafted backup is refused, and writes nothing outside its directory"), async () => {
   using scratch = new Scratch();
   const outside = `${scratch.path}/outside`;
   await scratch.sh("mkdir outside; echo secret >outside/file");
@@ -150,7 +151,7 @@ Deno.test(skipIf(missing, "a crafted backup is refused, and writes nothing outsi
   }
 });
 
-Deno.test(skipIf(missing, "walkTree() stays in a directory that a pod swaps for a link"), async () => {
+Deno.test(skipIf(obstacle, "walkTree() stays in a directory that a pod swaps for a link"), async () => {
   using scratch = new Scratch();
   await scratch.sh("mkdir -p outside volume/d; echo host >outside/b; echo pod | tee volume/d/a >volume/d/b");
   const tree = (await loadArchives()).openTree(`${scratch.path}/volume`);
@@ -167,8 +168,9 @@ Deno.test(skipIf(missing, "walkTree() stays in a directory that a pod swaps for 
   }
 });
 
-Deno.test(
-  skipIf(missing, "fingerprintTree() changes when file content changes without an mtime change, as through mmap"),
+testWith(
+  ["tar"],
+  skipIf(obstacle, "fingerprintTree() changes when file content changes without an mtime change, as through mmap"),
   async () => {
     using scratch = new Scratch();
     await scratch.sh("mkdir -p volumes/a; echo 1 >volumes/a/db");
@@ -195,14 +197,15 @@ Deno.test("an extended attribute with = or % in its name survives a backup archi
   assert.deepEqual(found?.extended, extended);
 });
 
-Deno.test(skipIf(missing, "a backup fails on a symlink among the cluster's files outside the volumes"), async () => {
+Deno.test(skipIf(obstacle, "a backup fails on a symlink among the cluster's files outside the volumes"), async () => {
   using scratch = new Scratch();
   await scratch.sh("mkdir -p from/config; ln -s ../../secret from/config/link");
   await assert.rejects(scratch.save(), /config\/link of the cluster's directory: it is a link/);
 });
 
-Deno.test(
-  skipIf(missing, "a backup skips what pods mounted in a node's root, but includes a disk mounted as a volume"),
+testWith(
+  ["tar"],
+  skipIf(obstacle, "a backup skips what pods mounted in a node's root, but includes a disk mounted as a volume"),
   async () => {
     using scratch = new Scratch();
     const mountPoints = ["data/kubelet-a/root/mnt/é", "volumes/a"];

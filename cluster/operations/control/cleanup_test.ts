@@ -3,6 +3,7 @@ import { containerTest } from "../../../containers/launch/testing.ts";
 import { identifyProcess } from "../../system/mod.ts";
 import { dataDirectory } from "../../directory/home.ts";
 import { findContainerProcesses, stopLeftoverContainers } from "./cleanup.ts";
+import { skipIf } from "../../../platform/deno/test_tools.ts";
 
 /** A program of a container, which says how it ended. */
 async function containerOf(cluster: string, directory: string): Promise<Deno.ChildProcess> {
@@ -23,8 +24,10 @@ async function containerOf(cluster: string, directory: string): Promise<Deno.Chi
 }
 
 Deno.test({
-  name: "stopLeftoverContainers() stops a cluster's containers, gracefully if time allows",
-  ignore: Deno.build.os !== "linux",
+  ...skipIf(
+    Deno.build.os === "linux" ? null : "needs Linux",
+    "stopLeftoverContainers() stops a cluster's containers, gracefully if time allows",
+  ),
   async fn() {
     const cluster = `sweep-${crypto.randomUUID().slice(0, 8)}`;
     for (const [graceMs, end] of [[5000, "orderly\n"], [0, ""]] as const) {

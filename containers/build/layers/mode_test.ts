@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { prng } from "../../../base/prng.ts";
 import { parseMode } from "./mode.ts";
+import { skipIf } from "../../../platform/deno/test_tools.ts";
 
 Deno.test({
-  name: "parseMode() changes a file's mode as chmod(1) does",
-  ignore: Deno.build.os !== "linux",
+  ...skipIf(Deno.build.os === "linux" ? null : "needs Linux", "parseMode() changes a file's mode as chmod(1) does"),
 }, async () => {
   const random = prng(1);
   const some = (letters: string) => [...letters].filter(() => random.int(3) === 0).join("");

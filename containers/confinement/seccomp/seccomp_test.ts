@@ -5,6 +5,7 @@ import { compileSeccomp, readSeccompProfile, runtimeDefault, SeccompError, secco
 import { enosysAction, epermAction, seccompActions, type SeccompCondition, type SeccompProfile } from "./profile.ts";
 import { type Abi, systemCallNames, systemCallNumber } from "../../syscalls/table.ts";
 import { runFilter } from "./testing.ts";
+import { skipIf } from "../../../platform/deno/test_tools.ts";
 
 const architectures = { x86_64: 0xc000_003e, i386: 0x4000_0003, aarch64: 0xc000_00b7, arm: 0x4000_0028 } as const;
 const { allow, killProcess } = seccompActions;
@@ -205,14 +206,18 @@ const confined = `
   console.log(before, c.unshare(0x4000000), c.getppid() > 0);
   Deno.exit(0);`;
 
-Deno.test("the kernel loads the seccomp filter, and denies a real process the calls that the profile denies", {
-  ignore: Deno.build.os !== "linux" || Deno.uid() !== 0,
-}, async () => {
-  const processor = Deno.build.arch;
-  const filter = compileSeccomp(runtimeDefault, { ...plain, processor });
-  const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["eval", "--ext=js", confined],
-    env: { FILTER: filter.toBase64(), NO_COLOR: "1" },
-  }).output();
-  equal(new TextDecoder().decode(stdout), "0 -1 true\n", new TextDecoder().decode(stderr));
-});
+Deno.test(
+  skipIf(
+    Deno.build.os === "linux" && Deno.uid() === 0 ? null : "this test runs as root",
+    "the kernel loads the seccomp filter, and denies a real process the calls that the profile denies",
+  ),
+  async () => {
+    const processor = Deno.build.arch;
+    const filter = compileSeccomp(runtimeDefault, { ...plain, processor });
+    const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["eval", "--ext=js", confined],
+      env: { FILTER: filter.toBase64(), NO_COLOR: "1" },
+    }).output();
+    equal(new TextDecoder().decode(stdout), "0 -1 true\n", new TextDecoder().decode(stderr));
+  },
+);

@@ -1,8 +1,8 @@
 import { deepStrictEqual as deepEqual, match, rejects, strictEqual as equal } from "node:assert/strict";
-import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { readNetworkConfig } from "./network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
-import { busybox, openLauncher, sandboxSpec } from "../../launch/testing.ts";
+import { openLauncher, sandboxSpec } from "../../launch/testing.ts";
 import { inOwnNetwork } from "../../testing/own_network.ts";
 import { createCniNetwork } from "./mod.ts";
 
@@ -17,12 +17,10 @@ async function ran(program: string, ...args: string[]): Promise<string> {
 }
 
 inOwnNetwork(import.meta.url, () => {
-  Deno.test({
-    ...skipIf(
-      requires(`${pluginDirectory}/bridge`),
-      "CniNetwork connects a sandbox with Debian's CNI plug-ins, detects breakage, and tears everything down",
-    ),
-    async fn() {
+  testWith(
+    ["busybox", `${pluginDirectory}/bridge`],
+    "CniNetwork connects a sandbox with Debian's CNI plug-ins, detects breakage, and tears everything down",
+    async () => {
       const directory = await Deno.makeTempDir({ prefix: "cni-" });
       const platform = createDenoPlatform({ component: "test", logLevel: "error" });
       const launcher = openLauncher(directory);
@@ -43,7 +41,7 @@ inOwnNetwork(import.meta.url, () => {
         await rejects(plugins.connect(sandbox), /CNI plug-in bridge of network pods \(ADD\): .*10\.22/);
         await write(list);
         equal(await plugins.connect(sandbox), "10.22.0.2");
-        await ran(busybox, "ping", "-c", "1", "-w", "5", "10.22.0.2");
+        await ran(programPath("busybox"), "ping", "-c", "1", "-w", "5", "10.22.0.2");
         equal(await plugins.findFault(sandbox.directory), null);
 
         await ran("nsenter", `--net=/proc/${pid}/ns/net`, "ip", "address", "del", "10.22.0.2/24", "dev", "eth0");
@@ -62,7 +60,7 @@ inOwnNetwork(import.meta.url, () => {
         await Deno.remove(directory, { recursive: true });
       }
     },
-  });
+  );
 });
 
 Deno.test("readNetworkConfig() reads UTF-16 with Windows line ends, and names another encoding as the cause", async () => {

@@ -8,6 +8,7 @@ import { containerConfig, sandboxConfig } from "../contract.ts";
 import { readPods } from "../local/records.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
 import { make, under } from "./testing.ts";
+import { testWith } from "../../../platform/deno/test_tools.ts";
 
 const { disk } = createDenoPlatform({ component: "test" });
 
@@ -102,30 +103,46 @@ const plainIsolation = {
 inOwnNetwork(import.meta.url, () => {
   for (const kubelet of ["up", "down"] as const) {
     for (const options of [{ hasCgroups: true }, { hasCgroups: false }, { hasCgroups: false, sharePid: true }]) {
-      Deno.test(`a container whose shim is killed has no process when its exit is reported: kubelet ${kubelet}, ${JSON.stringify(options)}`, async () => {
-        await using pod = await runPod(options);
-        await pod.meanwhile(kubelet, () => Deno.kill(pod.shim, "SIGKILL"));
-        await until(async () => (await pod.runtime().listContainers())[0]?.exitCode === 137);
-        assert.deepEqual(pod.processes(), []);
-      });
+      testWith(
+        ["busybox"],
+        `a container whose shim is killed has no process when its exit is reported: kubelet ${kubelet}, ${
+          JSON.stringify(options)
+        }`,
+        async () => {
+          await using pod = await runPod(options);
+          await pod.meanwhile(kubelet, () => Deno.kill(pod.shim, "SIGKILL"));
+          await until(async () => (await pod.runtime().listContainers())[0]?.exitCode === 137);
+          assert.deepEqual(pod.processes(), []);
+        },
+      );
     }
 
-    Deno.test(`a sandbox whose process is killed becomes not ready, and can be replaced: ${kubelet === "up" ? "own" : "adopted"}`, async () => {
-      await using pod = await runPod({ hasCgroups: false });
-      await pod.meanwhile(kubelet, () => {});
-      Deno.kill(pod.holder, "SIGKILL");
-      await until(async () => (await pod.runtime().listPodSandboxes())[0]?.state === "notReady");
-      assert.equal((await pod.runtime().runPodSandbox(sandboxConfig({ attempt: 1 }))).state, "ready");
-    });
+    testWith(
+      ["busybox"],
+      `a sandbox whose process is killed becomes not ready, and can be replaced: ${
+        kubelet === "up" ? "own" : "adopted"
+      }`,
+      async () => {
+        await using pod = await runPod({ hasCgroups: false });
+        await pod.meanwhile(kubelet, () => {});
+        Deno.kill(pod.holder, "SIGKILL");
+        await until(async () => (await pod.runtime().listPodSandboxes())[0]?.state === "notReady");
+        assert.equal((await pod.runtime().runPodSandbox(sandboxConfig({ attempt: 1 }))).state, "ready");
+      },
+    );
   }
 
-  Deno.test("a container whose start was never recorded is killed by the next kubelet, without cgroups", async () => {
-    await using pod = await runPod({ hasCgroups: false });
-    await pod.meanwhile("down", () => {
-      const record = `${pod.directory}/container.json`;
-      Deno.writeTextFileSync(record, Deno.readTextFileSync(record).replace('"running"', '"created"'));
-      Deno.removeSync(`${pod.directory}/process.json`);
-    });
-    assert.deepEqual(pod.processes(), []);
-  });
+  testWith(
+    ["busybox"],
+    "a container whose start was never recorded is killed by the next kubelet, without cgroups",
+    async () => {
+      await using pod = await runPod({ hasCgroups: false });
+      await pod.meanwhile("down", () => {
+        const record = `${pod.directory}/container.json`;
+        Deno.writeTextFileSync(record, Deno.readTextFileSync(record).replace('"running"', '"created"'));
+        Deno.removeSync(`${pod.directory}/process.json`);
+      });
+      assert.deepEqual(pod.processes(), []);
+    },
+  );
 });

@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { openCgroups, podCgroup } from "../../../containers/mod.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
 import { createDisk } from "../../../platform/deno/disk.ts";
-import { skipIf } from "../../../platform/deno/test_tools.ts";
-import { containerdMissing, inOwnNamespaces } from "./testing.ts";
+import { skipIf, testWith } from "../../../platform/deno/test_tools.ts";
+import { containerdObstacle, containerdPrograms, inOwnNamespaces } from "./testing.ts";
 
-Deno.test(
-  skipIf(containerdMissing(), "the CRI runtime passes the shared runtime contract tests against a private containerd"),
+testWith(
+  containerdPrograms,
+  skipIf(containerdObstacle(), "the CRI runtime passes the shared runtime contract tests against a private containerd"),
   async () => {
     const directory = await Deno.makeTempDir({ prefix: "cri-" });
     // Cgroups are the whole machine's, and another checkout may run this test at the same time.

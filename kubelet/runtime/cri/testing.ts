@@ -2,14 +2,14 @@
  * Runs containerd for tests, with its own directories, socket and pod network in the caller's network namespace. It
  * needs the Debian packages containerd, runc, containernetworking-plugins and busybox-static.
  */
-import { requires } from "../../../platform/deno/test_tools.ts";
+import { programPath } from "../../../platform/deno/test_tools.ts";
 
-const requiredFiles = ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/lib/cni/bridge", "/bin/busybox"];
+/** A test that starts containerd declares these. */
+export const containerdPrograms = ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/lib/cni/bridge", "busybox"];
 
-/** Returns why containerd cannot run on this host, or null if it can. */
-export function containerdMissing(): string | null {
-  if (Deno.build.os !== "linux" || Deno.uid() !== 0) return "containerd runs as root on Linux";
-  return requires(...requiredFiles);
+/** Returns why this user cannot start containerd, or null. */
+export function containerdObstacle(): string | null {
+  return Deno.build.os === "linux" && Deno.uid() === 0 ? null : "containerd runs as root on Linux";
 }
 
 export const testImage = "test.local/busybox:1";
@@ -57,7 +57,7 @@ async function writeImage(directory: string): Promise<string> {
   const root = `${directory}/image`;
   await Deno.mkdir(`${root}/layer/bin`, { recursive: true });
   await Deno.mkdir(`${root}/layer/tmp`);
-  await Deno.copyFile("/bin/busybox", `${root}/layer/bin/busybox`);
+  await Deno.copyFile(programPath("busybox"), `${root}/layer/bin/busybox`);
   await Deno.chmod(`${root}/layer/bin/busybox`, 0o755);
   for (const name of ["sh", "sleep", "cat", "echo", "nc", "stty", "id"]) {
     await Deno.symlink("busybox", `${root}/layer/bin/${name}`);
@@ -88,7 +88,7 @@ export async function startContainerd(directory: string, subnet = testPodCidr): 
   await Deno.writeTextFile(`${directory}/config.toml`, configOf(directory));
   await Deno.writeTextFile(`${directory}/cni/10-test.conflist`, JSON.stringify(networkOf(directory, subnet)));
   const command = `exec containerd --config ${directory}/config.toml 2> ${directory}/log`;
-  new Deno.Command("/bin/busybox", { args: ["sh", "-c", command], stdout: "null" }).spawn().unref();
+  new Deno.Command(programPath("busybox"), { args: ["sh", "-c", command], stdout: "null" }).spawn().unref();
   const ctr = (...args: string[]) => run("/usr/bin/ctr", ["-a", `${directory}/c.sock`, "-n", "k8s.io", ...args]);
   const image = await writeImage(directory);
   for (let tries = 0;; tries++) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import type { DiskCondition } from "../../faults/mod.ts";
 import { testRandom } from "../../testing.ts";
-import { requires, skipIf } from "../test_tools.ts";
+import { skipIf, testWith } from "../test_tools.ts";
 import { until } from "../test_wait.ts";
 import { fuseObstacle } from "./testing.ts";
 
@@ -73,7 +73,7 @@ class Volume implements AsyncDisposable {
 }
 
 function test(name: string, run: (volume: Volume) => Promise<void>, ...tools: string[]): void {
-  Deno.test(skipIf(fuseObstacle() ?? requires(...tools), name), async () => {
+  testWith(tools, skipIf(fuseObstacle(), name), async () => {
     await using volume = await Volume.mount();
     await run(volume);
   });

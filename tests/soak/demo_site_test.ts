@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { contentTypeOf } from "../../addons/dashboard/core/content_types.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
 import { browserNames, findBrowser } from "../sim/browser/browsers.ts";
-import { inBrowser } from "./browser.ts";
+import { inBrowser } from "../long/browser.ts";
 
 /** Serves a directory below /class/, as a plain file server would. */
 function serveFiles(directory: string): Deno.HttpServer<Deno.NetAddr> {
@@ -19,7 +19,7 @@ function serveFiles(directory: string): Deno.HttpServer<Deno.NetAddr> {
 for (const name of browserNames) {
   const program = await findBrowser(name);
   const title = `the exported demo plays its whole tour in ${name}, with its controls, a link, commands and the survey`;
-  Deno.test(skipIf(program === null ? requires(name) : null, title), async () => {
+  testWith([program ?? name], title, async () => {
     await using test = await TestHome.make();
     await test.clusterOk("demo", "--export", `${test.home}/site`);
     await using server = serveFiles(`${test.home}/site`);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { stepWith } from "../../platform/deno/test_tools.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
-import { loggingSteps, runLogClients } from "./observing/logging.ts";
-import { prometheusSteps } from "./observing/prometheus.ts";
+import { loggingSteps, runLogClients } from "../long/observing/logging.ts";
+import { prometheusSteps } from "../long/observing/prometheus.ts";
 
 // First, since the test's own network has no way to a registry.
 Deno.test("kubectl and the third-party log clients can be loaded", async () => {
@@ -39,6 +39,6 @@ asRootInOwnNetwork(import.meta.url, () => {
         picture.test((await test.cluster(["top", "--sort", "memory", "-n", "default"])).stdout));
     });
 
-    await t.step({ ...skipIf(requires("prometheus"), "with Prometheus"), fn: (inner) => prometheusSteps(inner, test) });
+    await stepWith(t, ["prometheus", "promtool"], "with Prometheus", (inner) => prometheusSteps(inner, test));
   });
 });

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import type { IntervalFigures } from "../../bench/cluster/drift.ts";
 import type { ClusterResult } from "../../bench/cluster/run.ts";
 import { namespaces } from "../../api/resources.ts";
-import { skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
-import { startUpstream, upstreamMissing } from "./upstream.ts";
+import { startUpstream, upstreamPrograms } from "../long/upstream.ts";
 
 /** The benchmarks of whole clusters, tiny: that they run and count what they did. Not how fast. */
 
@@ -17,7 +17,7 @@ async function bench<T>(line: string): Promise<T> {
 
 const name = "bench cluster measures an external cluster beside ours, and deletes what it created there";
 
-Deno.test(skipIf(upstreamMissing(), name), async () => {
+testWith(upstreamPrograms(), name, async () => {
   await using upstream = await startUpstream();
   const { figures } = await bench<ClusterResult>(
     `cluster --only=create,fanout,hollow --percent=1 --runs=1 --kubeconfig=${upstream.kubeconfig}`,

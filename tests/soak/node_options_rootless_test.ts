@@ -1,9 +1,10 @@
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { checkNodeOptions } from "./node_options.ts";
-import { ordinaryUser } from "./ordinary_user.ts";
+import { checkNodeOptions } from "../long/node_options.ts";
+import { ordinaryUser } from "../long/ordinary_user.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("nodes of a rootless cluster honour their mounts, sizes and port mappings", async (t) => {
+  testWith(["busybox"], "nodes of a rootless cluster honour their mounts, sizes and port mappings", async (t) => {
     const id = 54_327;
     const user = await ordinaryUser(id, 706_000_000);
     try {

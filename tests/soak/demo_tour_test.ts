@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
-import { chromium, inBrowser, servePage } from "./browser.ts";
+import { chromium, inBrowser, servePage } from "../long/browser.ts";
 
 const title = "the whole demo tour runs in a browser, and the page's numbers match the API and the recorded requests";
 
-Deno.test(skipIf(chromium === null ? requires("chromium") : null, title), async () => {
+testWith([chromium ?? "chromium"], title, async () => {
   await using test = await TestHome.make({ SAUROPOD_RUNTIME: "auto" });
   const out = `${test.home}/recording`;
   let printed: string;

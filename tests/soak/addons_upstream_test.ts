@@ -11,17 +11,14 @@ import { callHttps, http2, selfSigned } from "../../platform/deno/mod.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
 import { findKubectl, run, succeeded } from "../e2e/harness.ts";
-import { Background, ownModule } from "./background.ts";
-import { lingering, scriptPod, writeKeyPair } from "./observing/pods.ts";
-import { startUpstream, upstreamMissing } from "./upstream.ts";
+import { Background, ownModule } from "../long/background.ts";
+import { lingering, scriptPod, writeKeyPair } from "../long/observing/pods.ts";
+import { startUpstream, upstreamPrograms } from "../long/upstream.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 
 /** The add-ons beside Kubernetes's own API server, each with a kubeconfig of its own account. The node's kubelet is ours. */
 
-const missing = upstreamMissing();
-
-Deno.test(`metrics and logging work against kube-apiserver${missing ? ` (skipped: ${missing})` : ""}`, {
-  ignore: missing !== null,
-}, async () => {
+testWith(upstreamPrograms(), "metrics and logging work against kube-apiserver", async () => {
   await using stack = new AsyncDisposableStack();
   const home = stack.adopt(
     await Deno.makeTempDir({ prefix: "sauropod-addons-" }),

@@ -1,0 +1,30 @@
+import { parseArgs } from "node:util";
+import { repositoryRoot, sourceFiles } from "../files.ts";
+
+export interface Selection {
+  readonly files: readonly string[];
+  /** The first path that was asked for and has no tests. */
+  readonly unknownPath: string | undefined;
+}
+
+function isUnder(file: string, path: string): boolean {
+  return `${file}/`.startsWith(path.replace(/^\.\//, "").replace(/\/?$/, "/"));
+}
+
+/** Returns the test files that the runner's arguments, `[--except PATH]... [PATH]...`, select. */
+export function selectFiles(args: readonly string[]): Selection {
+  const { values, positionals: paths } = parseArgs({
+    args: [...args],
+    allowPositionals: true,
+    options: { except: { type: "string", multiple: true, default: [] } },
+  });
+  const all = sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts"));
+  // A path that is named explicitly overrides `--except`.
+  const excluded = values.except.filter((folder) => !paths.some((path) => isUnder(path, folder)));
+  return {
+    files: all.filter((file) =>
+      (paths.length === 0 || paths.some((path) => isUnder(file, path))) && !excluded.some((path) => isUnder(file, path))
+    ),
+    unknownPath: paths.find((path) => !all.some((file) => isUnder(file, path))),
+  };
+}
