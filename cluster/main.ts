@@ -1,4 +1,5 @@
 // The entry point of the CLI, whose code is in cli/. Released scripts and shell completions run this path.
+import { exitOnOldDeno } from "./system/deno_version.ts";
 
 /** Changes to the user's directory, because `deno task` runs commands in the directory of deno.json. */
 function enterCallersDirectory(): void {
@@ -31,6 +32,7 @@ async function run(args: readonly string[]): Promise<number> {
 }
 
 if (import.meta.main) {
+  exitOnOldDeno(["cluster", ...Deno.args]);
   enterCallersDirectory();
   Deno.exit(await run(Deno.args));
 }

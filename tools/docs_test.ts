@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
+import { oldestDeno, pinnedDeno } from "../cluster/system/deno_version.ts";
 import { repositoryRoot } from "./files.ts";
 import { referenceFile, referencePage } from "./gen_reference.ts";
 
@@ -69,6 +70,18 @@ Deno.test("the docs refer to the npm tarball by the name and version in package.
   const { name, version } = JSON.parse(Deno.readTextFileSync(join(root, "package.json")));
   const named = pages.flatMap((page) => Deno.readTextFileSync(page).match(/sauropod-[\d.]+\.tgz/g) ?? []);
   assert.deepEqual([...new Set(named)], [`${name}-${version}.tgz`]);
+});
+
+Deno.test("the docs, CI and the package name one version of Deno to run, and one page states the oldest", () => {
+  const files = [
+    ...pages,
+    ...[".ci/run", "package.json", "examples/lima/sauropod.yaml"].map((file) => join(root, file)),
+  ];
+  const named = files.flatMap((file) => Deno.readTextFileSync(file).match(/npx -y deno\S*|deno@[\d.]+/g) ?? []);
+  assert.deepEqual([...new Set(named.map((text) => /@([\d.]+)/.exec(text)?.[1]))], [pinnedDeno]);
+  assert.equal(JSON.parse(Deno.readTextFileSync(join(root, "package.json"))).optionalDependencies.deno, pinnedDeno);
+  const stated = pages.flatMap((page) => Deno.readTextFileSync(page).match(/Deno [\d.]+ or later/g) ?? []);
+  assert.deepEqual(stated, [`Deno ${oldestDeno} or later`]);
 });
 
 Deno.test("the manual uses `sauropod` rather than `deno task cluster`, and never tells users to run `npx sauropod`", () => {

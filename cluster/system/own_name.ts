@@ -1,4 +1,5 @@
 import { isCompiled } from "../../platform/program/mod.ts";
+import { pinnedDeno } from "./deno_version.ts";
 
 /** The npm package's launcher sets this variable to the command by which it was started. */
 export const commandEnvVar = "SAUROPOD_COMMAND";
@@ -18,10 +19,10 @@ export function cliInvocation(
   if (fromLauncher !== undefined && fromLauncher !== "") return fromLauncher;
   if (isCompiled(module)) return "sauropod";
   // npx sets this variable. In that case Deno is not on the user's PATH.
-  return env.get("npm_command") === "exec" ? "npx -y deno task cluster" : "deno task cluster";
+  return env.get("npm_command") === "exec" ? `npx -y deno@${pinnedDeno} task cluster` : "deno task cluster";
 }
 
 /** Rewrites the example commands in a message to the form that this user would type. */
 export function withOwnCommand(text: string, command: string): string {
-  return text.replaceAll(commandPattern, (_, quiet = "") => command.replace("deno task ", `deno task ${quiet}`));
+  return text.replaceAll(commandPattern, (_, quiet = "") => command.replace(/ task (?=cluster$)/, ` task ${quiet}`));
 }

@@ -1,18 +1,13 @@
-import { shellWord } from "../../base/shell.ts";
+import { shownWord } from "../../base/shell.ts";
 import { kebabCase } from "../../base/values/mod.ts";
 import { faultKinds } from "../../cluster/host/faults/mod.ts";
 import { type ManifestObject, zoneLabel } from "../../cluster/model/mod.ts";
 import { timerText } from "../engine/analysis/causes.ts";
 import type { ObjectName, Step } from "../engine/file/types.ts";
 
-/** Quotes a word only if a shell needs that. */
-function word(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : shellWord(text);
-}
-
 /** Returns the flags by which kubectl reads the files of these objects. A `tour/..` in a path is left out. */
 export function fileFlags(objects: readonly ManifestObject[]): string {
-  return [...new Set(objects.map(({ file }) => `-f ${word(file.replace(/\/[^/.]+\/\.\.(?=\/)/, ""))}`))].join(" ");
+  return [...new Set(objects.map(({ file }) => `-f ${shownWord(file.replace(/\/[^/.]+\/\.\.(?=\/)/, ""))}`))].join(" ");
 }
 
 function reference({ resource, namespace, name }: ObjectName): string {
@@ -21,8 +16,8 @@ function reference({ resource, namespace, name }: ObjectName): string {
 
 /** Returns the arguments by which kubectl selects the nodes of a target. */
 function nodesOf(target: string): string {
-  if (target.includes("=")) return `-l ${word(target.replace(/^zone=/, `${zoneLabel}=`).replace(/^node\//, ""))}`;
-  return target.split(",").map((each) => word(each.replace(/^node\//, ""))).join(" ");
+  if (target.includes("=")) return `-l ${shownWord(target.replace(/^zone=/, `${zoneLabel}=`).replace(/^node\//, ""))}`;
+  return target.split(",").map((each) => shownWord(each.replace(/^node\//, ""))).join(" ");
 }
 
 /** Returns the command that does what a resolved step does, or null for one that only waits. */
@@ -37,11 +32,11 @@ export function commandOf(step: Step): string | null {
           : value;
         return value === undefined || value === false ? [] : `--${kebabCase(name)}${value === true ? "" : ` ${shown}`}`;
       });
-      return ["sauropod chaos", verb, ...targets.map((each) => word(named(each))), ...flags].join(" ");
+      return ["sauropod chaos", verb, ...targets.map((each) => shownWord(named(each))), ...flags].join(" ");
     }
     case "heal":
     case "resume":
-      return `sauropod chaos ${step.kind}${step.target === undefined ? "" : ` ${word(step.target)}`}`;
+      return `sauropod chaos ${step.kind}${step.target === undefined ? "" : ` ${shownWord(step.target)}`}`;
     case "drain":
       return `kubectl drain ${nodesOf(step.target)} --ignore-daemonsets --delete-emptydir-data`;
     case "uncordon":
