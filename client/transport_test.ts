@@ -1,6 +1,6 @@
 import { serverInstanceHeader } from "../api/instance.ts";
 import assert from "node:assert/strict";
-import { parseMetrics } from "../platform/deno/metrics_testing.ts";
+import { parseMetrics } from "../platform/deno/test_metrics.ts";
 import { createMetrics } from "../platform/metrics.ts";
 import { type HttpClient, NetworkError } from "../platform/mod.ts";
 import { TransportError } from "./errors.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkMetrics } from "../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../platform/deno/test_metrics.ts";
 import { createMetrics } from "../platform/metrics.ts";
 import { settle, silentLog, VirtualTime } from "./testing.ts";
 import { createWorkQueue, runWorkers } from "./workqueue.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
 import type { Pod } from "../api/gen/types.ts";
-import { checkMetrics } from "../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../platform/deno/test_metrics.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import type { ObservedContainer } from "./core/types.ts";
 import type { RuntimeStats } from "./runtime/host_types.ts";

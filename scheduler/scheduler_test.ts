@@ -3,7 +3,7 @@ import { leases, nodes, persistentVolumeClaims, pods } from "../api/resources.ts
 import type { Node, Pod } from "../api/gen/types.ts";
 import { conflict } from "../api/status.ts";
 import { TransportError } from "../client/mod.ts";
-import { checkMetrics } from "../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../platform/deno/test_metrics.ts";
 import type { Plugin } from "./core/plugin.ts";
 import { plugins } from "./plugins/mod.ts";
 import type { SchedulingTiming } from "./types.ts";

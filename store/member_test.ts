@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fromUtf8, prefixEnd, utf8 } from "../base/bytes.ts";
 import { prng } from "../base/prng.ts";
-import { parseMetrics } from "../platform/deno/metrics_testing.ts";
+import { parseMetrics } from "../platform/deno/test_metrics.ts";
 import { createTracer, type OtlpSpan } from "../platform/tracing/mod.ts";
 import { createWorld, type SimHost, type World } from "../platform/sim/mod.ts";
 import { storeLimits } from "./limits.ts";

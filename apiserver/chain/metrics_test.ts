@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseMetrics } from "../../platform/deno/metrics_testing.ts";
+import { parseMetrics } from "../../platform/deno/test_metrics.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import type { Exchange } from "../exchange.ts";
 import { recordRequestMetrics } from "./metrics.ts";

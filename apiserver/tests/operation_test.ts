@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createMetrics } from "../../platform/metrics.ts";
-import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../../platform/deno/test_metrics.ts";
 import { settle, start } from "../testing.ts";
 
 const configMaps = "/api/v1/namespaces/default/configmaps";

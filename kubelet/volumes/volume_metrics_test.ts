@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseMetrics } from "../../platform/deno/metrics_testing.ts";
+import { parseMetrics } from "../../platform/deno/test_metrics.ts";
 import type { DiskSpace } from "../../platform/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { VolumeMetrics } from "./volume_metrics.ts";

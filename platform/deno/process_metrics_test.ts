@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createMetrics } from "../metrics.ts";
-import { checkMetrics } from "./metrics_testing.ts";
+import { checkMetrics } from "./test_metrics.ts";
 import { collectProcess } from "./process_metrics.ts";
 
 Deno.test("collectProcess() reports current resource usage under the Prometheus client's metric names", async () => {

@@ -30,7 +30,7 @@ import {
   serviceAccounts,
   services,
 } from "../../api/resources.ts";
-import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../../platform/deno/test_metrics.ts";
 import { formatTime } from "../../api/time.ts";
 import { web, World } from "./controllers_world.ts";
 

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { endpointSlices, events, leases, nodes, pods, services } from "../../api/resources.ts";
 import type { CoreV1Event, EndpointSlice, Lease, Node, Service } from "../../api/gen/types.ts";
 import { type SimulatedFaults, startHollowNodes } from "../../kubelet/mod.ts";
-import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../../platform/deno/test_metrics.ts";
 import { startProxy } from "../../proxy/mod.ts";
 import {
   condition,

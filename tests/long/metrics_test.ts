@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
-import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../../platform/deno/test_metrics.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 

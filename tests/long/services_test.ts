@@ -134,7 +134,7 @@ async function loseWorkers(test: TestHome, { mode, ok }: Awaited<ReturnType<type
 asRootInOwnNetwork(import.meta.url, () => {
   // Pods of the process runtime use these too, so the clusters must be started with them.
   testWith(
-    ["curl", "dig"],
+    ["curl", "dig", "etcd", "etcdctl"],
     "Services, DNS and NetworkPolicies work in two clusters on one host, with the nftables and userspace proxies",
     async (t) => {
       await using test = await TestHome.make();

@@ -44,8 +44,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         (await Deno.readTextFile("/proc/self/mountinfo")).split("\n").filter((line) => line.includes(below));
 
       async function withPrograms(title: string, names: string[], step: typeof useOutsideDriver): Promise<void> {
-        const programs = await outsidePrograms(names);
-        await stepWith(t, names, title, () => step(user, programs));
+        await stepWith(t, names, title, () => step(user, outsidePrograms(names)));
       }
 
       let updatesShow = (): Promise<void> => Promise.reject(new Error("nothing was changed"));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createMetrics } from "../../../platform/metrics.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
-import { checkMetrics } from "../../../platform/deno/metrics_testing.ts";
+import { checkMetrics } from "../../../platform/deno/test_metrics.ts";
 import { createAuthority } from "../authority/mod.ts";
 import { componentHandler, serveComponent } from "./component_server.ts";
 

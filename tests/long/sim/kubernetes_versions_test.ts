@@ -4,7 +4,7 @@ import type { Node, Pod } from "../../../api/gen/types.ts";
 import { controllerRevisions, jobs, namespaces, nodes, pods, replicaSets } from "../../../api/resources.ts";
 import { kubernetesVersions } from "../../../api/versions/mod.ts";
 import { Cluster, type SimCluster } from "../../../mod.ts";
-import { parseMetrics } from "../../../platform/deno/metrics_testing.ts";
+import { parseMetrics } from "../../../platform/deno/test_metrics.ts";
 
 const namespace = "default";
 

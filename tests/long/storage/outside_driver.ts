@@ -1,19 +1,14 @@
 /** Programs of the Kubernetes CSI project, unchanged. tests/README.md says how to build them. */
 import assert from "node:assert/strict";
 import { csiMetadataKeys } from "../../../api/csi.ts";
-import { run } from "../../e2e/harness.ts";
 import { claim, from, image, object, patient, pod, snapshot, type User } from "../../e2e/storage_user.ts";
+import { programPath } from "../../../platform/deno/test_tools.ts";
 
 const driver = "io.kubernetes.storage.mock";
 
-/** Returns the paths of those programs that are on the PATH, by name. */
-export async function outsidePrograms(names: readonly string[]): Promise<Map<string, string>> {
-  const found = new Map<string, string>();
-  for (const name of names) {
-    const { code, stdout } = await run("sh", ["-c", `command -v ${name}`]);
-    if (code === 0) found.set(name, stdout.trim());
-  }
-  return found;
+/** Returns the paths of programs that the running test has declared, by name. */
+export function outsidePrograms(names: readonly string[]): Map<string, string> {
+  return new Map(names.map((name) => [name, programPath(name)]));
 }
 
 /** Driver and registrar in one pod, with the paths that every driver's manifest has. */

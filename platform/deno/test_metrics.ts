@@ -1,4 +1,5 @@
 import { must } from "../../base/assert.ts";
+import { findTool } from "./test_tools.ts";
 
 /** Sample values by metric name and then by label string, which is "" if there are no labels. */
 export type Samples = ReadonlyMap<string, ReadonlyMap<string, number>>;
@@ -82,14 +83,11 @@ export async function checkMetrics(text: string): Promise<Samples> {
 
 /** Returns the complaints of `promtool check metrics`, or null if there are none or there is no promtool. */
 async function promtool(text: string): Promise<string | null> {
-  let child: Deno.ChildProcess;
-  try {
-    const pipes = { stdin: "piped", stdout: "piped", stderr: "piped" } as const;
-    child = new Deno.Command("promtool", { args: ["check", "metrics"], ...pipes }).spawn();
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return null;
-    throw error;
-  }
+  // This is a second check beside our own parser, so its tests run without it, and do not declare it.
+  const program = findTool("promtool");
+  if (program === null) return null;
+  const pipes = { stdin: "piped", stdout: "piped", stderr: "piped" } as const;
+  const child = new Deno.Command(program, { args: ["check", "metrics"], ...pipes }).spawn();
   const writer = child.stdin.getWriter();
   await writer.write(new TextEncoder().encode(text));
   await writer.close();
