@@ -15,6 +15,19 @@ export const silentApiServerMs = 2 * watchProbePeriodMs + watchProbeTimeoutMs;
 export const maxThrottleRetries = 5;
 export const maxRetryAfterSeconds = 10;
 
+/** A remote request fails after this long without a byte. kube-apiserver itself gives up on a request after 60 s. */
+export const remoteStallTimeoutMs = 65_000;
+/** client-go waits as long for the response to its HTTP/2 PING. */
+export const remoteProbeTimeoutMs = 15_000;
+/** client-go repeats a request as often, and waits as long after a broken connection. */
+export const maxRemoteRetries = 10;
+export const remoteResendDelayMs = 1_000;
+export const maxRemoteRetryAfterSeconds = 60;
+/** The limit of a decompressed response. V8 holds no longer string, so longer JSON could not be parsed. */
+export const maxRemoteResponseBytes = 512 * 1024 * 1024;
+/** An error quotes this much of a response that is no Status. */
+export const maxQuotedCharacters = 200;
+
 /** The maximum size of one watch event. etcd's largest object is 1.5 MiB; JSON escapes may triple it. */
 export const maxWatchEventBytes = 16 * 1024 * 1024;
 

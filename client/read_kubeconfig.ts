@@ -1,6 +1,7 @@
 /** Converts kubeconfigs to `createTransport` options. Kept separate so that components load no YAML parser. */
 import type { KubeconfigHost } from "../platform/kubeconfig_host.ts";
 import {
+  type Credentials,
   decodeInlinePem,
   httpOverridesOf,
   inlineToken,
@@ -9,16 +10,16 @@ import {
   parseKubeconfig,
   selectContext,
 } from "./config/context.ts";
-import { type Credentials, openContext } from "./config/credentials.ts";
+import { type LoadedContext, openContext } from "./config/credentials.ts";
 import type { TransportOptions } from "./transport.ts";
 
 export { CredentialPluginError, KubeconfigError } from "./config/mod.ts";
 
-type Access = Pick<TransportOptions, "endpoints" | "tls" | "token" | "overrides">;
+type Access = Pick<TransportOptions, "endpoints" | "tls" | "token" | "overrides" | "remote" | "disablesCompression">;
 
 /**
  * Finds the cluster as kubectl does: it merges the files of `KUBECONFIG`, reads the files that they name, and runs
- * `exec` plug-ins. A token is renewed when it expires; a client certificate is read once.
+ * `exec` plug-ins. Credentials are renewed when they expire or the server refuses them.
  *
  * By default `paths` are those of `KUBECONFIG`, or else ~/.kube/config, and `context` is the current context. The
  * namespace is that of the context, or else `default`.
@@ -33,10 +34,18 @@ export async function openKubeconfig(
   host: KubeconfigHost,
   { paths = host.defaultPaths(), context }: { readonly paths?: readonly string[]; readonly context?: string } = {},
 ): Promise<TransportOptions & { readonly namespace: string }> {
-  const { server, ca, namespace, overrides, credentials } = await openContext(host, paths, context);
+  const opened = await openContext(host, paths, context);
+  const { namespace, credentials, expire } = opened;
+  const first = await credentials();
+  async function currentIdentity(): Promise<Pick<Credentials, "cert" | "key"> | undefined> {
+    const { cert, key } = await credentials();
+    return cert === first.cert ? undefined : { cert, key };
+  }
   return {
-    ...accessOf(server, ca, await credentials(), overrides),
+    ...accessOf(opened, first),
     currentToken: async () => (await credentials()).token || undefined,
+    ...first.cert !== "" && { currentIdentity },
+    onUnauthorized: (token) => expire(token ?? ""),
     namespace: namespace || "default",
   };
 }
@@ -65,20 +74,24 @@ export function readKubeconfig(content: string, context?: string): Access {
       "use openKubeconfig()",
     );
   }
-  return accessOf(server, ca, { cert, key, token }, httpOverridesOf(selected));
+  const disablesCompression = cluster.fields["disable-compression"] === true;
+  return accessOf({ server, ca, overrides: httpOverridesOf(selected), disablesCompression }, { cert, key, token });
 }
 
 function accessOf(
-  server: string,
-  ca: string,
+  { server, ca, overrides, disablesCompression }: Pick<
+    LoadedContext,
+    "server" | "ca" | "overrides" | "disablesCompression"
+  >,
   { cert, key, token }: Credentials,
-  overrides: Access["overrides"],
 ): Access {
   return {
     endpoints: [server],
     tls: { ...ca ? { ca } : {}, ...cert && key ? { cert, key } : {} },
     ...token ? { token } : {},
     ...overrides && { overrides },
+    remote: true,
+    ...disablesCompression && { disablesCompression },
   };
 }
 

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { encodeYaml } from "../api/codec/mod.ts";
 import { mergeContext } from "./kubeconfig.ts";
+import { type HttpClientOptions, NetworkError } from "../platform/mod.ts";
 import { createNodePlatform } from "../platform/node/mod.ts";
+import { VirtualTime } from "../platform/testing.ts";
 import { openKubeconfig, readKubeconfig } from "./read_kubeconfig.ts";
 import { createTransport } from "./transport.ts";
 
@@ -11,8 +13,12 @@ const config = mergeContext(mergeContext(null, one), two);
 
 Deno.test("readKubeconfig() returns the server and TLS credentials of the current context, or of the one requested", () => {
   const tls = { ca: "CA", cert: "CERT", key: "KEY" };
-  assert.deepEqual(readKubeconfig(encodeYaml(config)), { endpoints: ["https://127.0.0.1:2"], tls });
-  assert.deepEqual(readKubeconfig(JSON.stringify(config), "one"), { endpoints: ["https://127.0.0.1:1"], tls });
+  assert.deepEqual(readKubeconfig(encodeYaml(config)), { endpoints: ["https://127.0.0.1:2"], tls, remote: true });
+  assert.deepEqual(readKubeconfig(JSON.stringify(config), "one"), {
+    endpoints: ["https://127.0.0.1:1"],
+    tls,
+    remote: true,
+  });
 });
 
 Deno.test("readKubeconfig() reports missing entries, and how to include those in other files", () => {
@@ -55,4 +61,82 @@ Deno.test("a client reuses the token of a kubeconfig's exec credential plugin, a
   for (now of [0, 1_000, 100_000]) await (await transport("/api", { method: "GET", headers: {} })).text();
   transport.close();
   assert.deepEqual(sent, ["Bearer token-1", "Bearer token-1", "Bearer token-2"]);
+});
+
+/** Opens a transport whose plug-in prints `status(run)`, and whose server answers with `respond`. */
+async function withPlugin(status: (run: number) => unknown, respond: (init?: RequestInit, cert?: string) => Response) {
+  const time = new VirtualTime();
+  const state = { now: 0, runs: 0 };
+  const file = { ...config, users: [{ name: "two", user: { exec: { command: "plugin" } } }] };
+  const access = await openKubeconfig({
+    defaultPaths: () => ["config"],
+    readFile: () => Promise.resolve(JSON.stringify(file)),
+    resolve: (_, path) => path,
+    run: () => Promise.resolve(JSON.stringify({ status: status(++state.runs) })),
+    hasTerminal: () => true,
+    now: () => state.now,
+  });
+  const client = ({ tls }: HttpClientOptions) => ({
+    fetch: async (_: string, init?: RequestInit) => respond(init, tls?.cert),
+    webSocket: () => Promise.reject(new Error("unused")),
+    close() {},
+  });
+  const deps = { ...createNodePlatform({ component: "test" }), network: { http: { client } } };
+  const transport = createTransport({ ...access, stallTimeoutMs: 1_000 }, { ...deps, timers: time });
+  return { state, time, send: (method = "GET") => transport("/api", { method, headers: {} }) };
+}
+
+Deno.test("a plug-in that prompts runs again only when the server refuses its token", async () => {
+  let valid = "Bearer 1";
+  const { state, send } = await withPlugin(
+    (run) => ({ token: `${run}` }),
+    (init) => new Response("", { status: new Headers(init?.headers).get("authorization") === valid ? 200 : 401 }),
+  );
+  state.now = 3_600_000;
+  assert.deepEqual([(await send()).status, state.runs], [200, 1]);
+  valid = "Bearer 2";
+  assert.deepEqual([(await send()).status, state.runs], [200, 2]);
+  valid = "none";
+  assert.deepEqual([(await send()).status, state.runs], [401, 3]);
+});
+
+Deno.test("a plug-in's certificate is replaced when it expires", async () => {
+  const expiry = (run: number) => new Date(run * 100_000).toISOString();
+  const { state, send } = await withPlugin(
+    (run) => ({ clientCertificateData: `cert ${run}`, clientKeyData: "key", expirationTimestamp: expiry(run) }),
+    (_, cert) => new Response(cert),
+  );
+  assert.equal(await (await send()).text(), "cert 1");
+  state.now = 100_000;
+  assert.equal(await (await send()).text(), "cert 2");
+});
+
+Deno.test("a remote transport never repeats a write whose connection broke", async () => {
+  let sent = 0;
+  const { send } = await withPlugin(() => ({ token: "t" }), () => {
+    sent++;
+    throw new NetworkError("reset", { dropped: true });
+  });
+  await assert.rejects(send("POST"), { outcome: "unknown", message: /reset/ });
+  assert.equal(sent, 1);
+});
+
+Deno.test("a remote transport sets no limit on a response that makes progress", async () => {
+  const parts = 100;
+  let sent = 0;
+  async function pull(sink: ReadableStreamDefaultController): Promise<void> {
+    await time.sleep(900);
+    if (sent++ < parts) sink.enqueue(new Uint8Array(1));
+    else sink.close();
+  }
+  const { send, time } = await withPlugin(() => ({ token: "t" }), (init) => {
+    return new Response(
+      new ReadableStream({ pull }).pipeThrough(new TransformStream(), {
+        signal: init?.signal ?? new AbortController().signal,
+      }),
+    );
+  });
+  const response = send();
+  for (let i = 0; i < 2 * parts; i++) await time.advance(900);
+  assert.equal((await (await response).bytes()).length, parts);
 });

@@ -1,9 +1,11 @@
 import { withoutGoNulls } from "../api/nulls.ts";
 import { shortLivedPool } from "../base/byte_pool.ts";
+import { emptyBytes } from "../base/bytes.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, pathOf, pods, type ResourceInfo } from "../api/resources.ts";
 import { readWholeBody } from "../platform/bytes_response.ts";
 import { ApiError, errorFromBody } from "./errors.ts";
+import { foreignResponseError, isPage, quoteOf } from "./foreign_response.ts";
 import { loadMsgpack, type MsgpackCodec } from "./msgpack.ts";
 import type {
   DeleteOptions,
@@ -36,6 +38,8 @@ interface Call {
   readonly signal?: AbortSignal;
   /** Skips decoding the body of a successful response. */
   readonly ignoresResult?: boolean;
+  /** Refuses a response that is no list, which would otherwise pass for an empty one. */
+  readonly isList?: boolean;
 }
 
 /**
@@ -58,8 +62,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
   const accept = options.encoding === "msgpack" ? `${mediaType}, ${jsonType};q=0.9` : mediaType;
   const acceptWatch = options.encoding === "msgpack" ? `${mediaType};stream=watch, ${jsonType};q=0.9` : mediaType;
 
-  async function decode(response: Response): Promise<unknown> {
-    const bytes = await readWholeBody(response);
+  async function decode(response: Response, bytes: Uint8Array): Promise<unknown> {
     if (bytes.length === 0) return undefined;
     if (isMsgpack(response)) return (await msgpack()).decode(bytes);
     return withoutGoNulls(parseJson(bytes));
@@ -83,7 +86,15 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       ...(init.signal === undefined ? {} : { signal: init.signal }),
     });
     if (!response.ok) throw await failure(response, decode);
-    return init.ignoresResult === true ? void await readWholeBody(response) : await decode(response);
+    if (init.ignoresResult === true && !isPage(response)) return void await readWholeBody(response);
+    const bytes = await readWholeBody(response);
+    try {
+      const result = await decode(response, bytes);
+      if (init.isList === true && !isList(result)) throw new SyntaxError("The response is no list");
+      return result;
+    } catch (error) {
+      throw error instanceof SyntaxError ? foreignResponseError(`${method} ${path}`, response, bytes) : error;
+    }
   }
 
   async function* watch<T extends KubeObject>(
@@ -104,6 +115,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
         ...(signal === undefined ? {} : { signal }),
       });
       if (!response.ok) throw await failure(response, decode);
+      if (isPage(response)) throw foreignResponseError(`GET ${pathOf(info)}`, response, await readWholeBody(response));
       const binary = isMsgpack(response);
       const splitter = binary ? frameSplitter() : lineSplitter();
       const parse = binary ? (await msgpack()).decode : parseJson;
@@ -127,9 +139,8 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       return await call("GET", pathOf(info, namespace, name)) as T;
     },
     async list<T extends KubeObject>(info: ResourceInfo, listOptions: ListOptions = {}): Promise<ObjectList<T>> {
-      const list = await call("GET", pathOf(info, listOptions.namespace) + queryOf(listOptions, false)) as Partial<
-        ObjectList<T>
-      >;
+      const path = pathOf(info, listOptions.namespace) + queryOf(listOptions, false);
+      const list = await call("GET", path, { isList: true }) as Partial<ObjectList<T>>;
       return { items: (list.items ?? []).map((item) => withTypeMeta(info, item)), metadata: list.metadata ?? {} };
     },
     async create<T extends KubeObject>(info: ResourceInfo, object: T, { ignoresResult = false } = {}): Promise<T> {
@@ -217,14 +228,24 @@ function queryOf(options: WatchOptions, watch: boolean): string {
   return text === "" ? "" : `?${text}`;
 }
 
-async function failure(response: Response, decode: (response: Response) => Promise<unknown>): Promise<ApiError> {
-  let body: unknown;
-  try {
-    body = await decode(response);
-  } catch {
-    // The body is not a Status (e.g. a proxy's error page), so use the HTTP status code alone.
-  }
-  const error = errorFromBody(response.status, body);
+function isList(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  // A server may write an empty list's items as null, which was removed.
+  return "items" in value ? Array.isArray(value.items) : "metadata" in value && !("code" in value);
+}
+
+async function failure(
+  response: Response,
+  decode: (response: Response, bytes: Uint8Array) => Promise<unknown>,
+): Promise<ApiError> {
+  const bytes = await readWholeBody(response).catch(() => emptyBytes);
+  const body = await decode(response, bytes).catch(() => undefined);
+  // A proxy's error page is no Status, but says what went wrong.
+  const quote = body === undefined ? quoteOf(response, bytes) : "";
+  const error = errorFromBody(
+    response.status,
+    quote ? `the server answered with code ${response.status}: ${quote}` : body,
+  );
   const retryAfterSeconds = Number(response.headers.get("retry-after") ?? "");
   if (!(retryAfterSeconds > 0) || error.retryAfterSeconds !== undefined) return error;
   return new ApiError({ ...error.status, details: { ...error.status.details, retryAfterSeconds } });

@@ -15,10 +15,12 @@ import { NetworkError } from "../platform/mod.ts";
 import { bufferedResponse, BytesResponse, readWholeBody } from "../platform/bytes_response.ts";
 import { must } from "../base/assert.ts";
 import { copyIfShared } from "../base/bytes.ts";
+import { errorMessage } from "../base/errors.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { canBeCarried } from "./batching.ts";
 import { TransportError, wasNotSent } from "./errors.ts";
 import * as limits from "./limits.ts";
+import { mayResend, readWithProgress, remoteRetryAfterMs } from "./remote.ts";
 import { type RequestMetrics, requestMetricsForHost } from "./request_metrics.ts";
 import type { Transport } from "./types.ts";
 import { WriteStream } from "./write_stream.ts";
@@ -32,9 +34,24 @@ export interface TransportOptions {
   readonly token?: string;
   /** Returns the bearer token for each request. Overrides `token`. */
   readonly currentToken?: () => Promise<string | undefined>;
+  /** Called after a 401 with `remote`. If `currentToken` then returns another token, the request is sent once more. */
+  readonly onUnauthorized?: (token: string | undefined) => void;
+  /** With `remote`, returns the certificate that replaces that of `tls`, if any. A new one closes all connections. */
+  readonly currentIdentity?: () => Promise<Pick<TlsIdentity, "cert" | "key"> | undefined>;
+  /**
+   * Treats the link as kubectl does: asks for gzip, sets no limit on a response that makes progress, and repeats a
+   * request up to ten times after a broken connection or a Retry-After. A kubeconfig sets it. Default false.
+   */
+  readonly remote?: boolean;
+  /** Keeps a `remote` transport from asking for gzip. Default false. */
+  readonly disablesCompression?: boolean;
+  /** With `remote` and no `requestTimeoutMs`, a request fails after this long without progress. Defaults to 65 s. */
+  readonly stallTimeoutMs?: number;
+  /** How long an apiserver with silent watches may take to answer a probe. Defaults to 3 s, and 15 s with `remote`. */
+  readonly probeTimeoutMs?: number;
   /** Whether to offer HTTP/2 (default true). `only` is cheaper, but needs HTTP/2 endpoints and no proxy. */
   readonly http2?: boolean | "only";
-  /** The timeout of non-watch requests. Defaults to 10 s. */
+  /** The timeout of non-watch requests. Defaults to 10 s, and to none with `remote`. */
   readonly requestTimeoutMs?: number;
   /** Aligns liveness probes to the wall clock, so that clients on one machine wake together. Default false. */
   readonly alignsProbes?: boolean;
@@ -95,6 +112,7 @@ interface Endpoint {
  * are aborted.
  *
  * By default it offers HTTP/2, sends no token and no client certificate, and gives a request other than a watch 10 s.
+ * A kubeconfig's options have {@linkcode TransportOptions.remote}, which is more patient.
  * @example
  * ```ts
  * import { openKubeconfig } from "sauropod/kubeconfig";
@@ -106,7 +124,9 @@ interface Endpoint {
  */
 export function createTransport(options: TransportOptions, deps: TransportDeps): ClosableTransport {
   const pool = new EndpointPool(options, deps);
-  const transport: Transport = (path, init) => pool.request(path, init);
+  const transport: Transport = options.remote === true
+    ? (path, init) => pool.requestRemote(path, init)
+    : (path, init) => pool.request(path, init);
   return Object.assign(transport, { close: () => pool.close() });
 }
 
@@ -114,6 +134,8 @@ class EndpointPool {
   readonly #options: TransportOptions;
   readonly #deps: TransportDeps;
   readonly #endpoints: Endpoint[];
+  readonly #probeTimeoutMs: number;
+  #tls: TransportOptions["tls"];
   /** The index of the endpoint that last responded. */
   #current: number;
   #closed = false;
@@ -124,6 +146,9 @@ class EndpointPool {
   constructor(options: TransportOptions, deps: TransportDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#tls = options.tls;
+    this.#probeTimeoutMs = options.probeTimeoutMs ??
+      (options.remote === true ? limits.remoteProbeTimeoutMs : limits.watchProbeTimeoutMs);
     this.#endpoints = options.endpoints.map((url) => ({
       url: url.replace(/\/+$/, ""),
       metrics: requestMetricsForHost(deps.metrics, URL.parse(url)?.host ?? url),
@@ -163,6 +188,46 @@ class EndpointPool {
     }
   }
 
+  /** Credentials are renewed before a request's time begins, because a plug-in may wait for its user. */
+  async requestRemote(path: string, init: RequestOptions): Promise<Response> {
+    const { onUnauthorized } = this.#options;
+    const before = await this.#renewCredentials();
+    const response = await this.#requestWithRetries(path, init, before.token);
+    if (response.status !== 401 || onUnauthorized === undefined) return response;
+    onUnauthorized(before.token);
+    const after = await this.#renewCredentials();
+    if (after.token === before.token && after.cert === before.cert) return response;
+    return await this.#requestWithRetries(path, init, after.token);
+  }
+
+  async #renewCredentials(): Promise<{ readonly token: string | undefined; readonly cert: string | undefined }> {
+    const { token, currentToken, currentIdentity } = this.#options;
+    const identity = await currentIdentity?.();
+    if (identity !== undefined && identity.cert !== this.#tls?.cert) {
+      this.#tls = { ...this.#tls, ...identity };
+      const reason = new NetworkError("The client certificate was renewed", { dropped: true });
+      for (const endpoint of this.#endpoints) this.#drop(endpoint, reason);
+    }
+    return { token: currentToken === undefined ? token : await currentToken(), cert: identity?.cert };
+  }
+
+  async #requestWithRetries(path: string, given: RequestOptions, token: string | undefined): Promise<Response> {
+    const init = { ...given, headers: withToken({ ...given.headers }, token) };
+    // An informer opens a failed watch again by itself, and must learn of the time without one.
+    if (init.stream === true) return await this.request(path, init);
+    for (let retries = 0;; retries++) {
+      const isLast = retries === limits.maxRemoteRetries;
+      const response = await this.#requestWithFailover(path, init).catch((error) => {
+        if (isLast || !mayResend(error)) throw error;
+        return null;
+      });
+      const waitMs = response === null ? limits.remoteResendDelayMs : remoteRetryAfterMs(response);
+      if (response !== null && (waitMs === null || isLast)) return response;
+      if (response?.status === 503) this.#advance();
+      await this.#deps.timers.sleep(waitMs ?? 0, init.signal);
+    }
+  }
+
   async #requestWithFailover(path: string, init: RequestOptions): Promise<Response> {
     const isIdempotent = init.method === "GET" || init.method === "HEAD";
     let failure: unknown;
@@ -191,11 +256,16 @@ class EndpointPool {
       }
     }
     const outcome = allNotSent || isIdempotent ? "notSent" : "unknown";
+    const cause = this.#options.remote === true ? errorMessage(failure) : undefined;
     throw new TransportError(
       outcome,
       outcome === "unknown"
-        ? `${init.method} ${path} may or may not have been carried out: the connection to the apiserver failed`
-        : `${init.method} ${path} could not be sent: no apiserver answers`,
+        ? `${init.method} ${path} may or may not have been carried out: ${
+          cause ?? "the connection to the apiserver failed"
+        }`
+        : `${init.method} ${path} ${
+          cause === undefined ? "could not be sent: no apiserver answers" : `failed: ${cause}`
+        }`,
       { cause: failure },
     );
   }
@@ -262,14 +332,30 @@ class EndpointPool {
     const watch = stream ? this.#watchClient(endpoint) : null;
     const client = watch?.client ?? (endpoint.unary ??= this.#client());
     const controller = new AbortController();
-    const timeoutMs = stream ? limits.watchOpenTimeoutMs : this.#options.requestTimeoutMs ?? limits.requestTimeoutMs;
-    const onTimeout = () => controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
+    const { remote = false, requestTimeoutMs, stallTimeoutMs = limits.remoteStallTimeoutMs } = this.#options;
+    const limitsStalls = remote && (stream || requestTimeoutMs === undefined);
+    const wholeMs = stream ? limits.watchOpenTimeoutMs : requestTimeoutMs ?? limits.requestTimeoutMs;
+    const timeoutMs = limitsStalls ? stallTimeoutMs : wholeMs;
+    const onTimeout = () =>
+      controller.abort(
+        new NetworkError(
+          limitsStalls
+            ? `${endpoint.url} timed out: it sent nothing for ${timeoutMs / 1000} s`
+            : `No answer from ${endpoint.url} within ${timeoutMs} ms`,
+        ),
+      );
     const probeMs = this.#endpoints.length > 1 ? Math.min(limits.watchProbePeriodMs, timeoutMs) : timeoutMs;
     let timer = this.#deps.timers.schedule(probeMs, () => {
       this.#probeSlow(endpoint);
       if (probeMs === timeoutMs) onTimeout();
       else timer = this.#deps.timers.schedule(timeoutMs - probeMs, onTimeout);
     });
+    const onProgress = () => {
+      this.#heard(endpoint);
+      if (!limitsStalls) return;
+      timer.cancel();
+      timer = this.#deps.timers.schedule(timeoutMs, onTimeout);
+    };
     const onAbort = () => controller.abort(init.signal?.reason);
     init.signal?.addEventListener("abort", onAbort, { once: true });
     endpoint.underWay.add(controller);
@@ -284,7 +370,9 @@ class EndpointPool {
     const seconds = () => stream ? null : (this.#deps.clock.monotonic() - startedAt) / 1000;
     let streaming = false;
     try {
-      const token = this.#options.currentToken === undefined ? this.#options.token : await this.#options.currentToken();
+      // A remote request has its token already.
+      const { token: fixedToken, currentToken } = this.#options;
+      const token = remote ? undefined : currentToken === undefined ? fixedToken : await currentToken() ?? fixedToken;
       const response = await client.fetch(endpoint.url + path, this.#init(init, controller.signal, token));
       this.#noteInstance(endpoint, response, controller);
       if (stream && response.ok && response.body !== null) {
@@ -295,7 +383,7 @@ class EndpointPool {
       // Buffer the body here, so that the timeout covers it and a truncated GET can be retried.
       const whole = response instanceof BytesResponse
         ? response
-        : bufferedResponse(await readWholeBody(response), response);
+        : bufferedResponse(await (remote ? readWithProgress(response, onProgress) : readWholeBody(response)), response);
       endpoint.metrics.answered(init.method, response.status, seconds());
       return whole;
     } catch (error) {
@@ -308,12 +396,11 @@ class EndpointPool {
     }
   }
 
-  #init(init: RequestOptions, signal: AbortSignal, token = this.#options.token): RequestInit {
-    // Override fetch()'s default, because on one machine compression costs more than it saves.
-    const headers: Record<string, string> = { "accept-encoding": "identity", ...init.headers };
-    if (token !== undefined && !Object.keys(headers).some((name) => name.toLowerCase() === "authorization")) {
-      headers["authorization"] = `Bearer ${token}`;
-    }
+  #init(init: RequestOptions, signal: AbortSignal, token: string | undefined): RequestInit {
+    const { remote, disablesCompression, http2 } = this.#options;
+    // On one machine compression costs more than it saves, and our own HTTP/2 client cannot undo it.
+    const compresses = remote === true && disablesCompression !== true && http2 !== "only";
+    const headers = withToken({ "accept-encoding": compresses ? "gzip" : "identity", ...init.headers }, token);
     const base: RequestInit = { method: init.method, headers, signal };
     return init.body === undefined ? base : { ...base, body: copyIfShared(init.body) };
   }
@@ -368,8 +455,9 @@ class EndpointPool {
   }
 
   #client(): HttpClient {
-    const { tls, overrides, http2 = true } = this.#options;
-    return this.#deps.network.http.client(omitUndefined({ tls, overrides, http2 }));
+    const { remote, http2 = true } = this.#options;
+    const overrides = this.#options.overrides ?? (remote === true && http2 !== "only" ? {} : undefined);
+    return this.#deps.network.http.client(omitUndefined({ tls: this.#tls, overrides, http2 }));
   }
 
   #watchClient(endpoint: Endpoint): WatchClient {
@@ -458,7 +546,7 @@ class EndpointPool {
       if (await Promise.any(asked).catch(() => false)) this.#leave(endpoint, "has no quorum");
     } catch (error) {
       // Ignore the failed probe if the endpoint has sent other data recently.
-      if (this.#deps.clock.monotonic() - endpoint.lastHeard < limits.watchProbeTimeoutMs) return;
+      if (this.#deps.clock.monotonic() - endpoint.lastHeard < this.#probeTimeoutMs) return;
       this.#leave(endpoint, "stopped answering", error);
     } finally {
       endpoint.probing = false;
@@ -479,7 +567,7 @@ class EndpointPool {
   }
 
   async #healthStatus(endpoint: Endpoint, path: string, controller: AbortController): Promise<number> {
-    const init = this.#init({ method: "GET", headers: {} }, controller.signal);
+    const init = this.#init({ method: "GET", headers: {} }, controller.signal, this.#options.token);
     const response = await (endpoint.unary ??= this.#client()).fetch(endpoint.url + path, init);
     this.#noteInstance(endpoint, response, controller);
     // Read the body, because canceling it would close an HTTP/1.1 connection.
@@ -491,7 +579,7 @@ class EndpointPool {
     if (this.#closed) throw new NetworkError("The transport was closed");
     const controller = new AbortController();
     endpoint.underWay.add(controller);
-    const timer = this.#deps.timers.schedule(limits.watchProbeTimeoutMs, () => {
+    const timer = this.#deps.timers.schedule(this.#probeTimeoutMs, () => {
       controller.abort(new NetworkError(`${endpoint.url} does not answer`));
     });
     try {
@@ -539,6 +627,14 @@ class EndpointPool {
     endpoint.unary = null;
     for (const watch of endpoint.watches.splice(0)) watch.client.close();
   }
+}
+
+/** Adds the bearer token to `headers`, unless they have an Authorization. */
+function withToken(headers: Record<string, string>, token: string | undefined): Record<string, string> {
+  if (token !== undefined && !Object.keys(headers).some((name) => name.toLowerCase() === "authorization")) {
+    headers["authorization"] = `Bearer ${token}`;
+  }
+  return headers;
 }
 
 /** Returns the delay before retrying a throttled request, or null if the response is final. */

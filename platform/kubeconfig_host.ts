@@ -4,8 +4,15 @@ export interface KubeconfigHost {
   defaultPaths(): string[];
   readFile(path: string): Promise<string | null>;
   resolve(file: string, path: string): string;
-  /** Runs a program without standard input, and returns its standard output. Rejects unless it exits with 0. */
-  run(program: string, args: readonly string[], env: Readonly<Record<string, string>>): Promise<string>;
+  /** Returns a program's standard output, and rejects unless it exits with 0. Only an `interactive` one gets our input. */
+  run(
+    program: string,
+    args: readonly string[],
+    env: Readonly<Record<string, string>>,
+    options?: { readonly interactive: boolean },
+  ): Promise<string>;
+  /** Whether standard input is a terminal, on which a plug-in may prompt. Without this function, it is none. */
+  hasTerminal?(): boolean;
   /** Milliseconds since the epoch. */
   now(): number;
 }

@@ -27,16 +27,24 @@ export class NetworkError extends Error {
   /** True when the connection could not be opened: nothing was sent, so even a write may be tried elsewhere. */
   readonly notSent: boolean;
   readonly addressInUse: boolean;
+  /** True when the peer or the link ended a connection early, so that another one may well work. */
+  readonly dropped: boolean;
   /** The proxy that the environment names for a failed request, such as `HTTPS_PROXY=proxy.example:3128`. */
   readonly proxy: string | undefined;
   constructor(
     message?: string,
-    options?: ErrorOptions & { notSent?: boolean; addressInUse?: boolean; proxy?: string | undefined },
+    options?: ErrorOptions & {
+      notSent?: boolean;
+      addressInUse?: boolean;
+      dropped?: boolean;
+      proxy?: string | undefined;
+    },
   ) {
     super(message, options);
     this.proxy = options?.proxy;
     this.notSent = options?.notSent ?? false;
     this.addressInUse = options?.addressInUse ?? false;
+    this.dropped = options?.dropped ?? false;
   }
 }
 
@@ -220,7 +228,10 @@ export interface HttpClientOptions {
   readonly http2?: boolean | "only";
   /** Never use a proxy. Loopback addresses never do. */
   readonly direct?: boolean;
-  /** Settings from a kubeconfig. They make `fetch` use HTTP/1.1. WebSockets and the simulator ignore them. */
+  /**
+   * Settings from a kubeconfig. With them, even if there are none, `fetch` uses HTTP/1.1 and Go's rules for certificates
+   * and proxies. WebSockets and the simulator ignore them.
+   */
   readonly overrides?: HttpOverrides;
 }
 

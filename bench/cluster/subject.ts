@@ -100,7 +100,7 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
   const text = await readUserFile(kubeconfig);
   try {
     const options = { ...readKubeconfig(text), ...server === undefined ? {} : { endpoints: [server] } };
-    const transport = createTransport({ ...options, http2: "only", requestTimeoutMs }, cliPlatform());
+    const transport = createTransport({ ...options, remote: false, http2: "only", requestTimeoutMs }, cliPlatform());
     stack.defer(transport.close);
     const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
     await client.raw("/version");

@@ -7,7 +7,7 @@ import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { block } from "./delay.ts";
 
 const platform = cliPlatform();
-const access = readKubeconfig(await Deno.readTextFile(Deno.env.get("KUBECONFIG") ?? ""));
+const access = { ...readKubeconfig(await Deno.readTextFile(Deno.env.get("KUBECONFIG") ?? "")), remote: false };
 const client = createRestClient(createTransport(access, platform), { encoding: "json", userAgent: "slow-scheduler" });
 const knownNodes = createInformer<Node>(client, nodes, {}, platform);
 const waitingPods = createInformer<Pod>(client, pods, { fieldSelector: "spec.nodeName=", gatherMs: 0 }, platform);

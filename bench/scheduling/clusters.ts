@@ -36,7 +36,10 @@ export async function startKubernetes(etcdMembers: number): Promise<MeasuredClus
   await upstream.startScheduler();
   const platform = cliPlatform();
   const access = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));
-  const transport = stack.adopt(createTransport({ ...access, http2: "only" }, platform), ({ close }) => close());
+  const transport = stack.adopt(
+    createTransport({ ...access, remote: false, http2: "only" }, platform),
+    ({ close }) => close(),
+  );
   const names = [...Array.from({ length: etcdMembers }, (_, i) => `store-${i}`), "apiserver", "scheduler"];
   const running = stack.move();
   return {
@@ -53,7 +56,7 @@ export async function openKubeconfig(kubeconfig: string): Promise<MeasuredCluste
   using stack = new DisposableStack();
   try {
     const access = readKubeconfig(await readUserFile(kubeconfig));
-    const transport = stack.adopt(createTransport(access, platform), ({ close }) => close());
+    const transport = stack.adopt(createTransport({ ...access, remote: false }, platform), ({ close }) => close());
     const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
     await client.list(nodes, { limit: 1 });
     const open = stack.move();

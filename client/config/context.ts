@@ -33,6 +33,16 @@ export interface KubeconfigEntry {
   readonly file: string;
 }
 
+/** A user's credentials. Missing ones are "". */
+export interface Credentials {
+  readonly cert: string;
+  readonly key: string;
+  readonly token: string;
+}
+
+/** `expiresAt` is in milliseconds since the epoch, or NaN if it is not known. */
+export type ExpiringCredentials = Credentials & { readonly expiresAt: number };
+
 export interface Context {
   readonly name: string;
   readonly namespace: string;
@@ -54,10 +64,35 @@ export function selectContext(files: readonly KubeconfigEntry[], wanted: string 
   const name = wanted ?? files.map(({ fields }) => text(fields["current-context"])).find(Boolean) ?? "";
   const context = findEntry(files, "context", name).fields;
   const cluster = findEntry(files, "cluster", text(context.cluster));
-  const user = findEntry(files, "user", text(context.user));
-  const server = text(cluster.fields.server).replace(/\/$/, "");
-  if (!/^https?:\/\/./.test(server)) throw new KubeconfigError(`Context "${name}" has no server URL`);
-  return { name, namespace: text(context.namespace), server, cluster, user };
+  const given = text(cluster.fields.server).trim();
+  // kubectl takes a bare host and port for plain HTTP, and sends no credentials there.
+  const isBare = !given.includes("://");
+  const url = URL.parse(isBare ? `http://${given}` : given);
+  if (url === null || !/^https?:$/.test(url.protocol)) throw new KubeconfigError(`Context "${name}" has no server URL`);
+  const server = isBare || url.username || url.search || url.hash || !given.startsWith(url.protocol)
+    ? url.origin + url.pathname
+    : given;
+  const login = url.username ? { username: unescapeUrl(url.username), password: unescapeUrl(url.password) } : {};
+  // As in kubectl, a user who is not named or not defined is anonymous.
+  const named = isBare ? undefined : entriesOf(files, "user").find((each) => each.name === text(context.user));
+  const user = named !== undefined && Object.keys(named.fields).length > 0
+    ? named
+    : { fields: login, file: cluster.file };
+  return { name, namespace: text(context.namespace), server: server.replace(/\/$/, ""), cluster, user };
+}
+
+function unescapeUrl(value: string): string {
+  return new URLSearchParams(`v=${value.replace(/[+&]/g, encodeURIComponent)}`).get("v") ?? "";
+}
+
+function entriesOf(files: readonly KubeconfigEntry[], kind: string): (KubeconfigEntry & { readonly name: unknown })[] {
+  return files.flatMap(({ fields, file }) =>
+    items(fields[`${kind}s`]).map((each) => ({
+      name: getPath(each, "name"),
+      fields: asRecord(getPath(each, kind)),
+      file,
+    }))
+  );
 }
 
 export function findEntry(
@@ -65,13 +100,7 @@ export function findEntry(
   kind: "context" | "cluster" | "user",
   name: string,
 ): KubeconfigEntry {
-  const all = files.flatMap(({ fields, file }) =>
-    items(fields[`${kind}s`]).map((each) => ({
-      name: getPath(each, "name"),
-      fields: asRecord(getPath(each, kind)),
-      file,
-    }))
-  );
+  const all = entriesOf(files, kind);
   const found = all.find((each) => each.name === name);
   if (found !== undefined) return found;
   throw new KubeconfigError(
@@ -116,12 +145,24 @@ function latin1(value: string): string {
 /** Returns the user entry's inline token, or "". As in kubectl, `oidc` is the only auth provider. */
 export function inlineToken({ name, user: { fields } }: Context): string {
   const provider = fields["auth-provider"];
-  if (!provider) return text(fields.token);
+  if (!provider || fields.token) return checkedToken(text(fields.token));
   const token = getPath(provider, "name") === "oidc" ? text(getPath(provider, "config", "id-token")) : "";
-  if (token !== "") return token;
+  if (token !== "") return checkedToken(token);
   throw new KubeconfigError(
     `Context "${name}" uses an auth-provider without an OIDC id-token, which is not supported`,
     "use an exec plug-in",
+  );
+}
+
+export function isHeaderText(value: string): boolean {
+  return /^[\t -~\xa0-\xff]*$/.test(value);
+}
+
+/** Trims a token and checks it here, because the error of `Headers` would print it. @throws {KubeconfigError} */
+export function checkedToken(token: string): string {
+  if (isHeaderText(token.trim())) return token.trim();
+  throw new KubeconfigError(
+    "The kubeconfig's token has a character that no HTTP header can carry, such as a line break",
   );
 }
 

@@ -1,10 +1,12 @@
-import { asRecord, asStrings, getPath, items, text } from "../../api/json_value.ts";
-import { errorMessage } from "../../base/errors.ts";
+import { text } from "../../api/json_value.ts";
 import type { KubeconfigHost } from "../../platform/kubeconfig_host.ts";
 import type { HttpOverrides } from "../../platform/mod.ts";
 import {
+  checkedToken,
   type Context,
+  type Credentials,
   decodeInlinePem,
+  type ExpiringCredentials,
   httpOverridesOf,
   inlineToken,
   type KubeconfigEntry,
@@ -12,13 +14,7 @@ import {
   parseKubeconfig,
   selectContext,
 } from "./context.ts";
-
-/** A user's credentials. Missing ones are "". */
-export interface Credentials {
-  readonly cert: string;
-  readonly key: string;
-  readonly token: string;
-}
+import { runPlugin } from "./exec_plugin.ts";
 
 export interface LoadedContext extends Pick<Context, "name" | "namespace" | "server"> {
   /** The PEM CA bundle, or "" to use the system's CAs. */
@@ -26,25 +22,15 @@ export interface LoadedContext extends Pick<Context, "name" | "namespace" | "ser
   readonly overrides: HttpOverrides | undefined;
   /** Returns the cached credentials. Once they expire, rereads the files or reruns the credential plug-in. */
   credentials(): Promise<Credentials>;
-}
-
-/**
- * @example
- * ```ts
- * import { openKubeconfig } from "sauropod/kubeconfig";
- * import { kubeconfigHost } from "sauropod/node";
- * await openKubeconfig(kubeconfigHost).catch((error) => {
- *   if (error instanceof CredentialPluginError) console.error(`Log in again: ${error.message}`);
- * });
- * ```
- */
-export class CredentialPluginError extends Error {
-  override readonly name = "CredentialPluginError";
+  /** Lets the credentials expire if they have this token, which the server has refused. */
+  expire(token: string): void;
+  readonly disablesCompression: boolean;
 }
 
 /** How long credentials without an expiry are cached. */
 const rereadMs = 60_000;
 const expiryMarginMs = 10_000;
+const ownCredentialFields = ["token", "tokenFile", "username", "client-certificate", "client-certificate-data"];
 
 /** Loads the kubeconfigs at `paths`, skipping missing ones, and opens a context. @throws {KubeconfigError} */
 export async function openContext(
@@ -63,22 +49,37 @@ export async function openContext(
   const { name, namespace, server, cluster, user } = context;
   const ca = await pem(host, cluster, "certificate-authority");
 
+  // As in client-go, any other credential of the user takes the place of a plug-in.
+  const usesPlugin = Boolean(user.fields.exec) && !ownCredentialFields.some((field) => user.fields[field]);
+
   let current: Promise<Credentials> | undefined;
+  let currentToken: string | undefined;
   let renewAt = Infinity;
   async function renew(): Promise<Credentials> {
     // Concurrent requests share this renewal.
     renewAt = Infinity;
-    const pending = user.fields.exec ? runPlugin(host, user, { server, ca }) : readFiles(host, user, token);
+    currentToken = undefined;
+    const pending = usesPlugin ? runPlugin(host, context, ca) : readFiles(host, user, token);
     const { expiresAt, ...credentials } = await pending.finally(() => renewAt = 0);
-    renewAt = Number.isNaN(expiresAt) ? host.now() + rereadMs : expiresAt - expiryMarginMs;
+    // The margin is at most half of the lifetime, so that a short-lived token does not run the plug-in for each request.
+    const marginMs = Math.min(expiryMarginMs, (expiresAt - host.now()) / 2);
+    renewAt = Number.isNaN(expiresAt) ? host.now() + rereadMs : expiresAt - Math.max(0, marginMs);
+    currentToken = credentials.token;
     return credentials;
   }
-  const credentials = () => current = current === undefined || host.now() >= renewAt ? renew() : current;
-  return { name, namespace, server, ca, overrides: httpOverridesOf(context), credentials };
+  return {
+    name,
+    namespace,
+    server,
+    ca,
+    overrides: httpOverridesOf(context),
+    disablesCompression: cluster.fields["disable-compression"] === true,
+    credentials: () => current = current === undefined || host.now() >= renewAt ? renew() : current,
+    expire(refused) {
+      if (refused === currentToken) renewAt = -Infinity;
+    },
+  };
 }
-
-/** `expiresAt` is in milliseconds since the epoch, or NaN. */
-type ExpiringCredentials = Credentials & { readonly expiresAt: number };
 
 async function namedFile(host: KubeconfigHost, { fields, file }: KubeconfigEntry, field: string): Promise<string> {
   if (!fields[field]) return "";
@@ -93,40 +94,12 @@ async function pem(host: KubeconfigHost, entry: KubeconfigEntry, field: string):
 }
 
 async function readFiles(host: KubeconfigHost, user: KubeconfigEntry, token: string): Promise<ExpiringCredentials> {
-  return {
-    cert: await pem(host, user, "client-certificate"),
-    key: await pem(host, user, "client-key"),
-    token: (await namedFile(host, user, "tokenFile")).trim() || token,
-    expiresAt: NaN,
-  };
-}
-
-/** Runs a credential plug-in (client.authentication.k8s.io), not interactively. */
-async function runPlugin(
-  host: KubeconfigHost,
-  { fields, file }: KubeconfigEntry,
-  { server, ca }: { server: string; ca: string },
-): Promise<ExpiringCredentials> {
-  const { command, args, env, apiVersion, provideClusterInfo, installHint } = asRecord(fields.exec);
-  const cluster = provideClusterInfo ? { server, "certificate-authority-data": btoa(ca) } : undefined;
-  const info = { apiVersion, kind: "ExecCredential", spec: { interactive: false, cluster } };
-  const variables = items(env).map((each) => [text(getPath(each, "name")), text(getPath(each, "value"))]);
-  const program = text(command);
-  try {
-    const output = await host.run(program.includes("/") ? host.resolve(file, program) : program, asStrings(args), {
-      ...Object.fromEntries(variables),
-      KUBERNETES_EXEC_INFO: JSON.stringify(info),
-    });
-    const status = asRecord(getPath(JSON.parse(output), "status"));
-    return {
-      cert: text(status.clientCertificateData),
-      key: text(status.clientKeyData),
-      token: text(status.token),
-      expiresAt: Date.parse(text(status.expirationTimestamp)),
-    };
-  } catch (error) {
-    // A SyntaxError quotes the output, which may be a secret.
-    const reason = error instanceof SyntaxError ? "it printed no JSON" : errorMessage(error);
-    throw new CredentialPluginError(`The credential plugin ${program} failed: ${reason}\n${text(installHint)}`.trim());
+  const cert = await pem(host, user, "client-certificate");
+  const key = cert === "" ? "" : await pem(host, user, "client-key");
+  if (cert !== "" && key === "") {
+    throw new KubeconfigError("The kubeconfig has a client-certificate, but no client-key");
   }
+  // As in client-go, the file is preferred, and the inline token serves while the file cannot be read.
+  const fromFile = await namedFile(host, user, "tokenFile").catch((error) => token ? "" : Promise.reject(error));
+  return { cert, key, token: checkedToken(fromFile) || token, expiresAt: NaN };
 }

@@ -80,7 +80,7 @@ async function startChild(
     child.stdin.end();
     throw error;
   });
-  const transport = createTransport(access, createNodePlatform({ component: "sauropod" }));
+  const transport = createTransport({ ...access, remote: false }, createNodePlatform({ component: "sauropod" }));
   // A test that forgets to stop the cluster can still exit, and the child then cleans up.
   const handles: { ref?(): unknown; unref?(): unknown; destroyed?: boolean }[] = [
     child,

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { maxChainLength } from "../limits.ts";
 import { NetworkError, type PeerIdentity } from "../mod.ts";
+import { parseCertificates } from "../node/pinned_certificates.ts";
 import { peerOf } from "./tls_server.ts";
 
 /** The identity of a verified client certificate, by the CA that signed it. At most one field is not null. */
@@ -34,11 +35,6 @@ export function createClientIdentifier(ca: string, proxyCa: string): (socket: TL
     if (isProxy === chainsToRoot(chain, roots)) return anonymous;
     return isProxy ? { peer: null, proxyPeer: peer } : { peer, proxyPeer: null };
   };
-}
-
-export function parseCertificates(pem: string): X509Certificate[] {
-  const found = pem.match(/-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g) ?? [];
-  return found.map((text) => new X509Certificate(text));
 }
 
 /** Returns the certificate chain that the client sent, leaf first. */

@@ -20,7 +20,7 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
   const port = url.port === "" ? (url.protocol === "http:" ? 80 : 443) : Number(url.port);
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const { body, ca, identity } = call;
-  const { isTrusted, pinnedCertificates } = await import("./pinned_certificates.ts");
+  const { isTrusted, pinnedCertificates } = await import("../node/pinned_certificates.ts");
   const pinned = call.insecure === true || url.protocol === "http:" ? [] : pinnedCertificates(ca, hostname);
   const { connectTcp } = await import("../node/connect.ts");
   const place = { host: call.via?.hostname ?? hostname, port: call.via?.port ?? port };

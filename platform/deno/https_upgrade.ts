@@ -2,7 +2,7 @@ import type { TLSSocket } from "node:tls";
 import { errorMessage } from "../../base/errors.ts";
 import { type HttpsUpgrade, NetworkError, type UpgradeResponse } from "../mod.ts";
 import { encodeHead } from "./http_head.ts";
-import { isTrusted, pinnedCertificates } from "./pinned_certificates.ts";
+import { isTrusted, pinnedCertificates } from "../node/pinned_certificates.ts";
 import { connectTls } from "./tls_client.ts";
 import type { FlowControl } from "./tls_server.ts";
 import { sendUpgradeRequest } from "./upgrade_client.ts";

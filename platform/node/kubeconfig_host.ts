@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import process from "node:process";
+import { isatty } from "node:tty";
 import { decodeTextFile } from "../../base/text_file.ts";
 import type { KubeconfigHost } from "../kubeconfig_host.ts";
 
@@ -25,12 +26,12 @@ export const kubeconfigHost: KubeconfigHost = {
   readFile: (path) =>
     readFile(path).then(decodeTextFile, (error) => error?.code === "ENOENT" ? null : Promise.reject(error)),
   resolve: (file, path) => resolve(dirname(file), path),
-  run: (program, args, env) =>
+  run: (program, args, env, options) =>
     new Promise((succeed, fail) => {
       const signal = AbortSignal.timeout(pluginTimeoutMs);
       const child = spawn(program, args, {
         env: { ...process.env, ...env },
-        stdio: ["ignore", "pipe", "inherit"],
+        stdio: [options?.interactive ? "inherit" : "ignore", "pipe", "inherit"],
         signal,
         killSignal: "SIGKILL",
       });
@@ -38,11 +39,15 @@ export const kubeconfigHost: KubeconfigHost = {
       child.stdout?.setEncoding("utf8").on("data", (part: string) => {
         if ((output += part).length > outputLengthMax) child.kill("SIGKILL");
       });
-      child.on("error", (error) => fail(signal.aborted ? new Error("it did not finish in time") : error));
+      child.on("error", (error: NodeJS.ErrnoException) => {
+        if (signal.aborted) fail(new Error("it did not finish in time"));
+        else fail(error.code === "ENOENT" ? new Error("the program was not found") : error);
+      });
       child.on(
         "close",
         (code, cause) => code === 0 ? succeed(output) : fail(new Error(cause ?? `exit code ${code}`)),
       );
     }),
+  hasTerminal: () => isatty(0),
   now: () => Date.now(),
 };

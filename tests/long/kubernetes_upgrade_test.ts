@@ -92,7 +92,10 @@ Deno.test(skipIf(missing, title), async () => {
   );
   assert.equal(await serverVersion(), "v1.36.0");
 
-  const transport = createTransport(readKubeconfig(await Deno.readTextFile(test.kubeconfig)), cliPlatform());
+  const transport = createTransport(
+    { ...readKubeconfig(await Deno.readTextFile(test.kubeconfig)), remote: false },
+    cliPlatform(),
+  );
   const client = createRestClient(transport, { encoding: "json", userAgent: "writer" });
   const written: string[] = [];
   let failures = 0;

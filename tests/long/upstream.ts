@@ -69,7 +69,10 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   ]);
   stack.use(apiServer);
   const platform = cliPlatform();
-  const transport = createTransport(readKubeconfig(await Deno.readTextFile(kubeconfig)), platform);
+  const transport = createTransport(
+    { ...readKubeconfig(await Deno.readTextFile(kubeconfig)), remote: false },
+    platform,
+  );
   stack.defer(transport.close);
   const isReady = () =>
     transport("/readyz", { method: "GET", headers: {} }).then(

@@ -42,6 +42,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // tests/long runs two of its seeds.
   "soak:capacity": onlyLoaded,
   "soak:node-monitor": { args: ["--virtual", "most-of-a-small-zone"], prints: passed },
+  "soak:kubeconfig": { args: ["--only", "provideClusterInfo without"], prints: passed, programs: ["kubectl", "node"] },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
   // Both of its files are in soak:long, and too slow for CI.
   "soak:leaks": onlyLoaded,

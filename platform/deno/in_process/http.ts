@@ -1,6 +1,7 @@
 import { createPrivateKey, type X509Certificate } from "node:crypto";
 import type { Http, HttpClient, HttpServeOptions, PeerIdentity, TlsIdentity } from "../../mod.ts";
-import { isIssuedBy, parseCertificates } from "../authorities.ts";
+import { parseCertificates } from "../../node/pinned_certificates.ts";
+import { isIssuedBy } from "../authorities.ts";
 import { identityOf } from "../tls_server.ts";
 import { inProcessClient } from "./http_client.ts";
 import type { NextTurn } from "./turns.ts";

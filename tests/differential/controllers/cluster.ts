@@ -79,7 +79,10 @@ export async function startOurCluster(
 }
 
 function connect(server: Server, stack: AsyncDisposableStack): Transport {
-  const transport = createTransport(readKubeconfig(Deno.readTextFileSync(server.kubeconfig)), platform);
+  const transport = createTransport(
+    { ...readKubeconfig(Deno.readTextFileSync(server.kubeconfig)), remote: false },
+    platform,
+  );
   stack.defer(transport.close);
   return transport;
 }

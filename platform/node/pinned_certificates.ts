@@ -1,11 +1,15 @@
-import type { X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { parseCertificates } from "./authorities.ts";
 
 /** The DER of the object identifiers extKeyUsage, serverAuth and anyExtendedKeyUsage. */
 const extendedUsage = "0603551d25";
 const serverUsages = ["06082b06010505070301", "0604551d2500"] as const;
+
+export function parseCertificates(pem: string): X509Certificate[] {
+  const found = pem.match(/-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g) ?? [];
+  return found.map((text) => new X509Certificate(text));
+}
 
 /**
  * Returns the certificates in a CA bundle that are currently valid for serving `hostname`. Go trusts a server that
