@@ -1,9 +1,9 @@
 /** Implements `bench record`. */
-import { ApiError, createRestClient, createTransport, TransportError } from "../client/mod.ts";
+import { createRestClient, createTransport } from "../client/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { exitCode, failedError, mayExist } from "../cluster/system/mod.ts";
 import { refuseToReplace, writeFiles } from "../experiments/engine/common/output_files.ts";
-import { accessFor, dumpText, listCluster } from "../experiments/engine/input/mod.ts";
+import { accessFor, dumpText, listCluster, readFailure } from "../experiments/engine/input/mod.ts";
 import { recordTrace } from "../experiments/bench/record.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, printNote } from "./output.ts";
@@ -17,6 +17,8 @@ export interface RecordOptions {
 
 /** A watch that resumes within this time loses nothing, and delays events by no more than the API rounds them. */
 const maxGapMs = 1_000;
+/** A cluster that is silent for longer delays the times of the trace, so that counts as a gap. */
+const probeTimeoutMs = 3_000;
 
 const dumpName = "cluster.yaml";
 
@@ -25,15 +27,14 @@ export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions):
   return runInterruptible(async (signal) => {
     const platform = cliPlatform();
     const access = await accessFor(kubeconfig, context);
-    const transport = createTransport(access, platform);
+    const transport = createTransport({ ...access, probeTimeoutMs }, platform);
     using _closing = { [Symbol.dispose]: transport.close };
     const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
     for (const name of ["pods.csv", "nodes.csv"]) await refuseToReplace(`${out}/${name}`, null);
     await writeFiles(out, {});
     if (forMs > 0) printNote(`recording ${access.endpoints[0]}; Ctrl-C ends it early`);
     const failToRead = (what: string) => (cause: unknown) => {
-      if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
-      throw failedError(`Cannot read the ${what} of ${access.endpoints[0]}: ${cause.message}`, { cause });
+      throw readFailure(`the ${what} of ${access.endpoints[0]}`, cause);
     };
     const { pods, nodes, restrictedNodes, gap, files } = await recordTrace(client, { forMs, signal }, platform)
       .catch(failToRead("pods and nodes"));

@@ -95,6 +95,19 @@ Deno.test("listCluster() only lists, follows pages, asks for no Secret, and name
   assert.deepEqual(requests.filter((each) => !/^GET .*limit=500/.test(each) || /secrets|configmaps/.test(each)), []);
 });
 
+Deno.test("listCluster() reads webhooks, and Gateway routes in an older version, and names the routes without a CRD", async () => {
+  const client = createRestClient(async (path) => {
+    const hasOne = /validatingwebhookconfigurations|v1beta1\/httproutes/.test(path);
+    if (!hasOne && path.includes("gateway")) return new Response("404 page not found", { status: 404 });
+    return Response.json({ items: hasOne ? [{ metadata: { name: "a" } }] : [] });
+  }, { encoding: "json", userAgent: "test" });
+  const { objects, assumptions } = await listCluster(client);
+  assert.deepEqual(objects.map(({ kind }) => kind), ["ValidatingWebhookConfiguration", "HTTPRoute"]);
+  assert.deepEqual(assumptions.map(({ assumed }) => assumed), [
+    "The cluster has no CRD for grpcroutes, tlsroutes, tcproutes, udproutes, so it has no such routes.",
+  ]);
+});
+
 Deno.test("dumpText() keeps no password of a volume's mount options or a class's parameters", () => {
   const mountOptions = [`password=${password}`];
   const given = [

@@ -28,9 +28,19 @@ export async function listKubeconfig(path: string | undefined, context: string |
   try {
     return await listCluster(createRestClient(transport, { encoding: "json", userAgent: "sauropod-reader" }));
   } catch (cause) {
-    if (!(cause instanceof ApiError || cause instanceof TransportError)) throw cause;
-    throw failedError(`Cannot read the cluster at ${access.endpoints[0]}: ${cause.message}`, { cause });
+    throw readFailure(`the cluster at ${access.endpoints[0]}`, cause);
   } finally {
     transport.close();
   }
+}
+
+/** Turns what a cluster, its link or its credentials can cause into a CliError. Any other error is returned as it is. */
+export function readFailure(what: string, cause: unknown): unknown {
+  const isExpected = cause instanceof ApiError || cause instanceof TransportError ||
+    cause instanceof CredentialPluginError || cause instanceof KubeconfigError;
+  if (!isExpected) return cause;
+  const hint = cause instanceof ApiError && cause.code === 401
+    ? "the server does not accept the kubeconfig's credentials; you may have to log in again"
+    : undefined;
+  return failedError(`Cannot read ${what}: ${cause.message}`, { hint, cause });
 }

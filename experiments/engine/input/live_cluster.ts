@@ -23,6 +23,8 @@ const listedResources: readonly resources.ResourceInfo[] = [
   resources.resourceQuotas,
   resources.services,
   resources.ingresses,
+  resources.validatingWebhookConfigurations,
+  resources.mutatingWebhookConfigurations,
   resources.podDisruptionBudgets,
   resources.horizontalPodAutoscalers,
   resources.deployments,
@@ -35,13 +37,26 @@ const listedResources: readonly resources.ResourceInfo[] = [
   resources.pods,
 ];
 
+const gatewayGroup = "gateway.networking.k8s.io";
+
+/** Each route of the Gateway API, in the versions that releases of its CRD have served, newest first. */
+const routeResources = Object.entries({
+  HTTPRoute: ["v1", "v1beta1"],
+  GRPCRoute: ["v1", "v1alpha2"],
+  TLSRoute: ["v1", "v1alpha3", "v1alpha2"],
+  TCPRoute: ["v1", "v1alpha2"],
+  UDPRoute: ["v1", "v1alpha2"],
+}).map(([kind, versions]) =>
+  versions.map((version) => resources.defineResource(gatewayGroup, version, kind, `${kind.toLowerCase()}s`))
+);
+
 /** This is the size of kubectl's pages. */
 const pageSize = 500;
 const listAttempts = 3;
 
 export interface ListedCluster {
   readonly objects: readonly KubeObject[];
-  /** There is one for each kind that could not be read. */
+  /** There is one for each kind that may not be listed, and one for the routes without a CRD. */
   readonly assumptions: readonly Assumption[];
 }
 
@@ -49,16 +64,29 @@ export interface ListedCluster {
 export async function listCluster(client: RestClient): Promise<ListedCluster> {
   const lists: KubeObject[][] = [];
   const assumptions: Assumption[] = [];
-  for (const info of listedResources) {
+  /** Returns whether the cluster may serve the resource. */
+  async function read(info: resources.ResourceInfo): Promise<boolean> {
     try {
       lists.push(await listAll(client, info));
     } catch (error) {
       const isNeeded = info === resources.nodes || info === resources.pods;
       if (isNeeded || !(error instanceof ApiError) || error.code !== 403 && error.code !== 404) throw error;
-      if (error.code === 404) continue;
+      if (error.code === 404) return false;
       const assumed = `The kubeconfig's user may not list ${info.resource}, so none were read.`;
       assumptions.push({ object: info.resource, field: "", assumed });
     }
+    return true;
+  }
+  for (const info of listedResources) await read(info);
+  const unserved: string[] = [];
+  for (const versions of routeResources) {
+    let isServed = false;
+    for (const info of versions) isServed ||= await read(info);
+    if (!isServed) unserved.push(versions[0]?.resource ?? "");
+  }
+  if (unserved.length > 0) {
+    const assumed = `The cluster has no CRD for ${unserved.join(", ")}, so it has no such routes.`;
+    assumptions.push({ object: gatewayGroup, field: "", assumed });
   }
   return { objects: lists.flat(), assumptions };
 }
