@@ -73,7 +73,9 @@ export async function contendersOf(
     notes.push("Virtual time does not call a plug-in's permit, preBind, bind and postBind.");
   }
   for (const command of schedulerCommand) {
-    contenders.push({ name: command.trim().split(/\s/)[0]?.split("/").at(-1) || command, command, schedulerName });
+    // The variables that a command begins with may hold a password, and the name is published.
+    const program = /^\s*(?:\w+=(?:"[^"]*"|'[^']*'|[^\s"'])*\s+)*([^\s=]+)(\s|$)/.exec(command)?.[1];
+    contenders.push({ name: program?.split("/").at(-1) || "scheduler", command, schedulerName });
   }
   if (contenders.length === 0) return [{ name: "default", policy: "default" }];
   const names = numberRepeats(contenders.map(({ name }) => name));

@@ -12,6 +12,7 @@ import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
 import type { Question } from "./capacity/mod.ts";
 import { type ContenderOptions, contendersOf } from "./choose_contenders.ts";
+import { publishedContenders } from "./report/redact.ts";
 import { type Contender, hasQueue, hasUserPlugins } from "./contenders.ts";
 import { type BenchCase, type BenchInput, readInput } from "./input/mod.ts";
 import type { InputOptions } from "./input/options.ts";
@@ -140,6 +141,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       "Every run replays the same jobs, and a seed changes only the choice among equal nodes. The intervals say nothing about other workloads.",
     );
   }
+  const schedulers = publishedContenders(contenders);
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
     interrupted: signal.aborted,
@@ -151,8 +153,9 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       ...flags,
       ...flags.policy && { policy: flags.policy.map((word) => parsePolicy(word).name) },
       ...flags.rate === Infinity && { rate: "max" },
+      ...flags.schedulerCommand && { schedulerCommand: schedulers.flatMap(({ command }) => command ?? []) },
     },
-    schedulers: contenders,
+    schedulers,
     skipped,
     notes: [
       ...new Set([

@@ -1,27 +1,12 @@
 /** Turns a plan into one that may be published: it holds no value that may be a password, and no path of this machine. */
 import { resolve } from "node:path";
 import { encodeYaml } from "../../api/codec/yaml.ts";
-import { asRecord, clone, isRecord, items } from "../../api/json_value.ts";
+import { asRecord } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import type { Step, Traffic } from "../engine/file/types.ts";
 import { Redactor } from "../engine/input/redact.ts";
 import type { DemoPlan, SitePlan } from "./plan.ts";
-
-/** The annotations that the simulation reads. Others may hold anything, such as a password in a URL. */
-const keptAnnotation = /^sauropod\.dev\/|^storageclass\.kubernetes\.io\/|^controller\.kubernetes\.io\//;
-
-const dataFields = /^(apiVersion|kind|metadata|data|stringData|binaryData|immutable)$/;
-/** The fields that may hold a path, a host or a credential, and what replaces them. The simulation reads none. */
-const replacedFields = [
-  ["hostPath", "path", "/redacted"],
-  ["local", "path", "/redacted"],
-  ["nfs", "path", "/redacted"],
-  ["nfs", "server", "redacted"],
-  ["gitRepo", "repository", "redacted"],
-  ["httpGet", "path", "/"],
-  ["clientConfig", "url", "https://redacted.invalid/"],
-] as const;
 
 /** @param publicTextOf returns the text of a file that is one of Sauropod's own examples, which need no redaction */
 export function sitePlanOf(
@@ -65,27 +50,9 @@ export function sitePlanOf(
 }
 
 function redacted(object: KubeObject, redactor: Redactor): KubeObject {
-  const copy = clone(object);
-  redactor.redact(copy);
-  removeFreeText(copy);
+  const copy = redactor.published(object);
   delete asRecord(copy)["status"];
-  if (copy.kind !== "Secret" && copy.kind !== "ConfigMap") return copy;
-  // A value may stand under a field whose name is misspelt.
-  for (const name of Object.keys(copy)) if (!dataFields.test(name)) delete asRecord(copy)[name];
   return copy;
-}
-
-/** Removes the annotations, paths and URLs, which a dump of a cluster keeps, but a public page must not. */
-function removeFreeText(value: unknown): void {
-  for (const item of items(value)) removeFreeText(item);
-  if (!isRecord(value)) return;
-  const annotations = asRecord(value["annotations"]);
-  for (const name of Object.keys(annotations)) if (!keptAnnotation.test(name)) delete annotations[name];
-  for (const [parent, name, replacement] of replacedFields) {
-    const fields = asRecord(value[parent]);
-    if (typeof fields[name] === "string") fields[name] = replacement;
-  }
-  for (const field of Object.values(value)) removeFreeText(field);
 }
 
 /** A modelled request has no content, and the path only chooses the rule of an Ingress. */

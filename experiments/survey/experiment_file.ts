@@ -1,5 +1,6 @@
 /** Writes the experiment that repeats a finding. */
 import { stringify } from "yaml";
+import { isCommonPath } from "../engine/common/placeholders.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { type Fields, standbysOf, type Workload } from "./application.ts";
 import { movingSteps } from "./diagnose/start.ts";
@@ -84,6 +85,12 @@ function placeOf({ weakness, loss }: Case, { isRunning }: SurveyInput): string |
     : undefined;
 }
 
+/** A probe's path may hold a token, and another path may not be served, so such traffic only connects. */
+function withoutPrivatePath(traffic: Fields): Fields {
+  const { path, ...others } = traffic;
+  return typeof path !== "string" || isCommonPath(path) ? traffic : { ...others, protocol: "tcp" };
+}
+
 /** Returns the traffic and the expectation that the weakness breaks, and that a sound application meets. */
 function measurementOf(
   { weakness, loss, outage }: Case,
@@ -93,7 +100,7 @@ function measurementOf(
   const { cause, needs, object } = weakness;
   const isLoss = loss.kind === "node" || loss.kind === "zone";
   const service = application.services.find(({ name }) => name === (weakness.traffic || object));
-  const requests = service === undefined ? [] : [{ ...service.traffic, rate: "100rps" }];
+  const requests = service === undefined ? [] : [{ ...withoutPrivatePath(service.traffic), rate: "100rps" }];
   const samples = workload === undefined
     ? []
     : [{ workload: workload.name, ...needs !== undefined && { ready: needs } }];

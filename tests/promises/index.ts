@@ -27,7 +27,9 @@ export const promises: Readonly<Record<string, string>> = {
   `,
   "input.md": `
     never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
-    in no file that Sauropod writes => experiments/engine/input/cluster_test.ts => keep no password
+    So the following are removed from them => tests/e2e/redaction_test.ts => holds a password of the input
+    a redacted dump gives the same answers => tests/e2e/redaction_test.ts => give the same answers
+    A remedy never copies a removed value => tests/e2e/redaction_test.ts => with its patches and experiments
   `,
   "traces.md": `
     A quotation mark that is never closed => experiments/bench/input/formats/formats_test.ts => an open quote never is

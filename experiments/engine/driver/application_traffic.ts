@@ -5,6 +5,7 @@ import { prng } from "../../../base/prng.ts";
 import { dialTimeoutMs } from "../../../proxy/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import { startOpenLoop } from "../common/open_loop.ts";
+import { isCommonPath } from "../common/placeholders.ts";
 import type { ApplicationTraffic, ObjectName, Traffic } from "../file/types.ts";
 import * as limits from "../limits.ts";
 import { requestErrors, type TrafficRecording } from "../recording/rows.ts";
@@ -248,7 +249,10 @@ export function routeOf(traffic: ApplicationTraffic, view: ClusterView, model: S
   const { host, path, backend } = ruleOf(ingress, traffic);
   const { name = "", port } = backend?.service ?? {};
   const frontend = model.frontend(namespace, name, port?.name ?? port?.number?.toString());
-  return frontend === undefined ? `Ingress ${target} has no Service for ${host}${path}` : { frontend, host, path };
+  if (frontend !== undefined) return { frontend, host, path };
+  return `Ingress ${target} has no Service for ${host}${
+    traffic.path === undefined || isCommonPath(path) ? path : " and this path"
+  }`;
 }
 
 /** Returns the host and path of the requests, by default those of the first rule, and the backend that they select. */

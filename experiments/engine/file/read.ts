@@ -37,6 +37,7 @@ import {
   subjectFields,
 } from "./fields.ts";
 import { readPlaces } from "./places.ts";
+import { redactedExperiment } from "./redact.ts";
 import { readSteps } from "./steps.ts";
 import { readTraffic } from "./traffic.ts";
 import { withFiles } from "./named_files.ts";
@@ -64,7 +65,32 @@ export async function readExperiment(source: string, file: string): Promise<Expe
     reader.builder.refuse(tree, `${variants.length} variants, ${repeat} times each, exceed ${limits.maxRuns} runs`);
   }
   if (!reader.isSound) throw experimentError(file, reader.builder.problems);
-  return { file, source, seed, repeat, variants };
+  const redacted = redactedExperiment(source);
+  return {
+    file,
+    source: redacted,
+    seed,
+    repeat,
+    variants: redacted === source ? variants : renamed(variants, redacted),
+  };
+}
+
+/** Gives variants and commands the names that they have in the redacted text, because reports show those names. */
+function renamed(variants: readonly Variant[], redacted: string): Variant[] {
+  const builder = new ConfigBuilder(clusterFields);
+  const documents = readDocuments(redacted).flatMap((tree) => expandVary(builder, tree));
+  return variants.map((variant, i) => {
+    const { name = `variant ${i + 1}`, tree } = documents.length === variants.length && documents[i] || {};
+    const stepsTree = tree?.kind === "mapping" ? tree.entries.get("steps") : undefined;
+    const round = stepsTree === undefined ? [] : readSteps(builder, stepsTree);
+    const steps = variant.steps.map((step, number) => {
+      if (step.kind !== "run" && step.kind !== "exec") return step;
+      // An alias can put a redacted value where it is invalid, and then the step is missing from the redacted round.
+      const twin = round[number % round.length];
+      return { ...step, text: twin?.kind === step.kind && twin.line === step.line ? twin.text : step.kind };
+    });
+    return { ...variant, name, steps };
+  });
 }
 
 /** Returns the cluster that `up` creates without flags. */

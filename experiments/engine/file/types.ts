@@ -6,7 +6,7 @@ import type { Assumption, Input } from "../input/types.ts";
 
 export interface Experiment {
   readonly file: string;
-  /** The file's text, which the report records. */
+  /** The file's text without what may be a password, which the report records. */
   readonly source: string;
   readonly seed: number;
   readonly repeat: number;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { getPath } from "../../../api/json_value.ts";
+import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { createRestClient } from "../../../client/mod.ts";
 import { dumpText, listCluster, nameOf, readCluster, readObjects } from "./mod.ts";
@@ -47,8 +47,10 @@ Deno.test("readCluster() and dumpText() keep no password, while templates that d
   for (const text of [JSON.stringify(objects), dumpText(given)]) {
     assert.doesNotMatch(text, RegExp(`${password}|${btoa(password)}`));
     assert.match(text, /sleep 15/);
-    assert.match(text, /shop/);
   }
+  // A scheduler plug-in may read any annotation, but no file gets it.
+  assert.match(JSON.stringify(objects), /shop/);
+  assert.doesNotMatch(dumpText(given), /shop/);
   const [a, b, c] = objects.map((each) => getPath(each, "spec", "template", "spec"));
   assert.deepEqual(a, b);
   assert.notDeepEqual(a, c);
@@ -122,6 +124,23 @@ Deno.test("dumpText() keeps no password of a volume's mount options or a class's
     },
   ];
   assert.doesNotMatch(dumpText(given), RegExp(password));
+});
+
+Deno.test("dumpText() keeps the status and the annotations that are read, and revisions that differ by another", async () => {
+  const revisionOf = (checksum: string) => {
+    const object = deployment(`with-${checksum.length}`);
+    const annotations = { "checksum/config": checksum, "sauropod.dev/start-time": "5s" };
+    Object.assign(asRecord(getPath(object, "spec", "template", "metadata")), { annotations });
+    return { ...object, status: { conditions: [{ type: "Available", status: "True", message: "It is." }] } };
+  };
+  const given = [password, `${password}-new`].map(revisionOf);
+  const text = dumpText(given);
+  assert.doesNotMatch(text, RegExp(password));
+  const [a, b] = (await readCluster({ file: "dump.yaml", text })).objects.map(({ object }) => object);
+  const annotationsOf = (object: unknown) => asRecord(getPath(object, "spec", "template", "metadata", "annotations"));
+  assert.notDeepEqual(annotationsOf(a), annotationsOf(b));
+  assert.equal(annotationsOf(a)["sauropod.dev/start-time"], "5s");
+  assert.deepEqual(getPath(a, "status"), given[0]?.status);
 });
 
 Deno.test("dumpText() keeps a CRD's schema, and keeps the length of a sleep that has a unit", async () => {

@@ -1,9 +1,12 @@
 /** Removes from objects what may be a password, before they are kept or written. */
 import { encodeYaml } from "../../../api/codec/yaml.ts";
-import { asRecord, clone, getPath, isRecord, type Json } from "../../../api/json_value.ts";
+import { asRecord, clone, getPath, isRecord, items, type Json } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner } from "../../../api/volume_binding.ts";
-import { isBuiltIn } from "./objects.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
+import { groupOf, isBuiltIn } from "./objects.ts";
+import { isReadAnnotation, isReadByName } from "./read_annotations.ts";
 
 /** The names of annotations in which deployment tools keep a copy of the whole object, or a command line. */
 const repeatsObject = /last-applied|change-cause|original|objectset\.rio\.cattle\.io\/applied/i;
@@ -11,27 +14,51 @@ const repeatsObject = /last-applied|change-cause|original|objectset\.rio\.cattle
 const argumentFields: readonly string[] = ["command", "args", "mountOptions"];
 /** The fields that hold a map of the user's own strings. */
 const mapFields: readonly string[] = ["volumeAttributes", "options"];
+/** The fields of a Secret or a ConfigMap that stay. A value may stand under a field whose name is misspelt. */
+const dataFields = /^(apiVersion|kind|metadata|data|stringData|binaryData|immutable)$/;
+/** The fields that may hold a path, a host or a credential, each with its parent and the form of its placeholder. */
+const locationFields = [
+  ["hostPath", "path", "/%"],
+  ["local", "path", "/%"],
+  ["nfs", "path", "/%"],
+  ["nfs", "server", "%"],
+  ["gitRepo", "repository", "%"],
+  ["csi", "volumeHandle", "%"],
+  ["clientConfig", "url", "https://%.invalid/"],
+] as const;
+/** A pod template gets this annotation in place of those that are removed, so that two templates still differ. */
+const removedAnnotations = "sauropod.dev/redacted";
 
-/**
- * Replaces each value by a placeholder. Equal values get equal placeholders and others do not, because controllers
- * compare pod templates: two revisions of a Deployment that differ only in a variable must still differ.
- */
+/** Replaces values by placeholders, which are the same for equal values in all objects that it is given. */
 export class Redactor {
-  readonly #placeholders = new Map<string, string>();
+  readonly #placeholders = new Placeholders();
 
-  /** Changes the object in place. A custom resource keeps only its name, labels, owners and pod template. */
+  /** Returns a copy for a file that may be published: without values, and without annotations, paths and URLs. */
+  published(object: KubeObject): KubeObject {
+    const copy = clone(object);
+    const fields = asRecord(copy);
+    this.redact(copy);
+    if (copy.kind === "CustomResourceDefinition") {
+      this.#removeFreeText([{ metadata: copy.metadata }, getPath(copy, "spec", "conversion")]);
+    } else this.#removeFreeText(copy);
+    if (copy.kind === "Secret" || copy.kind === "ConfigMap") {
+      for (const name of Object.keys(fields)) if (!dataFields.test(name)) delete fields[name];
+    }
+    // The message of an Event may quote a probe's URL or output.
+    if (copy.kind === "Event") { for (const name of ["message", "note"]) delete fields[name]; }
+    return copy;
+  }
+
+  /** Removes the values that no simulation reads, in place. Annotations stay, since a scheduler plug-in may read any. */
   redact(object: KubeObject): void {
     const fields = asRecord(object);
     const metadata = asRecord(object.metadata);
     delete metadata["managedFields"];
     if (!isBuiltIn(object)) {
-      const { replicas, template } = asRecord(fields["spec"]);
+      const spec = readSpecOf(object);
       for (const name of Object.keys(fields)) if (!/^(apiVersion|kind|metadata)$/.test(name)) delete fields[name];
-      // A benchmark draws pods from any workload that is shaped like a Deployment, such as Argo's Rollout.
-      if (Array.isArray(getPath(template, "spec", "containers"))) {
-        fields["spec"] = { ...typeof replicas === "number" && { replicas }, template };
-        this.#visit(template);
-      }
+      if (spec !== undefined) fields["spec"] = spec;
+      this.#visit(spec);
       delete metadata["annotations"];
     } else if (object.kind === "Secret" || object.kind === "ConfigMap") {
       for (const name of ["data", "stringData", "binaryData"]) {
@@ -46,7 +73,7 @@ export class Redactor {
       this.#visit(metadata);
     } else {
       const hasDriver = object.kind === "StorageClass" && fields["provisioner"] !== localProvisioner;
-      if (hasDriver) this.#replaceValues(asRecord(fields["parameters"]));
+      if (hasDriver || object.kind === "VolumeAttributesClass") this.#replaceValues(asRecord(fields["parameters"]));
       this.#visit(fields);
     }
   }
@@ -58,6 +85,7 @@ export class Redactor {
       const field = value[name];
       if (typeof field !== "object" || field === null) continue;
       if (name === "annotations") removeCopies(asRecord(field));
+      else if (name === "opaque") asRecord(field)["parameters"] = {};
       else if (mapFields.includes(name)) this.#replaceValues(asRecord(field));
       else if (!Array.isArray(field)) this.#visit(field);
       else if (name === "env" || name === "httpHeaders") this.#replaceNamedValues(field);
@@ -68,24 +96,72 @@ export class Redactor {
     if (isRecord(value["terminated"])) delete value["terminated"]["message"];
   }
 
+  #removeFreeText(value: unknown, isTemplate = false): void {
+    for (const item of items(value)) this.#removeFreeText(item);
+    if (!isRecord(value)) return;
+    const metadata = value["metadata"];
+    if (isRecord(metadata)) this.#removeAnnotations(metadata, isTemplate);
+    for (const [parent, name, form] of locationFields) {
+      const fields = value[parent];
+      if (isRecord(fields) && fields[name]) fields[name] = form.replace("%", this.#placeholders.of(`${fields[name]}`));
+    }
+    const request = value["httpGet"];
+    if (isRecord(request) && request["path"]) request["path"] = this.#placeholders.ofPath(`${request["path"]}`);
+    for (const [name, field] of Object.entries(value)) this.#removeFreeText(field, name === "template");
+  }
+
+  #removeAnnotations(metadata: Json, isTemplate: boolean): void {
+    const kept: Json = {};
+    const removed: [string, unknown][] = [];
+    for (const [name, value] of Object.entries(asRecord(metadata["annotations"]))) {
+      if (isReadAnnotation(name)) kept[name] = withoutUrlCredentials(String(value));
+      else if (isReadByName(name)) kept[name] = this.#placeholders.ofWord(String(value));
+      else if (name === "prometheus.io/path") kept[name] = this.#placeholders.ofPath(String(value));
+      else removed.push([name, value]);
+    }
+    if (isTemplate && removed.length > 0) {
+      kept[removedAnnotations] = this.#placeholders.of(JSON.stringify(removed.sort()));
+    }
+    if (Object.keys(kept).length > 0) metadata["annotations"] = kept;
+    else delete metadata["annotations"];
+  }
+
   #replaceNamedValues(list: readonly unknown[]): void {
-    for (const item of list) if (isRecord(item) && item["value"]) item["value"] = this.#placeholder(`${item["value"]}`);
+    for (const item of list) {
+      if (isRecord(item) && item["value"]) item["value"] = this.#placeholders.of(`${item["value"]}`);
+    }
   }
 
   #replaceValues(map: Json): void {
-    for (const [key, value] of Object.entries(map)) map[key] = this.#placeholder(String(value));
+    for (const [key, value] of Object.entries(map)) map[key] = this.#placeholders.of(String(value));
   }
 
   /** A simulated preStop hook lasts as long as its `sleep`, so that word and its number stay. */
   #argument(text: string): string {
     if (/^((\/usr)?\/bin\/)?sleep$|^\d{1,3}(\.\d{1,3})?s?$/.test(text)) return text;
     const sleep = /\bsleep\s+\d{1,4}(\.\d{1,3})?(?=s?\b)/.exec(text)?.[0];
-    return sleep === undefined ? this.#placeholder(text) : `${sleep} # ${this.#placeholder(text)}`;
+    return sleep === undefined ? this.#placeholders.of(text) : `${sleep} # ${this.#placeholders.of(text)}`;
   }
+}
 
-  #placeholder(value: string): string {
-    return this.#placeholders.getOrInsertComputed(value, () => `redacted-${this.#placeholders.size + 1}`);
+/** Returns the fields of a custom resource's spec that a benchmark or the survey reads, if there are any. */
+function readSpecOf(object: KubeObject): Json | undefined {
+  const { replicas, template, rules, scaleTargetRef, minReplicaCount } = asRecord(asRecord(object)["spec"]);
+  if (object.kind === "ScaledObject") {
+    return omitUndefined({ scaleTargetRef: picked(scaleTargetRef, ["apiVersion", "kind", "name"]), minReplicaCount });
   }
+  if (groupOf(object) === "gateway.networking.k8s.io" && Array.isArray(rules)) {
+    const backendsOf = (rule: unknown) =>
+      items(getPath(rule, "backendRefs")).map((each) => picked(each, ["group", "kind", "namespace", "name", "port"]));
+    return { rules: rules.map((rule) => ({ backendRefs: backendsOf(rule) })) };
+  }
+  // A benchmark draws pods from any workload that is shaped like a Deployment, such as Argo's Rollout.
+  if (!Array.isArray(getPath(template, "spec", "containers"))) return undefined;
+  return { ...typeof replicas === "number" && { replicas }, template };
+}
+
+function picked(value: unknown, names: readonly string[]): Json {
+  return Object.fromEntries(Object.entries(asRecord(value)).filter(([name]) => names.includes(name)));
 }
 
 function removeCopies(annotations: Json): void {
@@ -99,10 +175,6 @@ function removeCopies(annotations: Json): void {
 /** Returns the objects as `kubectl get -o yaml` prints a list, without the values that may be passwords. */
 export function dumpText(objects: readonly KubeObject[]): string {
   const redactor = new Redactor();
-  const items = objects.map((each) => {
-    const copy = clone(each);
-    redactor.redact(copy);
-    return encodeYaml([copy]);
-  });
-  return `apiVersion: v1\nitems:${items.length === 0 ? " []" : ""}\n${items.join("")}kind: List\n`;
+  const texts = objects.map((each) => encodeYaml([redactor.published(each)]));
+  return `apiVersion: v1\nitems:${texts.length === 0 ? " []" : ""}\n${texts.join("")}kind: List\n`;
 }

@@ -1,0 +1,115 @@
+/** Removes from the text of an experiment what may be a password, because the reports quote that text. */
+import { CST, type Document, isAlias, isMap, isScalar, isSeq, Lexer, parseDocument, type Scalar } from "yaml";
+import { cleanPastedYaml } from "../../../base/values/mod.ts";
+import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
+
+/** These patterns match the dotted path of a field. A single item may stand for a list, and then has no index. */
+const privateWord = /^(metadata\.(?!name$)|traffic\.(\d+\.)?(headers\.(?!host$)|body$|pod\.env\.))/is;
+const requestPath = /^traffic\.(\d+\.)?path$/;
+const command = /^(traffic\.(\d+\.)?pod\.command|(steps\.(\d+\.)?|targets\.[^.]+\.)(run|command))$/;
+const commandWord = /^(traffic|steps|targets)\..*\b(run|command)\.\d+$/;
+/** A setting that was turned into a comment still holds its value. */
+const privateComment =
+  /\b(bearer|basic) \S|(passw|token|secret|auth|cookie|api.?key|headers|env|body|command|run)\w*"?\s*[:=]|:\/\/\S+@/i;
+
+/**
+ * Returns the text with placeholders for headers, bodies, paths of requests, variables and the arguments of commands. It is
+ * still an experiment, with the same steps and variants on the same lines.
+ * @param source an experiment that was read without a problem
+ */
+export function redactedExperiment(source: string): string {
+  const text = cleanPastedYaml(source);
+  const document = parseDocument(text);
+  const finder = new PrivateValueFinder(document);
+  finder.visit(document.contents, []);
+  const redacted = withoutPrivateComments(withReplacements(text, finder.replacements));
+  return redacted === text ? source : redacted;
+}
+
+class PrivateValueFinder {
+  readonly replacements = new Map<Scalar, string>();
+  readonly #placeholders = new Placeholders();
+  readonly #document: Document;
+
+  constructor(document: Document) {
+    this.#document = document;
+  }
+
+  visit(given: unknown, keys: readonly string[]): void {
+    const node = this.#resolved(given);
+    const path = keys.join(".");
+    if (path === "vary") this.#visitVariants(node);
+    else if (isScalar(node)) this.#replace(node, this.#textAt(path, textOf(node)));
+    else if (isSeq(node) && command.test(path)) {
+      const words = node.items.map((item) => this.#resolved(item)).filter((item) => isScalar(item));
+      const texts = this.#placeholders.ofCommand(words.map(textOf));
+      for (const [i, word] of words.entries()) this.#replace(word, texts[i] ?? "");
+    } else if (isSeq(node)) {
+      for (const [i, item] of node.items.entries()) this.visit(item, [...keys, `${i}`]);
+    } else for (const [name, value] of this.#entriesOf(node)) this.visit(value, [...keys, name]);
+  }
+
+  /** `vary` gives each field a list of values, or is a list of variants that give each field one value. */
+  #visitVariants(vary: unknown): void {
+    for (const variant of isSeq(vary) ? vary.items : [vary]) {
+      for (const [path, given] of this.#entriesOf(variant)) {
+        const value = this.#resolved(given);
+        const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
+        for (const each of !isSeq(vary) && isSeq(value) ? value.items : [value]) this.visit(each, keys);
+      }
+    }
+  }
+
+  #textAt(path: string, text: string): string {
+    if (privateWord.test(path) || commandWord.test(path)) return this.#placeholders.ofWord(text);
+    if (requestPath.test(path)) return this.#placeholders.ofPath(text);
+    return command.test(path) ? this.#placeholders.ofScript(text) : withoutUrlCredentials(text);
+  }
+
+  #replace(node: Scalar, text: string): void {
+    if (text !== textOf(node)) this.replacements.set(node, text);
+  }
+
+  #resolved(node: unknown): unknown {
+    return isAlias(node) ? node.resolve(this.#document) : node;
+  }
+
+  /** Returns a mapping's entries, with those that `<<` merges into it, also if another entry overrides them. */
+  #entriesOf(given: unknown): [string, unknown][] {
+    const node = this.#resolved(given);
+    if (isSeq(node)) return node.items.flatMap((item) => this.#entriesOf(item));
+    return (isMap(node) ? node.items : []).flatMap(({ key, value }): [string, unknown][] => {
+      const name = isScalar(key) ? textOf(key).trim() : "";
+      return name === "<<" ? this.#entriesOf(value) : [[name, value]];
+    });
+  }
+}
+
+function textOf(node: Scalar): string {
+  return node.value === null ? "" : node.source ?? String(node.value);
+}
+
+/** A value of several lines leaves as many behind, because reports name steps by their lines. */
+function withReplacements(text: string, replacements: ReadonlyMap<Scalar, string>): string {
+  const edits = [...replacements].flatMap(([{ range }, value]) => range ? [{ range, value }] : [])
+    .sort((a, b) => a.range[0] - b.range[0]);
+  let result = "";
+  let copied = 0;
+  for (const { range: [start, end], value } of edits) {
+    const [, ...laterLines] = text.slice(start, end).split("\n");
+    const lastIndentation = /^ */.exec(laterLines.at(-1) ?? "")?.[0];
+    result += text.slice(copied, start) + (/^[\w/][\w./ -]*$/.test(value) ? value : JSON.stringify(value));
+    result += "\n".repeat(laterLines.length) + lastIndentation;
+    copied = end;
+  }
+  return result + text.slice(copied);
+}
+
+function withoutPrivateComments(text: string): string {
+  const markers: readonly string[] = [CST.DOCUMENT, CST.FLOW_END, CST.SCALAR];
+  return [...new Lexer().lex(text)].map((token, i, tokens) => {
+    if (markers.includes(token)) return "";
+    const isComment = token.startsWith("#") && tokens[i - 1] !== CST.SCALAR;
+    return isComment && privateComment.test(token) ? "# redacted" : token;
+  }).join("");
+}
