@@ -65,6 +65,8 @@ export const http2BufferedRequestBytes = 64 * 1024;
 export const http2SendBufferBytes = 64 * 1024;
 /** The most connections per gRPC server. Further ones are closed immediately. */
 export const maxHttp2Connections = 4_096;
+/** The requests that one gRPC connection may have under way. A unary one counts until it is answered. */
+export const grpcHeldBytes = 512 * 1024 * 1024;
 /** The most spans queued for writing (further ones are dropped and counted), and the most spans per line. */
 export const maxWaitingSpans = 4_096;
 export const maxTraceBatchSpans = 512;

@@ -39,7 +39,7 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: TimeDeps
     now: () => performance.now(),
     onStream: (stream, fields, ended) => {
       times.begun();
-      receive(stream, fields, ended, { answer, times });
+      serveRequestStream(stream, fields, ended, { answer, times });
     },
     onClose: () => {
       times.release();
@@ -55,16 +55,16 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: TimeDeps
   return connection;
 }
 
-/** A stream's callbacks capture as little as possible, because there may be thousands of open watches. */
-function receive(
+/** Serves one request. Its callbacks capture as little as possible, because there may be thousands of open watches. */
+export function serveRequestStream(
   stream: Http2Stream,
   fields: readonly Field[],
   ended: boolean,
-  { answer, times }: { readonly answer: RequestHandler; readonly times: Http2Timeouts },
+  { answer, times }: { readonly answer: RequestHandler; readonly times?: Pick<Http2Timeouts, "gathering"> },
 ): void {
   const reply = new Reply(stream);
   const expected = stream.expectedBytes;
-  if (!ended && expected !== undefined && expected <= http2BufferedRequestBytes) {
+  if (!ended && times !== undefined && expected !== undefined && expected <= http2BufferedRequestBytes) {
     const done = times.gathering(stream);
     reply.onBroken = done;
     return bufferBody(stream, expected, (body) => {
@@ -87,6 +87,12 @@ function bufferBody(stream: Http2Stream, expected: number, then: (body: Uint8Arr
     stream.taken(length);
     then(body);
   };
+  endAtTrailers(stream);
+}
+
+/** A request with trailers has no DATA frame that ends it. The trailers themselves are dropped. */
+function endAtTrailers(stream: Http2Stream): void {
+  stream.onHeaders = () => stream.onData(noBytes, true);
 }
 
 /** Streams a request body. The peer's flow control window opens as the body is read. */
@@ -99,6 +105,7 @@ function streamBody(stream: Http2Stream, reply: Reply): ReadableStream<Uint8Arra
     ended = last;
     onDataAvailable?.();
   };
+  endAtTrailers(stream);
   return new ReadableStream<Uint8Array<ArrayBuffer>>({
     start(controller) {
       reply.onBroken = () => controller.error(new NetworkError("The client has gone"));

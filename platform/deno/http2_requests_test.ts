@@ -3,9 +3,9 @@ import { concatBytes, equalBytes } from "../../base/bytes.ts";
 import { BytesResponse, PartsResponse } from "../bytes_response.ts";
 import type { HttpClient, HttpHandler, HttpListener } from "../mod.ts";
 import { Http2Connection } from "../http2/mod.ts";
-import { requestFields, settle } from "../http2/testing.ts";
+import { connectedPair, requestFields, settle } from "../http2/testing.ts";
 import { createClock, createTimers } from "./clock.ts";
-import { serveRequests } from "./http2_requests.ts";
+import { serveRequests, serveRequestStream } from "./http2_requests.ts";
 import { runHttp2OverWire } from "./http2_transport.ts";
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority } from "./test_certificates.ts";
@@ -175,4 +175,20 @@ Deno.test("HTTP/2 responses of one event loop turn are sent in one write, howeve
   await Promise.all(answers);
   onEnd();
   equal(writes, 1);
+});
+
+Deno.test("an HTTP/2 request ends with its trailers, with or without Content-Length", async () => {
+  const { client } = connectedPair({
+    onStream: (stream, fields, ended) =>
+      serveRequestStream(stream, fields, ended, {
+        answer: async (request) => new Response(null, { headers: { body: await request.text() } }),
+        times: { gathering: () => () => {} },
+      }),
+  });
+  for (const length of [[], [["content-length", "1"]]] as const) {
+    const stream = client.open([...requestFields, ...length], false);
+    stream.sendData(Uint8Array.of(97));
+    stream.sendTrailers([["x", "y"]]);
+    deepEqual(await new Promise((resolve) => stream.onHeaders = resolve), [[":status", "200"], ["body", "a"]]);
+  }
 });

@@ -2,10 +2,12 @@ import { errorMessage } from "../../base/errors.ts";
 import { parseAddress, tcpAddress } from "../address.ts";
 import { abortAfter } from "../async/timeout.ts";
 import { type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
-import { closeFlushMs, drainMs, handshakeTimeoutMs, maxHttp2Connections } from "../limits.ts";
+import { closeFlushMs, drainMs, grpcHeldBytes, handshakeTimeoutMs, maxHttp2Connections } from "../limits.ts";
 import { type Address, type Listener, NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
 import { createTimers } from "./clock.ts";
 import { connectDeno } from "./connect.ts";
+import { type RequestHandler, serveRequestStream } from "./http2_requests.ts";
+import { serveSingleRequest } from "./single_request.ts";
 import { denoWire, nodeWire, type Wire } from "./wire.ts";
 
 export interface Http2ServeOptions {
@@ -18,6 +20,8 @@ export interface Http2ServeOptions {
     ended: boolean,
     peer: PeerIdentity | null,
   ) => void;
+  /** Answers the requests that are not gRPC, with TLS also over HTTP/1.1. Without it, `onStream` gets them all. */
+  readonly onRequest?: RequestHandler;
 }
 
 /** Runs an HTTP/2 connection over `wire`. After a close, the wire is destroyed if it does not flush in time. */
@@ -25,7 +29,7 @@ export function runHttp2OverWire(
   wire: Wire,
   options:
     & { role: "server" | "client" }
-    & Pick<ConstructorParameters<typeof Http2Connection>[0], "onStream" | "onClose" | "onGoAway">,
+    & Pick<ConstructorParameters<typeof Http2Connection>[0], "onStream" | "onClose" | "onGoAway" | "heldBytesMax">,
 ): Http2Connection {
   let deadline: ReturnType<typeof setTimeout> | undefined;
   const connection = new Http2Connection({
@@ -50,16 +54,24 @@ export function runHttp2OverWire(
 export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> {
   const at = parseAddress(options.address);
   const connections = new Set<Http2Connection>();
+  /** The connections that did not choose HTTP/2 by ALPN. */
+  const others = new Set<Wire>();
+  const { onRequest: answer } = options;
   let closed = false;
 
   function accept(wire: Wire, peer: PeerIdentity | null): void {
     if (closed || connections.size >= maxHttp2Connections) return wire.destroy();
     const connection: Http2Connection = runHttp2OverWire(wire, {
       role: "server",
-      onStream: (stream, fields, ended) => options.onStream(stream, fields, ended, peer),
+      heldBytesMax: grpcHeldBytes,
+      onStream(stream, fields, ended) {
+        if (answer === undefined || fields.some(isGrpcType)) options.onStream(stream, fields, ended, peer);
+        else serveRequestStream(stream, fields, ended, { answer });
+      },
       onClose: () => connections.delete(connection),
     });
-    connections.add(connection);
+    // Bytes that were read before may have closed it already.
+    if (!connection.closed) connections.add(connection);
   }
 
   async function closeConnections(): Promise<void> {
@@ -67,6 +79,7 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
     const deadline = performance.now() + drainMs;
     while (connections.size > 0 && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 5));
     for (const connection of [...connections]) connection.close();
+    for (const wire of others) wire.destroy();
   }
 
   if (options.tls !== undefined) {
@@ -77,11 +90,19 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
       port: at.port,
       tls: options.tls,
       clientCertificates: "require",
-      alpn: ["h2"],
+      alpn: answer === undefined ? ["h2"] : ["h2", "http/1.1"],
       onConnection(socket) {
         takeFlowControl(socket);
         const peer = peerOf(socket);
-        accept(nodeWire(socket, peer), peer);
+        const wire = nodeWire(socket, peer);
+        if (answer === undefined || socket.alpnProtocol === "h2") return accept(wire, peer);
+        if (closed || others.size >= maxHttp2Connections) return wire.destroy();
+        others.add(wire);
+        socket.once("close", () => others.delete(wire));
+        serveSingleRequest(wire, answer, (rest) => {
+          others.delete(wire);
+          accept(rest, peer);
+        });
       },
     });
     return {
@@ -111,6 +132,10 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
       await closeConnections();
     },
   };
+}
+
+function isGrpcType([name, value]: Field): boolean {
+  return name === "content-type" && value.startsWith("application/grpc");
 }
 
 function listenPlain(hostname: string, port: number): Deno.TcpListener {

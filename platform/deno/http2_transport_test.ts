@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import { connect, constants } from "node:http2";
-import { utf8 } from "../../base/bytes.ts";
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { GrpcClient, grpcHandler } from "../grpc/mod.ts";
 import { createLog } from "../log.ts";
 import { createTimers } from "./clock.ts";
-import { dialHttp2, serveHttp2 } from "./http2_transport.ts";
+import { createHttpClient } from "./http_client.ts";
+import { dialHttp2, runHttp2OverWire, serveHttp2 } from "./http2_transport.ts";
 import { createTestAuthority } from "./test_certificates.ts";
+import { connectTls } from "./tls_client.ts";
+import { nodeWire } from "./wire.ts";
 
 const log = createLog({ component: "test", level: "error", now: () => 0, sink: () => {} });
 const handler = grpcHandler(
@@ -73,4 +76,41 @@ Deno.test("serveHttp2() serves another implementation: node's HTTP/2 client, wit
 
 Deno.test("a failed HTTP/2 dial to a closed port reports that no request was sent", async () => {
   await assert.rejects(dialHttp2("tcp:127.0.0.1:1", {}), { name: "NetworkError", notSent: true });
+});
+
+Deno.test("serveHttp2() answers plain requests beside gRPC, over HTTP/2 and HTTP/1.1, with or without ALPN", async () => {
+  const authority = await createTestAuthority("ca");
+  const server = await serveHttp2({
+    address: "tcp:127.0.0.1:0",
+    tls: await authority.issue("server"),
+    onStream: handler,
+    onRequest: async ({ method, url }) => new Response(`${method} ${new URL(url).search}`),
+  });
+  const tls = await authority.issue("root");
+  const port = Number(server.address.split(":").at(-1));
+  for (const http2 of [true, false]) {
+    const client = createHttpClient({ tls, http2 });
+    assert.equal(await (await client.fetch(`https://127.0.0.1:${port}/health?a`)).text(), "GET ?a");
+    client.close();
+  }
+  const dialWithoutAlpn = async () => nodeWire((await connectTls({ host: "127.0.0.1", port, tls })).socket);
+  const exchanges = {
+    "GET /?b HTTP/1.0\r\n\r\n": /^HTTP\/1.1 200 OK\r\n.*\r\n\r\nGET \?b$/s,
+    "HEAD / HTTP/1.1\r\nHost: a\r\n\r\n": /^HTTP\/1.1 200 .*\r\n\r\n$/s,
+    "nonsense\r\n\r\n": /^HTTP\/1.1 400 /,
+  };
+  for (const [request, expected] of Object.entries(exchanges)) {
+    const wire = await dialWithoutAlpn();
+    let response = "";
+    const ended = new Promise((resolve) => wire.start((chunk) => response += fromUtf8(chunk), resolve));
+    for (const part of [request.slice(0, -1), "\n"]) await wire.write(utf8(part));
+    await ended;
+    wire.destroy();
+    assert.match(response, expected);
+  }
+  const dial = async () => runHttp2OverWire(await dialWithoutAlpn(), { role: "client" });
+  const grpc = new GrpcClient({ address: server.address }, { dial, timers: createTimers() });
+  assert.deepEqual(await grpc.unary("/t.S/Echo", utf8("x"), 5_000), utf8("x"));
+  grpc.close();
+  await server.close();
 });

@@ -26,16 +26,20 @@ export class MessageReader {
     return this.#prefixFilled === 0;
   }
 
-  /** Calls `onMessage` with a copy of each whole message. @throws GrpcError */
-  push(bytes: Uint8Array, onMessage: (message: Uint8Array) => void): void {
+  /**
+   * Calls `onMessage` with a copy of each whole message, until `isPaused`.
+   * @return the number of bytes that were read
+   * @throws GrpcError
+   */
+  push(bytes: Uint8Array, onMessage: (message: Uint8Array) => void, isPaused?: () => boolean): number {
     let at = 0;
-    while (at < bytes.length) {
+    while (at < bytes.length && !isPaused?.()) {
       if (this.#message === null) {
         const taken = Math.min(prefixBytes - this.#prefixFilled, bytes.length - at);
         this.#prefix.set(bytes.subarray(at, at + taken), this.#prefixFilled);
         this.#prefixFilled += taken;
         at += taken;
-        if (this.#prefixFilled < prefixBytes) return;
+        if (this.#prefixFilled < prefixBytes) break;
         this.#message = new Uint8Array(this.#length());
         this.#filled = 0;
       }
@@ -43,12 +47,13 @@ export class MessageReader {
       this.#message.set(bytes.subarray(at, at + taken), this.#filled);
       this.#filled += taken;
       at += taken;
-      if (this.#filled < this.#message.length) return;
+      if (this.#filled < this.#message.length) break;
       const whole = this.#message;
       this.#message = null;
       this.#prefixFilled = 0;
       onMessage(whole);
     }
+    return at;
   }
 
   #length(): number {

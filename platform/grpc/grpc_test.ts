@@ -215,3 +215,33 @@ Deno.test("MessageReader.push() reassembles gRPC messages however they are split
     assert.deepEqual([got, reader.idle], [["one", "", "three"], true], `in pieces of ${size}`);
   }
 });
+
+Deno.test("a paused gRPC stream stops its sender by flow control, and then delivers everything in order", async () => {
+  const received: (number | "end")[] = [];
+  let served: GrpcStream | undefined;
+  function open(call: GrpcStream): void {
+    served = call;
+    call.onMessage = ([first = 0]) => {
+      received.push(first);
+      call.pause();
+    };
+    call.onEnd = () => received.push("end");
+  }
+  const handler = grpcHandler(new Map([["/t.S/Slow", { kind: "stream", open }]]), { ...manualTimers(), log });
+  const { client } = connectedPair({ onStream: (stream, fields, ended) => handler(stream, fields, ended, null) });
+  const fields = [[":method", "POST"], [":scheme", "https"], [":path", "/t.S/Slow"], [
+    "content-type",
+    "application/grpc",
+  ]] as const;
+  const stream = client.open(fields, false);
+  const numbers = Array.from({ length: 20 }, (_, i) => i);
+  for (const i of numbers) stream.sendData(frameMessage(new Uint8Array(i % 2 ? 700_000 : 1).fill(i)), i === 19);
+  await settle(5_000);
+  assert.deepEqual(received, [0]);
+  assert.ok(stream.bufferedBytes > 2_000_000 && !stream.closed);
+  for (const _ of numbers) {
+    served?.resume();
+    await settle(1_000);
+  }
+  assert.deepEqual(received, [...numbers, "end"]);
+});

@@ -1,3 +1,5 @@
+import { ByteQueue } from "../../base/byte_queue.ts";
+import { emptyBytes } from "../../base/bytes.ts";
 import type { Field, Http2Stream } from "../http2/mod.ts";
 import type { PeerIdentity, Platform, Timer } from "../mod.ts";
 import { frameMessage, MessageReader } from "./framing.ts";
@@ -20,6 +22,9 @@ export interface GrpcStream extends GrpcContext {
   onEnd: () => void;
   /** Called when the send queue becomes empty. */
   onDrained: () => void;
+  /** Holds back further messages and the half-close. The client can send only until its flow control window is full. */
+  pause(): void;
+  resume(): void;
   send(message: Uint8Array): void;
   end(error?: GrpcError): void;
   /** The response bytes waiting for the client's flow control window. The handler must limit them. */
@@ -89,6 +94,12 @@ class ServerCall implements GrpcStream {
   /** Set for a unary call, whose request counts against flow control until the response is sent. */
   #unary: Extract<GrpcMethod, { kind: "unary" }> | null = null;
   #request: Uint8Array | null = null;
+  /** The bytes that arrived while the call was paused. They count against flow control. */
+  #unread: ByteQueue | null = null;
+  #isPaused = false;
+  #isDelivering = false;
+  /** Whether the client has half-closed the call, and the handler has not been told yet. */
+  #hasUnreadEnd = false;
 
   constructor(
     parts: { stream: Http2Stream; metadata: Map<string, string>; peer: PeerIdentity | null; deps: GrpcDeps },
@@ -100,7 +111,7 @@ class ServerCall implements GrpcStream {
     parts.stream.onReset = () => this.#finish();
     parts.stream.onDrained = () => this.onDrained();
     parts.stream.onData = (bytes, ended) => this.#onData(bytes, ended);
-    parts.stream.onHeaders = () => this.#onRequestEnd();
+    parts.stream.onHeaders = () => this.#onData(emptyBytes, true);
     const timeoutMs = parseGrpcTimeout(parts.metadata.get("grpc-timeout"));
     if (timeoutMs === undefined) return;
     this.#deadline = parts.deps.timers.schedule(timeoutMs, () => {
@@ -119,7 +130,16 @@ class ServerCall implements GrpcStream {
   run(method: GrpcMethod, ended: boolean): void {
     if (method.kind === "unary") this.#unary = method;
     else this.#guard(() => method.open(this));
-    if (ended) this.#onRequestEnd();
+    if (ended) this.#onData(emptyBytes, true);
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    if (!this.#isDelivering) this.#onData(emptyBytes, false);
   }
 
   send(message: Uint8Array): void {
@@ -138,15 +158,32 @@ class ServerCall implements GrpcStream {
   }
 
   #onData(bytes: Uint8Array, ended: boolean): void {
+    if (this.#finished) return;
+    this.#hasUnreadEnd ||= ended;
     this.#guard(() => {
-      this.#reader.push(bytes, (message) => {
-        if (this.#unary === null) return void (this.#finished || this.onMessage(message));
-        if (this.#request !== null) throw new GrpcError(grpcCode.internal, "a unary call takes one message");
-        this.#request = message;
-      });
-      if (this.#unary === null) this.#stream.taken(bytes.length);
-      if (ended) this.#onRequestEnd();
+      const unread = this.#unread;
+      unread?.push(bytes);
+      const count = this.#deliver(unread?.bytes ?? bytes);
+      if (unread !== null) unread.drop(count);
+      else if (count < bytes.length) (this.#unread = new ByteQueue()).push(bytes.subarray(count));
+      if (unread?.length === 0) this.#unread = null;
+      if (this.#unary === null) this.#stream.taken(count);
+      if (!this.#hasUnreadEnd || this.#isPaused) return;
+      this.#hasUnreadEnd = false;
+      this.#onRequestEnd();
     });
+  }
+
+  /** Passes on the messages in `bytes` until the call is paused, and returns how many bytes that took. */
+  #deliver(bytes: Uint8Array): number {
+    this.#isDelivering = true;
+    const count = this.#reader.push(bytes, (message) => {
+      if (this.#unary === null) return this.onMessage(message);
+      if (this.#request !== null) throw new GrpcError(grpcCode.internal, "a unary call takes one message");
+      this.#request = message;
+    }, () => this.#isPaused || this.#finished);
+    this.#isDelivering = false;
+    return count;
   }
 
   #onRequestEnd(): void {

@@ -17,7 +17,7 @@ import {
 import { HpackDecoder, HpackEncoder, HpackError } from "./hpack.ts";
 import type { Field } from "./hpack_table.ts";
 import { http2Limits } from "./limits.ts";
-import { contentLength, malformedReason, type MessageKind } from "./messages.ts";
+import { contentLength, isExpectContinue, malformedReason, type MessageKind } from "./messages.ts";
 import { TokenBucket } from "./allowance.ts";
 import { WriteQueue } from "./outbox.ts";
 import { Http2Stream, type StreamOwner } from "./stream.ts";
@@ -42,6 +42,14 @@ export interface Http2Options {
   readonly concurrentStreamsMax?: number;
   /** The burst limit for resets and similar frames. Default: `http2Limits.nuisanceBurst`. */
   readonly nuisanceBurst?: number;
+  /** The limit on received but unconsumed data. Default: `http2Limits.heldBytesMax`. */
+  readonly heldBytesMax?: number;
+}
+
+/** The flags of a HEADERS frame, which apply once its block is complete. */
+interface BlockHead {
+  readonly end: boolean;
+  readonly dependsOnItself: boolean;
 }
 
 const preface = new TextEncoder().encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
@@ -62,6 +70,9 @@ export class Http2Connection {
   /** Streams with data to send, served round-robin. */
   #ready: Http2Stream[] = [];
   readonly #resetByUs = new Set<number>();
+  /** The streams whose response is complete although their request is not, and that no PING has followed yet. */
+  readonly #answeredEarly = new Set<Http2Stream>();
+  #awaitsEarlyAnswers = false;
   /** The callbacks of the PINGs that await their acknowledgement, oldest first. */
   readonly #pings: ((isAcknowledged: boolean) => void)[] = [];
   readonly #floodLimiter: TokenBucket;
@@ -69,8 +80,10 @@ export class Http2Connection {
   #prefaceLeft: number;
   #settingsSeen = false;
   /** A header block that awaits CONTINUATION frames. No other frame may arrive until it is complete. */
-  #block: { streamId: number; parts: Uint8Array[]; bytes: number; end: boolean } | null = null;
+  #block: { streamId: number; parts: Uint8Array[]; bytes: number; head: BlockHead } | null = null;
   #lastPeerStream = 0;
+  /** The value of `#lastPeerStream` before the current call of `receive`. */
+  #lastEarlierStream = 0;
   #nextStream: number;
   #peerFrameBytesMax: number = http2Limits.frameBytesMax;
   #peerInitialWindow = 65_535;
@@ -144,6 +157,7 @@ export class Http2Connection {
   /** Processes bytes read from the transport. Never throws. */
   receive(chunk: Uint8Array): void {
     if (this.#closed) return;
+    this.#lastEarlierStream = this.#lastPeerStream;
     try {
       const rest = this.#prefaceLeft > 0 ? this.#checkPreface(chunk) : chunk;
       this.#reader.push(rest, (frame) => {
@@ -251,9 +265,13 @@ export class Http2Connection {
     if (data.length === 0 && !ended) this.#floodLimiter.spend();
     stream.receivedBytes += data.length;
     this.#checkLength(stream, ended);
+    if (stream.discardsInput) {
+      stream.remoteEnded = ended;
+      return this.#done(stream);
+    }
     this.#heldBytes += data.length;
     stream.held += data.length;
-    if (this.#heldBytes > http2Limits.heldBytesMax) {
+    if (this.#heldBytes > (this.#options.heldBytesMax ?? http2Limits.heldBytesMax)) {
       throw new StreamFault(streamId, errorCode.enhanceYourCalm, "Too much is unread on this connection");
     }
     this.#onConsumed(stream, payload.length - data.length, 0);
@@ -274,12 +292,10 @@ export class Http2Connection {
     const priorityBytes = (frame.flags & flag.priority) !== 0 ? 5 : 0;
     const payload = unpadded(frame, priorityBytes);
     if (frame.streamId === 0) throw new ConnectionError(errorCode.protocolError, "HEADERS on stream 0");
-    if (priorityBytes > 0 && dependency(frame) === frame.streamId) {
-      throw new StreamFault(frame.streamId, errorCode.protocolError, "A stream depends on itself");
-    }
     const end = (frame.flags & flag.endStream) !== 0;
-    if ((frame.flags & flag.endHeaders) !== 0) return this.#onBlock(frame.streamId, payload, end);
-    this.#block = { streamId: frame.streamId, parts: [payload.slice()], bytes: payload.length, end };
+    const head = { end, dependsOnItself: priorityBytes > 0 && dependency(frame) === frame.streamId };
+    if ((frame.flags & flag.endHeaders) !== 0) return this.#onBlock(frame.streamId, payload, head);
+    this.#block = { streamId: frame.streamId, parts: [payload.slice()], bytes: payload.length, head };
   }
 
   #onContinuation(frame: Frame): void {
@@ -292,13 +308,17 @@ export class Http2Connection {
     }
     if ((frame.flags & flag.endHeaders) === 0) return;
     this.#block = null;
-    this.#onBlock(block.streamId, concatBytes(block.parts), block.end);
+    this.#onBlock(block.streamId, concatBytes(block.parts), block.head);
   }
 
   /** Handles a header block. It is decoded even if it is then discarded, to keep the HPACK tables in sync. */
-  #onBlock(streamId: number, block: Uint8Array, end: boolean): void {
+  #onBlock(streamId: number, block: Uint8Array, { end, dependsOnItself }: BlockHead): void {
     const fields = this.#decoder.decode(block, http2Limits.headerListBytesMax);
     const known = this.#streams.get(streamId);
+    if (dependsOnItself) {
+      if (this.#isServer && streamId % 2 === 1) this.#lastPeerStream = Math.max(this.#lastPeerStream, streamId);
+      throw new StreamFault(streamId, errorCode.protocolError, "A stream depends on itself");
+    }
     if (known === undefined) return this.#onNewStream(streamId, fields, end);
     if (known.remoteEnded) throw new StreamFault(streamId, errorCode.streamClosed, "HEADERS after the end");
     const informational = !known.headersSeen && fields?.some(([name, value]) => name === ":status" && value[0] === "1");
@@ -331,8 +351,15 @@ export class Http2Connection {
     stream.remoteEnded = end;
     stream.expectedBytes = contentLength(fields ?? []);
     if (end || Number.isNaN(stream.expectedBytes)) this.#checkLength(stream, true);
-    this.#options.onStream?.(stream, fields ?? [], end);
+    stream.openedAtMs = this.#options.now();
+    const all = fields ?? [];
+    const expectsContinue = all.some(isExpectContinue);
+    this.#options.onStream?.(stream, expectsContinue ? all.filter((each) => !isExpectContinue(each)) : all, end);
     if (end) this.#done(stream);
+    // The client waits for this before it sends the body (RFC 9110 10.1.1), which the window bounds in any case.
+    else if (expectsContinue && !stream.headersSent && !stream.closed) {
+      this.#writeHeaders(streamId, [[":status", "100"]], false);
+    }
   }
 
   #checkFields(streamId: number, fields: Field[] | null, kind: MessageKind): void {
@@ -372,12 +399,24 @@ export class Http2Connection {
     if (this.#isIdle(frame.streamId)) {
       throw new ConnectionError(errorCode.protocolError, "RST_STREAM on an idle stream");
     }
-    this.#floodLimiter.spend();
     const stream = this.#streams.get(frame.streamId);
+    if (this.#isRapidReset(frame.streamId, stream)) this.#floodLimiter.spend();
+    // The peer knows that the stream is closed, so a later frame on it is no longer one that crossed our reset.
+    this.#resetByUs.delete(frame.streamId);
     if (stream === undefined) return;
     this.#remove(stream);
     stream.onReset(readUint32(frame.payload, 0), "The peer has reset the stream");
     this.#afterRemoval();
+  }
+
+  /**
+   * Whether the peer resets a stream without having waited for it, which is how a flood gets past the limit on
+   * concurrent streams (CVE-2023-44487). Ordinary clients cancel streams that were answered or have taken too long.
+   */
+  #isRapidReset(streamId: number, stream: Http2Stream | undefined): boolean {
+    if (!this.#isServer || streamId > this.#lastEarlierStream) return true;
+    if (stream === undefined || stream.headersSent) return false;
+    return this.#options.now() - stream.openedAtMs < http2Limits.rapidResetMs;
   }
 
   #onSettings(frame: Frame): void {
@@ -519,7 +558,7 @@ export class Http2Connection {
     return true;
   }
 
-  #onConsumed(stream: Http2Stream, bytes: number, held = bytes): void {
+  #onConsumed(stream: Http2Stream, bytes: number, held = Math.min(bytes, stream.held)): void {
     this.#heldBytes -= held;
     stream.held -= held;
     stream.receiveWindow += bytes;
@@ -541,14 +580,33 @@ export class Http2Connection {
   /** Called when one side of a stream ends. Removes the stream once both have. */
   #done(stream: Http2Stream): void {
     if (stream.closed || !stream.localEnded) return;
-    if (!stream.remoteEnded) {
-      if (!this.#isServer) return;
-      // The response is complete, so tell the client to stop sending its request (RFC 9113 8.1).
-      this.#write(frameType.rstStream, 0, stream.id, uint32(errorCode.noError));
-      this.#rememberReset(stream.id);
+    if (stream.remoteEnded) {
+      this.#remove(stream);
+      this.#afterRemoval();
+    } else if (this.#isServer && !stream.discardsInput) {
+      stream.discardInput();
+      this.#heldBytes -= stream.held;
+      stream.held = 0;
+      this.#answeredEarly.add(stream);
+      if (!this.#awaitsEarlyAnswers) void this.#endEarlyAnswered();
     }
-    this.#remove(stream);
-    this.#afterRemoval();
+  }
+
+  /**
+   * Tells the client to stop sending requests whose response is complete (RFC 9113 8.1). It first waits for a PING to
+   * return, because curl drops a response, such as a 413, that arrives together with the reset.
+   */
+  async #endEarlyAnswered(): Promise<void> {
+    this.#awaitsEarlyAnswers = true;
+    // Most such requests end within the bytes that are being read, and need no PING.
+    await Promise.resolve();
+    while (this.#answeredEarly.size > 0) {
+      const streams = [...this.#answeredEarly];
+      this.#answeredEarly.clear();
+      await this.ping();
+      for (const stream of streams) stream.reset(errorCode.noError);
+    }
+    this.#awaitsEarlyAnswers = false;
   }
 
   #reset(streamId: number, code: number, reason = "The stream was reset"): void {
@@ -575,6 +633,7 @@ export class Http2Connection {
     this.#heldBytes -= stream.held;
     stream.held = 0;
     this.#streams.delete(stream.id);
+    this.#answeredEarly.delete(stream);
   }
 
   #afterRemoval(): void {

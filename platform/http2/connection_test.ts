@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { concatBytes } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
+import { encodeFrame } from "./frames.ts";
 import type { Field } from "./hpack_table.ts";
 import { http2Limits } from "./limits.ts";
 import { connectedPair, RawClient, requestFields, settle } from "./testing.ts";
@@ -168,6 +170,69 @@ Deno.test("Http2Connection closes a connection under a rapid reset flood (CVE-20
   client.request(90_001).frame(3, 0, 90_001, u32(8));
   assert.ok((await client.heard()).includes("GOAWAY 11"));
   assert.equal(client.connection.streams, 0);
+});
+
+Deno.test("Http2Connection lets a client cancel any number of streams that were answered, or that it has waited for", () => {
+  for (const isAnswered of [true, false]) {
+    const client = new RawClient({ onStream: (stream) => isAnswered && stream.sendHeaders([[":status", "200"]]) })
+      .greet();
+    const streamIds = Array.from({ length: 2 * http2Limits.nuisanceBurst }, (_, i) => 2 * i + 1);
+    for (const id of streamIds) client.request(id);
+    if (!isAnswered) client.now += http2Limits.rapidResetMs;
+    for (const id of streamIds) client.frame(3, 0, id, u32(8));
+    assert.deepEqual([client.closed, client.connection.streams], [false, 0]);
+  }
+});
+
+Deno.test("Http2Connection stops a flood of resets also if each stream is answered before its reset is read", async () => {
+  const client = new RawClient({ onStream: answerOk }).greet();
+  const pairs = Array.from({ length: http2Limits.nuisanceBurst + 1 }, (_, i) => [
+    encodeFrame(1, 5, 2 * i + 1, client.block(requestFields)),
+    encodeFrame(3, 0, 2 * i + 1, Uint8Array.from(u32(8))),
+  ]);
+  assert.ok((await client.raw(concatBytes(pairs.flat())).heard()).includes("GOAWAY 11"));
+});
+
+/** h2spec's cases that need a stream whose request is still open. They must hold after the response too. */
+const casesAfterResponse: Record<string, [(client: RawClient) => unknown, string]> = {
+  "5.1 DATA after RST_STREAM": [(c) => c.frame(3, 0, 1, u32(8)).frame(0, 1, 1, [1]), "GOAWAY 5"],
+  "5.1 HEADERS after RST_STREAM": [(c) => c.frame(3, 0, 1, u32(8)).request(1), "GOAWAY 5"],
+  "6.9 WINDOW_UPDATE of 0": [(c) => c.frame(8, 0, 1, u32(0)), "RST 1 1"],
+  "6.9.1 a window over 2^31-1": [(c) => c.frame(8, 0, 1, u32(2 ** 31 - 1)), "RST 1 3"],
+  "8.1 trailers without an end": [(c) => c.request(1, { end: false, fields: [["x", "y"]] }), "RST 1 1"],
+  "8.1.2.1 a pseudo-header in trailers": [(c) => c.request(1, { fields: [[":method", "POST"]] }), "RST 1 1"],
+  "8.1.2.6 one DATA frame longer than announced": [(c) => c.frame(0, 1, 1, [1, 2]), "RST 1 1"],
+  "8.1.2.6 two DATA frames longer than announced": [(c) => c.frame(0, 0, 1, [1]).frame(0, 1, 1, [2]), "RST 1 1"],
+};
+
+Deno.test("Http2Connection still checks a request whose response is complete", async () => {
+  for (const [name, [act, expected]] of Object.entries(casesAfterResponse)) {
+    const client = new RawClient({ onStream: answerOk }).greet();
+    act(client.request(1, { end: false, fields: withField("content-length", "1") }));
+    assert.equal((await client.heard()).at(-1), expected, name);
+  }
+});
+
+Deno.test("Http2Connection ends an upload only after the client has read the early response", async () => {
+  const client = new RawClient({ onStream: answerOk }).greet().request(1, { end: false });
+  assert.deepEqual(await client.heard(), ["HEADERS 1", "PING 0"]);
+  client.frame(0, 0, 1, [1]).frame(6, 1, 0, Array(8).fill(0));
+  assert.deepEqual(await client.heard(), ["HEADERS 1", "PING 0", "RST 1 0"]);
+  assert.deepEqual([client.frame(0, 0, 1, [1]).closed, client.connection.streams], [false, 0]);
+});
+
+Deno.test("Http2Connection answers `expect: 100-continue`, and does not pass that field on", async () => {
+  const client = new RawClient({ onStream: (_, fields) => assert.deepEqual(fields, requestFields) }).greet();
+  assert.deepEqual(await client.request(1, { end: false, fields: withField("expect", "100-Continue") }).heard(), [
+    "HEADERS 1",
+  ]);
+  assert.deepEqual(client.headers(client.frames.at(-1)?.payload ?? assert.fail()), [[":status", "100"]]);
+});
+
+Deno.test("Http2Connection decodes the headers of a stream that depends on itself, so that later ones can be read", async () => {
+  const client = new RawClient({ onStream: answerOk }).greet();
+  client.frame(1, 0x25, 1, [...u32(1), 16, ...client.block(requestFields)]).request(3);
+  assert.deepEqual(await client.heard(), ["RST 1 1", "HEADERS 3"]);
 });
 
 Deno.test("Http2Connection refuses, unprocessed, a stream beyond its advertised concurrency limit", async () => {

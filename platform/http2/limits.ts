@@ -30,6 +30,8 @@ export const http2Limits = {
   /** The burst size and sustained rate allowed for stream resets, empty DATA frames and the like (CVE-2023-44487). */
   nuisanceBurst: 1_000,
   nuisancePerSecond: 200,
+  /** A reset of an unanswered stream counts as such a frame only if the stream is younger than this. */
+  rapidResetMs: 1_000,
   /** How many locally reset stream IDs are remembered, so that their late frames can be ignored. */
   resetMemory: 1_024,
   /** The largest window and frame sizes that RFC 9113 allows. */

@@ -46,3 +46,7 @@ export function contentLength(fields: readonly Field[]): number | undefined {
   if (value === undefined) return undefined;
   return /^[0-9]{1,15}$/.test(value) ? Number(value) : NaN;
 }
+
+export function isExpectContinue([name, value]: Field): boolean {
+  return name === "expect" && value.toLowerCase() === "100-continue";
+}

@@ -56,6 +56,11 @@ export class Http2Stream {
   expectedBytes: number | undefined;
   receivedBytes = 0;
   headersSeen = false;
+  headersSent = false;
+  /** On a server, the monotonic time of the request's headers. */
+  openedAtMs = 0;
+  /** Whether the response is complete, so that the rest of the request is checked but not delivered. */
+  discardsInput = false;
   asksForHead = false;
   /** Whether the stream is in the connection's list of streams with data to send. */
   queued = false;
@@ -76,6 +81,7 @@ export class Http2Stream {
     if (this.closed || this.#sendEnded) return;
     this.#sendEnded = end;
     this.localEnded = end;
+    this.headersSent = true;
     this.#port.writeHeaders(this, fields, end);
     if (end) this.#finish();
   }
@@ -150,6 +156,12 @@ export class Http2Stream {
   /** Internal. Whether only trailers or an empty END_STREAM frame remain, which need no flow control window. */
   get endsNow(): boolean {
     return this.#sendEnded && !this.localEnded && this.#queuedBytes === 0;
+  }
+
+  /** Internal. Ends all callbacks. */
+  discardInput(): void {
+    this.discardsInput = true;
+    this.onHeaders = this.onData = this.onReset = () => {};
   }
 
   /** Internal. Marks the stream as closed and discards its queue. */
