@@ -1,6 +1,6 @@
 import { http2, sha256 } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { createGateway, type Gateway, openOnDemand } from "../../store/etcd/mod.ts";
+import { createGateway, type Gateway, listenWhileUp, openOnDemand } from "../../store/etcd/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { clusterPaths } from "../directory/paths.ts";
 import { etcdServerIdentity } from "../model/addresses.ts";
@@ -38,21 +38,32 @@ function connectGateway(entry: EntryContext): Gateway {
   };
 }
 
-export async function etcd(entry: EntryContext): Promise<Component> {
+/** Serves clients until it is closed. Each time gets a new gateway, so that nothing of a lost member is remembered. */
+async function serve(entry: EntryContext): Promise<{ close(): Promise<void> }> {
   const { spec, instance, platform } = entry;
   const gateway = openOnDemand(() => connectGateway(entry), platform.timers);
   const listener = await http2.serve({
     address: tcpEndpoint(instance).address,
     tls: readIdentity(etcdServerIdentity(spec, instance.number), "etcd-ca"),
     onStream: gateway.handler,
+    onRequest: gateway.answer,
   });
-  return await withMetrics(entry, {
-    ready: Promise.resolve(),
-    async stop() {
-      await listener.close();
+  return {
+    async close() {
+      // GOAWAY comes first, so that a client opens its next stream at another gateway.
+      const closed = listener.close();
+      gateway.drain();
+      await closed;
       gateway.close();
     },
-  });
+  };
+}
+
+export async function etcd(entry: EntryContext): Promise<Component> {
+  const { spec, instance, platform } = entry;
+  const member = numberedInstance(spec, "store", instance.number);
+  const listener = await listenWhileUp(member.address, () => serve(entry), platform);
+  return await withMetrics(entry, { ready: Promise.resolve(), stop: () => listener.close() });
 }
 
 if (import.meta.main) await runEntry(etcd);

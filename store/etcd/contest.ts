@@ -1,6 +1,7 @@
 import { concatBytes, prefixEnd, utf8 } from "../../base/bytes.ts";
 import { type KeyValue, type LeaseId, type Store, StoreError, type StoreEvent, type WatchRequest } from "../types.ts";
 import { etcdLimits } from "./limits.ts";
+import type { GatewayContext } from "./service.ts";
 
 /** A contender's leased key for a lock or election. The oldest key wins, and each waits only for the one before it. */
 export interface Candidate {
@@ -68,6 +69,14 @@ export async function currentHolder(
   return { kv: kvs[0] ?? null, revision };
 }
 
+/**
+ * Takes a candidate whose call has failed out of the queue. If that fails too, the lease's expiry deletes the key. A
+ * gateway that is stopping leaves the key, because the client repeats its call elsewhere, and may soon hold the lock by it.
+ */
+export async function giveUp({ store, isStopping }: GatewayContext, { key, revision }: Candidate): Promise<void> {
+  if (!isStopping()) await leaveQueue(store, key, revision).catch(() => {});
+}
+
 /** Deletes the candidate's key, unless it was recreated since `revision`. */
 export async function leaveQueue(store: Store, key: Uint8Array, revision: number): Promise<number> {
   const response = await store.txn({
@@ -78,7 +87,10 @@ export async function leaveQueue(store: Store, key: Uint8Array, revision: number
   return response.revision;
 }
 
-/** Watches, resuming if lost, until `isDone`. @throws StoreError such as Compacted, or the signal's reason */
+/**
+ * Watches, resuming if lost, until `isDone` or until a compaction has taken events. The caller then reads the keys again.
+ * @throws StoreError, or the signal's reason
+ */
 export async function watchUntil(
   store: Store,
   request: WatchRequest & { readonly startRevision: number },
@@ -89,11 +101,15 @@ export async function watchUntil(
   for (;;) {
     signal.throwIfAborted();
     const ended = Promise.withResolvers<StoreError | "seen" | null>();
-    const watch = store.watch({ ...request, startRevision }, {
+    let isSeen = false;
+    // Without progress, a quiet watch would resume at a revision that has been compacted.
+    const watch = store.watch({ ...request, startRevision, progressNotify: true }, {
       onEvents(events, revision) {
         startRevision = revision + 1;
-        if (events.some(isDone)) ended.resolve("seen");
+        isSeen ||= events.some(isDone);
+        if (isSeen) ended.resolve("seen");
       },
+      onProgress: (revision) => startRevision = Math.max(startRevision, revision + 1),
       onClose: (error) => ended.resolve(error),
     });
     const abort = () => ended.resolve(null);
@@ -101,7 +117,7 @@ export async function watchUntil(
     const outcome = await ended.promise;
     signal.removeEventListener("abort", abort);
     watch.cancel();
-    if (outcome === "seen") return;
+    if (outcome === "seen" || outcome?.code === "Compacted") return;
     if (outcome !== null && outcome.code !== "Unavailable") throw outcome;
   }
 }

@@ -1,10 +1,11 @@
 import { equalBytes, prefixEnd } from "../../base/bytes.ts";
 import { grpcCode, GrpcError, type GrpcMethod, type GrpcStream } from "../../platform/grpc/mod.ts";
 import type { KeyValue } from "../types.ts";
-import { currentHolder, joinQueue, leaveQueue, queuePrefix, waitForTurn, watchUntil } from "./contest.ts";
+import { currentHolder, giveUp, joinQueue, leaveQueue, queuePrefix, waitForTurn, watchUntil } from "./contest.ts";
 import { toKeyValueMessage } from "./convert.ts";
+import { etcdLimits } from "./limits.ts";
 import { etcdCodec, type Message } from "./messages.ts";
-import { type GatewayContext, toStreamError, unaryMethod } from "./service.ts";
+import { drained, type GatewayContext, toStreamError, unaryMethod } from "./service.ts";
 
 /** Implements v3electionpb.Election. */
 export function electionService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
@@ -35,8 +36,7 @@ export function electionService(facade: GatewayContext): [path: string, method: 
           }
           return { header: headers.at(await waitForTurn(store, name, candidate, signal)), leader };
         } catch (error) {
-          // If this fails, the lease's expiry deletes the key.
-          await leaveQueue(store, candidate.key, candidate.revision).catch(() => {});
+          await giveUp(facade, candidate);
           throw error;
         }
       }),
@@ -71,14 +71,23 @@ function requireLeaderKey(leader: Message<"LeaderKey"> | undefined): Message<"Le
   return leader;
 }
 
-/** Streams each value of each successive leader, starting with the current one. */
+/**
+ * Streams each value of each successive leader, starting with the current one. A client that stops reading misses the
+ * values in between, and gets the current one when it reads again.
+ */
 function observe(call: GrpcStream, { store, headers, log }: GatewayContext): void {
-  const send = (kv: KeyValue) =>
+  const isCongested = () => call.bufferedBytes > etcdLimits.streamCongestedBytes;
+  let last: KeyValue | undefined;
+  function send(kv: KeyValue): void {
+    if (last?.modRevision === kv.modRevision && equalBytes(last.key, kv.key)) return;
+    last = kv;
     call.send(etcdCodec.encode("LeaderResponse", { header: headers.at(kv.modRevision), kv: toKeyValueMessage(kv) }));
+  }
 
   async function run(name: Uint8Array): Promise<void> {
     const key = queuePrefix(name);
     for (;;) {
+      if (isCongested()) await drained(call);
       let { kv, revision } = await currentHolder(store, name);
       if (kv === null) {
         const watchRequest = { key, rangeEnd: prefixEnd(key), startRevision: revision + 1 };
@@ -93,12 +102,13 @@ function observe(call: GrpcStream, { store, headers, log }: GatewayContext): voi
       send(kv);
       await watchUntil(store, { key: kv.key, startRevision: revision + 1 }, call.signal, (event) => {
         if (event.type === "put") send(event.kv);
-        return event.type === "delete";
+        return event.type === "delete" || isCongested();
       });
     }
   }
 
   call.onMessage = (bytes) => {
+    call.pause(); // The call takes one request.
     run(etcdCodec.decode("LeaderRequest", bytes).name).catch((error) => call.end(toStreamError(error, log)));
   };
 }

@@ -145,9 +145,47 @@ Deno.test("etcd Watch sends created first, then each revision's events together 
     await put(bench, "/registry/a");
     await settle();
     assert.equal(call.answers.length, before);
-    call.raw.end();
-    assert.equal(await call.ended, null);
+    call.raw.cancel();
   });
+});
+
+Deno.test("etcd Watch goes on after its client has closed the sending side", async () => {
+  await withGateway(async (bench) => {
+    const call = await bench.open(watchPath, watchTypes);
+    await call.send({ create_request: all });
+    call.raw.end();
+    await put(bench, "/registry/a");
+    await settle();
+    assert.deepEqual(call.answers.map(({ events }) => events.length), [0, 1]);
+    call.raw.cancel();
+  });
+});
+
+Deno.test("etcd Watch never notifies of a revision below an event that it has sent", async () => {
+  const held: (() => void)[] = [];
+  const withSlowSecondWatch = (store: Store): Store =>
+    new Proxy(store, {
+      get(target, name) {
+        if (name !== "watch") return Reflect.get(target, name, target).bind?.(target) ?? Reflect.get(target, name);
+        return (request: WatchRequest, sink: WatchSink) => {
+          const watch = target.watch(request, sink);
+          return request.rangeEnd ? watch : { ...watch, requestProgress: () => held.push(watch.requestProgress) };
+        };
+      },
+    });
+  await withGateway(async (bench) => {
+    const call = await bench.open(watchPath, watchTypes);
+    await call.send({ create_request: all });
+    await call.send({ create_request: { key: utf8("slow") } });
+    await call.send({ progress_request: {} });
+    await put(bench, "/registry/a");
+    for (const answer of held) await Promise.resolve(answer()).then(() => settle());
+    assert.deepEqual(call.answers.slice(2).map(({ watch_id, header }) => [watch_id, header?.revision]), [[0, 2], [
+      -1,
+      2,
+    ]]);
+    call.raw.cancel();
+  }, withSlowSecondWatch);
 });
 
 Deno.test("etcd Watch from a compacted revision is created, then cancelled with the compact revision and etcd's reason", async () => {
@@ -228,10 +266,9 @@ Deno.test("etcd Watch with `fragment` splits a large response, and leaves the fl
   });
 });
 
-Deno.test("etcd Watch resumes without a gap when the store closes it, and with hasleader ends if no leader returns", async () => {
+Deno.test("etcd Watch resumes without a gap when the store closes it", async () => {
   const lose: (() => void)[] = [];
   const starts: (number | undefined)[] = [];
-  let isGone = false;
   await withGateway(async (bench) => {
     const patient = await bench.open(watchPath, watchTypes);
     const strict = await bench.open(watchPath, watchTypes, [["hasleader", "true"]]);
@@ -249,13 +286,8 @@ Deno.test("etcd Watch resumes without a gap when the store closes it, and with h
       assert.equal(answers.filter((answer) => answer.created).length, 1);
     }
     assert.deepEqual(starts, [0, 0, 3, 3]);
-    isGone = true;
-    for (const each of lose.splice(0)) each();
-    await bench.world.run(bench.world.nowMs + etcdLimits.leaderlessMs + 1);
-    const error = await strict.ended;
-    assert.deepEqual([error?.code, error?.message], [14, "etcdserver: no leader"]);
-    patient.raw.cancel();
-  }, (store) => recording(store, lose, starts, () => isGone));
+    for (const { raw } of [patient, strict]) raw.cancel();
+  }, (store) => recording(store, lose, starts));
 });
 
 Deno.test("an etcd Watch that the store closes before its first event still delivers the next write", async () => {
@@ -271,7 +303,7 @@ Deno.test("an etcd Watch that the store closes before its first event still deli
     const events = watch.answers.flatMap((answer) => answer.events);
     assert.deepEqual(events.map(({ kv }) => fromUtf8(kv?.key ?? utf8(""))), ["/registry/a"]);
     watch.raw.cancel();
-  }, (store) => recording(store, lose, [], () => false));
+  }, (store) => recording(store, lose, []));
 });
 
 /** The store, from where it was watched, and how to end each watch. */
@@ -279,7 +311,6 @@ function recording<T extends Store>(
   store: T,
   lose: (() => void)[],
   starts: (number | undefined)[],
-  isGone: () => boolean,
 ): T {
   return new Proxy(store, {
     get(target, name) {
@@ -287,10 +318,6 @@ function recording<T extends Store>(
       if (typeof value !== "function") return value;
       if (name !== "watch") return value.bind(target);
       return (request: WatchRequest, sink: WatchSink) => {
-        if (isGone()) {
-          queueMicrotask(() => sink.onClose(new StoreError("Unavailable", "gone")));
-          return { cancel() {}, requestProgress() {} };
-        }
         starts.push(request.startRevision);
         const watch = target.watch(request, sink);
         lose.push(() => {

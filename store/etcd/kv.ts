@@ -10,7 +10,7 @@ import {
   toRangeResponseMessage,
   toTxnResponseMessage,
 } from "./convert.ts";
-import { type GatewayContext, unaryMethod } from "./service.ts";
+import { currentRevision, type GatewayContext, unaryMethod } from "./service.ts";
 
 /** Implements etcdserverpb.KV, except RangeStream, for which clients fall back to Range. */
 export function kvService({ store, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
@@ -54,8 +54,7 @@ export function kvService({ store, headers }: GatewayContext): [path: string, me
       unaryMethod("CompactionRequest", "CompactionResponse", async (message) => {
         // `physical` is ignored: memory is freed incrementally, but reads see the compaction immediately.
         await store.compact(message.revision);
-        const { revision } = await store.range({ key: new Uint8Array([0]), countOnly: true });
-        return { header: headers.at(revision) };
+        return { header: headers.at(await currentRevision(store)) };
       }),
     ],
   ];

@@ -3,7 +3,7 @@ import { StoreError } from "../types.ts";
 import { etcdError } from "./errors.ts";
 import { etcdLimits } from "./limits.ts";
 import { etcdCodec } from "./messages.ts";
-import { type GatewayContext, toStreamError, unaryMethod } from "./service.ts";
+import { currentRevision, type GatewayContext, toStreamError, unaryMethod } from "./service.ts";
 
 /** Implements etcdserverpb.Lease. */
 export function leaseService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
@@ -22,7 +22,7 @@ export function leaseService(facade: GatewayContext): [path: string, method: Grp
       path("LeaseRevoke"),
       unaryMethod("LeaseRevokeRequest", "LeaseRevokeResponse", async ({ ID }) => {
         await store.leaseRevoke(ID);
-        return { header: headers.at() };
+        return { header: headers.at(await currentRevision(store)) };
       }),
     ],
     [
@@ -49,37 +49,35 @@ export function leaseService(facade: GatewayContext): [path: string, method: Grp
   ];
 }
 
-/** Sends one response per request, in order. An expired lease gets a TTL of 0 rather than an error. */
+/**
+ * Sends one response per request, in order. An expired lease gets a TTL of 0 rather than an error. Renewals overlap,
+ * because each waits for a quorum, and a client renews all its leases at once.
+ */
 function keepAlive(call: GrpcStream, { store, headers, log }: GatewayContext): void {
-  const waiting: bigint[] = [];
-  let working = false;
-  let ended = false;
+  let underWay = 0;
+  let lastSent = Promise.resolve();
 
-  async function work(): Promise<void> {
-    working = true;
-    try {
-      for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) {
-        const header = headers.at(); // As in etcd, take the header's revision before the renewal.
-        const TTL = await store.leaseKeepAlive(id).catch((error) => {
-          if (error instanceof StoreError && error.code === "LeaseNotFound") return 0;
-          throw error;
-        });
-        call.send(etcdCodec.encode("LeaseKeepAliveResponse", { header, ID: id, TTL }));
-      }
-      if (ended) call.end();
-    } catch (error) {
-      call.end(toStreamError(error, log));
-    }
-    working = false;
+  function pace(): void {
+    if (underWay < etcdLimits.keepAlivesAtOnce && call.bufferedBytes <= etcdLimits.streamCongestedBytes) call.resume();
+    else call.pause();
   }
 
   call.onMessage = (bytes) => {
-    if (waiting.length >= etcdLimits.keepAlivesWaitingMax) return call.end(etcdError("tooManyRequests"));
-    waiting.push(etcdCodec.decode("LeaseKeepAliveRequest", bytes).ID);
-    if (!working) void work();
+    const { ID } = etcdCodec.decode("LeaseKeepAliveRequest", bytes);
+    const header = headers.at(); // As in etcd, take the header's revision before the renewal.
+    const renewal = store.leaseKeepAlive(ID).catch((error) =>
+      error instanceof StoreError && error.code === "LeaseNotFound" ? 0 : toStreamError(error, log)
+    );
+    underWay++;
+    pace();
+    lastSent = lastSent.then(async () => {
+      const TTL = await renewal;
+      if (typeof TTL !== "number") return call.end(TTL);
+      call.send(etcdCodec.encode("LeaseKeepAliveResponse", { header, ID, TTL }));
+      underWay--;
+      pace();
+    });
   };
-  call.onEnd = () => {
-    ended = true;
-    if (!working) call.end();
-  };
+  call.onDrained = pace;
+  call.onEnd = () => void lastSent.then(() => call.end());
 }

@@ -1,7 +1,5 @@
 /** Bounds of the etcd facade and of the client of a real etcd. Sizes in bytes, times in milliseconds. */
 export const etcdLimits = {
-  /** Watches of one Watch call. */
-  watchesPerStreamMax: 10_000,
   /** A watch is paused when its unsent responses exceed this, and resumes from history once the client catches up. */
   streamCongestedBytes: 4 * 1024 ** 2,
   /** With `fragment` set, larger watch responses are split. This is etcd's request limit plus overhead. */
@@ -10,12 +8,18 @@ export const etcdLimits = {
   watchRetryMs: 50,
   /** A client that requires a leader gets an error after this long without one: three etcd election timeouts. */
   leaderlessMs: 3_000,
-  /** The most pending keep-alive requests per stream. */
-  keepAlivesWaitingMax: 1_024,
-  /** How often the term and default revision of response headers are refreshed. */
+  /** The renewals of one stream that are under way at once. Further requests are read when these are answered. */
+  keepAlivesAtOnce: 256,
+  /** The calls that a gateway has under way at the store, which refuses more than 2,048. Further ones wait. */
+  storeCallsMax: 1_024,
+  /** The longest that a call waits for its member to have a leader, and again for its turn. */
+  admissionWaitMs: 5_000,
+  /** How often a gateway asks its member for the leader, the term and the revision. */
   statusIntervalMs: 1_000,
-  /** The refresh interval until the first term is known. */
-  firstStatusIntervalMs: 50,
+  leaderlessStatusIntervalMs: 50,
+  /** A gateway that starts waits this long for its member. If that is down, it starts without listening. */
+  firstContactWaitMs: 1_000,
+  listenRetryMs: 1_000,
   /** The longest that a gateway's first calls wait for the term, which their responses carry. */
   firstStatusWaitMs: 200,
   /** A gateway disconnects from the store after one to two such periods without a call. */

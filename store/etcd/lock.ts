@@ -1,10 +1,11 @@
 import { emptyBytes } from "../../base/bytes.ts";
 import { grpcCode, GrpcError, type GrpcMethod } from "../../platform/grpc/mod.ts";
-import { joinQueue, leaveQueue, waitForTurn } from "./contest.ts";
+import { giveUp, joinQueue, waitForTurn } from "./contest.ts";
 import { type GatewayContext, unaryMethod } from "./service.ts";
 
 /** Implements v3lockpb.Lock, a lock that is held while its lease lives. */
-export function lockService({ store, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
+export function lockService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
+  const { store, headers } = facade;
   return [
     [
       "/v3lockpb.Lock/Lock",
@@ -13,8 +14,7 @@ export function lockService({ store, headers }: GatewayContext): [path: string, 
         try {
           await waitForTurn(store, name, candidate, signal);
         } catch (error) {
-          // If this fails, the lease's expiry deletes the key.
-          await leaveQueue(store, candidate.key, candidate.revision).catch(() => {});
+          await giveUp(facade, candidate);
           throw error;
         }
         const { kvs, revision } = await store.range({ key: candidate.key });

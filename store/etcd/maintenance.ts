@@ -7,7 +7,7 @@ import { alarmAction, alarmType, type MessageInput } from "./messages.ts";
 import { type GatewayContext, unaryMethod } from "./service.ts";
 
 /** Implements etcdserverpb.Maintenance, except Snapshot, for the member behind this gateway. */
-export function maintenanceService({ store, own, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
+export function maintenanceService({ store, member, headers }: GatewayContext): [path: string, method: GrpcMethod][] {
   const path = (name: string) => `/etcdserverpb.Maintenance/${name}`;
   async function nameOf(id: bigint): Promise<string | undefined> {
     return (await store.membership.list()).find((each) => etcdIdOf(each.id) === id)?.id;
@@ -17,7 +17,8 @@ export function maintenanceService({ store, own, headers }: GatewayContext): [pa
     [
       path("Status"),
       unaryMethod("StatusRequest", "StatusResponse", async () => {
-        const [status, alarms] = await Promise.all([own.status(), own.alarm({ action: "list" })]);
+        const alarms = await member.alarms();
+        const status = await store.status();
         headers.saw(status);
         return {
           header: headers.at(status.revision),
@@ -41,14 +42,14 @@ export function maintenanceService({ store, own, headers }: GatewayContext): [pa
     [
       path("Hash"),
       unaryMethod("HashRequest", "HashResponse", async () => {
-        const { hash, revision } = await own.hashKv();
+        const { hash, revision } = await store.hashKv();
         return { header: headers.at(revision), hash };
       }),
     ],
     [
       path("HashKV"),
       unaryMethod("HashKVRequest", "HashKVResponse", async (request) => {
-        const { hash, hashRevision, compactRevision, revision } = await own.hashKv(request.revision);
+        const { hash, hashRevision, compactRevision, revision } = await store.hashKv(request.revision);
         // etcd reports -1 until the first compaction.
         const compact_revision = compactRevision === 0 ? -1 : compactRevision;
         return { header: headers.at(revision), hash, compact_revision, hash_revision: hashRevision };
@@ -77,18 +78,18 @@ export function maintenanceService({ store, own, headers }: GatewayContext): [pa
     [
       path("Defragment"),
       unaryMethod("DefragmentRequest", "DefragmentResponse", async () => {
-        await own.defragment();
+        await store.defragment();
         return { header: headers.at() };
       }),
     ],
     [
       path("MoveLeader"),
       unaryMethod("MoveLeaderRequest", "MoveLeaderResponse", async ({ targetID }) => {
-        const { memberId, leaderId } = await own.status();
+        const { memberId, leaderId } = await store.status();
         if (memberId !== leaderId) throw etcdError("notLeader");
         const target = await nameOf(targetID);
         if (target === undefined) throw etcdError("badTransferee");
-        await own.membership.moveLeader(target);
+        await store.membership.moveLeader(target);
         return { header: headers.at() };
       }),
     ],

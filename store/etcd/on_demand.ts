@@ -26,12 +26,16 @@ export function openOnDemand(open: () => Gateway, timers: Pick<Timers, "schedule
     });
   }
 
+  function use(): Gateway {
+    wasUsed = true;
+    if (timer === null) checkLater();
+    return gateway ??= open();
+  }
+
   return {
-    handler(...call) {
-      wasUsed = true;
-      if (timer === null) checkLater();
-      (gateway ??= open()).handler(...call);
-    },
+    handler: (...call) => use().handler(...call),
+    answer: (request) => use().answer(request),
+    drain: () => gateway?.drain(),
     close,
   };
 }

@@ -7,15 +7,17 @@ import { boltDatabase, boltPairs } from "./bolt.ts";
 import { etcdError } from "./errors.ts";
 import { announcedStorageVersion, etcdLimits } from "./limits.ts";
 import { etcdCodec } from "./messages.ts";
-import { type GatewayContext, toStreamError } from "./service.ts";
+import { drained, type GatewayContext, toStreamError } from "./service.ts";
 import { revisionKey, SnapshotSpool, uint64 } from "./snapshot_spool.ts";
+
+type SnapshotContext = Omit<GatewayContext, "member" | "isStopping">;
 
 /**
  * Implements Maintenance.Snapshot. It streams the current pairs and leases as a bbolt file that `etcdctl snapshot
  * restore` accepts, with earlier history marked as compacted. Memory use is a few numbers per pair plus the unsent
  * pages.
  */
-export function snapshotService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
+export function snapshotService(facade: SnapshotContext): [path: string, method: GrpcMethod][] {
   let activeSnapshots = 0;
   const handle = async (call: GrpcStream) => {
     // Each snapshot needs as much disk space as the store's data.
@@ -46,7 +48,7 @@ export function snapshotService(facade: GatewayContext): [path: string, method: 
 async function send(
   call: GrpcStream,
   spool: SnapshotSpool,
-  { store, headers, sha256, timers }: GatewayContext,
+  { store, headers, sha256, timers }: SnapshotContext,
 ): Promise<void> {
   const { revision } = spool;
   const { bytes, pages } = boltDatabase([
@@ -86,15 +88,6 @@ async function send(
   }
   call.send(etcdCodec.encode("SnapshotResponse", { blob: hash.digest(), version: announcedStorageVersion }));
   call.end();
-}
-
-/** Resolves when the send queue drains, and rejects if the client disconnects. */
-function drained(call: GrpcStream): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (call.signal.aborted) reject(call.signal.reason);
-    call.onDrained = resolve;
-    call.signal.addEventListener("abort", () => reject(call.signal.reason), { once: true });
-  });
 }
 
 const leaseCodec = protobufCodec({ Lease: { ID: [1, "id64"], TTL: [2, "int64"], RemainingTTL: [3, "int64"] } });

@@ -104,14 +104,14 @@ async function withSnapshots(run: (scene: SnapshotScene) => Promise<void>): Prom
   for (let i = 0; i < 150; i++) {
     await store.txn({ compare: [], success: [{ kind: "put", key: utf8(`k${i % 120}`), value }], failure: [] });
   }
-  const headers = new ResponseHeaders({ clusterId: "c", memberId: "m", own: store, ...platform });
+  const headers = new ResponseHeaders({ clusterId: "c", memberId: "m" });
   let open = 0;
   const openScratch = () => {
     const scratch = platform.disk.openScratch("/");
     open++;
     return { ...scratch, close: () => (open--, scratch.close()) };
   };
-  const [[, method]] = snapshotService({ ...platform, store, own: store, headers, sha256, openScratch }) as [
+  const [[, method]] = snapshotService({ ...platform, store, headers, sha256, openScratch }) as [
     [string, GrpcMethod],
   ];
   assert.ok(method.kind === "stream");
@@ -129,6 +129,8 @@ async function withSnapshots(run: (scene: SnapshotScene) => Promise<void>): Prom
         onMessage: (_message: Uint8Array) => {},
         onEnd: () => {},
         peer: null,
+        pause() {},
+        resume() {},
         onDrained: () => {},
         get bufferedBytes() {
           return client.waiting;
@@ -147,7 +149,6 @@ async function withSnapshots(run: (scene: SnapshotScene) => Promise<void>): Prom
     return client;
   };
   await run({ world, ask, open: () => open });
-  headers.close();
   store.close();
 }
 

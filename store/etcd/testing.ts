@@ -1,6 +1,7 @@
-import { GrpcClient, type GrpcClientCall, GrpcError } from "../../platform/grpc/mod.ts";
+import { GrpcClient, type GrpcClientCall, GrpcError, type StreamHandler } from "../../platform/grpc/mod.ts";
 import { connectedPair, settle } from "../../platform/http2/testing.ts";
 import { sha256 } from "../../platform/deno/mod.ts";
+import type { Timers } from "../../platform/mod.ts";
 import { createWorld, type World } from "../../platform/sim/mod.ts";
 import { createLocalStore, type LocalStore } from "../local.ts";
 import type { Store } from "../types.ts";
@@ -8,21 +9,27 @@ import { createGateway } from "./gateway.ts";
 import { openOnDemand } from "./on_demand.ts";
 import { etcdCodec, type Message, type MessageInput, type MessageName } from "./messages.ts";
 
-/** A test fixture with a store, a gateway and a gRPC client, all in one process on virtual time. */
-export interface GatewayFixture {
-  readonly world: World;
-  readonly store: LocalStore;
+/** A gRPC client of a gateway in the same process. */
+export interface GatewayClient {
   readonly grpc: GrpcClient;
   call<Q extends MessageName, A extends MessageName>(
     path: string,
     types: readonly [Q, A],
     request: MessageInput<Q>,
+    /** With this, the call gets a connection of its own. */
+    metadata?: readonly [string, string][],
   ): Promise<Message<A>>;
   open<Q extends MessageName, A extends MessageName>(
     path: string,
     types: readonly [Q, A],
     metadata?: readonly [string, string][],
   ): Promise<OpenCall<Q, A>>;
+}
+
+/** A test fixture with a store, a gateway and a gRPC client, all in one process on virtual time. */
+export interface GatewayFixture extends GatewayClient {
+  readonly world: World;
+  readonly store: LocalStore;
 }
 
 export interface OpenCall<Q extends MessageName, A extends MessageName> {
@@ -45,23 +52,30 @@ export async function withGateway(
     clientUrl: () => "https://here:2379",
     scratchDirectory: "/",
   };
-  const stores = { store: wrap(store), own: store };
+  const stores = { store, own: wrap(store) };
   const gateway = openOnDemand(() => createGateway(config, stores, { ...platform, sha256 }), platform.timers);
-  const clientOf = (metadata: readonly [string, string][]) =>
+  const client = clientOf(gateway.handler, platform.timers, 1_000);
+  await run({ world, store, ...client });
+  client.grpc.close();
+  gateway.close();
+  store.close();
+}
+
+export function clientOf(handler: StreamHandler, timers: Timers, timeoutMs: number): GatewayClient {
+  const connect = (metadata: readonly [string, string][]) =>
     new GrpcClient({ address: "tcp:here:2379", metadata }, {
-      timers: platform.timers,
+      timers,
       dial: () =>
         Promise.resolve(
-          connectedPair({ onStream: (stream, fields, ended) => gateway.handler(stream, fields, ended, null) }).client,
+          connectedPair({ onStream: (stream, fields, ended) => handler(stream, fields, ended, null) }).client,
         ),
     });
-  const grpc = clientOf([]);
-  const fixture: GatewayFixture = {
-    world,
-    store,
+  const grpc = connect([]);
+  return {
     grpc,
-    async call(path, [request, answer], message) {
-      return etcdCodec.decode(answer, await grpc.unary(path, etcdCodec.encode(request, message), 1_000));
+    async call(path, [request, answer], message, metadata) {
+      const client = metadata === undefined ? grpc : connect(metadata);
+      return etcdCodec.decode(answer, await client.unary(path, etcdCodec.encode(request, message), timeoutMs));
     },
     async open<Q extends MessageName, A extends MessageName>(
       path: string,
@@ -70,7 +84,7 @@ export async function withGateway(
     ) {
       const answers: Message<A>[] = [];
       const ended = Promise.withResolvers<GrpcError | null>();
-      const raw = await clientOf(metadata).stream(path, {
+      const raw = await connect(metadata).stream(path, {
         onMessage: (bytes) => void answers.push(etcdCodec.decode(answer, bytes)),
         onEnd: ended.resolve,
       }, 1_000);
@@ -85,10 +99,6 @@ export async function withGateway(
       };
     },
   };
-  await run(fixture);
-  grpc.close();
-  gateway.close();
-  store.close();
 }
 
 /** Awaits a call that should fail, and returns its status code and message, such as `11 etcdserver: ...`. */

@@ -1,11 +1,10 @@
+import { compareBytes } from "../../base/bytes.ts";
 import type { GrpcMethod, GrpcStream } from "../../platform/grpc/mod.ts";
-import type { Timer } from "../../platform/mod.ts";
-import { StoreError, type StoreEvent, type Watch, type WatchSink } from "../types.ts";
-import { rangeEndField, toKeyValueMessage } from "./convert.ts";
-import { etcdError, etcdErrors } from "./errors.ts";
+import { etcdErrors } from "./errors.ts";
 import { etcdLimits } from "./limits.ts";
-import { etcdCodec, eventType, type Message, type MessageInput, watchFilter } from "./messages.ts";
+import { etcdCodec, type Message, type MessageInput } from "./messages.ts";
 import type { GatewayContext } from "./service.ts";
+import { StreamWatch } from "./stream_watch.ts";
 
 /** Implements etcdserverpb.Watch. One stream multiplexes any number of watches. */
 export function watchService(facade: GatewayContext): [path: string, method: GrpcMethod][] {
@@ -19,26 +18,39 @@ class WatchStream {
   readonly #call: GrpcStream;
   readonly #context: GatewayContext;
   readonly #watches = new Map<number, StreamWatch>();
-  readonly #requireLeader: boolean;
-  /** The watches that currently have no member. `#leaderlessTimer` ends the stream if that lasts. */
-  readonly #unserved = new Set<StreamWatch>();
-  #leaderlessTimer: Timer | null = null;
+  /** The watch whose creation has not been answered yet. Clients match those responses to requests by their order. */
+  #creating: StreamWatch | null = null;
   #nextId = 0;
   /** The watches that the pending progress request is waiting for, or null if there is no request. */
   #awaited: Set<StreamWatch> | null = null;
   #progressAgain = false;
   #progressRevision = Infinity;
+  /** The newest revision of the events that were sent. */
+  #sentRevision = 0;
 
   constructor(call: GrpcStream, facade: GatewayContext) {
     this.#call = call;
     this.#context = facade;
-    this.#requireLeader = call.metadata.get("hasleader") === "true";
-    call.onMessage = (bytes) => this.#onRequest(etcdCodec.decode("WatchRequest", bytes));
-    call.onEnd = () => this.#end();
+    call.onMessage = (bytes) => {
+      this.#onRequest(etcdCodec.decode("WatchRequest", bytes));
+      this.#pace();
+    };
+    // As in etcd, the watches go on after the client has closed its side, so there is no `onEnd`.
     call.onDrained = () => {
       for (const watch of this.#watches.values()) watch.resume();
+      this.#pace();
     };
     call.signal.addEventListener("abort", () => this.#close(), { once: true });
+  }
+
+  get #isCongested(): boolean {
+    return this.#call.bufferedBytes > etcdLimits.streamCongestedBytes;
+  }
+
+  /** Reads the next request only when the last is answered, and the client is reading. */
+  #pace(): void {
+    if (this.#creating === null && !this.#isCongested) this.#call.resume();
+    else this.#call.pause();
   }
 
   #onRequest(request: Message<"WatchRequest">): void {
@@ -48,40 +60,41 @@ class WatchStream {
   }
 
   #create(request: Message<"WatchCreateRequest">): void {
-    const refuse = (reason: string) =>
-      this.#send({ watch_id: noWatch, created: true, canceled: true, cancel_reason: reason });
-    if (request.start_revision < 0) return refuse(etcdErrors.compacted[1]);
-    if (this.#watches.has(request.watch_id) && request.watch_id !== 0) {
-      return refuse("mvcc: duplicate watch ID provided on the WatchStream");
+    const { start_revision, watch_id, key, range_end } = request;
+    if (start_revision < 0) return this.#refuse(etcdErrors.compacted[1]);
+    // A range end of one zero byte means every key from `key` on.
+    if (range_end.some((byte, i) => byte > 0 || i > 0) && compareBytes(key, range_end) >= 0) {
+      return this.#refuse("mvcc: watcher range is empty");
     }
-    if (this.#watches.size >= etcdLimits.watchesPerStreamMax) return refuse(etcdErrors.tooManyRequests[1]);
-    const id = request.watch_id === 0 ? this.#freeId() : request.watch_id;
+    if (this.#watches.has(watch_id) && watch_id !== 0) {
+      return this.#refuse("mvcc: duplicate watch ID provided on the WatchStream");
+    }
+    const id = watch_id === 0 ? this.#freeId() : watch_id;
     const watch = new StreamWatch(id, request, this.#context, {
+      created: (revision) => this.#answerCreation(() => this.#send({ watch_id: id, created: true }, revision)),
+      refused: (reason) => this.#answerCreation(() => this.#refuse(reason)),
       send: (answer, revision) => this.#send({ ...answer, watch_id: id }, revision),
       sendEvents: (events, revision) => this.#sendEvents(id, request.fragment, events, revision),
-      congested: () => this.#call.bufferedBytes > etcdLimits.streamCongestedBytes,
+      congested: () => this.#isCongested,
       progressed: (revision) => this.#progressed(watch, revision),
       ended: () => this.#forget(watch),
-      served: (isServed) => this.#setServed(watch, isServed),
     });
     this.#watches.set(id, watch);
+    this.#creating = watch;
+    // A pending progress notification will speak for this watch too.
+    if (this.#awaited?.add(watch)) watch.requestProgress();
     watch.start();
   }
 
-  /** A stream that requires a leader ends only `leaderlessMs` after losing its member, to survive an election. */
-  #setServed(watch: StreamWatch, isServed: boolean): void {
-    if (!this.#requireLeader) return;
-    if (isServed) this.#unserved.delete(watch);
-    else this.#unserved.add(watch);
-    if (this.#unserved.size === 0) {
-      this.#leaderlessTimer?.cancel();
-      this.#leaderlessTimer = null;
-    } else {
-      this.#leaderlessTimer ??= this.#context.timers.schedule(etcdLimits.leaderlessMs, () => {
-        this.#close();
-        this.#call.end(etcdError("noLeader"));
-      });
-    }
+  #refuse(reason: string): void {
+    this.#send({ watch_id: noWatch, created: true, canceled: true, cancel_reason: reason });
+  }
+
+  #answerCreation(send: () => void): void {
+    send();
+    this.#creating = null;
+    // The next request must not run inside the store's callback.
+    queueMicrotask(() => this.#pace());
   }
 
   #freeId(): number {
@@ -117,13 +130,14 @@ class WatchStream {
 
   #forget(watch: StreamWatch): void {
     this.#watches.delete(watch.id);
-    this.#setServed(watch, true);
     if (this.#awaited?.delete(watch) === true) this.#settleProgress();
   }
 
   #settleProgress(): void {
     if (this.#awaited === null || this.#awaited.size > 0) return;
     this.#awaited = null;
+    // A client resumes after the notified revision, so one below an event that it has would repeat that event.
+    if (this.#progressRevision < this.#sentRevision) return this.#requestProgress();
     if (this.#progressRevision !== Infinity) this.#send({ watch_id: noWatch }, this.#progressRevision);
     if (!this.#progressAgain) return;
     this.#progressAgain = false;
@@ -131,6 +145,7 @@ class WatchStream {
   }
 
   #sendEvents(id: number, fragment: boolean, events: readonly MessageInput<"Event">[], revision: number): void {
+    this.#sentRevision = Math.max(this.#sentRevision, revision);
     if (!fragment) return this.#send({ watch_id: id, events }, revision);
     const parts = splitIntoFragments(events);
     parts.forEach((part, i) => this.#send({ watch_id: id, events: part, fragment: i < parts.length - 1 }, revision));
@@ -141,15 +156,9 @@ class WatchStream {
     this.#call.send(etcdCodec.encode("WatchResponse", { header, ...answer }));
   }
 
-  #end(): void {
-    this.#close();
-    this.#call.end();
-  }
-
   #close(): void {
     for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
-    this.#leaderlessTimer?.cancel();
     this.#awaited = null;
   }
 }
@@ -168,122 +177,4 @@ function splitIntoFragments(events: readonly MessageInput<"Event">[]): MessageIn
     parts.at(-1)?.push(event);
   }
   return parts;
-}
-
-interface StreamPort {
-  send(answer: MessageInput<"WatchResponse">, revision?: number): void;
-  sendEvents(events: readonly MessageInput<"Event">[], revision: number): void;
-  congested(): boolean;
-  progressed(revision: number): void;
-  ended(): void;
-  /** Called with false when the watch loses its member, and with true when it has one again. */
-  served(isServed: boolean): void;
-}
-
-/** If its member is lost or the client is too slow, a watch stops, and resumes after the last delivered revision. */
-class StreamWatch implements WatchSink {
-  readonly id: number;
-  readonly #request: Message<"WatchCreateRequest">;
-  readonly #facade: GatewayContext;
-  readonly #port: StreamPort;
-  #watch: Watch | null = null;
-  #next: number;
-  #created = false;
-  #paused = false;
-  #closed = false;
-  #wantsProgress = false;
-  #retry: Timer | null = null;
-
-  constructor(id: number, request: Message<"WatchCreateRequest">, facade: GatewayContext, port: StreamPort) {
-    this.id = id;
-    this.#request = request;
-    this.#facade = facade;
-    this.#port = port;
-    this.#next = request.start_revision;
-  }
-
-  start(): void {
-    const { key, range_end, prev_kv, progress_notify, filters } = this.#request;
-    this.#paused = false;
-    this.#watch = this.#facade.store.watch({
-      // An empty key means the smallest possible key.
-      key: key.length === 0 ? new Uint8Array([0]) : key,
-      ...rangeEndField(range_end),
-      startRevision: this.#next,
-      prevKv: prev_kv,
-      progressNotify: progress_notify,
-      noPut: filters.includes(watchFilter.noPut),
-      noDelete: filters.includes(watchFilter.noDelete),
-    }, this);
-    if (this.#wantsProgress) this.#watch.requestProgress();
-  }
-
-  resume(): void {
-    if (this.#paused && !this.#closed) this.start();
-  }
-
-  requestProgress(): void {
-    this.#wantsProgress = true;
-    this.#watch?.requestProgress();
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.#retry?.cancel();
-    this.#watch?.cancel();
-    this.#watch = null;
-  }
-
-  onCreated(revision: number): void {
-    this.#port.served(true);
-    if (this.#next === 0) this.#next = revision + 1;
-    if (this.#created) return;
-    this.#created = true;
-    this.#port.send({ created: true }, revision);
-  }
-
-  onEvents(events: readonly StoreEvent[], revision: number): void {
-    this.#next = revision + 1;
-    this.#port.sendEvents(events.map(eventMessage), revision);
-    if (!this.#port.congested()) return;
-    this.#paused = true;
-    this.#watch?.cancel();
-    this.#watch = null;
-  }
-
-  onProgress(revision: number): void {
-    if (this.#wantsProgress) {
-      this.#wantsProgress = false;
-      return this.#port.progressed(revision);
-    }
-    if (this.#request.progress_notify) this.#port.send({}, revision);
-  }
-
-  onClose(error: StoreError | null): void {
-    if (this.#closed) return;
-    this.#watch = null;
-    if (error === null || error.code === "Unavailable" || error.code === "NoLeader" || error.code === "Overloaded") {
-      this.#port.served(false);
-      this.#retry = this.#facade.timers.schedule(etcdLimits.watchRetryMs, () => this.start());
-      return;
-    }
-    // Send `created` before `canceled`, so that the client learns the watch ID.
-    if (!this.#created) this.#port.send({ created: true });
-    this.#closed = true;
-    const compacted = error.code === "Compacted";
-    this.#port.send({
-      canceled: true,
-      cancel_reason: compacted ? etcdErrors.compacted[1] : error.message,
-      ...(compacted ? { compact_revision: error.compactRevision } : {}),
-    });
-    this.#port.ended();
-  }
-}
-
-function eventMessage({ type, kv, prevKv }: StoreEvent): MessageInput<"Event"> {
-  return {
-    type: eventType[type],
-    kv: type === "put" ? toKeyValueMessage(kv) : { key: kv.key, mod_revision: kv.modRevision },
-    ...(prevKv === undefined ? {} : { prev_kv: toKeyValueMessage(prevKv) }),
-  };
 }

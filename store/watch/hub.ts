@@ -100,6 +100,8 @@ export class WatchHub {
   }
 
   closeAll(error: StoreError | null): void {
+    // A quiet watch learns how far it has come, so that it does not resume at a compacted revision.
+    for (const watcher of [...this.#synced.all()]) if (watcher.progressNotify) this.#sendProgress(watcher);
     for (const watcher of [...this.#synced.all(), ...this.#unsynced]) this.#close(watcher, error);
   }
 
