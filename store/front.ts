@@ -122,6 +122,8 @@ export class StoreFront implements Store {
   #syncQueued = false;
   #leaseTimer: Timer | null = null;
   #leaseCheckAtMs = 0;
+  /** The log index of the last checkpoint of leases that this leader has proposed. */
+  #lastCheckpointIndex = 0;
   #progressTimer: Timer | null = null;
   #freeTimer: Timer | null = null;
   #defragmenting: Promise<void> | null = null;
@@ -266,23 +268,33 @@ export class StoreFront implements Store {
     if (!result.ok) throw toStoreError(result);
   }
 
+  /**
+   * Renews a lease. It is acknowledged only after a quorum has confirmed this leader, so that every later leader starts
+   * its countdown after the request was sent, however long this one takes to notice that it was deposed.
+   */
   async leaseKeepAlive(id: LeaseId): Promise<number> {
     this.#assertOpen();
-    if (!this.#consensus.leads()) throw new StoreError("NotLeader", "Cannot renew a lease: this member does not lead");
-    if (this.#mvcc.leases.checkpointSeconds(id) > 0) {
-      // Clear the checkpoint through the log first, so that a new leader cannot expire the renewed lease early.
+    const { leases } = this.#mvcc;
+    const { term } = this.#consensus.status();
+    const requireLeadership = () => {
+      if (this.#consensus.leads() && this.#consensus.status().term === term) return;
+      throw new StoreError("NotLeader", "Cannot renew a lease: this member does not lead");
+    };
+    requireLeadership();
+    // The lease must not expire while the quorum is asked, and later checkpoints must count from now.
+    leases.renew(id, this.#deps.clock.monotonic());
+    // This also applies the grants, revocations and checkpoints that earlier leaders have left in the log.
+    await this.#consensus.readIndex();
+    if (leases.checkpointSeconds(id) > 0 || this.#consensus.status().appliedIndex < this.#lastCheckpointIndex) {
+      // Clear the checkpoint through the log, so that a new leader cannot expire the renewed lease early.
       await this.#consensus.propose({ kind: "leaseCheckpoint", leases: [{ id, remainingSeconds: 0 }] });
     }
-    let ttlSeconds = this.#mvcc.leases.renew(id, this.#deps.clock.monotonic());
-    if (ttlSeconds === undefined) {
-      // A new leader may not have applied the grant yet.
-      await this.#consensus.readIndex();
-      ttlSeconds = this.#mvcc.leases.renew(id, this.#deps.clock.monotonic());
-    }
-    if (ttlSeconds === undefined) {
-      throw new StoreError("LeaseNotFound", `Cannot renew lease ${id}: it expired, was revoked or never was`);
-    }
-    return ttlSeconds;
+    requireLeadership();
+    const ttlSeconds = leases.renew(id, this.#deps.clock.monotonic());
+    if (ttlSeconds !== undefined) return ttlSeconds;
+    // As in etcd, an expired lease is reported only once it is revoked. A new leader would otherwise keep it.
+    if (leases.has(id)) await this.#consensus.propose({ kind: "leaseRevoke", id });
+    throw new StoreError("LeaseNotFound", `Cannot renew lease ${id}: it expired, was revoked or never was`);
   }
 
   async leaseTimeToLive(id: LeaseId, options: { readonly keys?: boolean } = {}): Promise<LeaseTimeToLive> {
@@ -397,6 +409,7 @@ export class StoreFront implements Store {
     this.#compaction.setLeading(leading);
     this.quota.setLeading(leading);
     if (leading) {
+      this.#lastCheckpointIndex = 0;
       this.#mvcc.leases.promote(this.#deps.clock.monotonic(), this.#config.leaseExtensionMs);
       this.#armLeases();
     } else {
@@ -482,7 +495,10 @@ export class StoreFront implements Store {
       const leases = intervalMs === undefined
         ? []
         : this.#mvcc.leases.dueCheckpoints(now, intervalMs, storeLimits.leaseCheckpointBatch);
-      if (leases.length > 0) this.#consensus.propose({ kind: "leaseCheckpoint", leases }).catch(() => {});
+      if (leases.length > 0) {
+        const onAppended = (index: number) => void (this.#lastCheckpointIndex = index);
+        this.#consensus.propose({ kind: "leaseCheckpoint", leases }, undefined, onAppended).catch(() => {});
+      }
       const untilDueMs = this.#mvcc.leases.nextDueMs(now, intervalMs) - now;
       // Checks that would find nothing are skipped. The others keep their times, so expiry is as late as in etcd.
       const intervals = Math.max(1, Math.ceil(untilDueMs / storeLimits.leaseExpiryIntervalMs));

@@ -20,6 +20,8 @@ export interface LinkDeps extends Pick<Platform, "clock" | "timers" | "random"> 
 
 /** A member's report of the current leader. */
 export interface LeaderHint {
+  /** Terms can be compared only within one store. It is null for members of earlier releases. */
+  readonly clusterId: string | null;
   readonly memberId: string;
   /** "" if the member knows no leader. */
   readonly leaderId: string;
@@ -241,9 +243,11 @@ export class Link {
       }
       case responseKind.leader: {
         // Members from earlier releases do not send a cluster ID.
-        const isOtherCluster = this.#clusterId !== undefined && (message[5] ?? this.#clusterId) !== this.#clusterId;
+        const clusterId = typeof message[5] === "string" ? message[5] : null;
+        const isOtherCluster = this.#clusterId !== undefined && (clusterId ?? this.#clusterId) !== this.#clusterId;
         if (isOtherCluster) return this.#drop("it belongs to another store");
         this.#leaderHint = {
+          clusterId,
           memberId: asText(message[2]),
           leaderId: asText(message[3]),
           term: asInteger(message[4]),

@@ -323,6 +323,9 @@ class RemoteStore implements Store {
 
   #onChange(): void {
     const before = this.#leader;
+    // A restored store counts its terms from the start again, so the old one's leader must be forgotten.
+    const clusterIds = this.#links.flatMap(({ news }) => news?.clusterId ?? []);
+    if (before?.clusterId && clusterIds.length > 0 && !clusterIds.includes(before.clusterId)) this.#leader = null;
     for (const { news } of this.#links) {
       if (news === null) continue;
       const known = this.#leader;

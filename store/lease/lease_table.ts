@@ -118,7 +118,7 @@ export class LeaseTable {
 
   /**
    * Called when this member becomes leader. Each lease gets its checkpointed or full TTL plus `extendMs` (an election
-   * timeout), because the old leader may have renewed it before noticing that it was deposed.
+   * timeout), as in etcd, so that its client has time to find this leader.
    */
   promote(nowMs: number, extendMs: number): void {
     for (const lease of this.#leases.values()) {

@@ -13,11 +13,12 @@ export function step(state: RaftState, message: Message): void {
   if (message.to !== state.config.id || message.from === state.config.id) return;
   // A leader or candidate may be in a configuration that has not arrived yet (paper §6). Other senders must be known.
   if (!state.peers.includes(message.from) && !isAllowedFromUnknownPeer(message)) return;
-  switch (message.kind) { // Read messages are valid regardless of the term.
+  switch (message.kind) { // Read messages never change the term.
     case "readIndex":
       return stepReadIndex(state, message.from, message.context);
     case "readIndexAnswer":
-      state.readStates.push({ context: message.context, index: message.index });
+      // As in etcd, a deposed leader's response is dropped. The read is asked of the new leader.
+      if (message.term >= state.term) state.readStates.push({ context: message.context, index: message.index });
       return;
   }
   if (message.term > state.term) {

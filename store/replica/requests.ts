@@ -11,13 +11,15 @@ export const membershipChanged = Symbol("changed");
 /** The callers' pending commands, membership changes and reads. Each waits here for its outcome. */
 export class PendingRequests<R> {
   readonly proposals = new ProposalWaiters<R | typeof membershipChanged>();
-  readonly reads = new ReadWaiters();
+  readonly reads: ReadWaiters;
   readonly #state: ReplicaState;
   /** Created once, to avoid allocating a closure in every turn of the loop. */
   readonly #requestReadIndex = (context: number): boolean => this.#state.raft.readIndex(context);
 
   constructor(state: ReplicaState) {
     this.#state = state;
+    // This leaves half of the safe integers for counting.
+    this.reads = new ReadWaiters(1 + Math.floor(state.deps.random.next() * 2 ** 52));
   }
 
   get isEmpty(): boolean {

@@ -84,8 +84,13 @@ export class ReadWaiters {
   #requested: { context: number; readonly waiters: ReadWaiter[]; retryTick: number } | null = null;
   /** Reads whose index is known but not yet applied. */
   #confirmed: { readonly index: number; readonly waiters: readonly ReadWaiter[] }[] = [];
-  #nextContext = 1;
+  #nextContext: number;
   #size = 0;
+
+  /** @param firstContext must be far from those of the member's earlier processes, whose responses may still arrive */
+  constructor(firstContext = 1) {
+    this.#nextContext = firstContext;
+  }
 
   get size(): number {
     return this.#size;
