@@ -39,17 +39,29 @@ async function outcomeOf(
   return await outcome;
 }
 
-Deno.test("a committed store write whose response was lost is not repeated, even if it was overwritten since", async () => {
-  assert.equal(await outcomeOf("old", "ours", "arrived", []), "written");
-  assert.equal(await outcomeOf("old", "ours", "arrived", ["x", "y"]), "written");
+Deno.test("a write whose store response was lost succeeds only if it is a create whose unique value is found", async () => {
+  assert.equal(await outcomeOf(null, "ours", "arrived", []), "written");
   assert.equal(await outcomeOf(null, "ours", "arrived", ["x", "y"]), "written");
-  assert.equal(await outcomeOf("old", null, "arrived", ["anew"]), "written");
+  assert.equal(await outcomeOf("old", "ours", "arrived", []), "Timeout");
+  assert.equal(await outcomeOf("old", "ours", "arrived", ["x", "y"]), "Timeout");
   assert.equal(await outcomeOf("old", "ours", "arrived", [null, "anew"]), "Timeout");
+  assert.equal(await outcomeOf("old", null, "arrived", ["anew"]), "Timeout");
 });
 
-Deno.test("a write that never reached the store is retried, or conflicts with a concurrent write", async () => {
+Deno.test("an update or deletion that never reached the store is retried, or conflicts with a different write", async () => {
   assert.equal(await outcomeOf("old", "ours", "lost", []), "written");
+  assert.equal(await outcomeOf("old", null, "lost", []), "written");
   assert.equal(await outcomeOf("old", "ours", "lost", ["x", "y"]), "conflict");
-  assert.equal(await outcomeOf(null, "ours", "lost", ["x", "y"]), "conflict");
   assert.equal(await outcomeOf("old", null, "lost", ["x"]), "conflict");
+});
+
+Deno.test("a write that got no response does not take another client's equal write for its own", async () => {
+  assert.equal(await outcomeOf("old", "same", "lost", ["same"]), "Timeout");
+  assert.equal(await outcomeOf("old", null, "lost", [null]), "Timeout");
+});
+
+Deno.test("a create that got no response is not sent again, which could bring back an object that was deleted", async () => {
+  assert.equal(await outcomeOf(null, "ours", "arrived", [null]), "Timeout");
+  assert.equal(await outcomeOf(null, "ours", "arrived", [null, "anew"]), "Timeout");
+  assert.equal(await outcomeOf(null, "ours", "lost", []), "Timeout");
 });

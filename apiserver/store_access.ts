@@ -33,7 +33,7 @@ export interface ConditionalWrite {
   readonly key: Uint8Array;
   /** The modRevision that the key must have, or 0 if it must not exist. */
   readonly expected: number;
-  /** The new value, or null to delete the key. */
+  /** The new value, or null to delete the key. A new key's value must be unique, as a new object's UID makes it. */
   readonly value: Uint8Array | null;
   readonly lease?: LeaseId;
   readonly side?: readonly SideWrite[];
@@ -71,8 +71,8 @@ const durationHelp = "Time to the store's answer in seconds, retries included.";
 const durationBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 /**
- * A store client that retries through leader elections and lost responses. Retrying a write is safe because it is
- * conditional; if the first attempt did commit, that is detected from the key's history.
+ * A store client that retries through leader elections and lost responses. A write of which an attempt got no response
+ * ends in 504, unless the store proves that it took effect once, or that it never will.
  */
 export class StoreAccess {
   readonly store: Store;
@@ -139,13 +139,17 @@ export class StoreAccess {
       success.push(operation(key, value));
       failure.push({ kind: "range", request: { key, keysOnly: true } });
     }
-    const { answer, uncertain } = await this.#callWithRetries(
-      write.value === null ? "delete" : write.expected === 0 ? "create" : "update",
-      write.key,
-      (trace) => this.store.txn({ compare, success, failure }, trace),
-    );
+    const kind = write.value === null ? "delete" : write.expected === 0 ? "create" : "update";
+    const { answer, uncertain } = await this.#callWithRetries(kind, write.key, (trace, isRepeat) => {
+      // A create is never repeated: its condition holds again once the object is deleted, so it could happen twice.
+      const request = isRepeat && kind === "create" ? readThroughLog(write.key) : { compare, success, failure };
+      return this.store.txn(request, trace);
+    });
+    const found = answer.responses.map((it) => it.kind === "range" ? it.response.kvs[0] ?? null : null);
+    if (uncertain && kind === "create") return await this.#confirmCreate(write, found[0] ?? null);
     if (answer.succeeded) return { kind: "written", revision: answer.revision };
-    return await this.#classifyFailure(write, answer, uncertain);
+    if (uncertain && !await this.#hasLostToAnother(write, found[0] ?? null)) throw timeout(unconfirmedText);
+    return failureOf(write, found);
   }
 
   /** Runs a transaction. If a lost attempt did commit, the retry reports failed comparisons. */
@@ -158,49 +162,32 @@ export class StoreAccess {
     return (await this.#callWithRetries("create", null, () => this.store.leaseGrant(ttlSeconds))).answer.id;
   }
 
-  async #classifyFailure(write: ConditionalWrite, answer: TxnResponse, uncertain: boolean): Promise<WriteOutcome> {
-    const found = answer.responses.map((it) => it.kind === "range" ? it.response.kvs[0] ?? null : null);
-    const current = found[0] ?? null;
-    if ((current?.modRevision ?? 0) !== write.expected) {
-      const revision = uncertain ? await this.#ownRevision(write, current, answer.revision) : null;
-      return revision === null ? { kind: "conflict", current } : { kind: "written", revision };
-    }
-    const hasParent = write.parent !== undefined;
-    if (hasParent && (found[1] ?? null) === null) return { kind: "parentMissing" };
-    const conflictIndexes: number[] = [];
-    for (const [index, it] of (write.side ?? []).entries()) {
-      if (it.mustBeAbsent && (found[index + (hasParent ? 2 : 1)] ?? null) !== null) conflictIndexes.push(index);
-    }
-    return { kind: "sideTaken", taken: conflictIndexes };
+  /** Looks for the unique value of a create that got no response. @throws ApiError 504 if the key did not begin with it */
+  async #confirmCreate({ key, value }: ConditionalWrite, current: KeyValue | null): Promise<WriteOutcome> {
+    const first = current === null || current.version === 1 ? current : await this.#at(key, current.createRevision);
+    if (first === null || value === null || !equalBytes(first.value, value)) throw timeout(unconfirmedText);
+    return { kind: "written", revision: first.modRevision };
   }
 
   /**
-   * Returns the revision at which an unacknowledged write committed, or null if it did not. Only the version directly
-   * after `expected` can be ours. @throws ApiError 504 if the history is inconclusive
+   * Returns whether the version directly after `expected` is certainly not that of an update or deletion that got no
+   * response. Equal bytes prove nothing, because another client may have sent the same.
    */
-  async #ownRevision(
-    { key, expected, value }: ConditionalWrite,
-    current: KeyValue | null,
-    now: number,
-  ): Promise<number | null> {
-    const wasDeleted = current === null || (expected !== 0 && current.createRevision > expected);
-    if (value === null) return wasDeleted ? now : null;
-    const at = (revision: number) =>
-      this.range({ key, revision }).then(({ kvs }) => kvs[0], (error) => {
-        if (error instanceof ApiError && error.reason === "Expired") return undefined;
-        throw timeout(unconfirmedText);
-      });
-    const revisionIfOwnWrite = (kv?: KeyValue) =>
-      kv !== undefined && equalBytes(kv.value, value) ? kv.modRevision : null;
-    if (wasDeleted) throw timeout(unconfirmedText);
-    // If the key's first version is already compacted, it is too old to be our write.
-    if (expected === 0) return revisionIfOwnWrite(current.version === 1 ? current : await at(current.createRevision));
-    for (let later: KeyValue | undefined = current; later !== undefined;) {
-      const earlier = await at(later.modRevision - 1);
-      if (earlier !== undefined && earlier.modRevision <= expected) return revisionIfOwnWrite(later);
+  async #hasLostToAnother({ key, expected, value }: ConditionalWrite, current: KeyValue | null): Promise<boolean> {
+    const wasDeleted = current === null || current.createRevision > expected;
+    if (wasDeleted || current.modRevision <= expected) return false;
+    if (value === null) return true;
+    for (let later: KeyValue | null = current; later !== null;) {
+      const earlier: KeyValue | null = await this.#at(key, later.modRevision - 1);
+      if (earlier !== null && earlier.modRevision <= expected) return !equalBytes(later.value, value);
       later = earlier;
     }
-    throw timeout(unconfirmedText);
+    return false;
+  }
+
+  /** Returns an earlier version of the key, or null if it cannot be read. */
+  #at(key: Uint8Array, revision: number): Promise<KeyValue | null> {
+    return this.range({ key, revision }).then(({ kvs }) => kvs[0] ?? null, () => null);
   }
 
   /** Runs a store call with retries. `uncertain` in the result means that an attempt got no response. */
@@ -211,19 +198,24 @@ export class StoreAccess {
   ): Promise<CallResult<T>> {
     const startedAt = this.#clock.monotonic();
     const callResult = this.#span === null
-      ? await this.#withRetries(call)
-      : await this.#traced(this.#span.child(spanNames[kind], "client"), key, call);
+      ? await this.#withRetries(kind, call)
+      : await this.#traced(this.#span.child(spanNames[kind], "client"), kind, key, call);
     this.#latencyHistograms?.[kind].observe((this.#clock.monotonic() - startedAt) / 1000);
     return callResult;
   }
 
-  async #traced<T extends StoreResponse>(span: Span, key: Uint8Array | null, call: Call<T>): Promise<CallResult<T>> {
+  async #traced<T extends StoreResponse>(
+    span: Span,
+    kind: StoreCall,
+    key: Uint8Array | null,
+    call: Call<T>,
+  ): Promise<CallResult<T>> {
     if (key !== null) span.set("key", fromUtf8(key));
     let attempts = 0;
     try {
-      const done = await this.#withRetries(() => {
+      const done = await this.#withRetries(kind, (_, isRepeat) => {
         attempts++;
-        return call(span.context);
+        return call(span.context, isRepeat);
       });
       if ("revision" in done.answer) span.set("revision", done.answer.revision);
       return done;
@@ -236,18 +228,21 @@ export class StoreAccess {
     }
   }
 
-  async #withRetries<T>(call: Call<T>): Promise<CallResult<T>> {
+  async #withRetries<T>(kind: StoreCall, call: Call<T>): Promise<CallResult<T>> {
+    const isRead = kind === "get" || kind === "list";
     const deadline = this.#clock.monotonic() + limits.storeRetryForMs;
     let uncertain = false;
     for (let retries = 0;; retries++) {
       try {
-        return { answer: await call(), uncertain };
+        return { answer: await call(undefined, uncertain), uncertain };
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
-        if (!isTransient(error)) throw statusOf(error);
+        // The refusal of a later attempt says nothing about an earlier one.
+        if (!isTransient(error)) throw uncertain && !isRead ? timeout(unconfirmedText) : statusOf(error);
         if (error.code === "Unavailable") uncertain = true;
         if (this.#clock.monotonic() >= deadline || this.#shutdown.signal.aborted) {
-          throw uncertain ? timeout(unconfirmedText, 1) : statusOf(error);
+          // With a Retry-After, client-go would send the write again, and hide from its caller that it may have happened.
+          throw uncertain ? timeout(unconfirmedText, isRead ? 1 : undefined) : statusOf(error);
         }
       }
       // Shutdown aborts the sleep, and the next attempt is then the last.
@@ -258,11 +253,36 @@ export class StoreAccess {
 }
 
 type StoreResponse = RangeResponse | TxnResponse | LeaseGrantResponse;
-/** @param trace the context of the call's span */
-type Call<T> = (trace?: TraceContext) => Promise<T>;
+/**
+ * @param trace the context of the call's span
+ * @param isRepeat whether an earlier attempt got no response
+ */
+type Call<T> = (trace: TraceContext | undefined, isRepeat: boolean) => Promise<T>;
 interface CallResult<T> {
   readonly answer: T;
   readonly uncertain: boolean;
+}
+
+/** Returns a transaction that changes nothing, but reads the key behind the writes that wait in the log. */
+function readThroughLog(key: Uint8Array): TxnRequest {
+  return {
+    compare: [{ key, target: "mod", op: "=", value: 0 }],
+    success: [{ kind: "delete", key }],
+    failure: [{ kind: "range", request: { key } }],
+  };
+}
+
+/** @param found the pairs that the failed transaction read: the key's, its parent's and those of the side writes */
+function failureOf(write: ConditionalWrite, found: readonly (KeyValue | null)[]): WriteOutcome {
+  const current = found[0] ?? null;
+  if ((current?.modRevision ?? 0) !== write.expected) return { kind: "conflict", current };
+  const hasParent = write.parent !== undefined;
+  if (hasParent && (found[1] ?? null) === null) return { kind: "parentMissing" };
+  const conflictIndexes: number[] = [];
+  for (const [index, it] of (write.side ?? []).entries()) {
+    if (it.mustBeAbsent && (found[index + (hasParent ? 2 : 1)] ?? null) !== null) conflictIndexes.push(index);
+  }
+  return { kind: "sideTaken", taken: conflictIndexes };
 }
 
 function operation(key: Uint8Array, value: Uint8Array | null, lease?: LeaseId): Operation {

@@ -71,27 +71,15 @@ Deno.test("a create whose store response was lost is applied once and reported a
   assert.equal(stored?.version, 1);
 });
 
-Deno.test("an update or delete whose store response was lost is reported as successful", async () => {
+Deno.test("a write that got no response ends in 504, also if the store refuses its next attempt", async () => {
   using it = world();
-  const made = await it.access.write({ key, expected: 0, value: utf8("1") });
-  assert.equal(made.kind, "written");
-  const expected = made.kind === "written" ? made.revision : 0;
-  it.faults.push({ code: "Unavailable", applied: true });
-  const updated = await through(it.time, it.access.write({ key, expected, value: utf8("2") }));
-  assert.equal(updated.kind, "written");
-  it.faults.push({ code: "Unavailable", applied: true });
-  const next = updated.kind === "written" ? updated.revision : 0;
-  const deleted = await through(it.time, it.access.write({ key, expected: next, value: null }));
-  assert.equal(deleted.kind, "written");
-  assert.equal(await it.access.get(key), null);
-});
-
-Deno.test("a write whose store response was lost does not mask another client's write", async () => {
-  using it = world();
-  await it.inner.txn({ compare: [], success: [{ kind: "put", key, value: utf8("theirs") }], failure: [] });
-  it.faults.push({ code: "Unavailable", applied: false });
-  const outcome = await through(it.time, it.access.write({ key, expected: 0, value: utf8("ours") }));
-  assert.equal(outcome.kind, "conflict");
+  const { revision } = await it.inner.txn({
+    compare: [],
+    success: [{ kind: "put", key, value: utf8("1") }],
+    failure: [],
+  });
+  it.faults.push({ code: "Unavailable", applied: true }, { code: "NoSpace", applied: false });
+  await assert.rejects(through(it.time, it.access.write({ key, expected: revision, value: utf8("2") })), { code: 504 });
 });
 
 Deno.test("a conflict that the store reported stays a conflict even when the stored bytes are equal", async () => {
@@ -109,7 +97,8 @@ Deno.test("after ten seconds without a store leader a request gets 503, or 504 i
     await assert.rejects(through(it.time, work, 11_000), (error) => {
       assert.ok(error instanceof ApiError);
       assert.equal(error.code, expected);
-      assert.equal(error.retryAfterSeconds, 1);
+      // client-go repeats a request that gets a Retry-After.
+      assert.equal(error.status.details?.retryAfterSeconds, expected === 503 ? 1 : undefined);
       return true;
     });
   }
