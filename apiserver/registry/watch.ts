@@ -6,7 +6,7 @@ import { StoreError, type StoreEvent, type Watch } from "../../store/types.ts";
 import { limits } from "../limits.ts";
 import { type CachedObject, cacheEntryFromBytes } from "../watchcache/cached.ts";
 import { Change, type FrameEncoder } from "../watchcache/change.ts";
-import type { StoreFeed } from "../watchcache/feed.ts";
+import { isUnreadableValue, type StoreFeed } from "../watchcache/feed.ts";
 import type { WatchPacers } from "../watchcache/pacer.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { ConvertingWatcher } from "../watchcache/converting_watcher.ts";
@@ -106,7 +106,7 @@ async function openWatch(
   }
   deps.counts.historic++;
   try {
-    await replay(deps, cache, watcher, after);
+    await replay(deps, request, watcher, after);
   } finally {
     deps.counts.historic--;
   }
@@ -174,9 +174,10 @@ export function triggerOf(namespace: string, selection: Selection): string | nul
 
 /**
  * Replays the store's history to `watcher` until the ring buffer covers the rest, then subscribes it. Resolves on the
- * store's first response, so that a compacted revision fails before the body starts.
+ * store's first response, so that a compacted revision fails before the body starts. If the client reads more slowly
+ * than the store sends, the watch ends after what is queued, and the client resumes from there.
  */
-function replay(deps: ReadDeps, cache: ResourceCache, watcher: AnyWatcher, after: number): Promise<void> {
+function replay(deps: ReadDeps, { cache, format }: WatchRequest, watcher: AnyWatcher, after: number): Promise<void> {
   const { resource } = cache;
   const key = utf8(resource.prefix);
   let replayedRevision = after;
@@ -190,10 +191,12 @@ function replay(deps: ReadDeps, cache: ResourceCache, watcher: AnyWatcher, after
     if (cache.isClosed) watcher.end();
     if (watcher.ended || cache.isClosed) return finish();
     const rest = cache.changesAfter(replayedRevision);
-    if (rest === null) return;
+    if (rest === null && !watcher.isFull) return;
+    finish();
+    if (rest === null) return watcher.end();
+    watcher.skipThrough(replayedRevision);
     for (const change of rest) watcher.offer(change, true);
     cache.subscribe(watcher);
-    finish();
   };
   return new Promise((resolve, reject) => {
     source = deps.store.store.watch(
@@ -202,7 +205,12 @@ function replay(deps: ReadDeps, cache: ResourceCache, watcher: AnyWatcher, after
         onEvents: (events, revision) => {
           if (done) return;
           resolve();
-          for (const event of events) watcher.offer(changeOf(cache, event));
+          const changes = changesOf(cache, events);
+          if (changes === null) {
+            finish();
+            return watcher.endWith(format.error(resourceVersionTooOld(replayedRevision, revision)));
+          }
+          for (const change of changes) watcher.offer(change, true);
           replayedRevision = revision;
           catchUp();
         },
@@ -230,11 +238,26 @@ function replay(deps: ReadDeps, cache: ResourceCache, watcher: AnyWatcher, after
   });
 }
 
+/**
+ * Returns null if an event cannot be told as it happened, so that the client must list again. The store has no previous
+ * value for an event at its compact revision, for which upstream fails the watch too (etcd3/event.go, parseEvent).
+ */
+function changesOf(cache: ResourceCache, events: readonly StoreEvent[]): Change[] | null {
+  const isCreation = ({ type, kv }: StoreEvent) => type === "put" && kv.createRevision === kv.modRevision;
+  if (events.some((event) => event.prevKv === undefined && !isCreation(event))) return null;
+  try {
+    return events.map((event) => changeOf(cache, event));
+  } catch (error) {
+    if (isUnreadableValue(error)) return null;
+    throw error;
+  }
+}
+
 function changeOf(cache: ResourceCache, event: StoreEvent): Change {
   const { resource } = cache;
   const key = fromUtf8(event.kv.key);
   const { prevKv } = event;
   const previous = prevKv === undefined ? null : cacheEntryFromBytes(resource, key, prevKv.value, prevKv.modRevision);
   const object = event.type === "put" ? cacheEntryFromBytes(resource, key, event.kv.value, event.kv.modRevision) : null;
-  return new Change(resource, event.kv.modRevision, object, previous);
+  return new Change(resource, event.kv.modRevision, object, previous, event.kv.value.length);
 }

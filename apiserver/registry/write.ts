@@ -39,7 +39,7 @@ export interface Modification {
   readonly name: string;
   /**
    * Computes the next state, or throws the error for the client. Called again after a conflict, and after an error or
-   * `keep` that was based on a stale cache entry.
+   * a no-op that was based on a stale cache entry.
    */
   readonly next: (current: CurrentState) => WriteIntent | Promise<WriteIntent>;
   /** The maximum attempts on conflicts. By default only `limits.contendedAttempts` applies. */
@@ -104,7 +104,7 @@ export function bytesToStore(resource: StoredResource, object: KubeObject): Uint
   return resource.form?.conversion?.atRest(resource, object) ?? storedBytes(resource, object);
 }
 
-/** Retries like upstream's GuaranteedUpdate. A failure on the cached object is rechecked against the store. */
+/** Retries like upstream's GuaranteedUpdate. A failure or no-op on the cached object is rechecked against the store. */
 export async function modifyWithRetry(
   registry: ModifyDeps,
   context: WriteContext,
@@ -130,26 +130,33 @@ async function modifyInTurn(
   const key = keyOf(strategy, it.namespace, it.name);
   const { resource } = strategy.cache;
   // Bypass the cache for converted resources: only the store shows whether the stored version is outdated.
-  const cached = resource.form === undefined ? strategy.cache.get(it.namespace, it.name) : undefined;
+  // A dry run bypasses it too, because no transaction would reveal that the cache is stale.
+  const cached = resource.form === undefined && !context.dryRun ? strategy.cache.get(it.namespace, it.name) : undefined;
   let isFresh = cached === undefined;
   let current: CurrentState = cached === undefined
     ? await readCurrent(registry, key, resource)
     : { object: parseCached(cached), revision: cached.revision };
+  /** Replaces the cached object with the store's, and returns whether that is the same version. */
+  async function confirmCached(): Promise<boolean> {
+    const { revision } = current;
+    current = await readCurrent(registry, key, resource);
+    isFresh = true;
+    return current.revision === revision;
+  }
   let conflicts = 0;
   for (let attempt = 0; attempt < limits.contendedAttempts; attempt++) {
     let next: WriteIntent;
     try {
       next = await it.next(current);
-      if (next.kind === "keep" && !isFresh) throw new UnconfirmedNoOp();
     } catch (error) {
-      if (isFresh) throw error;
-      const fresh = await readCurrent(registry, key, resource);
-      isFresh = true;
-      if (fresh.revision === current.revision && !(error instanceof UnconfirmedNoOp)) throw error;
-      current = fresh;
+      if (isFresh || await confirmCached()) throw error;
       continue;
     }
     const done = await tryWrite(registry, context, strategy, key, current, next);
+    if (done.kind === "unchanged") {
+      if (isFresh || await confirmCached()) return done.written;
+      continue;
+    }
     if (done.kind === "written") return done.written;
     if (done.kind === "sideTaken") {
       if (it.onSideTaken === undefined) throw serverTimeout(strategy.info, "update", 1);
@@ -166,13 +173,9 @@ async function modifyInTurn(
   throw conflict(strategy.info, it.name);
 }
 
-/** Thrown internally when a no-op was decided from the cache, to force a recheck against the store. */
-class UnconfirmedNoOp extends Error {
-  override readonly name = "UnconfirmedNoOp";
-}
-
 type AttemptResult =
   | { readonly kind: "written"; readonly written: WriteResult }
+  | { readonly kind: "unchanged"; readonly written: WriteResult }
   | { readonly kind: "conflict"; readonly current: CurrentState }
   | { readonly kind: "sideTaken"; readonly taken: readonly number[] };
 
@@ -185,14 +188,14 @@ async function tryWrite(
   next: WriteIntent,
 ): Promise<AttemptResult> {
   if (next.kind === "keep") {
-    return { kind: "written", written: writtenResult(strategy, current.object ?? {}, current.revision) };
+    return { kind: "unchanged", written: writtenResult(strategy, current.object ?? {}, current.revision) };
   }
   const { object } = next;
   const sideWrites = next.side ?? [];
   const remove = next.kind === "remove" || (next.kind === "put" && isReadyForRemoval(object));
   const isUnchanged = current.outdated !== true && current.object !== null && equalJson(object, current.object);
   if (!remove && sideWrites.length === 0 && isUnchanged && !registry.store.isStale(key)) {
-    return { kind: "written", written: writtenResult(strategy, object, current.revision) };
+    return { kind: "unchanged", written: writtenResult(strategy, object, current.revision) };
   }
   const code = current.object === null ? 201 : 200;
   const stored = remove ? null : await bytesToStore(strategy.cache.resource, object);

@@ -4,7 +4,7 @@ import { limits } from "../limits.ts";
 import type { CachedObject, Conversion, StoredResource } from "./cached.ts";
 import { Change } from "./change.ts";
 import type { Subscriber } from "./resource_cache.ts";
-import { Watcher, type WatcherOptions } from "./watcher.ts";
+import { exceedsLimits, Watcher, type WatcherOptions } from "./watcher.ts";
 
 export interface ConvertingOptions extends WatcherOptions {
   readonly resource: StoredResource;
@@ -20,7 +20,12 @@ export class ConvertingWatcher implements Subscriber {
   readonly ready: Promise<void>;
   readonly #options: ConvertingOptions;
   #inner: Watcher | null = null;
-  #pendingSteps = 0;
+  /** The changes that wait for their conversion, their bytes, and those that are not the watch's backlog. */
+  #pendingChanges = 0;
+  #pendingBytes = 0;
+  #pendingLiveChanges = 0;
+  #lastRevision = 0;
+  #isEnding = false;
   #ended = false;
   readonly #mutex = new Mutex();
 
@@ -41,12 +46,38 @@ export class ConvertingWatcher implements Subscriber {
     return this.#ended || this.#inner?.ended === true;
   }
 
+  get isFull(): boolean {
+    return exceedsLimits(this.#pendingBytes, this.#pendingChanges) || this.#inner?.isFull === true;
+  }
+
   offer(change: Change, isBacklog = false): void {
     if (change.revision <= this.#options.after) return;
+    // The client resumes after the revision of its last event, so the watch may end only between two revisions.
+    if (this.#pendingLiveChanges >= limits.watcherPendingEvents && change.revision !== this.#lastRevision) this.end();
+    this.#lastRevision = change.revision;
+    const count = (sign: 1 | -1) => {
+      this.#pendingChanges += sign;
+      this.#pendingBytes += sign * change.size;
+      if (!isBacklog) this.#pendingLiveChanges += sign;
+    };
+    count(1);
     this.#queue(async (inner) => {
       const { conversion, resource } = this.#options;
-      inner.offer(await convertedChange(conversion, resource, change), isBacklog);
+      const converted = await convertedChange(conversion, resource, change);
+      count(-1);
+      // Conversions are sent one by one, so dropping the queue for a limit could cut a revision in two.
+      if (inner.isFull && change.revision !== inner.revision) inner.end();
+      inner.offer(converted, true);
     });
+  }
+
+  skipThrough(revision: number): void {
+    this.#queue((inner) => inner.skipThrough(revision));
+  }
+
+  endWith(frame: Uint8Array<ArrayBuffer>): void {
+    this.#queue((inner) => inner.endWith(frame));
+    this.#isEnding = true;
   }
 
   endIfStalled(): void {
@@ -59,6 +90,7 @@ export class ConvertingWatcher implements Subscriber {
 
   end(): void {
     this.#queue((inner) => inner.end());
+    this.#isEnding = true;
   }
 
   async #start(): Promise<void> {
@@ -73,16 +105,8 @@ export class ConvertingWatcher implements Subscriber {
   }
 
   #queue(step: (inner: Watcher) => void | Promise<void>): void {
-    if (this.ended) return;
-    if (++this.#pendingSteps > limits.watcherPendingEvents) {
-      // The backlog is too long. End the watch, and the client resumes from its last event.
-      this.#ended = true;
-      if (this.#inner === null) this.#finish();
-      else this.#inner.end();
-      return;
-    }
+    if (this.ended || this.#isEnding) return;
     void this.#mutex.run(async () => {
-      this.#pendingSteps--;
       const inner = this.#inner;
       if (inner === null || this.ended) return;
       try {

@@ -297,7 +297,7 @@ export class StoreFeed {
     try {
       fn();
     } catch (error) {
-      if (!(error instanceof SyntaxError || error instanceof TypeError || error instanceof ApiError)) throw error;
+      if (!isUnreadableValue(error)) throw error;
       cache.markUnreadable(key);
       this.#log.error("A stored value cannot be read as an object", { key, error: String(error) });
     }
@@ -341,6 +341,11 @@ export class StoreFeed {
     if (segmentCaches.length === 1 && only !== undefined && key.startsWith(only.resource.prefix)) return segmentCaches;
     return segmentCaches.filter((cache) => key.startsWith(cache.resource.prefix));
   }
+}
+
+/** Whether `error` says that a stored value cannot be read as an object. */
+export function isUnreadableValue(error: unknown): boolean {
+  return error instanceof SyntaxError || error instanceof TypeError || error instanceof ApiError;
 }
 
 /** The part of a key between `/registry/` and the next slash. */

@@ -27,6 +27,8 @@ export class ResourceCache {
   readonly #unreadableKeys = new Set<string>();
   readonly #ring = new Deque<Change>();
   #announced: CachedObject | undefined;
+  /** The revision at which the objects were loaded. */
+  #loadedAt = 0;
   #ringFrom = 0;
   #ringBytes = 0;
   #changedAt = 0;
@@ -85,6 +87,7 @@ export class ResourceCache {
     this.#objects.clear();
     this.#unreadableKeys.clear();
     this.#ring.clear();
+    this.#loadedAt = revision;
     this.#ringFrom = revision;
     this.#ringBytes = 0;
     this.#changedAt = revision;
@@ -108,7 +111,7 @@ export class ResourceCache {
   apply(key: string, event: StoreEvent): void {
     const revision = event.kv.modRevision;
     // Skip events already included in the load, which may have been ahead of the feed.
-    if (revision <= this.#ringFrom) return;
+    if (revision <= this.#loadedAt) return;
     if (this.#unreadableKeys.size > 0) this.#unreadableKeys.delete(key);
     const previous = this.#objects.get(key) ?? null;
     let object: CachedObject | null = null;

@@ -34,6 +34,11 @@ export class Watcher implements Subscriber {
   #afterInitialSent: boolean;
   #queue: Uint8Array<ArrayBuffer>[] = [];
   #queuedBytes = 0;
+  /** The part of the queue that is the watch's backlog, to which the limits do not apply. */
+  #backlogBytes = 0;
+  #backlogEvents = 0;
+  /** Changes up to this revision are skipped. */
+  #after: number;
   #hasDemand = false;
   /** Whether frames were pending at the last {@linkcode endIfStalled} and the client has not read since. */
   #isBehind = false;
@@ -46,7 +51,7 @@ export class Watcher implements Subscriber {
     this.#initial = initial.toReversed();
     this.#options = options;
     this.trigger = options.trigger;
-    this.#revision = options.after;
+    this.#revision = this.#after = options.after;
     this.#afterInitialSent = options.afterInitial === null;
     this.body = new ReadableStream<Uint8Array<ArrayBuffer>>({
       start: (controller) => {
@@ -65,17 +70,22 @@ export class Watcher implements Subscriber {
     return this.#ended;
   }
 
+  /** Whether the queue, with its backlog, is as long as it may get. */
+  get isFull(): boolean {
+    return exceedsLimits(this.#queuedBytes, this.#queue.length);
+  }
+
   /** The revision of the last event or bookmark queued for this client. */
   get revision(): number {
     return this.#revision;
   }
 
   /**
-   * @param isBacklog whether the change comes from the ring buffer at the start of the watch. Such changes do not count
+   * @param isBacklog whether the change comes from the ring buffer or the store's history. Such changes do not count
    * as unread, or a watch with a large backlog would be ended before its first event every time.
    */
   offer(change: Change, isBacklog = false): void {
-    if (this.#ended || change.revision <= this.#options.after) return;
+    if (!this.#isOpen() || change.revision <= this.#after) return;
     const type = change.typeFor(this.#options.matches);
     if (type === null) return;
     const frame = change.frame(type, this.#options.encode, this.#options.sharedAs);
@@ -84,10 +94,15 @@ export class Watcher implements Subscriber {
     this.#push(frame, isBacklog);
   }
 
+  /** Ignores further offers up to `revision`, for a watch that is ahead of the cache when it subscribes. */
+  skipThrough(revision: number): void {
+    this.#after = revision;
+  }
+
   bookmark(revision: number): void {
-    if (this.#options.bookmark === null || this.#ended || revision <= this.#revision) return;
+    if (this.#options.bookmark === null || !this.#isOpen() || revision <= this.#revision) return;
     this.#revision = revision;
-    this.#push(this.#options.bookmark(revision));
+    this.#push(this.#options.bookmark(revision), true);
   }
 
   endIfStalled(): void {
@@ -97,8 +112,8 @@ export class Watcher implements Subscriber {
 
   /** Sends a final frame, such as an ERROR, and ends the watch. */
   endWith(frame: Uint8Array<ArrayBuffer>): void {
-    if (this.#ended) return;
-    this.#push(frame);
+    if (!this.#isOpen()) return;
+    this.#push(frame, true);
     this.end();
   }
 
@@ -109,10 +124,19 @@ export class Watcher implements Subscriber {
     this.#scheduleFlush();
   }
 
+  /** An ending watch takes nothing more, because its cache may have been reloaded, with a gap. */
+  #isOpen(): boolean {
+    return !this.#ended && !this.#ending;
+  }
+
   #push(frame: Uint8Array<ArrayBuffer>, isBacklog = false): void {
     this.#queue.push(frame);
-    if (!isBacklog) this.#queuedBytes += frame.length;
-    if (this.#queuedBytes > limits.watcherPendingBytes || this.#queue.length > limits.watcherPendingEvents) {
+    this.#queuedBytes += frame.length;
+    if (isBacklog) {
+      this.#backlogBytes += frame.length;
+      this.#backlogEvents++;
+    }
+    if (exceedsLimits(this.#queuedBytes - this.#backlogBytes, this.#queue.length - this.#backlogEvents)) {
       this.#queue = [];
       this.#finish("stalled");
       return;
@@ -154,7 +178,7 @@ export class Watcher implements Subscriber {
     }
     for (const frame of this.#queue) parts.push(frame);
     this.#queue = [];
-    this.#queuedBytes = 0;
+    this.#queuedBytes = this.#backlogBytes = this.#backlogEvents = 0;
     return parts;
   }
 
@@ -165,4 +189,8 @@ export class Watcher implements Subscriber {
     if (reason !== "client") this.#controller?.close();
     this.#options.onEnd(reason);
   }
+}
+
+export function exceedsLimits(bytes: number, events: number): boolean {
+  return bytes > limits.watcherPendingBytes || events > limits.watcherPendingEvents;
 }

@@ -127,3 +127,13 @@ Deno.test("a watch whose client read nothing between two stall checks is closed,
     await reader.read();
   }
 });
+
+Deno.test("a watcher that was told to end sends what is queued, and nothing that is offered later", async () => {
+  const { watcher: made } = watcher({ bookmark: () => utf8("bookmark") as Uint8Array<ArrayBuffer> });
+  made.offer(new Change(resource, 1, object("before", 1), null));
+  made.end();
+  made.offer(new Change(resource, 9, object("after-the-gap", 9), null));
+  made.bookmark(10);
+  const text = await new Response(made.body).text();
+  assert.deepEqual(text.match(/before|after-the-gap|bookmark/g), ["before"]);
+});
