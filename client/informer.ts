@@ -7,7 +7,7 @@ import { keyOf, ObjectCache } from "./cache.ts";
 import { ApiError, errorFromBody, isExpired } from "./errors.ts";
 import { createEventRecorder, type EventRecorder } from "./events.ts";
 import { reportFailure } from "./object_failure.ts";
-import { atLeast } from "./resource_version.ts";
+import { atLeast, preceding } from "./resource_version.ts";
 import * as limits from "./limits.ts";
 import type { Informer, InformerHandlers, InformerOptions, RestClient, WatchChange } from "./types.ts";
 
@@ -19,7 +19,7 @@ export interface InformerDeps {
 }
 
 /**
- * Creates a local cache of `info`'s objects using list and watch. An ended watch resumes at the last resourceVersion on
+ * Creates a local cache of `info`'s objects using list and watch. An ended watch resumes without a gap on
  * any apiserver; a 410 causes a relist, which reports missing objects as deleted. Handlers always see an object's
  * latest state but may miss intermediate ones. An exception in a handler, indexer or transform affects only that
  * object: it is logged and recorded as an Event, and the object's next change is processed normally.
@@ -63,6 +63,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #started = false;
   #hasSynced = false;
   #resourceVersion = "";
+  /** Whether `#resourceVersion` is that of an event. One transaction may have caused more with the same version. */
+  #mayLackEvents = false;
   /** Whether the next attempt must start with a full list. */
   #needsRelist = true;
   #watchList: boolean;
@@ -72,6 +74,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #changes = 0;
   #countedSince = -Infinity;
   #reopen = new AbortController();
+  /** Aborted to cut a back-off short. */
+  #backOff = new AbortController();
   readonly #versionWaiters = new Set<{ readonly version: string; readonly resolve: () => void }>();
 
   constructor(client: RestClient, info: ResourceInfo, options: InformerOptions<T>, deps: InformerDeps) {
@@ -126,6 +130,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     this.#stop.abort();
     this.#recorder?.stop();
     this.#reopen.abort();
+    this.#backOff.abort();
     for (const { resolve } of this.#versionWaiters) resolve();
   }
 
@@ -139,7 +144,22 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   async caughtUp(): Promise<void> {
     await (this.#syncedOrStopped ??= Promise.race([this.synced, aborted(this.#stop.signal)]));
     const { metadata } = await this.#client.list<T>(this.#info, { ...this.#selection(), limit: 1 });
-    await this.#waitFor(metadata.resourceVersion ?? "");
+    const version = metadata.resourceVersion ?? "";
+    let before = this.#resourceVersion;
+    for (let waits = 1; !this.#stop.signal.aborted; waits++) {
+      await this.#waitFor(version);
+      if (atLeast(this.#resourceVersion, version)) return;
+      if (waits >= limits.catchUpWaitsMax) throw new Error(`The informer of ${this.#info.resource} lags behind`);
+      // A watch that has not moved may hang or wait out a back-off, or its server may send no bookmarks.
+      if (before === this.#resourceVersion) this.#relist();
+      before = this.#resourceVersion;
+    }
+  }
+
+  #relist(): void {
+    if (!this.#needsRelist) this.#reopen.abort();
+    this.#needsRelist = true;
+    this.#backOff.abort();
   }
 
   async reaches(version: string): Promise<boolean> {
@@ -198,11 +218,9 @@ class Reflector<T extends KubeObject> implements Informer<T> {
         delayMs = this.#afterFailure(error);
         log.debug("watch failed", { resource: this.#info.resource, delayMs, error: String(error) });
       }
-      try {
-        await timers.sleep(delayMs, signal);
-      } catch {
-        return;
-      }
+      if (signal.aborted) return;
+      this.#backOff = new AbortController();
+      await timers.sleep(delayMs, this.#backOff.signal).catch(() => {});
     }
   }
 
@@ -241,7 +259,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       ...this.#selection(),
       ...(this.#batchWindowMs === undefined ? {} : { gatherMs: this.#batchWindowMs }),
       ...(initial === null
-        ? { resourceVersion: this.#resourceVersion }
+        ? { resourceVersion: this.#mayLackEvents ? preceding(this.#resourceVersion) : this.#resourceVersion }
         : { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" }),
       allowWatchBookmarks: true,
       timeoutSeconds: seconds + this.#deps.random.int(seconds),
@@ -263,12 +281,16 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #apply(change: Exclude<WatchChange<T>, { type: "ERROR" }>): void {
     this.#failures = 0;
     const version = change.object.metadata?.resourceVersion;
+    this.#mayLackEvents = change.type !== "BOOKMARK";
     if (change.type === "BOOKMARK") {
       this.#advanceVersion(version);
       return;
     }
-    this.#adaptBatchWindow();
     const key = keyOf(change.object);
+    // A resumed watch repeats the events of the last version.
+    const isRepeat = version === this.#resourceVersion && this.#cache.get(key)?.metadata?.resourceVersion === version;
+    if (isRepeat && change.type !== "DELETED") return;
+    this.#adaptBatchWindow();
     const object = this.#transform(change.object);
     if (change.type === "DELETED") {
       const old = this.#cache.delete(key);
@@ -317,11 +339,17 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     }
     notifications.push(...puts);
     this.#advanceVersion(resourceVersion);
-    this.#needsRelist = false;
+    this.#needsRelist = this.#mayLackEvents = false;
     for (const each of notifications) this.#notify(each);
-    if (!this.#hasSynced) {
-      this.#hasSynced = true;
-      this.#resolveSynced();
+    if (this.#hasSynced) return this.#notifyRelisted();
+    this.#hasSynced = true;
+    this.#resolveSynced();
+  }
+
+  #notifyRelisted(): void {
+    for (const handlers of this.#handlers) {
+      if (handlers.relisted === undefined) continue;
+      for (const object of this.#cache.list()) this.#call(handlers, { relisted: object });
     }
   }
 
@@ -351,12 +379,10 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     try {
       if ("updated" in change) handlers.updated?.(change.old, change.updated);
       else if ("added" in change) handlers.added?.(change.added);
-      else handlers.deleted?.(change.deleted);
+      else if ("deleted" in change) handlers.deleted?.(change.deleted);
+      else handlers.relisted?.(change.relisted, this.#resourceVersion);
     } catch (error) {
-      this.#reportFailure(
-        "updated" in change ? change.updated : "added" in change ? change.added : change.deleted,
-        error,
-      );
+      this.#reportFailure(subjectOf(change), error);
     }
   }
 
@@ -373,7 +399,14 @@ class Reflector<T extends KubeObject> implements Informer<T> {
 type Notification<T> =
   | { readonly added: Readonly<T> }
   | { readonly updated: Readonly<T>; readonly old: Readonly<T> }
-  | { readonly deleted: Readonly<T> };
+  | { readonly deleted: Readonly<T> }
+  | { readonly relisted: Readonly<T> };
+
+function subjectOf<T>(change: Notification<T>): Readonly<T> {
+  if ("updated" in change) return change.updated;
+  if ("added" in change) return change.added;
+  return "deleted" in change ? change.deleted : change.relisted;
+}
 
 function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -3,7 +3,8 @@ import type { KubeObject } from "../api/meta.ts";
 import { configMaps, events, pods } from "../api/resources.ts";
 import { createInformer } from "./informer.ts";
 import { createFakeApi, settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
-import type { InformerOptions } from "./types.ts";
+import { createRestClient } from "./rest.ts";
+import type { InformerOptions, Transport } from "./types.ts";
 
 interface ConfigMap extends KubeObject {
   data?: Record<string, string>;
@@ -132,7 +133,7 @@ Deno.test("an informer reopens its watch when its event batching delay changes, 
   informer.stop();
 });
 
-Deno.test("createInformer().caughtUp() times out if the server sends no bookmark, and ends on stop()", async () => {
+Deno.test("createInformer().caughtUp() lists again if the server sends no bookmark, and ends on stop()", async () => {
   const { informer, put, api, time } = setUp();
   await put("a", "1");
   informer.start();
@@ -146,6 +147,8 @@ Deno.test("createInformer().caughtUp() times out if the server sends no bookmark
   assert.equal(ended.length, 0);
   await time.advance(500);
   assert.equal(ended.join(), "first");
+  assert.equal(informer.resourceVersion, "3");
+  await api.client.create(other, { metadata: { name: "t", namespace: "d" } });
   void informer.caughtUp().then(() => ended.push("second"));
   await settle();
   informer.stop();
@@ -245,4 +248,30 @@ Deno.test("createInformer() requests a longer watch batching delay while the eve
   assert.deepEqual(paces, [10, 50, 10]);
   assert.equal(informer.list().length, made);
   informer.stop();
+});
+
+Deno.test("an informer whose watch breaks between two events of one revision gets the second, and the first only once", async () => {
+  const time = new VirtualTime();
+  const events = ["a", "b"].map((name) => ({ type: "ADDED", object: { metadata: { name, resourceVersion: "7" } } }));
+  let watches = 0;
+  const transport: Transport = async (path) => {
+    const from = /watch.*resourceVersion=(\d+)|resourceVersion=(\d+).*watch/.exec(path);
+    if (from === null) return Response.json({ items: [], metadata: { resourceVersion: "5" } });
+    const sent = Number(from[1] ?? from[2]) >= 7 ? [] : events.slice(0, ++watches);
+    return new Response(sent.map((event) => `${JSON.stringify(event)}\n`).join(""));
+  };
+  const client = createRestClient(transport, { encoding: "json", userAgent: "test" });
+  const informer = createInformer(client, configMaps, {}, {
+    clock: time,
+    timers: time,
+    random: testRandom(1),
+    log: silentLog,
+  });
+  const seen: string[] = [];
+  informer.subscribe({ added: ({ metadata }) => seen.push(`+${metadata?.name}`), updated: () => seen.push("~") });
+  informer.start();
+  for (let i = 0; i < 10; i++) await time.advance(100);
+  informer.stop();
+  await time.advance(100);
+  assert.deepEqual(seen, ["+a", "+b"]);
 });

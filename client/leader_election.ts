@@ -64,7 +64,7 @@ export interface LeaderElection extends Component {
 }
 
 /**
- * Runs Lease-based leader election until stopped, rejoining after losing leadership. As in client-go, a candidate takes
+ * Runs Lease-based leader election until stopped, rejoining after losing leadership or a restore. As in client-go, a candidate takes
  * over once it has seen the Lease unchanged for its duration, by its own monotonic clock; the Lease's timestamps are
  * informational. Candidates also watch the Lease, so they take it as soon as it is released or expires. There is no
  * fencing: a paused leader may write for up to `leaseDurationMs - renewDeadlineMs` minus its pause, so leaders must
@@ -127,6 +127,10 @@ class Election implements LeaderElection {
   /** The latest observed Lease, and the monotonic time at which that version was first seen. */
   #observed: LeaseObject | null = null;
   #observedAt = 0;
+  /** The monotonic time at which the last successful write of the Lease was sent. */
+  #renewedAt = 0;
+  /** Whether a read during this term has shown that the store was restored. */
+  #wasRestored = false;
   #announcedLeader = "";
   readonly #status: Pick<Gauge, "set">;
   #leadership: AbortController | null = null;
@@ -149,8 +153,8 @@ class Election implements LeaderElection {
       deps,
     );
     this.#informer.subscribe({
-      added: (lease) => this.#observe(lease),
-      updated: (_old, lease) => this.#observe(lease),
+      added: (lease) => this.#observeUnlessOlder(lease),
+      updated: (_old, lease) => this.#observeUnlessOlder(lease),
       deleted: () => this.#onLeaseDeleted(),
     });
     if (config.waitsForExpiry !== true) this.#informer.start();
@@ -176,7 +180,8 @@ class Election implements LeaderElection {
     try {
       while (!signal.aborted) {
         if (!await (this.#config.waitsForExpiry ? this.#acquireByPolling() : this.#acquire())) return;
-        await this.#lead();
+        // If the response was so late that the renewal is overdue, another candidate may lead already.
+        if (this.#untilDeadlineMs() > 0) await this.#lead();
       }
     } finally {
       this.#informer.stop();
@@ -214,22 +219,22 @@ class Election implements LeaderElection {
     const { renewDeadlineMs, retryPeriodMs, identity, name } = this.#config;
     const leadership = new AbortController();
     this.#leadership = leadership;
+    this.#wasRestored = false;
     this.#status.set(1);
     log.info("became leader", { lease: name, identity });
     this.#config.onStartedLeading(leadership.signal);
-    let renewedAt = clock.monotonic();
     let failed = false;
     while (!this.#stop.signal.aborted) {
       // Only `stop` interrupts this sleep, so that watch events for our own renewals do not trigger another.
       const periodMs = this.#config.alignsRenewals ? renewalDelayMs(clock.now(), retryPeriodMs) : retryPeriodMs;
-      await this.#sleep(failed ? retryPeriodMs / 4 : periodMs, true);
+      const leftMs = this.#untilDeadlineMs();
+      await this.#sleep(failed || leftMs <= periodMs ? Math.min(retryPeriodMs / 4, leftMs) : periodMs, true);
       if (this.#stop.signal.aborted) break;
-      const startedAt = clock.monotonic();
-      const remainingMs = renewedAt + renewDeadlineMs - startedAt;
+      const remainingMs = this.#untilDeadlineMs();
       if (remainingMs <= 0 || this.#heldByOtherForMs() > 0) break;
       failed = !(await withTimeout(this.#deps.timers, this.#tryAcquireOrRenew(), remainingMs) ?? false);
-      if (!failed) renewedAt = startedAt;
-      else if (clock.monotonic() - renewedAt >= renewDeadlineMs) break;
+      // A restore ends the term, because what the leader remembers of it is no longer true.
+      if (this.#wasRestored || this.#untilDeadlineMs() <= 0) break;
     }
     this.#leadership = null;
     this.#status.set(0);
@@ -237,6 +242,10 @@ class Election implements LeaderElection {
     log.info("stopped leading", { lease: name, identity });
     this.#config.onStoppedLeading?.();
     if (this.#stop.signal.aborted) await withTimeout(this.#deps.timers, this.#release(), renewDeadlineMs);
+  }
+
+  #untilDeadlineMs(): number {
+    return this.#renewedAt + this.#config.renewDeadlineMs - this.#deps.clock.monotonic();
   }
 
   /** Makes one attempt to acquire or renew the Lease, and returns whether it succeeded. Never rejects. */
@@ -248,14 +257,14 @@ class Election implements LeaderElection {
       const currentLease = this.#observed ?? await this.#read();
       if (this.#heldByOtherForMs() > 0) return false;
       this.#ownsIdentity = true;
-      if (currentLease === null) {
-        const newLease = { metadata: { name, namespace }, spec: this.#spec(null, clock.now()) };
-        this.#observe(await client.create<LeaseObject>(leases, newLease));
-        return true;
-      }
-      this.#observe(
-        await client.update<LeaseObject>(leases, { ...currentLease, spec: this.#spec(currentLease, clock.now()) }),
+      const sentAt = clock.monotonic();
+      const spec = this.#spec(currentLease, clock.now());
+      this.#observeUnlessOlder(
+        currentLease === null
+          ? await client.create<LeaseObject>(leases, { metadata: { name, namespace }, spec })
+          : await client.update<LeaseObject>(leases, { ...currentLease, spec }),
       );
+      this.#renewedAt = Math.max(this.#renewedAt, sentAt);
       return this.#observed?.spec?.holderIdentity === identity;
     } catch (error) {
       log.debug("cannot acquire the Lease", { lease: name, error: String(error) });
@@ -267,9 +276,14 @@ class Election implements LeaderElection {
 
   async #read(): Promise<LeaseObject | null> {
     const { namespace, name } = this.#config;
+    const known = this.#observed;
     try {
       const lease = await this.#deps.client.get<LeaseObject>(leases, name, namespace);
-      this.#observe(lease);
+      // A read is at least as new as all that was known when it was sent, unless a restore has set the Lease back.
+      if (known !== null && isOlder(lease, known)) {
+        this.#wasRestored = true;
+        this.#observe(lease);
+      } else this.#observeUnlessOlder(lease);
       return lease;
     } catch (error) {
       if (!isNotFound(error)) throw error;
@@ -298,11 +312,14 @@ class Election implements LeaderElection {
     return Math.max(0, this.#observedAt + durationMs - this.#deps.clock.monotonic());
   }
 
+  /** Ignores a version that was overtaken on its way, since responses and watch events arrive in any order. */
+  #observeUnlessOlder(lease: LeaseObject): void {
+    if (this.#observed === null || !isOlder(lease, this.#observed)) this.#observe(lease);
+  }
+
   #observe(lease: LeaseObject): void {
     const before = this.#observed;
     if (before?.metadata?.resourceVersion === lease.metadata?.resourceVersion && before !== null) return;
-    // Ignore a delayed watch event that is older than the Lease from a direct response.
-    if (before !== null && isOlder(lease, before)) return;
     this.#observed = lease;
     this.#observedAt = this.#deps.clock.monotonic();
     const holder = lease.spec?.holderIdentity ?? "";
@@ -361,7 +378,7 @@ function released(lease: LeaseObject, now: number): LeaseObject {
 function isOlder(a: LeaseObject, b: LeaseObject): boolean {
   const x = a.metadata?.resourceVersion ?? "";
   const y = b.metadata?.resourceVersion ?? "";
-  return a.metadata?.uid === b.metadata?.uid && !atLeast(x, y);
+  return !atLeast(x, y);
 }
 
 /** Resolves to the result of `work`, or to undefined after `limitMs`. */

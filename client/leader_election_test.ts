@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { createMetrics } from "../platform/metrics.ts";
 import { leases } from "../api/resources.ts";
+import { conflict } from "../api/status.ts";
 import { type LeaderElection, type LeaseObject, releaseLease, runLeaderElection } from "./leader_election.ts";
 import { createFakeApi, settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
 
@@ -163,4 +164,44 @@ Deno.test("a restarted leader can be configured to wait for its previous process
   await time.advance(2.2 * timing.retryPeriodMs + 1);
   assert.equal(restarted.isLeader, true);
   await stop(restarted);
+});
+
+Deno.test("a leader whose Lease a restore has set back ends its term, and somebody leads again", async () => {
+  const { time, api, candidate, log, stop } = setUp();
+  const { get, update } = api.client;
+  /** The version that a restore has brought back. The next write replaces it. */
+  let restored: LeaseObject | null = null;
+  Object.assign(api.client, {
+    get: async () => restored ?? await get(leases, "test", "kube-system"),
+    async update(_: unknown, lease: LeaseObject) {
+      if (restored === null) return await update(leases, lease);
+      if (lease.metadata?.resourceVersion !== restored.metadata?.resourceVersion) throw conflict(leases, "test");
+      restored = null;
+      return await update(leases, { ...api.objects<LeaseObject>(leases)[0], spec: lease.spec });
+    },
+  });
+  const a = candidate("a", 1);
+  await time.advance(1_000);
+  const [saved = null] = api.objects<LeaseObject>(leases);
+  await time.advance(1_000);
+  restored = saved;
+  await time.advance(3 * timing.leaseDurationMs);
+  assert.deepEqual(log.map((line) => line.slice(line.indexOf(" ") + 1)), ["a leads", "a stops", "a leads"]);
+  await stop(a);
+});
+
+Deno.test("a candidate does not lead on a response that arrives after its Lease has expired", async () => {
+  const { time, api, candidate, log, stop } = setUp();
+  const { create } = api.client;
+  api.client.create = async (info, object) => {
+    const created = await create(info, object);
+    await time.timers.sleep(2 * timing.leaseDurationMs);
+    return created;
+  };
+  const late = candidate("late", 1);
+  await time.advance(100);
+  const b = candidate("b", 2);
+  await time.advance(3 * timing.leaseDurationMs);
+  assert.deepEqual(log.map((line) => line.slice(line.indexOf(" ") + 1)), ["b leads"]);
+  await stop(late, b);
 });

@@ -40,8 +40,10 @@ export const reflectorBackoffBaseMs = 50;
 export const reflectorBackoffMaxMs = 10_000;
 /** A watch that lasts this long resets the backoff. */
 export const reflectorBackoffResetMs = 5_000;
-/** The longest time that an informer's `caughtUp` and `reaches` wait for the watch. */
+/** How long an informer's `reaches` waits for the watch, and its `caughtUp` before it lists again. */
 export const catchUpTimeoutMs = 500;
+/** `caughtUp` rejects after this many such waits. */
+export const catchUpWaitsMax = 20;
 /** At this event rate an informer switches to `busyGatherMs`, until the rate falls below half of it. */
 export const busyChangesPerSecond = 150;
 /** Watches last 5 to 10 minutes, as in client-go, so that connections rebalance across apiservers. */

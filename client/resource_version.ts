@@ -1,6 +1,7 @@
 /**
  * Returns whether resourceVersion `a` is at least `b`, comparing them as decimal numbers of any length. "" and "0" sort
- * first. Outside the store and the watch cache, only this function interprets resourceVersions.
+ * first. A restore raises the resourceVersion of lists and informers, but sets that of an object back, so two versions of
+ * one object do not tell which is current.
  * @example
  * ```ts
  * atLeast("10", "9"); // true
@@ -22,6 +23,11 @@ export function atLeast(a: string, b: string): boolean {
  */
 export function latest(a: string, b: string): string {
   return atLeast(a, b) ? a : b;
+}
+
+/** Returns the resourceVersion from which a watch begins with the events of `version` itself. */
+export function preceding(version: string): string {
+  return atLeast(version, "2") ? String(BigInt(version) - 1n) : version;
 }
 
 function digits(version: string): string {

@@ -119,6 +119,11 @@ export interface InformerHandlers<T> {
   added?(object: Readonly<T>): void;
   updated?(old: Readonly<T>, object: Readonly<T>): void;
   deleted?(object: Readonly<T>): void;
+  /**
+   * Called for every object after each list but the first, with the list's resourceVersion. A restore may have undone a
+   * write whose event had not arrived, which no other handler shows.
+   */
+  relisted?(object: Readonly<T>, resourceVersion: string): void;
 }
 
 /** A local, read-only copy of a resource, kept by list + watch; level-triggered. Keys are `namespace/name` or `name`. */
@@ -136,8 +141,8 @@ export interface Informer<T extends KubeObject> {
   /** Lets the server batch events for up to `gatherMs`. A running watch is resumed with the new delay. */
   pace(gatherMs: number): void;
   /**
-   * Resolves when the cache has all changes made before this call, or after `limits.catchUpTimeoutMs`. Rejects if the server's
-   * current revision cannot be read.
+   * Resolves when the cache has all changes made before this call, or the informer has stopped. It lists again if its
+   * watch stands still for `limits.catchUpTimeoutMs`. Rejects if the server cannot be read.
    */
   caughtUp(): Promise<void>;
   /**
