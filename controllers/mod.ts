@@ -1,6 +1,6 @@
 import { isControllerEnabled } from "../api/controller_names.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
-import type { Component, Platform } from "../platform/mod.ts";
+import type { Component, Metrics, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type EventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
 import { accountTokenController } from "./account_tokens.ts";
 import { autoscalerController } from "./autoscaler.ts";
@@ -113,16 +113,15 @@ export const controllerManagerLease = { namespace: "kube-system", name: "kube-co
 
 /**
  * Starts all controllers. A standby watches only its Lease, which saves its memory and the apiservers' watch traffic. A
- * new leader lists everything first, and so sees all of its predecessor's writes. `ready` resolves once there is a
- * leader and, if that is this process, its informers have synced.
+ * new leader lists everything first, and so sees all of its predecessor's writes. Each term has informers and controllers
+ * of its own, so nothing that they remember outlives it; upstream's process exits instead. `ready` resolves once there
+ * is a leader and, if that is this process, its informers have synced.
  */
 export function startControllerManager(config: ControllerManagerConfig, deps: ControllerManagerDeps): Component {
   const { client, platform } = deps;
   const { clock, timers, random, log, metrics } = platform;
   const { features = defaultFeatures } = config;
-  const informers = createInformers(client, { clock, timers, random, log }, features);
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
-  const storage = storageControllers(informers, client, config);
   const recorders = new Map<string, EventRecorder>();
   function recorderOf(component: string): EventRecorder {
     return recorders.getOrInsertComputed(component, () => createEventRecorder({ component }, recorderDeps));
@@ -130,15 +129,34 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   // A standby also tracks clock steps, because as leader it will evaluate timestamps from before its election.
   const steps = new ClockSteps(clock);
   const stepWatch = steps.watch(timers);
-  const runnerDeps = { features, steps, client, informers, clock, timers, log, metrics, recorderOf };
-  const runners = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
-    .flatMap(([source, controllers]) =>
+  /** The metrics collectors of the current term's controllers. */
+  let collectors: (() => void)[] = [];
+  metrics.onCollect(() => collectors.forEach((collect) => collect()));
+
+  /** Builds the informers and controllers of one term, without starting them. */
+  function prepareTerm() {
+    collectors = [];
+    const termMetrics: Metrics = { ...metrics, onCollect: (collect) => void collectors.push(collect) };
+    const informers = createInformers(client, { clock, timers, random, log }, features);
+    const storage = storageControllers(informers, client, config);
+    const runnerDeps = { features, steps, client, informers, clock, timers, log, metrics: termMetrics, recorderOf };
+    const parts = { client, platform: { clock, timers, random, log, metrics: termMetrics }, informers, storage };
+    const runners = Object.entries(controllersBySource(config, parts)).flatMap(([source, controllers]) =>
       controllers.flatMap((each) =>
         each && isControllerEnabled(each.name, config.controllers)
           ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source) })
           : []
       )
     );
+    function close(): void {
+      informers.stop();
+      storage.drivers.close();
+    }
+    return { informers, runners, close };
+  }
+
+  let term = prepareTerm();
+  let stopped: Promise<void> | null = null;
   const led = Promise.withResolvers<void>();
   const activeTerms = new Set<Promise<unknown>>();
   const election = runLeaderElection({
@@ -151,13 +169,16 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     waitsForExpiry: config.timers.waitsForExpiry,
     onStartedLeading(leadership) {
       config.onRole?.("leader");
-      informers.start();
-      void informers.synced.then(led.resolve);
-      const term = lead(leadership);
-      activeTerms.add(term);
-      void term.finally(() => activeTerms.delete(term));
+      const work = lead(leadership);
+      activeTerms.add(work);
+      void work.finally(() => activeTerms.delete(work));
     },
-    onStoppedLeading: () => config.onRole?.("standby"),
+    onStoppedLeading() {
+      config.onRole?.("standby");
+      if (stopped !== null) return;
+      term.close();
+      term = prepareTerm();
+    },
     onNewLeader: (identity) => {
       if (identity !== config.identity) led.resolve();
     },
@@ -165,6 +186,9 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   config.onRole?.("standby");
 
   async function lead(leadership: AbortSignal): Promise<void> {
+    const { informers, runners } = term;
+    informers.start();
+    void informers.synced.then(led.resolve);
     const ended = new Promise<void>((resolve) => leadership.addEventListener("abort", () => resolve(), { once: true }));
     // Do not run controllers on partly synced informers.
     await Promise.race([informers.synced, ended]);
@@ -172,12 +196,10 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     await Promise.all(runners.map((runner) => runner.lead(leadership)));
   }
 
-  let stopped: Promise<void> | null = null;
   async function stop(): Promise<void> {
     stepWatch.cancel();
     await election.stop();
-    informers.stop();
-    storage.drivers.close();
+    term.close();
     for (const recorder of recorders.values()) recorder.stop();
     await Promise.all(activeTerms);
   }

@@ -195,17 +195,23 @@ class SchedulerProcess implements Scheduler {
     }, { ...this.#deps, client: electionClient });
   }
 
-  /** Syncs the caches before scheduling, so that resources used by the last leader's binds are not assigned twice. */
+  /**
+   * Syncs the caches before scheduling, so that resources used by the last leader's binds are not assigned twice. Binds
+   * and preemptions cannot be undone, so nothing is scheduled until that has succeeded.
+   */
   async #catchUp(leadership: AbortSignal): Promise<void> {
-    const { caughtUp, busy } = this.#sources;
-    for (const informer of busy) informer.pace(0);
-    try {
-      await caughtUp();
-    } catch (error) {
-      // Proceed anyway: the apiserver never checks node capacity on bind, so this is no worse than a lagging cache.
-      this.#deps.log.warn("Cannot confirm that the pod cache is current", { error: String(error) });
+    const { log, timers } = this.#deps;
+    while (!leadership.aborted && this.#leading) {
+      try {
+        await this.#sources.allCaughtUp();
+        break;
+      } catch (error) {
+        log.warn("Cannot confirm that the caches are current", { error: String(error) });
+        await timers.sleep(this.#config.timers.retryPeriodMs, leadership).catch(() => {});
+      }
     }
     if (leadership.aborted || !this.#leading || this.#defaultLease?.isHeldByPeer) return;
+    this.#view.forgetEarlierTerms(this.#sources.pods.list(), this.#now());
     this.#current = leadership;
     this.#scheduleRun();
   }

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../api/meta.ts";
+import { pods } from "../api/resources.ts";
 import { servedResource } from "../api/versions/apis.ts";
 import { createInformer, type Informer, type RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
@@ -11,6 +12,8 @@ export interface Sources extends Lookups {
   readonly busy: readonly Informer<KubeObject>[];
   /** Resolves when the node, pod and ResourceClaim caches reflect all earlier writes. */
   caughtUp(): Promise<void>;
+  /** Resolves when every cache does, and ends the batching of a standby. Rejects if the API cannot be read. */
+  allCaughtUp(): Promise<void>;
 }
 
 export function createSources(
@@ -31,5 +34,12 @@ export function createSources(
   const taking = new Set<unknown>([lookups.nodes, lookups.pods, lookups.devices.claims]);
   const caughtUp = async () =>
     void await Promise.all(busy.filter((each) => taking.has(each)).map((each) => each.caughtUp()));
-  return { ...lookups, all, busy, caughtUp };
+  async function allCaughtUp(): Promise<void> {
+    // A watch that asks for a batching delay, even one of 0, gets a bookmark as soon as it is opened.
+    for (const informer of all) informer.pace(0);
+    await Promise.all(all.map(({ synced }) => synced));
+    const { metadata: { resourceVersion = "" } } = await deps.client.list(pods, { limit: 1 });
+    await Promise.all(all.map(async (each) => await each.reaches(resourceVersion) || await each.caughtUp()));
+  }
+  return { ...lookups, all, busy, caughtUp, allCaughtUp };
 }

@@ -80,9 +80,27 @@ export class ClusterView {
     }
   }
 
+  /**
+   * Drops this scheduler's decisions that the pods, which must be current, do not show: binds that a restore has undone,
+   * and nominations that another leader has changed or whose victims were never evicted.
+   */
+  forgetEarlierTerms(pods: readonly Readonly<Pod>[], now: number): void {
+    for (const pod of pods) {
+      const uid = pod.metadata?.uid ?? "";
+      if (pod.spec?.nodeName || this.#queue.get(uid)?.place === "inFlight") continue;
+      const nomination = this.snapshot.nominations.of(uid);
+      const isNominationTrue = (nomination?.node ?? "") === (pod.status?.nominatedNodeName ?? "") &&
+        !nomination?.victims.length;
+      if (isNominationTrue && this.snapshot.placement(uid) === undefined) continue;
+      this.removePod(pod, now);
+      this.setPod(undefined, pod, now);
+    }
+  }
+
   setPod(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {
-    if (old !== undefined && old.metadata?.uid !== pod.metadata?.uid) {
-      // The pod was deleted and recreated under the same name between two events.
+    const wasUnbound = Boolean(old?.spec?.nodeName) && !pod.spec?.nodeName;
+    if (old !== undefined && (old.metadata?.uid !== pod.metadata?.uid || wasUnbound)) {
+      // The pod was deleted and recreated under the same name between two events, or a restore has undone its bind.
       this.removePod(old, now);
       return this.setPod(undefined, pod, now);
     }

@@ -1,0 +1,74 @@
+/** A controller manager and a scheduler that lose their Leases and lead again, while their watches hang. */
+import assert from "node:assert/strict";
+import type { Pod } from "../../api/gen/types.ts";
+import { leases, nodes, pods } from "../../api/resources.ts";
+import type { RestClient } from "../../client/mod.ts";
+import { silentLog, testRandom } from "../../client/testing.ts";
+import { startControllerManager } from "../../controllers/mod.ts";
+import { createMetrics } from "../../platform/metrics.ts";
+import { setUp, timing } from "../../scheduler/test_cluster.ts";
+
+/** Returns a client whose watches of Nodes deliver nothing more once `hang` is called. */
+function withHangingNodeWatches(client: RestClient): { client: RestClient; hang(): void } {
+  let hangs = false;
+  const watch: RestClient["watch"] = async function* (info, options) {
+    for await (const change of client.watch(info, options)) {
+      // The cast restores the caller's type of objects.
+      if (!hangs || info !== nodes) yield change as never;
+    }
+  };
+  return { client: { ...client, watch }, hang: () => void (hangs = true) };
+}
+
+function takeLease(client: RestClient, name: string): Promise<unknown> {
+  return client.patch(leases, { name, namespace: "kube-system" }, "merge", { spec: { holderIdentity: "other" } });
+}
+
+Deno.test("a controller manager that leads again evicts no pod for a taint that was removed between its terms", async () => {
+  const { time, api, addNode, stop } = setUp();
+  const { client, hang } = withHangingNodeWatches(api.client);
+  const taint = (taints: object[] | null) => api.client.patch(nodes, { name: "n" }, "merge", { spec: { taints } });
+  await addNode("n");
+  await taint([{ key: "maintenance", effect: "NoExecute" }]);
+  const roles: string[] = [];
+  const manager = startControllerManager({
+    identity: "a",
+    controllers: ["node-lifecycle-controller"],
+    clusterCaPem: "CA",
+    timers: { ...timing, nodeMonitorPeriodMs: 250, nodeMonitorGraceMs: 60_000, podEvictionMs: 60_000 },
+    onRole: (role) => roles.push(role),
+  }, {
+    client,
+    platform: { clock: time, timers: time, random: testRandom(1), log: silentLog, metrics: createMetrics() },
+  });
+  await time.advance(1_000);
+  hang();
+  await takeLease(api.client, "kube-controller-manager");
+  await time.advance(1_000);
+  await taint(null);
+  await api.client.create<Pod>(pods, {
+    metadata: { name: "p", namespace: "default" },
+    spec: { nodeName: "n", containers: [] },
+  });
+  await time.advance(5_000);
+  assert.deepEqual(roles, ["standby", "leader", "standby", "leader"]);
+  assert.deepEqual(api.objects<Pod>(pods).map(({ metadata }) => metadata?.deletionTimestamp), [undefined]);
+  await stop(manager);
+});
+
+Deno.test("a scheduler that leads again binds no pod to a node that was cordoned between its terms", async () => {
+  const { time, api, start, addNode, addPod, where, stop } = setUp();
+  const { client, hang } = withHangingNodeWatches(api.client);
+  await addNode("n");
+  const scheduler = start("a", {}, { client });
+  await time.advance(1_000);
+  hang();
+  await takeLease(api.client, "kube-scheduler");
+  await time.advance(1_000);
+  await api.client.patch(nodes, { name: "n" }, "merge", { spec: { unschedulable: true } });
+  await addPod("p");
+  await time.advance(5_000);
+  assert.deepEqual([scheduler.isLeader, await where("p")], [true, ""]);
+  assert.match(scheduler.decisions()[0]?.message ?? "", /unschedulable/);
+  await stop(scheduler);
+});
