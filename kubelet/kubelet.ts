@@ -468,5 +468,8 @@ export function podHandlers(agentOf: (pod: Readonly<PodObject>) => NodeAgent | u
       changed(pod);
     },
     deleted: (pod: Readonly<PodObject>) => agentOf(pod)?.podDeleted(pod),
+    relisted(pod: Readonly<PodObject>, listVersion: string): void {
+      if (agentOf(pod)?.podRelisted(pod, listVersion) === false) changed(pod);
+    },
   };
 }

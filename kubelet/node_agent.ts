@@ -89,6 +89,8 @@ export class NodeAgent {
   readonly shutdown: NodeShutdown;
   readonly #context: NodeContext;
   readonly #statusManager: NodeStatusManager;
+  /** The pods that a restore has brought back while their workers still remove them, by UID. */
+  readonly #returnedPods = new Map<string, Readonly<PodObject>>();
   readonly #workers = new Map<string, PodWorker>();
   readonly #refreshing = new Set<string>();
   readonly #events: EventRecorder;
@@ -243,8 +245,18 @@ export class NodeAgent {
   podChanged(pod: Readonly<PodObject>): void {
     if (isMirrorPod(pod)) return this.#static.mirrorChanged(pod);
     const known = this.#workers.get(pod.metadata?.uid ?? "");
-    if (known !== undefined) known.update(pod);
-    else this.#run(pod);
+    if (known === undefined) this.#run(pod);
+    else if (known.isDeleted) this.#returnedPods.set(known.uid, pod);
+    else known.update(pod);
+  }
+
+  /** Shows a pod's worker what a list has returned. Returns false if the pod needs a new one. */
+  podRelisted(pod: Readonly<PodObject>, listVersion: string): boolean {
+    const uid = pod.metadata?.uid ?? "";
+    const worker = isMirrorPod(pod)
+      ? this.#workers.values().find((each) => each.apiUid === uid)
+      : this.#workers.get(uid);
+    return worker?.relisted(pod, listVersion) ?? false;
   }
 
   /** Replaces the set of static pods. One that has the name of a component's pod takes its place. */
@@ -262,6 +274,8 @@ export class NodeAgent {
     const worker = new PodWorker(this.#context, pod, (done) => {
       this.#workers.delete(done);
       this.#static.ended(done);
+      const returned = this.#returnedPods.get(done);
+      if (this.#returnedPods.delete(done) && returned !== undefined) this.#run(returned);
     });
     const rejection = this.#isNew(pod) ? this.#checkAdmission(pod) : null;
     this.#workers.set(worker.uid, worker);
@@ -276,6 +290,7 @@ export class NodeAgent {
   }
 
   podDeleted(pod: Readonly<PodObject>): void {
+    this.#returnedPods.delete(pod.metadata?.uid ?? "");
     if (isMirrorPod(pod)) return this.#static.mirrorDeleted(pod);
     this.#workers.get(pod.metadata?.uid ?? "")?.remove();
   }

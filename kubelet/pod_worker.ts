@@ -65,6 +65,7 @@ export class PodWorker {
   #retry: Timer | null = null;
   readonly #status: StatusWriter;
   #finished = false;
+  #hasDeletedObject = false;
   #released: Promise<void> | null = null;
   #isReleased = false;
   #observed: ObservedPod = { sandboxes: [], containers: [] };
@@ -192,17 +193,29 @@ export class PodWorker {
     else this.update(mirror);
   }
 
-  update(pod: Readonly<PodObject>): void {
+  /** @param seen the store's revision at which `pod` was current. After a restore it is far above the pod's own. */
+  update(pod: Readonly<PodObject>, seen = pod.metadata?.resourceVersion ?? ""): void {
     // In an abridged simulation, the response to a write and its watch event are one object.
     if (pod === this.#pod && this.#syncType !== "create") return;
     const known = this.#pod.metadata?.resourceVersion ?? "";
-    const seen = pod.metadata?.resourceVersion ?? "";
     // The informer may lag behind the response to our own write.
     if (known !== "" && seen !== "" && !atLeast(seen, known)) return;
     this.#apiUid = pod.metadata?.uid ?? null;
     this.#pod = isStaticPod(this.#pod) ? withMirrorStatus(this.#pod, pod) : pod;
     if (this.#syncType === "sync") this.#syncType = pod.metadata?.deletionTimestamp === undefined ? "update" : "kill";
     this.poke();
+  }
+
+  /** Whether the pod has left the API. This worker then removes it, whatever happens later. */
+  get isDeleted(): boolean {
+    return this.#isDeleted;
+  }
+
+  /** Handles the pod as a list has returned it. Returns false, and ends, if this worker had deleted it before. */
+  relisted(pod: Readonly<PodObject>, listVersion: string): boolean {
+    if (this.#hasDeletedObject) this.remove();
+    else this.update(pod, listVersion);
+    return !this.#hasDeletedObject;
   }
 
   /** Handles the pod's deletion from the API server. */
@@ -518,6 +531,7 @@ export class PodWorker {
           if (!isNotFound(error) && !isConflict(error)) throw error;
         }
       });
+      this.#hasDeletedObject = true;
     }
     if (this.#isDeleted) this.#end();
   }

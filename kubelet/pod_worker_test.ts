@@ -330,3 +330,25 @@ for (const listMs of [0, 700]) {
     deepEqual([node.pods.has("p"), await list()], [false, []]);
   });
 }
+
+Deno.test("a pod's status is written again after a restore has set it back to a lower resourceVersion", async () => {
+  using node = new TestNode();
+  const saved = podOf("p");
+  node.put({ ...saved, metadata: { ...saved.metadata, resourceVersion: "7" } });
+  await node.pass(2_000);
+  node.restore(saved);
+  await node.pass(2_000);
+  equal(node.pods.get("p")?.status?.phase, "Running");
+});
+
+Deno.test("a deleted pod that a restore brings back runs again, also if it was still being stopped", async () => {
+  using node = new TestNode();
+  const pod = podOf("p", { containers: [{ name: "c", image: "stubborn" }] });
+  node.put(pod);
+  await node.pass(2_000);
+  node.delete("p", 0);
+  await node.pass(100);
+  node.put(pod);
+  await node.pass(60_000);
+  deepEqual(await node.running("p"), ["c"]);
+});

@@ -116,6 +116,12 @@ export class TestNode {
     this.#informer.added(pod);
   }
 
+  /** Sets a pod back, as a restore of the store does, and tells the agent of the list that follows. */
+  restore(pod: PodObject): void {
+    this.pods.set(pod.metadata?.name ?? "", pod);
+    this.#informer.relisted(pod, "1000000000");
+  }
+
   /** Deletes a pod. With a grace of 0 it leaves the API at once, and the agent sees no deletion fields. */
   delete(name: string, graceSeconds: number): void {
     const pod = this.pods.get(name);
