@@ -1,5 +1,12 @@
 import type { SimHost, World } from "../../platform/sim/mod.ts";
-import { type Member, type MemberConfig, startMember, StoreError } from "../../store/mod.ts";
+import {
+  type Member,
+  type MemberConfig,
+  seedMember,
+  type SeedState,
+  startMember,
+  StoreError,
+} from "../../store/mod.ts";
 import type { Mvcc } from "../../store/mvcc/mvcc.ts";
 import type { FailpointName } from "../../store/replica/mod.ts";
 import type { Observer } from "./checkers/observer.ts";
@@ -40,13 +47,24 @@ class CrashedHere extends Error {
   override readonly name = "CrashedHere";
 }
 
+/** Stands between each member's Raft core and its shell. */
+export type CoreObserver = Pick<Observer, "createRaft" | "died" | "sawState">;
+
+export interface SimClusterOptions {
+  /** Overrides the settings of every member. */
+  readonly config?: Partial<MemberConfig>;
+  readonly onStarted?: (member: Member) => void;
+}
+
 /** Three members and more on simulated machines, with what it takes to kill them and to start them again. */
 export class SimCluster {
   readonly #world: World;
   readonly #swarm: Swarm;
-  readonly #observer: Observer;
+  readonly #observer: CoreObserver;
   readonly #mutant: MutantName | null;
+  readonly #options: SimClusterOptions;
   readonly #places = new Map<string, Place>();
+  #clusterId = "sim";
   /** Set: failpoints crash no more, and dead members come back at once. */
   calm = false;
   crashes = 0;
@@ -59,7 +77,14 @@ export class SimCluster {
   /** A start that failed for a reason that is no fault of the swarm's. */
   problem: string | null = null;
 
-  constructor(world: World, swarm: Swarm, observer: Observer, mutant: MutantName | null) {
+  constructor(
+    world: World,
+    swarm: Swarm,
+    observer: CoreObserver,
+    mutant: MutantName | null,
+    options: SimClusterOptions = {},
+  ) {
+    this.#options = options;
     this.#world = world;
     this.#swarm = swarm;
     this.#observer = observer;
@@ -130,6 +155,7 @@ export class SimCluster {
         if (this.forgetful === id) this.problem ??= `${id} has started on a log that was lost or rolled back`;
         place.hasRun = true;
         place.member = member;
+        this.#options.onStarted?.(member);
         void member.failed.then((error) => this.#stopped(id, life, error));
       },
       (error) => {
@@ -148,7 +174,7 @@ export class SimCluster {
     const members = (first ? memberIds : everyId).map(placeOf); // who joins is told of all that it may meet
     const { snapshotEntries, segmentBytes, batchesAppends, restTicks, restRequests } = this.#swarm;
     const rest = restTicks === 0 ? {} : { rest: { ticks: restTicks, maxRequests: restRequests } };
-    const config = { clusterId: "sim", id, members, join: !first, dataDirectory: directory };
+    const config = { clusterId: this.#clusterId, id, members, join: !first, dataDirectory: directory };
     return {
       ...config,
       timers: { ...timers, batchesAppends, ...rest },
@@ -158,6 +184,27 @@ export class SimCluster {
       hashCheckIntervalMs,
       historyResidentBytes: 0,
       logResidentBytes: 0,
+      ...this.#options.config,
+    };
+  }
+
+  /**
+   * Prepares the data of a new store on `operator`'s disk. The function that it returns kills the first members and
+   * gives them that data, all in one instant.
+   */
+  async prepareRestore(state: SeedState, operator: SimHost): Promise<() => void> {
+    const clusterId = `restored-${state.revision}`;
+    const { segmentBytes } = this.#config(memberIds[0]);
+    for (const id of memberIds) {
+      const member = { clusterId, id, memberIds, dataDirectory: `/${clusterId}/${id}` };
+      await seedMember({ ...member, ...segmentBytes && { segmentBytes } }, state, operator.platform.disk);
+    }
+    return () => {
+      this.#clusterId = clusterId;
+      for (const id of memberIds) {
+        this.crash(id, { silent: false, keepDisk: false });
+        this.host(id).disk.replaceFiles(directory, operator.disk.copyFiles(`/${clusterId}/${id}`));
+      }
     };
   }
 

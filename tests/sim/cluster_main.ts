@@ -3,10 +3,11 @@
  * faults, `--bad-objects` of a cluster that holds invalid objects, `--cluster --operations` of one that is scaled, joined and
  * upgraded, `--cluster --machines` of one that loses whole machines, `--cluster --federation` of a hub and three members;
  * `--cluster --federation --users` of one whose users delete, orphan and edit at random; `--pods` of the pods of one
- * node under faults; `--seed S` runs one with its log.
+ * node under faults; `--failover` of what clients see of the store and the API; `--seed S` runs one with its log.
  */
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
+import { FailoverFailure, runFailoverSeed } from "./failover/run.ts";
 import { runFederationSeed } from "./federation/run.ts";
 import { runUsersSeed } from "./federation/users_run.ts";
 import { runMachinesSeed } from "./machines_run.ts";
@@ -21,18 +22,24 @@ interface Arguments {
   readonly single: number | null;
 }
 
+/** The first of these flags that is given chooses the simulation. */
+const simulations: Readonly<Record<string, Arguments["run"]>> = {
+  "--failover": runFailoverSeed,
+  "--controllers": runControllersSeed,
+  "--pods": runPodsSeed,
+  "--bad-objects": runBadObjectsSeed,
+  "--operations": runOperationsSeed,
+  "--machines": runMachinesSeed,
+  "--users": runUsersSeed,
+  "--federation": runFederationSeed,
+  "--cluster": runClusterSeed,
+};
+
 function parse(args: readonly string[]): Arguments {
   const named = new Map<string, number>();
   for (let i = 0; i < args.length; i++) {
     const [name = "", inline] = (args[i] ?? "").split("=");
-    if (
-      ["--cluster", "--controllers", "--bad-objects", "--operations", "--machines", "--federation", "--users", "--pods"]
-        .includes(
-          name,
-        )
-    ) {
-      continue;
-    }
+    if (Object.hasOwn(simulations, name)) continue;
     if (!["--seeds", "--from", "--seed"].includes(name)) throw new RangeError(`Unknown argument: ${args[i]}`);
     const text = inline ?? args[++i] ?? "";
     const value = Number(text);
@@ -40,21 +47,7 @@ function parse(args: readonly string[]): Arguments {
     named.set(name, value);
   }
   return {
-    run: args.includes("--controllers")
-      ? runControllersSeed
-      : args.includes("--pods")
-      ? runPodsSeed
-      : args.includes("--bad-objects")
-      ? runBadObjectsSeed
-      : args.includes("--operations")
-      ? runOperationsSeed
-      : args.includes("--machines")
-      ? runMachinesSeed
-      : args.includes("--users")
-      ? runUsersSeed
-      : args.includes("--federation")
-      ? runFederationSeed
-      : runClusterSeed,
+    run: Object.entries(simulations).find(([flag]) => args.includes(flag))?.[1] ?? runClusterSeed,
     seeds: named.get("--seeds") ?? 20,
     from: named.get("--from") ?? 1,
     single: named.get("--seed") ?? null,
@@ -62,7 +55,9 @@ function parse(args: readonly string[]): Arguments {
 }
 
 function isFailure(error: unknown): error is Error {
-  return [ClusterFailure, ControllersFailure, BadObjectsFailure, PodsFailure].some((type) => error instanceof type);
+  return [ClusterFailure, ControllersFailure, BadObjectsFailure, PodsFailure, FailoverFailure].some((type) =>
+    error instanceof type
+  );
 }
 
 async function runOne({ run }: Arguments, seed: number): Promise<number> {

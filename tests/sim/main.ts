@@ -86,7 +86,8 @@ if (import.meta.main && Deno.args.includes("--mutants")) {
   const { printMutants } = await import("./mutant_table.ts");
   Deno.exitCode = await printMutants();
 } else if (
-  import.meta.main && ["--cluster", "--controllers", "--bad-objects", "--pods"].some((it) => Deno.args.includes(it))
+  import.meta.main &&
+  ["--cluster", "--controllers", "--bad-objects", "--pods", "--failover"].some((it) => Deno.args.includes(it))
 ) {
   const { runClusterSimulator } = await import("./cluster_main.ts");
   Deno.exitCode = await runClusterSimulator(Deno.args);

@@ -68,7 +68,7 @@ export async function runSeed(seed: number, options: SimOptions = {}): Promise<S
 }
 
 /** Injected faults create many errors, whose stack traces are costly to capture. A replayed seed keeps them. */
-function withoutStackTraces(): Disposable {
+export function withoutStackTraces(): Disposable {
   const before = Error.stackTraceLimit;
   Reflect.deleteProperty(Error, "stackTraceLimit"); // 0 would still call what formats it
   return { [Symbol.dispose]: () => void (Error.stackTraceLimit = before) };

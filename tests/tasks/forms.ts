@@ -27,6 +27,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "sim": oneSeed,
   "soak": { args: ["--seeds", "1", "--processes", "1"], prints: passed },
   "soak:controllers": oneSeed,
+  "soak:failover": oneSeed,
   "soak:pods": oneSeed,
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,

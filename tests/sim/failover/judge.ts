@@ -1,0 +1,11 @@
+import type { World } from "../../../platform/sim/mod.ts";
+
+export interface JudgeReport {
+  /** How many responses, events or actions were judged. */
+  readonly judged: number;
+  /** How often each kind of fault has struck. */
+  readonly faults: Readonly<Record<string, number>>;
+}
+
+/** Builds the components that it needs in an empty world, and runs them under faults. @throws Violation */
+export type FailoverJudge = (world: World, log: (line: string) => void) => Promise<JudgeReport>;

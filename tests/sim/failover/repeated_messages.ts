@@ -1,0 +1,58 @@
+import type { Prng } from "../../../base/prng.ts";
+import { delegateTo } from "../../../store/bugs.ts";
+import type { Message } from "../../../store/raft/messages.ts";
+import { Raft, type RaftConfig, type RaftCore } from "../../../store/raft/mod.ts";
+import type { CoreObserver } from "../cluster.ts";
+
+/** The number of messages of one kind that are kept for a member. */
+const keptMax = 48;
+/** Responses to repeated messages cause steps too, so without a pause the repeats would multiply. */
+const pauseMs = 100;
+
+/**
+ * Delivers old Raft messages again, also to a member's later processes. Raft must tolerate that (paper §2), and the
+ * simulated connections, which are reliable and ordered, would bring it about only by rare accidents.
+ */
+export class RepeatedMessages implements CoreObserver {
+  /** The share of a member's steps after which it gets all kept messages of one kind again. */
+  rate = 0;
+  readonly #random: Prng;
+  readonly #keptByMember = new Map<string, Map<Message["kind"], Message[]>>();
+  readonly #now: () => number;
+
+  constructor(random: Prng, now: () => number) {
+    this.#now = now;
+    this.#random = random;
+  }
+
+  createRaft(config: RaftConfig, core: RaftCore = new Raft(config)): RaftCore {
+    const keptByKind = this.#keptByMember.getOrInsertComputed(config.id, () => new Map());
+    let pausedUntilMs = 0;
+    return {
+      ...delegateTo(core),
+      step: (message) => {
+        const kept = keptByKind.getOrInsertComputed(message.kind, () => []);
+        const slot = kept.length < keptMax ? kept.length : this.#random.int(keptMax);
+        kept[slot] = message;
+        core.step(message);
+      },
+      ready: () => {
+        if (this.#now() >= pausedUntilMs && this.#random.next() < this.rate) {
+          pausedUntilMs = this.#now() + pauseMs;
+          const kinds = [...keptByKind.values()];
+          for (const message of kinds[Math.floor(this.#random.next() * kinds.length)] ?? []) core.step(message);
+        }
+        return core.ready();
+      },
+    };
+  }
+
+  /** A restored store has another cluster ID, so its members refuse the connections of the earlier one. */
+  forget(): void {
+    this.#keptByMember.clear();
+  }
+
+  died(): void {}
+
+  sawState(): void {}
+}

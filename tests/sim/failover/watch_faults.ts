@@ -1,0 +1,45 @@
+import type { Prng } from "../../../base/prng.ts";
+import type { Timers } from "../../../platform/mod.ts";
+
+/** The bytes before a cut get this long to arrive, since a reset discards what is in flight. */
+const cutDelayMs = 50;
+
+/**
+ * Makes single watches slow, or breaks them in the middle of a chunk. It reads the response at the apiserver, because
+ * the buffers of a connection would hide a slow reader from it.
+ */
+export class WatchFaults {
+  /** The shares of chunks that are held for up to `stallMsMax`, and that are cut. */
+  stallRate = 0;
+  stallMsMax = 0;
+  cutRate = 0;
+  readonly #random: Prng;
+
+  constructor(random: Prng) {
+    this.#random = random;
+  }
+
+  apply(request: Request, response: Response, timers: Timers): Response {
+    if (!request.url.includes("watch=") || !response.ok || response.body === null) return response;
+    const reader = response.body.getReader();
+    const random = this.#random;
+    let isCancelled = false;
+    const body = new ReadableStream<Uint8Array>({
+      pull: async (sink) => {
+        const { done, value } = await reader.read();
+        if (random.next() < this.stallRate) await timers.sleep(random.next() * this.stallMsMax);
+        if (isCancelled) return;
+        if (done) return sink.close();
+        if (random.next() >= this.cutRate) return sink.enqueue(value);
+        sink.enqueue(value.subarray(0, 1 + random.int(value.length)));
+        await Promise.all([reader.cancel(), timers.sleep(cutDelayMs)]);
+        throw new Error("the connection was cut");
+      },
+      cancel() {
+        isCancelled = true;
+        return reader.cancel();
+      },
+    }, { highWaterMark: 0 });
+    return new Response(body, response);
+  }
+}
