@@ -119,7 +119,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       const binary = isMsgpack(response);
       const splitter = binary ? frameSplitter() : lineSplitter();
       const parse = binary ? (await msgpack()).decode : parseJson;
-      for await (const chunk of chunksOf(response.body)) {
+      for await (const chunk of chunksOf(response.body, signal)) {
         // Watch events are not validated; the casts trust the server to follow the API.
         for (const message of splitter.push(chunk)) {
           const { type, object } = parse(message) as WatchChange<T>;

@@ -98,17 +98,24 @@ export function parseJson(bytes: Uint8Array): unknown {
 }
 
 /** Yields a body's chunks, and cancels the body if the consumer stops early. */
-export async function* chunksOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<Uint8Array> {
+export async function* chunksOf(
+  body: ReadableStream<Uint8Array> | null,
+  signal?: AbortSignal,
+): AsyncGenerator<Uint8Array> {
   if (body === null) return;
   const reader = body.getReader();
+  // Do not await this, because a source whose cancel never settles would hang the consumer.
+  const cancel = () => void reader.cancel().catch(() => {});
+  // A transport that calls a server in this process may not end the body when the signal aborts.
+  signal?.addEventListener("abort", cancel, { once: true });
   try {
-    for (;;) {
+    while (signal?.aborted !== true) {
       const { done, value } = await reader.read();
       if (done) return;
       yield value ?? emptyBytes;
     }
   } finally {
-    // Do not await this, because a source whose cancel never settles would hang the consumer.
-    reader.cancel().catch(() => {});
+    signal?.removeEventListener("abort", cancel);
+    cancel();
   }
 }
