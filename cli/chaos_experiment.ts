@@ -11,6 +11,7 @@ import {
 import type { ExperimentReport } from "../experiments/engine/analysis/report.ts";
 import { readExperiment } from "../experiments/engine/file/read.ts";
 import type { Experiment } from "../experiments/engine/file/types.ts";
+import type { ManifestOptions } from "../experiments/engine/input/mod.ts";
 import { maxRuns } from "../experiments/engine/limits.ts";
 import { checksText } from "../experiments/engine/report/history.ts";
 import { experimentHtml } from "../experiments/engine/report/html.ts";
@@ -31,7 +32,7 @@ export interface OutputOptions {
 }
 
 export interface ChaosExperimentOptions
-  extends Pick<PipelineOptions, "virtual" | "fullSimulation" | "against" | "name">, OutputOptions {
+  extends Pick<PipelineOptions, "virtual" | "fullSimulation" | "against" | "name">, ManifestOptions, OutputOptions {
   /** They replace the file's. */
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -49,7 +50,7 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
   const source = path === "-"
     ? decodeUserText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFile(path);
-  const read = await readExperiment(source, file);
+  const read = await readExperiment(source, file, options);
   const { seed = read.seed, repeat = read.repeat, virtual, fullSimulation, against, name, out } = options;
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
   // The process that runs on machines takes the end of its input for the end of its parent.

@@ -2,6 +2,7 @@
 import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
 import { writeFiles } from "../experiments/engine/common/output_files.ts";
 import { kubeconfigFlagOf } from "../experiments/engine/input/kubeconfig_source.ts";
+import type { ManifestOptions } from "../experiments/engine/input/mod.ts";
 import { parseAccepted } from "../experiments/survey/accepted.ts";
 import { surveyFiles } from "../experiments/survey/report/files.ts";
 import { surveyText } from "../experiments/survey/report/text.ts";
@@ -10,7 +11,7 @@ import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
 
 export interface ChaosSurveyOptions
-  extends Pick<SurveyOptions, "paths" | "timers" | "seed" | "fullSimulation" | "only" | "failOn"> {
+  extends Pick<SurveyOptions, "paths" | "timers" | "seed" | "fullSimulation" | "only" | "failOn">, ManifestOptions {
   readonly workers: number | undefined;
   readonly zones: number | undefined;
   readonly controlPlanes: number | undefined;

@@ -15,6 +15,7 @@ import {
   path,
   positiveIntegerParser,
 } from "../flags.ts";
+import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 /** Returns the parser of a flag that may be repeated. */
@@ -52,6 +53,7 @@ export const bench = defineVerb({
       help: "ask whether these manifests or this chart fit into the cluster, and which pods they preempt; repeatable",
       parse: pathList,
     },
+    ...manifestFlags,
     withoutNodes: {
       value: "<selector>",
       help:
@@ -212,6 +214,7 @@ export const bench = defineVerb({
   flagGroups: {
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
+    "Charts and manifests": manifestFlagNames,
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
     "A trace or another file as input": [
       "nodesFile",

@@ -6,6 +6,7 @@ import { maxRounds } from "../../experiments/engine/limits.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
+import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 /** Parses `200` or `200rps` as operations per second. */
@@ -76,10 +77,12 @@ export const chaosRun = defineVerb({
     },
     json: { value: "<file.json>", help: "also write the report as JSON", parse: path },
     report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
+    ...manifestFlags,
     output: outputFlag,
   },
   flagGroups: {
     "Common": ["virtual", "fullSimulation", "out", "repeat", "seed", "name", "against", "output", "json", "report"],
+    "The manifests of an experiment file": manifestFlagNames,
     "The built-in scenarios only": ["load", "for", "timers", "on", "bug"],
   },
   examples: [
@@ -109,6 +112,8 @@ export const chaosRun = defineVerb({
         repeat,
       });
     }
+    const stray = manifestFlagNames.find((flag) => sources.has(flag));
+    if (stray !== undefined) throw usageError(`--${stray} is for an experiment file; a scenario has no manifests`);
     if (against === "kubernetes") {
       throw usageError("--against kubernetes needs an experiment file", {
         hint: "deno task cluster examples writes the scenarios as files, into examples/experiments/scenarios",

@@ -1,6 +1,7 @@
 import { maxControlPlanes } from "../../cluster/model/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
 import { outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
+import { manifestFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 /** A survey has four runs for each worker, and a run costs more with each. */
@@ -17,10 +18,11 @@ export const chaosSurvey = defineVerb({
       help: "manifests: a file, directory, kustomization or chart, or - for standard input; repeatable",
       parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
     },
+    ...manifestFlags,
     cluster: {
-      value: "<file>",
+      value: "<path>",
       help:
-        "the output of kubectl get, or a configuration file for up; survey that cluster's workloads, or with -f your manifests on its nodes",
+        "a dump, such as the output of kubectl get or a support bundle, or a configuration file for up; survey that cluster's workloads, or with -f your manifests on its nodes",
       parse: path,
     },
     kubeconfig: {
@@ -88,6 +90,7 @@ export const chaosSurvey = defineVerb({
   },
   examples: [
     "deno task cluster chaos survey -f examples/hello.yaml",
+    "deno task cluster chaos survey -f ./chart --namespace shop --values prod.yaml --set replicaCount=3",
     "helm template shop ./chart | deno task cluster chaos survey -f - --accept accepted.yaml --out survey",
     "deno task cluster chaos survey --kubeconfig ~/.kube/config --only zone,drain",
   ],

@@ -1,6 +1,7 @@
 import { parseIntegerBetween } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { path, port, waitFlag } from "../flags.ts";
+import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 export const demo = defineVerb({
@@ -13,6 +14,7 @@ export const demo = defineVerb({
       help: "your own application: a file, directory, kustomization or chart, or - for standard input; repeatable",
       parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
     },
+    ...manifestFlags,
     service: {
       value: "<name>",
       help: "a Service of your application to send requests to; give the flag twice for two Services",
@@ -45,7 +47,9 @@ export const demo = defineVerb({
     "deno task cluster demo -f app.yaml --terminal",
   ],
   notes: "The demo creates a cluster of its own, which Ctrl-C removes. --virtual and --export create no cluster.",
-  async run({ wait, virtual, export: directory, ...given }) {
+  async run({ wait, virtual, export: directory, ...given }, sources) {
+    const stray = manifestFlagNames.find((flag) => sources.has(flag));
+    if (stray !== undefined && given.file === undefined) throw usageError(`--${stray} needs -f`);
     if (virtual || directory !== undefined) {
       const unused = {
         "--terminal": given.terminal,

@@ -4,17 +4,19 @@ import { hostEnvironment } from "./host.ts";
 export interface Command {
   readonly program: string;
   readonly args: readonly string[];
+  /** It replaces this process's environment. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Runs a command in this process's environment and working directory. `signal` sends it SIGTERM. */
 export async function runCommand(
-  { program, args }: Command,
+  { program, args, env = hostEnvironment() }: Command,
   { processes }: Pick<Platform, "processes">,
   signal?: AbortSignal,
   /** Sends SIGKILL, which also ends a process that is stopped or ignores `signal`'s SIGTERM. */
   killSignal?: AbortSignal,
 ): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }> {
-  const child = processes.spawn(program, { args, env: hostEnvironment(), cwd: ".", stdin: "null", ownGroup: false });
+  const child = processes.spawn(program, { args, env, cwd: ".", stdin: "null", ownGroup: false });
   const terminate = () => child.kill("SIGTERM");
   signal?.addEventListener("abort", terminate);
   const kill = () => child.kill("SIGKILL");

@@ -5,6 +5,7 @@ import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { resolveVersionSettings } from "../../cluster/options/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
+import { redactedAssignments } from "../engine/input/option_values.ts";
 import { createClock, createTimers } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
 import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
@@ -152,6 +153,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     options: {
       ...flags,
       ...flags.policy && { policy: flags.policy.map((word) => parsePolicy(word).name) },
+      ...flags.set && { set: flags.set.map(redactedAssignments) },
       ...flags.rate === Infinity && { rate: "max" },
       ...flags.schedulerCommand && { schedulerCommand: schedulers.flatMap(({ command }) => command ?? []) },
     },

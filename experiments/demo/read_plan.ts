@@ -5,7 +5,7 @@ import { programFile } from "../../platform/program/mod.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { defaultCluster, readExperiment } from "../engine/file/read.ts";
 import type { Traffic } from "../engine/file/types.ts";
-import { readObjects } from "../engine/input/mod.ts";
+import { type ManifestOptions, readObjects, requireChartForValues } from "../engine/input/mod.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { assumptionLines } from "../engine/report/assumptions.ts";
 import { applicationOf } from "../survey/application.ts";
@@ -14,7 +14,7 @@ import { adaptTourFile } from "./own_application.ts";
 import type { DemoPlan, TourStep } from "./plan.ts";
 import { readTour } from "./tour_files.ts";
 
-export interface PlanOptions {
+export interface PlanOptions extends ManifestOptions {
   /** The manifests of the user's own application. */
   readonly file: readonly string[] | undefined;
   /** A directory of experiment files, or a single one. */
@@ -37,7 +37,8 @@ export async function readPlan(
   onNote: (line: string) => void,
 ): Promise<DemoPlan> {
   const paths = options.file ?? [programFile("examples/demo/app.yaml")];
-  const input = await readObjects(paths.map((path) => ({ path })));
+  await requireChartForValues(paths, options);
+  const input = await readObjects(paths.map((path) => ({ path })), {}, options);
   const { services, workloads } = applicationOf(input.objects);
   if (workloads.length === 0) {
     throw usageError(`Cannot use ${paths.join(", ")}: it has no Deployment, StatefulSet or DaemonSet`);

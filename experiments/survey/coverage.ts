@@ -74,6 +74,7 @@ export function coverageOf(input: SurveyInput, examination: Examination, only: r
     })),
     services,
     notCovered: [
+      ...input.gaps.map(({ text }) => text),
       ...about(
         input.forbiddenResources,
         (text) => `The kubeconfig's user may not list these, so none were read: ${text}.`,

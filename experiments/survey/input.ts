@@ -7,9 +7,10 @@ import { maxSimWorkers } from "../../cluster/sim/limits.ts";
 import { usageError } from "../../cluster/system/portable.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
 import { kubeconfigNameOf } from "../engine/input/kubeconfig_source.ts";
-import type { Assumption, ClusterSource, Input } from "../engine/input/mod.ts";
+import type { Assumption, ClusterSource, Gap, Input, ManifestOptions } from "../engine/input/mod.ts";
 import { dumpText, nameOf, placeOf, standardInput } from "../engine/input/portable.ts";
 import { assumption, claimsOf, isBuiltIn, ofKind } from "../engine/input/objects.ts";
+import { redactedAssignments } from "../engine/input/option_values.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import {
@@ -41,6 +42,8 @@ export interface SurveyInput extends Subject {
   readonly skippedKinds: readonly string[];
   /** The resources that the user of a kubeconfig may not list. */
   readonly forbiddenResources: readonly string[];
+  /** The gaps of the dump, if there is one. */
+  readonly gaps: readonly Gap[];
   /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
   readonly clusterFields: Fields;
   readonly files: Readonly<Record<string, string>>;
@@ -50,6 +53,7 @@ export interface SurveyInput extends Subject {
 
 /** The findings' experiments read copies under these names. */
 const pipedCopy = "piped-manifests.yaml";
+const renderedCopy = "rendered-manifests.yaml";
 const clusterCopy = "input/cluster.yaml";
 const defaultClassFile = "input/default-class.yaml";
 
@@ -68,6 +72,8 @@ export interface ReadInput {
   readonly paths: readonly string[];
   /** The objects of `paths`. */
   readonly read: Input;
+  /** The settings with which they were read. */
+  readonly options?: ManifestOptions;
   /** The cluster without objects, and the fields of an experiment that describe it. */
   readonly plain: ClusterDescription;
   readonly fields: Fields;
@@ -79,7 +85,9 @@ export interface ReadInput {
 }
 
 /** @throws CliError */
-export function surveyInputOf({ paths, read, plain, fields, source, dump, pathOf }: ReadInput): SurveyInput {
+export function surveyInputOf(
+  { paths, read, options = {}, plain, fields, source, dump, pathOf }: ReadInput,
+): SurveyInput {
   const isPiped = source !== undefined && "file" in source && source.file === standardInput.path;
   const hasDefaultDisks = source === undefined && needsDefaultDisks(read);
   const manifests = hasDefaultDisks ? withDefaultDisks(read) : read;
@@ -100,10 +108,12 @@ export function surveyInputOf({ paths, read, plain, fields, source, dump, pathOf
   const appliedKinds = new Set(cluster.objects.map(({ object }) => object.kind));
   const skipped = read.objects.filter(({ object }) => !isBuiltIn(object) || !appliedKinds.has(object.kind));
   const from = source && ("kubeconfig" in source || isPiped ? clusterCopy : pathOf(source.file));
+  // The experiments are published, so they get a redacted copy of the objects in the place of a --set with a password.
+  const isCopied = options.set?.some((each) => redactedAssignments(each) !== each) ?? false;
   // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
   const listed = [
     ...hasDefaultDisks ? [defaultClassFile] : [],
-    ...paths.map((path) => path === standardInput.path ? pipedCopy : pathOf(path)),
+    ...isCopied ? [renderedCopy] : paths.map((path) => path === standardInput.path ? pipedCopy : pathOf(path)),
   ];
   const forbidden =
     dump?.assumptions.filter(({ assumed }) => assumed.includes("may not list")).map(({ object }) => object) ?? [];
@@ -117,14 +127,35 @@ export function surveyInputOf({ paths, read, plain, fields, source, dump, pathOf
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
     forbiddenResources: forbidden,
+    gaps: dump?.gaps ?? [],
     skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
-    clusterFields: { ...fields, ...from !== undefined && { from }, ...listed.length > 0 && { manifests: listed } },
+    clusterFields: {
+      ...fields,
+      ...from !== undefined && { from },
+      ...listed.length > 0 && { manifests: listed },
+      ...fieldsOfOptions(isCopied ? { ...options, values: [], set: [] } : options, pathOf),
+    },
     files: {
-      ...paths.includes(standardInput.path) && { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
+      ...isCopied && { [renderedCopy]: dumpText(read.objects.map(({ object }) => object)) },
+      ...!isCopied && paths.includes(standardInput.path) &&
+        { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
       ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? []) },
       ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
     },
     rescaled: new Set(scaled.map(({ object }) => object)),
+  };
+}
+
+/** Returns the fields of an experiment's `cluster` with which `chaos run` reads the manifests as the survey did. */
+function fieldsOfOptions(
+  { namespace, values = [], set = [], recursive }: ManifestOptions,
+  pathOf: ReadInput["pathOf"],
+): Fields {
+  return {
+    ...namespace !== undefined && { namespace },
+    ...values.length > 0 && { values: values.map(pathOf) },
+    ...set.length > 0 && { set },
+    ...recursive && { recursive },
   };
 }
 

@@ -5,7 +5,14 @@ import { usageError } from "../../cluster/system/mod.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import { type ClusterSource, readCluster, readObjects, standardInput } from "../engine/input/mod.ts";
+import {
+  type ClusterSource,
+  type ManifestOptions,
+  readCluster,
+  readObjects,
+  requireChartForValues,
+  standardInput,
+} from "../engine/input/mod.ts";
 import { requireSound } from "../engine/pipeline.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
 import type { Fields } from "./application.ts";
@@ -14,7 +21,7 @@ import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
 import { createThreadPool } from "../engine/driver/virtual_runs.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 
-export interface SurveyOptions extends JudgeOptions {
+export interface SurveyOptions extends JudgeOptions, ManifestOptions {
   /** Files, directories, kustomizations and charts, or `-` for standard input. */
   readonly paths: readonly string[];
   /** The cluster whose nodes replace the stand-in ones. Without `paths`, its own workloads are judged. */
@@ -36,10 +43,17 @@ async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
   // A real cluster's control plane is not part of its dump, so none is lost.
   const fields = source === undefined ? { controlPlanes, workers, zones, timers } : { controlPlanes: 1, timers };
   const plain = await plainCluster(fields);
-  const dump = source && await readCluster(source);
-  const read = await readObjects(paths.map((path) => ({ path })));
+  if (paths.length === 0 && options.namespace !== undefined) {
+    throw usageError("--namespace needs -f", {
+      hint: `--only namespace/${options.namespace} limits a cluster's survey`,
+    });
+  }
+  await requireChartForValues(paths, options);
+  const dump = source && await readCluster(source, { recursive: options.recursive });
+  const existing = dump?.objects.map(({ object }) => object) ?? [];
+  const read = await readObjects(paths.map((path) => ({ path })), {}, { ...options, existing });
   const pathOf = (path: string) => relative(resolve(options.out), resolve(path)) || ".";
-  return surveyInputOf({ paths, read, plain, fields, source, dump, pathOf });
+  return surveyInputOf({ paths, read, options, plain, fields, source, dump, pathOf });
 }
 
 /** Returns the cluster that these fields of an experiment describe. @throws CliError */

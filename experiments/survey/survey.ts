@@ -112,7 +112,7 @@ export interface SurveyResult extends SurveyReport {
 }
 
 /** No verdict on a cluster holds without these. The role `view` may list them all. */
-const neededResources = /^(poddisruptionbudgets|deployments|statefulsets|replicasets)$/;
+const neededResources = /^(pods|poddisruptionbudgets|deployments|statefulsets|replicasets)$/;
 
 export interface JudgeContext {
   /** The names of the manifests. */
@@ -166,7 +166,8 @@ export async function judge(
   const coverage = examination === null
     ? { workloads: [], services: [], notCovered: [] }
     : coverageOf(input, examination, only);
-  const isComplete = !signal.aborted && !input.forbiddenResources.some((each) => neededResources.test(each)) &&
+  const unread = [...input.forbiddenResources, ...input.gaps.flatMap(({ resource }) => resource ?? [])];
+  const isComplete = !signal.aborted && !unread.some((each) => neededResources.test(each)) &&
     trials.every(({ loss, replicas, problem }) =>
       problem === undefined || replicas.length > 0 || loss.isWorstPlacement
     ) &&

@@ -67,6 +67,7 @@ import { addContext, removeContext } from "../../cluster/host/kubeconfig/context
 import { YamlTextError } from "../../cluster/host/kubeconfig/splice.ts";
 import { objectsIn } from "../../cluster/operations/lifecycle/mod.ts";
 import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompError } from "../../containers/mod.ts";
+import { readDumpText } from "../../experiments/engine/input/dumps/cluster_info.ts";
 import { compileTemplate } from "../../experiments/bench/input/perf/go_template.ts";
 import { Arguments } from "../../experiments/demo/console/arguments.ts";
 import { CommandError } from "../../experiments/demo/console/types.ts";
@@ -311,6 +312,19 @@ const texts: readonly Target[] = [
       "apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: A\n- { apiVersion: v1, kind: B }\nkind: List\n",
     ]),
     (input) => void [...objectsIn("a.yaml", () => input)],
+    [CliError],
+  ),
+  target(
+    "cluster-info dump",
+    textOf([
+      '{\n"kind": "NodeList", "apiVersion": "v1", "items": []\n}\n{\n"kind": "PodList", "apiVersion": "v1", "items": [{}]\n}\n' +
+      "==== START logs for container a of pod b/c ====\n{}==== END logs for container a of pod b/c ====\n",
+    ]),
+    (input) => {
+      const read = readDumpText("dump", input);
+      Array.from(read.objects);
+      read.finish?.();
+    },
     [CliError],
   ),
   target("YAML reads back what it wrote", jsonValue, (value) => {

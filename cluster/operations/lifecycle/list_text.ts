@@ -35,6 +35,8 @@ const layouts: readonly Layout[] = [
     parse: (text) => onlyItemOf(parseYaml(text).value),
   },
   { opening: /^ {4}"items": \[\r?\n(?= {8}\{)/m, item: /^ {8}\{/gm, closing: /^ {4}\]/m, parse: parseJsonItem },
+  // A support bundle and jq indent by two spaces.
+  { opening: /^ {2}"items": \[\r?\n(?= {4}\{)/m, item: /^ {4}\{/gm, closing: /^ {2}\]/m, parse: parseJsonItem },
 ];
 
 /** Returns null if the document is not laid out as `kubectl get -o yaml` or `-o json` prints a list. */

@@ -14,16 +14,19 @@ export interface ParsedManifest {
   readonly line: number;
 }
 
+/** It is called with the kind of a document that is a list, such as `PodList`, before the list's items are yielded. */
+export type ListObserver = (kind: string) => void;
+
 /** Parses YAML or JSON documents, flattening lists. @throws TypeError or YamlSyntaxError, with the line number */
 export function parseManifestText(text: string): KubeObject[] {
   return [...parseManifests(text)].map(({ object }) => object);
 }
 
 /** Like {@linkcode parseManifestText}, but yields each object with its line as soon as it is parsed. */
-export function* parseManifests(text: string): Generator<ParsedManifest> {
+export function* parseManifests(text: string, onList: ListObserver = () => {}): Generator<ParsedManifest> {
   let yielded = 0;
   try {
-    for (const each of objectsAsWritten(text)) {
+    for (const each of objectsAsWritten(text, onList)) {
       yield each;
       yielded++;
     }
@@ -31,27 +34,38 @@ export function* parseManifests(text: string): Generator<ParsedManifest> {
     if (!(error instanceof YamlSyntaxError)) throw error;
     const cleaned = cleanPastedYaml(text);
     if (cleaned === text) throw error;
-    yield* objectsAsWritten(cleaned).drop(yielded);
+    yield* objectsAsWritten(cleaned, onList).drop(yielded);
   }
 }
 
-function* objectsAsWritten(text: string): Generator<ParsedManifest> {
+function* objectsAsWritten(text: string, onList: ListObserver): Generator<ParsedManifest> {
   let lineBefore = 0;
-  for (const part of text.split(/^---(?=\s|$).*$/m)) {
-    yield* objectsOfDocument(part, lineBefore);
+  for (const part of text.split(/^---(?=\s|$).*$/m).flatMap(splitAppended)) {
+    yield* objectsOfDocument(part, lineBefore, onList);
     lineBefore += lineBreaksIn(part);
   }
 }
 
+/** Splits the outputs of kubectl that follow each other without `---`, as in `cluster-info dump` or after `>>`. */
+function splitAppended(text: string): string[] {
+  if (/^\s*\{/.test(text)) return text.split(/^(?=\{)(?<=\}\s*)/m);
+  const lists = [...text.matchAll(/^(apiVersion: \S+\r?\n)?items:/gm)];
+  const starts = [0, ...lists.slice(1).filter(([, header]) => header !== undefined).map(({ index }) => index)];
+  return starts.map((start, i) => text.slice(start, starts[i + 1]));
+}
+
 /** The parser's events take twenty times the memory of their text, so a cluster's dump is parsed item by item. */
-function* objectsOfDocument(document: string, lineBefore: number): Generator<ParsedManifest> {
+function* objectsOfDocument(document: string, lineBefore: number, onList: ListObserver): Generator<ParsedManifest> {
   const list = splitList(document);
   let yielded = 0;
+  let isObserved = false;
   if (list !== null) {
     let line = lineBefore + lineBreaksIn(list.before) + 1;
     try {
       const header = parseYaml(list.withoutItems).value;
       if (isList(header)) {
+        onList(header.kind ?? "");
+        isObserved = true;
         for (const item of list.items) {
           for (const each of flattenLists(withKindOfList(item.parse(), header), line)) {
             yield each;
@@ -67,6 +81,7 @@ function* objectsOfDocument(document: string, lineBefore: number): Generator<Par
     }
   }
   const value = parseAt(document, lineBefore);
+  if (!isObserved && isList(value)) onList(value.kind ?? "");
   if (value !== undefined && value !== null) yield* flattenLists(value, lineBefore + firstLine(document)).drop(yielded);
 }
 
@@ -92,6 +107,10 @@ function firstLine(part: string): number {
 }
 
 function* flattenLists(value: unknown, line: number): Generator<ParsedManifest> {
+  if (isRecord(value) && "apiVersion" in value && "items" in value && !("kind" in value)) {
+    // kubectl prints a list's kind after its items.
+    throw new TypeError(`line ${line}: the list has no kind, so the file may be cut off`);
+  }
   if (!isObject(value)) {
     throw new TypeError(`line ${line}: not a Kubernetes object: ${stringifyWithBigints(value)?.slice(0, 100)}`);
   }
@@ -115,9 +134,9 @@ function isObject(value: unknown): value is KubeObject {
 }
 
 /** Yields each object as soon as it is parsed, so that a large file's objects need not all be kept. @throws CliError */
-export function* objectsIn(file: string, read: () => string): Generator<ManifestObject> {
+export function* objectsIn(file: string, read: () => string, onList?: ListObserver): Generator<ManifestObject> {
   try {
-    for (const { object, line } of parseManifests(read())) yield { object, file, line };
+    for (const { object, line } of parseManifests(read(), onList)) yield { object, file, line };
   } catch (cause) {
     const isInputError = cause instanceof TextFileError || cause instanceof YamlSyntaxError ||
       cause instanceof TypeError;

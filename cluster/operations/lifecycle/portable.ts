@@ -1,4 +1,4 @@
 /** The part of this package that needs neither Deno nor Node, and so runs in a browser. */
 export { applyNodeSettings } from "./node_settings.ts";
 export { applyObjects, deleteObject, isAbsent } from "./apply_objects.ts";
-export { objectsIn, parseManifestText } from "./manifest_text.ts";
+export { type ListObserver, objectsIn, parseManifestText } from "./manifest_text.ts";

@@ -78,12 +78,20 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   };
   const controlPlane = judgeControlPlane(scenario);
   const isUnfit = counts.unfit + counts.lost > 0 || controlPlane?.verdict === "does not fit";
-  const isUnknown = counts.unchecked > 0 || controlPlane?.verdict === "unknown";
+  // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
+  const isEmpty = pods.length + contents.finishedCount === 0 && scenario.removedNodes.size > 0 &&
+    contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
+  const unread = [
+    ...contents.missingPods,
+    ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
+  ];
+  const isUnknown = counts.unchecked + unread.length > 0 || controlPlane?.verdict === "unknown";
   // The summary begins with what decides the verdict.
   const sentences = [
     ...controlPlane?.verdict === "does not fit" ? [controlPlane.text] : [],
     ...reasonsOf(scenario, counts),
     ...controlPlane?.verdict === "unknown" ? [controlPlane.text] : [],
+    ...unread,
     summaryOf(scenario, pods, details),
     ...warningsOf(scenario, result, pods),
     ...controlPlane?.verdict === "fits" ? [controlPlane.text] : [],

@@ -6,10 +6,10 @@ import { isPodTerminal } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
-import { type Assumption, type Input, nameOf, placeOf } from "../../engine/input/mod.ts";
+import { type Assumption, type Input, missingPodsOf, nameOf, placeOf } from "../../engine/input/mod.ts";
 import { assumption, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
-import { classesOfPods } from "../input/manifests.ts";
+import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
 import { Owners, ownerText, type PodOwner } from "../input/owners.ts";
 import { hostLabel } from "../input/shapes.ts";
 import { requestsOf, resourcesOf } from "./amounts.ts";
@@ -37,6 +37,8 @@ export interface ClusterContents {
   readonly objects: readonly KubeObject[];
   /** The kinds of which the input has an object. */
   readonly listedKinds: ReadonlySet<string>;
+  /** A sentence for each reason why the cluster may have pods that the input lacks. */
+  readonly missingPods: readonly string[];
   readonly assumptions: readonly Assumption[];
 }
 
@@ -60,7 +62,7 @@ export function contentsOf(input: Input): ClusterContents {
     !owners.get("PriorityClass", "default", each.metadata?.name ?? "")
   );
   const storage = standInsForStorage(active, nodes, given);
-  assumptions.push(...assumptionsOnPods(pods, nodes), ...storage.assumptions);
+  assumptions.push(...suspensionsOf(given), ...assumptionsOnPods(pods, nodes), ...storage.assumptions);
   return {
     nodes,
     pods,
@@ -68,6 +70,7 @@ export function contentsOf(input: Input): ClusterContents {
     finishedCount: allPods.length - active.length,
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
     listedKinds: new Set(all.map(({ kind = "" }) => kind)),
+    missingPods: missingPodsOf(input),
     assumptions,
   };
 }

@@ -7,6 +7,7 @@ import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
 import { type Assumption, complete, type Input, readObjects } from "../../engine/input/mod.ts";
 import { isBuiltIn, podPartOf } from "../../engine/input/objects.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
+import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import type { Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
@@ -48,7 +49,7 @@ export async function readQuestion(
   const removedNodes = selectNodes(withoutNodes, present.nodes);
   const { contents, customResources } = add.length === 0
     ? { contents: present, customResources: 0 }
-    : await withApplication(present, add, setup);
+    : await withApplication(present, options, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
   const scenario = {
     contents,
@@ -69,10 +70,12 @@ export async function readQuestion(
 
 async function withApplication(
   contents: ClusterContents,
-  paths: readonly string[],
+  options: QuestionOptions,
   { version, schedulerNames }: QuestionSetup,
 ): Promise<Pick<Scenario, "contents" | "customResources">> {
-  const read = await readObjects(paths.map((path) => ({ path })), version);
+  const { add: paths = [] } = options;
+  const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
+  const read = await readObjects(paths.map((path) => ({ path })), version, { ...options, existing });
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
     const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
@@ -90,7 +93,7 @@ async function withApplication(
   });
   const objects = completed.objects.map(({ object }) => object).filter(({ kind }) => kind !== "Node");
   // These kinds decide whether a container starts, which is not asked here, and a dump seldom has them.
-  const assumptions = completed.assumptions.filter(({ object }) =>
+  const assumptions = [...suspensionsOf(given), ...completed.assumptions].filter(({ object }) =>
     !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
   );
   const whole = withObjects({ ...contents, assumptions }, objects, featuresOf(version));

@@ -59,9 +59,9 @@ Deno.test("an unchanged dump reproduces itself, also where the scheduler would n
   assert.deepEqual([outcome.report.green, changes, pods.finished], [true, [], 1]);
   assert.deepEqual(nodes.map(({ requested }) => requested["cpu"]), [6_000, 1_000, 1_000]);
   assert.deepEqual(outcome.report.assumptions.map(({ object, field }) => `${object} ${field}`), [
+    "pod/etcd ",
     "cluster/pg ",
     "cluster/pg spec.schedulerName",
-    "pod/etcd ",
   ]);
 });
 

@@ -7,8 +7,10 @@ import {
   readUserBytes,
   usageError,
 } from "../../../cluster/system/mod.ts";
+import { isArchive } from "../../engine/input/dumps/archive.ts";
+import { textWithLogs } from "../../engine/input/dumps/logs.ts";
 import { kubeconfigNameOf } from "../../engine/input/kubeconfig_source.ts";
-import type { ClusterSource, Input } from "../../engine/input/mod.ts";
+import type { ClusterSource, Input, ManifestOptions } from "../../engine/input/mod.ts";
 import { maxInputBytes } from "../../engine/limits.ts";
 import * as limits from "../limits.ts";
 import { unsupportedBinaryOf, type UnsupportedFormat, unsupportedTextOf } from "./formats/unsupported.ts";
@@ -19,10 +21,10 @@ export type InputFile =
   | { readonly format: "scheduler_perf"; readonly file: string }
   | { readonly format: "manifests"; readonly file: string; readonly cluster: Input };
 
-async function readManifests(file: string, source: ClusterSource): Promise<InputFile> {
+async function readManifests(file: string, source: ClusterSource, options: ManifestOptions = {}): Promise<InputFile> {
   // The import is lazy, because the replay of a trace should not wait for the API's rules.
   const { readCluster } = await import("../../engine/input/mod.ts");
-  return { format: "manifests", file, cluster: await readCluster(source) };
+  return { format: "manifests", file, cluster: await readCluster(source, options) };
 }
 
 /** Stops at the limit, so that a small file cannot unpack to a large one. @throws CliError */
@@ -41,25 +43,27 @@ function refuseFormat(file: string, format: UnsupportedFormat | undefined): void
   if (format) throw usageError(`Cannot use ${file}: it is ${format.what}, which bench does not read`, format);
 }
 
-/** @param path a file, a directory of manifests, or `-` @param isTable whether a flag says so @throws CliError */
-export async function readInputFile(path: string, isTable = false): Promise<InputFile> {
-  if (await listDirectory(path).catch(() => null) !== null) return await readManifests(path, { file: path });
+/** @param path a file, an archive, a directory, or `-` @param isTable whether a flag says so @throws CliError */
+export async function readInputFile(path: string, isTable = false, options: ManifestOptions = {}): Promise<InputFile> {
+  if (await listDirectory(path).catch(() => null) !== null) return await readManifests(path, { file: path }, options);
   const plainPath = path.replace(/\.gz$/i, "");
   const isManifestName = /\.(ya?ml|json)$/i.test(plainPath);
   const file = path === "-" ? "standard input" : path;
-  const stored = path === "-"
-    ? await readStandardInputBytes(maxInputBytes)
-    : await readUserBytes(path, isManifestName ? maxInputBytes : limits.maxTraceBytes);
+  const stored = path === "-" ? await readStandardInputBytes(maxInputBytes) : await readUserBytes(
+    path,
+    isManifestName || /\.(tar|tgz)$/i.test(plainPath) ? maxInputBytes : limits.maxTraceBytes,
+  );
+  if (!isTable && await isArchive(file, stored)) return await readManifests(file, { file, archive: stored }, options);
   const bytes = stored[0] === 0x1f && stored[1] === 0x8b ? gunzip(stored, file) : stored;
   refuseFormat(file, unsupportedBinaryOf(bytes));
-  const text = decodeUserText(bytes, file);
+  const text = textWithLogs(bytes) ?? decodeUserText(bytes, file);
   const head = /\.[ct]sv$/i.test(plainPath) ? "" : text.slice(0, limits.maxHeaderLength);
   if (isTable) return { format: "table", file, text };
   if (/\bworkloadTemplate"?\s*:/.test(head)) return { format: "scheduler_perf", file };
-  if (/\bapiVersion"?\s*:/.test(head)) return await readManifests(file, { file, text });
+  if (/\bapiVersion"?\s*:/.test(head)) return await readManifests(file, { file, text }, options);
   if (!isManifestName || isJsonTrace(head)) return { format: "table", file, text };
   if (/^\s*[[{]/.test(head)) refuseFormat(file, unsupportedTextOf(head));
-  return await readManifests(file, { file, text });
+  return await readManifests(file, { file, text }, options);
 }
 
 /** Lists the objects of a running cluster. @throws CliError */

@@ -10,6 +10,8 @@ import { omitUndefined } from "../../../base/objects.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allocatableOf, podInfo } from "../../../scheduler/core/node_info.ts";
+import { assumption, isSuspended, ofKind } from "../../engine/input/objects.ts";
+import type { Assumption } from "../../engine/input/types.ts";
 import { Owners, selectorHolder, selectorOf } from "./owners.ts";
 import { gpuMilliIn, gpuMilliResource, hostLabel } from "./shapes.ts";
 import { defaultNode } from "./workload.ts";
@@ -117,6 +119,20 @@ function templateOf(object: KubeObject): Pod | undefined {
   return template?.spec === undefined ? undefined : template;
 }
 
+/** A Job's manifest is suspended so that a queue such as Kueue can start it, whereas one in a cluster has no pods now. */
+function isQueued(object: KubeObject): boolean {
+  return object.kind === "Job" && object.metadata?.uid === undefined &&
+    Object.keys(asRecord(getPath(object, "status"))).length === 0;
+}
+
+/** Says of each suspended Job and CronJob whether it counts. */
+export function suspensionsOf(objects: readonly KubeObject[]): Assumption[] {
+  return objects.filter(isSuspended).map((each) => {
+    const outcome = isQueued(each) ? "and counts as if its queue had started it" : "so its pods are not counted";
+    return assumption(each, "spec.suspend", `It is suspended, ${outcome}.`);
+  });
+}
+
 /** Returns how many pods a workload other than a DaemonSet runs at a time. @throws ValueError */
 export function replicasOf(object: KubeObject): number {
   if (object.kind === "Pod") return isPodActive(object as Pod) ? 1 : 0;
@@ -130,7 +146,7 @@ export function replicasOf(object: KubeObject): number {
     (object as Job).status?.conditions?.some(({ type, status }) =>
       /^(Complete|Failed)$/.test(type) && status === "True"
     );
-  if (isOver || getPath(object, "spec", "suspend") === true) return 0;
+  if (isOver || getPath(object, "spec", "suspend") === true && !isQueued(object)) return 0;
   return Math.min(replicas, Number(getPath(workload, "spec", "completions") ?? Infinity));
 }
 
@@ -231,7 +247,7 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
     ...objects.filter(({ kind }) => kind === "PriorityClass") as PriorityClass[],
     ...classesOfPods(objects),
   ];
-  const nodes = objects.filter(({ kind }) => kind === "Node").map((each) => nodeFrom(each as Node));
+  const nodes = ofKind<Node>(objects, "Node").map(nodeFrom);
   const owners = new Owners(objects);
   const represented = representedByAncestors(objects, owners);
   const templates: PodTemplate[] = [];

@@ -5,11 +5,11 @@ import { kebabCase, ValueError } from "../../../base/values/mod.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
-import type { Assumption, Input } from "../../engine/input/mod.ts";
+import type { Assumption, Input, ManifestOptions } from "../../engine/input/mod.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
 import { readInputFile, readKubeconfigCluster } from "./files.ts";
-import { type ManifestParts, partsOf, type PodTemplate } from "./manifests.ts";
+import { type ManifestParts, partsOf, type PodTemplate, suspensionsOf } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
 import { readNodeTable } from "./node_table.ts";
 import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
@@ -55,6 +55,7 @@ function readParts(file: string, { objects: read }: Input, notes: string[]): Man
   try {
     const parts = partsOf(objects);
     if (parts.ignoredKinds.length > 0) notes.push(`Left out of ${file}: ${parts.ignoredKinds.join(", ")}.`);
+    notes.push(...suspensionsOf(objects).map(({ object, assumed }) => `${object}: ${assumed}`));
     return parts;
   } catch (cause) {
     throw cause instanceof ValueError ? usageError(`Cannot use ${file}: ${cause.message}`, { cause }) : cause;
@@ -64,7 +65,12 @@ function readParts(file: string, { objects: read }: Input, notes: string[]): Man
 /** @throws CliError for a bad file, or a flag that does not apply to it */
 export async function readInput(given: InputOptions): Promise<BenchInput> {
   // The CLI passes false for a switch that was not given, and only a flag that was given may be refused.
-  const options = { ...given, skipBadRows: given.skipBadRows || undefined, splitJobs: given.splitJobs || undefined };
+  const options = {
+    ...given,
+    skipBadRows: given.skipBadRows || undefined,
+    splitJobs: given.splitJobs || undefined,
+    recursive: given.recursive || undefined,
+  };
   const { kubeconfig, context } = options;
   const clusterFlag = kubeconfigFlagOf(options);
   if (clusterFlag !== undefined && options.input !== undefined) {
@@ -72,14 +78,21 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
       hint: `to add an application to the cluster, give --add ${options.input}`,
     });
   }
+  const manifestOptions = await manifestOptionsOfInput(options);
   const input = clusterFlag !== undefined
     ? await readKubeconfigCluster(kubeconfig, context)
     : options.input === undefined
     ? null
-    : await readInputFile(options.input, (options.format ?? options.header) !== undefined);
+    : await readInputFile(options.input, (options.format ?? options.header) !== undefined, manifestOptions);
+  if (input?.format !== "manifests" && !options.add?.length) {
+    refuse(options, ["namespace", "recursive"], "is for manifests");
+  }
+  const gaps = input?.format === "manifests" ? input.cluster.gaps ?? [] : [];
   if (questionFlagOf(options) !== undefined || isReplay(input, options)) {
     const cluster = await clusterOf(input, options);
-    return { cases: [], skipped: [], notes: [], asked: { name: input?.file ?? "generated nodes", cluster } };
+    // The answer itself says where pods may be missing.
+    const notes = gaps.filter(({ resource }) => resource !== "pods").map(({ text }) => text);
+    return { cases: [], skipped: [], notes, asked: { name: input?.file ?? "generated nodes", cluster } };
   }
   if (input?.format === "scheduler_perf") return await readPerfCases(input.file, options);
   refuse(options, ["only", "labels"], "chooses among the cases of a scheduler_perf file");
@@ -88,7 +101,7 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
     refuse(options, ["lifetime", "speed", "loadFactor"], "goes without --inflate, where no pod ends");
   }
 
-  const notes: string[] = [];
+  const notes = gaps.filter(({ resource }) => resource === "pods").map(({ text }) => text);
   const isTrace = input?.format === "table";
   if (!isTrace) refuse(options, ["format", "header", "splitJobs"], "is for a trace");
   const tableOptions = { mapping: options.columns, skipBadRows: options.skipBadRows };
@@ -172,6 +185,16 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
     tables,
     ...input?.format === "manifests" && { assumptions: input.cluster.assumptions },
   };
+}
+
+/** Returns the options that apply to the input rather than to `--add`. @throws CliError if they apply to neither */
+async function manifestOptionsOfInput(options: InputOptions): Promise<ManifestOptions> {
+  const { add = [], input, values, set, recursive } = options;
+  if (values !== undefined || set !== undefined) {
+    const { requireChartForValues } = await import("../../engine/input/mod.ts");
+    await requireChartForValues(add.length > 0 || input === undefined ? add : [input], options);
+  }
+  return add.length > 0 ? { recursive } : options;
 }
 
 async function readPerfCases(file: string, options: InputOptions): Promise<BenchInput> {

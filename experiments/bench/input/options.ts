@@ -1,8 +1,10 @@
+import type { ManifestOptions } from "../../engine/input/mod.ts";
 import type { Pacing } from "./arrivals.ts";
 import type { ColumnMapping } from "./columns.ts";
 import type { Amounts } from "./shapes.ts";
 
-export interface QuestionOptions {
+/** The options for manifests are those of `add`, or without it those of the input. */
+export interface QuestionOptions extends ManifestOptions {
   /** Files, directories, kustomizations or charts, or `-`. */
   readonly add?: readonly string[] | undefined;
   /** Label selectors, or lists of names. */

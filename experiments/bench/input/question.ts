@@ -3,6 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import type { Input } from "../../engine/input/mod.ts";
+import { ofKind } from "../../engine/input/objects.ts";
 import { needsVirtualArrivals } from "../policy_names.ts";
 import { type InputFile, readInputFile } from "./files.ts";
 import { readNodeTable } from "./node_table.ts";
@@ -58,18 +59,21 @@ export async function clusterOf(input: InputFile | null, options: InputOptions):
       hint: "bench record writes a dump as cluster.yaml",
     });
   }
-  const { objects = [], assumptions = [] } = input?.cluster ?? {};
-  const hasNodes = objects.some(({ object }) => object.kind === "Node");
+  const cluster = input?.cluster ?? { objects: [], assumptions: [] };
+  const hasNodes = nodesIn(cluster).length > 0;
+  if (options.namespace !== undefined && !options.add?.length && isDump(cluster.objects.map(({ object }) => object))) {
+    throw usageError("--namespace is for the manifests of --add, and does not select a part of a cluster");
+  }
   if (hasNodes) refuse(["nodesFile"], `goes without the Nodes of ${input?.file}`);
   if (hasNodes || options.nodesFile !== undefined) {
     refuse(["nodes", "zones"], `goes without a file's nodes when ${flag} is given`);
     if (!options.fewestNodes) refuse(["nodeShape"], "changes a file's nodes only with --fewest-nodes");
   }
-  if (hasNodes) return { objects, assumptions };
+  if (hasNodes) return cluster;
   const nodes = await nodesFromFlags(options);
   if (nodes.length > 0) {
     const file = options.nodesFile ?? "the generated nodes";
-    return { objects: [...objects, ...nodes.map((object) => ({ object, file }))], assumptions };
+    return { ...cluster, objects: [...cluster.objects, ...nodes.map((object) => ({ object, file }))] };
   }
   const lacking = options.nodesFile ?? input?.file;
   throw usageError(`${flag} needs a cluster${lacking === undefined ? "" : `, and ${lacking} has no Node`}`, {
@@ -89,7 +93,9 @@ async function nodesFromFlags(
   }
   const read = await readInputFile(nodesFile);
   if (read.format === "table") return readNodeTable(read.text, { file: read.file }).nodes;
-  return read.format === "manifests"
-    ? read.cluster.objects.map(({ object }) => object).filter(({ kind }) => kind === "Node")
-    : [];
+  return read.format === "manifests" ? nodesIn(read.cluster) : [];
+}
+
+function nodesIn({ objects }: Input): KubeObject[] {
+  return ofKind(objects.map(({ object }) => object), "Node");
 }

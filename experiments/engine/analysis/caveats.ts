@@ -12,7 +12,7 @@ export interface Caveat {
 /** These steps change the pods themselves, wherever they run. */
 const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", "rollback", "delete"];
 
-export function caveatsOf({ steps, traffic, faultProblems, caveats = [] }: RunRecording): Caveat[] {
+export function caveatsOf({ steps, traffic, faultProblems, caveats = [], missingPods = [] }: RunRecording): Caveat[] {
   const requested = traffic.filter(({ kind }) => kind === "service" || kind === "ingress");
   // The Lease of an operator is held by a pod, so it too depends on what reaches the pods.
   const ofPods = traffic.filter((each) => requested.includes(each) || each.isHeldByPod || each.kind === "pod");
@@ -50,6 +50,7 @@ export function caveatsOf({ steps, traffic, faultProblems, caveats = [] }: RunRe
   }
 
   return [
+    ...missingPods.map((text) => ({ text, inconclusive: namesOf(traffic) })),
     ...caveats.map((text) => ({ text, inconclusive: [] })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...steps.flatMap(keptWritesCaveat),

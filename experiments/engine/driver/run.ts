@@ -181,6 +181,7 @@ class Run {
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
       caveats: [...caveats, ...this.#caveats, ...this.#commands.caveats, ...this.#logs.caveats()],
+      ...cluster?.missingPods?.length && { missingPods: cluster.missingPods },
       checks: this.#commands.passed,
       logs: this.#logs.recordings(originMs),
       faultProblems: [...this.#view.faultProblems],

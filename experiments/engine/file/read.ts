@@ -23,9 +23,9 @@ import {
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { CliError, toAbsolutePath } from "../../../cluster/system/mod.ts";
-import { readCluster, readObjects } from "../input/mod.ts";
+import { missingPodsOf, readCluster, readObjects, requireChartForValues } from "../input/mod.ts";
 import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
-import type { Input } from "../input/types.ts";
+import type { Input, ManifestOptions } from "../input/types.ts";
 import * as limits from "../limits.ts";
 import { readFinders } from "./commands.ts";
 import {
@@ -36,6 +36,7 @@ import {
   readFields,
   subjectFields,
 } from "./fields.ts";
+import { takeManifestOptions } from "./manifest_options.ts";
 import { readPlaces } from "./places.ts";
 import { redactedExperiment } from "./redact.ts";
 import { readSteps } from "./steps.ts";
@@ -53,9 +54,13 @@ export const clusterFields = Object.fromEntries(
 /** The fields of `cluster` that describe its nodes. */
 const nodeFields = ["workers", "hollowNodes", "nodes", "zones", "nodeCpus", "nodeMemory", "nodePods", "nodeResources"];
 
-/** @param file the file's name, against which its paths are resolved @throws CliError listing each problem with its line */
-export async function readExperiment(source: string, file: string): Promise<Experiment> {
-  const reader = new FileReader(file);
+/**
+ * @param file the file's name, against which its paths are resolved
+ * @param flags the command's options for the manifests, which win over the file's
+ * @throws CliError listing each problem with its line
+ */
+export async function readExperiment(source: string, file: string, flags: ManifestOptions = {}): Promise<Experiment> {
+  const reader = new FileReader(file, flags);
   const tree = reader.document(source);
   const documents = tree === undefined ? [] : expandVary(reader.builder, tree);
   const variants: Variant[] = [];
@@ -123,12 +128,14 @@ class FileReader {
   seed = 1;
   repeat = 1;
   readonly #file: string;
+  readonly #flags: ManifestOptions;
   /** Variants share most of their manifests. */
   readonly #manifests = new Map<string, Promise<Input>>();
   readonly #dumps = new Map<string, Promise<RestoredCluster>>();
 
-  constructor(file: string) {
+  constructor(file: string, flags: ManifestOptions = {}) {
     this.#file = file;
+    this.#flags = flags;
     this.builder = this.#newBuilder();
   }
 
@@ -192,7 +199,14 @@ class FileReader {
       traffic.map((each) => this.#at(each.line, each.name, () => withFiles(each))),
     );
     const subject = subjectTree && readFields(builder, subjectTree, subjectFields);
-    const cluster = (clusterTree ?? subjectTree) === undefined ? null : await this.cluster(clusterTree ?? empty);
+    const appliedPaths = steps.flatMap((step) => step.kind === "apply" ? step.path : []);
+    const cluster = (clusterTree ?? subjectTree) === undefined
+      ? null
+      : await this.cluster(clusterTree ?? empty, appliedPaths);
+    const { namespace, values, set, recursive } = this.#flags;
+    if (clusterTree === undefined && (namespace || values?.length || set?.length || recursive)) {
+      builder.refuse(tree, "--namespace, --values, --set and -R need a file with the field cluster");
+    }
     const round = await Promise.all(steps.map((step) => this.#withObjects(step, cluster)));
     return {
       name,
@@ -218,16 +232,26 @@ class FileReader {
     const sources = [{ path: step.path }];
     // In a cluster that exists, a file may hold only the fields that it changes, which are not valid by themselves.
     const read = async () =>
-      cluster === null ? { objects: await readManifests(sources) } : await this.#readObjects(sources, cluster.request);
+      cluster === null
+        ? { objects: await readManifests(sources) }
+        : await this.#readObjects(sources, cluster.request, cluster.manifestOptions);
     return { ...step, ...await this.#at(step.line, "apply", read) };
   }
 
-  #readObjects(sources: readonly ManifestSource[], request: UpRequest | undefined): Promise<Input> {
+  #readObjects(
+    sources: readonly ManifestSource[],
+    request: UpRequest | undefined,
+    options: ManifestOptions = {},
+  ): Promise<Input> {
     const version = request === undefined ? {} : resolveVersionSettings(request);
-    return this.#manifests.getOrInsertComputed(JSON.stringify([sources, version]), () => readObjects(sources, version));
+    return this.#manifests.getOrInsertComputed(
+      JSON.stringify([sources, version, options]),
+      () => readObjects(sources, version, options),
+    );
   }
 
-  async cluster(given: DocumentNode): Promise<ClusterDescription | null> {
+  /** @param appliedPaths the paths of the `apply` steps, for which the values may be meant too */
+  async cluster(given: DocumentNode, appliedPaths: readonly string[] = []): Promise<ClusterDescription | null> {
     const builder = this.#newBuilder();
     const entries = new Map(given.kind === "mapping" ? given.entries : []);
     const fromTree = entries.get("from");
@@ -235,6 +259,7 @@ class FileReader {
     const placeTree = entries.get("place");
     entries.delete("place");
     const places = placeTree && readPlaces(builder, placeTree);
+    const manifestOptions = takeManifestOptions(builder, entries, this.#flags);
     const tree = given.kind === "mapping" ? { ...given, entries } : given;
     const from = fromTree && builder.value(fromTree, (text) => builder.pathOf(text));
     readSauropodConfig(builder, tree, clusterFields);
@@ -254,11 +279,15 @@ class FileReader {
     const input = await this.#at(
       (entries.get("manifests") ?? tree).line,
       "cluster.manifests",
-      () => this.#readObjects(builder.manifests, described?.request),
+      async () => {
+        const paths = builder.manifests.flatMap((each) => "path" in each ? each.path : []);
+        await requireChartForValues([...paths, ...appliedPaths], manifestOptions);
+        return await this.#readObjects(builder.manifests, described?.request, manifestOptions);
+      },
     );
     const dump = from === undefined
       ? undefined
-      : await this.#at((fromTree ?? tree).line, "cluster.from", () => this.#readDump(from));
+      : await this.#at((fromTree ?? tree).line, "cluster.from", () => this.#readDump(from, manifestOptions.recursive));
     if (described === undefined) return null;
     const lists = (["nodes", "ports", "images"] as const).filter((name) => configuration[name].length > 0);
     const { request, waitMs } = described;
@@ -272,16 +301,17 @@ class FileReader {
       waitMs,
       images: builder.images,
       objects: input?.objects ?? [],
-      ...from !== undefined && { from },
+      manifestOptions,
+      ...from !== undefined && { from, missingPods: missingPodsOf(dump ?? {}) },
       ...places !== undefined && { places },
       restored: dump?.objects ?? [],
       assumptions: [...dump?.assumptions ?? [], ...input?.assumptions ?? []],
     };
   }
 
-  #readDump(file: string): Promise<RestoredCluster> {
-    return this.#dumps.getOrInsertComputed(file, async () => {
-      const restored = restoredCluster(await readCluster({ file }));
+  #readDump(file: string, recursive = false): Promise<RestoredCluster> {
+    return this.#dumps.getOrInsertComputed(`${recursive} ${file}`, async () => {
+      const restored = restoredCluster(await readCluster({ file }, { recursive }));
       if (restored.nodes.length === 0) throw new ValueError(`${file} has no Node; kubectl get nodes,... prints them`);
       return restored;
     });

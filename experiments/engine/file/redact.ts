@@ -2,9 +2,11 @@
 import { CST, type Document, isAlias, isMap, isScalar, isSeq, Lexer, parseDocument, type Scalar } from "yaml";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
+import { redactedAssignments } from "../input/option_values.ts";
 
 /** These patterns match the dotted path of a field. A single item may stand for a list, and then has no index. */
 const privateWord = /^(metadata\.(?!name$)|traffic\.(\d+\.)?(headers\.(?!host$)|body$|pod\.env\.))/is;
+const chartValues = /^cluster\.set(\.\d+)?$/;
 const requestPath = /^traffic\.(\d+\.)?path$/;
 const command = /^(traffic\.(\d+\.)?pod\.command|(steps\.(\d+\.)?|targets\.[^.]+\.)(run|command))$/;
 const commandWord = /^(traffic|steps|targets)\..*\b(run|command)\.\d+$/;
@@ -62,6 +64,7 @@ class PrivateValueFinder {
 
   #textAt(path: string, text: string): string {
     if (privateWord.test(path) || commandWord.test(path)) return this.#placeholders.ofWord(text);
+    if (chartValues.test(path)) return redactedAssignments(text);
     if (requestPath.test(path)) return this.#placeholders.ofPath(text);
     return command.test(path) ? this.#placeholders.ofScript(text) : withoutUrlCredentials(text);
   }

@@ -70,6 +70,21 @@ export function experimentJsonSchema(): Schema {
         properties: {
           ...asRecord(cluster["properties"]),
           from: { description: "a dump of a cluster, or a file of up, that gives the nodes and pods", type: "string" },
+          namespace: {
+            description: "the namespace of a chart's release, and of objects that name none",
+            type: "string",
+          },
+          values: {
+            description: "files of values for the charts",
+            type: ["array", "string"],
+            items: { type: "string" },
+          },
+          set: {
+            description: "values for the charts, as key=value",
+            type: ["array", "string"],
+            items: { type: "string" },
+          },
+          recursive: { description: "whether directories are read with their subdirectories", type: "boolean" },
           place: {
             description: "workloads, each with the node or zone on which it starts",
             type: "object",

@@ -2,7 +2,7 @@
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import type { Assumption, Input } from "../input/types.ts";
+import type { Assumption, Input, ManifestOptions } from "../input/types.ts";
 
 export interface Experiment {
   readonly file: string;
@@ -37,9 +37,13 @@ export interface ClusterDescription {
   readonly waitMs: number;
   readonly images: readonly ImageSource[];
   readonly objects: readonly ManifestObject[];
+  /** The settings with which the objects were read, and with which those of `apply` steps are. */
+  readonly manifestOptions?: ManifestOptions;
   /** The dump that gives the nodes, and its other objects, which are created before the manifests. */
   readonly from?: string;
   readonly restored: readonly ManifestObject[];
+  /** A sentence for each reason why the dump may lack some of its cluster's pods. */
+  readonly missingPods?: readonly string[];
   readonly assumptions: readonly Assumption[];
   readonly places?: readonly Place[];
 }

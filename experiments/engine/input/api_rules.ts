@@ -37,6 +37,11 @@ export class ApiRules {
     return this.#rulesOf(object) !== undefined;
   }
 
+  /** Returns undefined for a kind that is not served, such as a custom resource's. */
+  isNamespaced(object: KubeObject): boolean | undefined {
+    return this.#rulesOf(object)?.info.namespaced;
+  }
+
   /** Returns the served kind that was probably meant, such as `apps/v1 Deployment`. */
   closestKind({ apiVersion, kind }: KubeObject): string | null {
     const names = [...this.#byKind.keys()];

@@ -4,19 +4,20 @@ import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { ApiRules } from "./api_rules.ts";
 import { configuredCluster, isConfiguration } from "./configured_cluster.ts";
+import { type DumpSource, readDump } from "./dumps/mod.ts";
+import { gapsOfObjects } from "./dumps/gaps.ts";
+import { inKubectlOrder } from "./dumps/order.ts";
+import { GeneratedNames } from "./generated_names.ts";
 import { listKubeconfig } from "./kubeconfig.ts";
 import { kubeconfigNameOf } from "./kubeconfig_source.ts";
 import { problemText, refuseProblems } from "./manifests.ts";
+import { withNamespaces } from "./namespaces.ts";
 import { assumption, groupOf, nameOf } from "./objects.ts";
 import { Redactor } from "./redact.ts";
-import { readSource } from "./sources.ts";
-import type { Assumption, Input, SourceObjects } from "./types.ts";
+import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
 
 export type ClusterSource =
-  /** A file or a directory, or `-` for standard input. */
-  | { readonly file: string }
-  /** The text of a file that was already read. */
-  | { readonly file: string; readonly text: string }
+  | DumpSource
   | { readonly kubeconfig: string | undefined; readonly context?: string | undefined };
 
 /**
@@ -24,15 +25,16 @@ export type ClusterSource =
  * validated, because a cluster holds objects that today's rules would refuse.
  * @throws CliError
  */
-export async function readCluster(source: ClusterSource): Promise<Input> {
-  const read = await sourceObjectsOf(source);
+export async function readCluster(source: ClusterSource, options: ManifestOptions = {}): Promise<Input> {
   const rules = new ApiRules(defaultFeatures);
+  const read = withNamespaces(await sourceObjectsOf(source, options), options.namespace, rules);
+  const names = new GeneratedNames();
   const redactor = new Redactor();
   const byName = new Map<string, ManifestObject>();
   const unknownFields = new Map<string, { readonly first: Assumption; others: number }>();
   const problems: string[] = [];
-  for (const given of read.objects) {
-    if ("file" in source && isConfiguration(given.object)) return await configuredCluster(source);
+
+  function add(given: ManifestObject): void {
     try {
       const decoded = rules.decode(given.object);
       const { object } = decoded;
@@ -51,18 +53,28 @@ export async function readCluster(source: ClusterSource): Promise<Input> {
       problems.push(problemText(given, error));
     }
   }
+
+  for (const given of read.objects) {
+    if ("file" in source && isConfiguration(given.object)) return await configuredCluster(source);
+    if (!names.defers(given)) add(given);
+  }
+  names.named().forEach(add);
+  const finished = read.finish?.();
   refuseProblems(problems);
   // A newer cluster has such a field in every object of a kind, which is one assumption.
   const unknown = [...unknownFields.values()].map(({ first, others }) => ({
     ...first,
     assumed: `${first.assumed}${others === 0 ? "" : `, here and in ${others} more`}.`,
   }));
-  return { objects: [...byName.values()], assumptions: [...read.assumptions, ...unknown] };
+  const objects = inKubectlOrder([...byName.values()]);
+  const file = "file" in source ? source.file : kubeconfigNameOf(source);
+  const gaps = "file" in source ? [...finished?.gaps ?? [], ...gapsOfObjects(objects)] : [];
+  const lacks = gaps.map(({ text }) => ({ object: file, field: "", assumed: text }));
+  return { objects, gaps, assumptions: [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...unknown] };
 }
 
-async function sourceObjectsOf(source: ClusterSource): Promise<SourceObjects> {
-  if ("text" in source) return await readSource({ name: source.file, text: source.text });
-  if ("file" in source) return await readSource({ path: source.file });
+async function sourceObjectsOf(source: ClusterSource, options: ManifestOptions): Promise<SourceObjects> {
+  if ("file" in source) return await readDump(source, options);
   const { objects, assumptions } = await listKubeconfig(source.kubeconfig, source.context);
   return { objects: objects.map((object) => ({ object, file: kubeconfigNameOf(source) })), assumptions };
 }

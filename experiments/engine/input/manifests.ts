@@ -6,15 +6,22 @@ import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject, ManifestSource } from "../../../cluster/model/mod.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 import { ApiRules } from "./api_rules.ts";
+import { GeneratedNames } from "./generated_names.ts";
+import { objectsWithCharts } from "./helm_sources.ts";
+import { withNamespaces } from "./namespaces.ts";
 import { assumption, groupOf, isBuiltIn, nameOf, placeOf, standardInput } from "./objects.ts";
-import type { Assumption, Input, SourceObjects } from "./types.ts";
-import { objectsIn } from "../../../cluster/operations/lifecycle/portable.ts";
+import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
 import { maxInputBytes } from "../limits.ts";
 
 const maxReportedProblems = 20;
 
 /** Old charts still have these kinds, and no result depends on them. */
 const removedKinds = /^(policy\/v1beta1 PodSecurityPolicy|extensions\/v1beta1 (PodSecurityPolicy|Ingress))$/;
+
+export interface AcceptOptions extends Pick<ManifestOptions, "namespace"> {
+  /** The objects that the cluster has, whose names `generateName` must not take. */
+  readonly existing?: readonly KubeObject[];
+}
 
 /**
  * Returns the objects with the API's defaults. A workload without `replicas` keeps none, so that applying it again
@@ -25,38 +32,46 @@ export async function acceptSources<Source extends ManifestSource>(
   sources: readonly Source[],
   readSource: (source: Source) => Promise<SourceObjects>,
   version: VersionSettings,
+  { namespace, existing = [] }: AcceptOptions = {},
 ): Promise<Input> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
   const byName = new Map<string, ManifestObject>();
+  const names = new GeneratedNames(existing);
   const assumptions: Assumption[] = [];
   const problems: string[] = [];
+
+  function add(given: ManifestObject): void {
+    try {
+      const object = accept(given.object, rules, assumptions);
+      if (object === null) return;
+      const key = `${groupOf(object)} ${nameOf(object)}`;
+      const earlier = byName.get(key);
+      if (earlier !== undefined) {
+        const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
+        assumptions.push(assumption(object, "", assumed));
+      }
+      byName.set(key, { ...given, object });
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      problems.push(problemText(given, error));
+    }
+  }
+
   for (const source of sources) {
-    const read = await readSource(source);
+    const read = withNamespaces(await readSource(source), namespace, rules);
     assumptions.push(...read.assumptions);
     let isEmpty = true;
     for (const given of read.objects) {
       isEmpty = false;
-      try {
-        const object = accept(given.object, rules, assumptions);
-        if (object === null) continue;
-        const key = `${groupOf(object)} ${nameOf(object)}`;
-        const earlier = byName.get(key);
-        if (earlier !== undefined) {
-          const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
-          assumptions.push(assumption(object, "", assumed));
-        }
-        byName.set(key, { ...given, object });
-      } catch (error) {
-        if (!(error instanceof ValueError)) throw error;
-        problems.push(problemText(given, error));
-      }
+      if (!names.defers(given)) add(given);
     }
     if (!isEmpty || !("path" in source)) continue;
     // The program before a pipe has probably failed.
     if (source.path === standardInput.path) throw usageError(`Cannot use ${standardInput.name}: it has no objects`);
     assumptions.push({ object: source.path, field: "", assumed: "It has no objects." });
   }
+  names.named().forEach(add);
   refuseProblems(problems);
   return { objects: [...byName.values()], assumptions };
 }
@@ -70,7 +85,7 @@ export async function objectsOfText(text: string, name: string, version: Version
 export async function readText(
   { name, text }: { readonly name: string; readonly text: string },
 ): Promise<SourceObjects> {
-  return { objects: objectsIn(name, () => text), assumptions: [] };
+  return objectsWithCharts(name, text);
 }
 
 export function problemText(given: ManifestObject, { message }: ValueError): string {
@@ -105,7 +120,6 @@ function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[]): 
   delete metadata.uid;
   delete metadata.resourceVersion;
   delete metadata.managedFields;
-  if (!metadata.name && metadata.generateName) metadata.name = `${metadata.generateName}1`;
   rules.validate(object);
   if (getPath(given, "spec", "replicas") === undefined) delete asRecord(getPath(object, "spec"))["replicas"];
   const unknown = `Kubernetes ${rules.features.version} has no such field, so it is ignored.`;

@@ -2,6 +2,6 @@
 export { type ClusterSource, readCluster } from "./cluster.ts";
 export { complete } from "./complete.ts";
 export { accessFor, readFailure } from "./kubeconfig.ts";
-export { readObjects } from "./sources.ts";
-export type { Assumption, Input } from "./types.ts";
+export { readObjects, requireChartForValues } from "./sources.ts";
+export type { Assumption, Gap, Input, ManifestOptions } from "./types.ts";
 export * from "./portable.ts";

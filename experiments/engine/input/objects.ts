@@ -81,5 +81,14 @@ export function claimsOf(object: KubeObject): Pick<PersistentVolumeClaim, "metad
   ];
 }
 
+export function isSuspended(object: KubeObject): boolean {
+  return podPartOf(object) !== undefined && getPath(object, "spec", "suspend") === true;
+}
+
+/** Lists some names, and counts the others. */
+export function someOf(names: readonly string[], shown = 5): string {
+  return names.slice(0, shown).join(", ") + (names.length > shown ? ` and ${names.length - shown} more` : "");
+}
+
 /** The path that stands for standard input, and the name by which reports call it. */
 export const standardInput = { path: "-", name: "standard input" } as const;

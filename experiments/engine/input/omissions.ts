@@ -2,8 +2,9 @@
 import type { CustomResourceDefinition, Service } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Draft } from "./draft.ts";
-import { groupOf, isBuiltIn, ofKind } from "./objects.ts";
+import { assumption, groupOf, isBuiltIn, isSuspended, ofKind } from "./objects.ts";
 import { mayCreate } from "./rights.ts";
+import type { Assumption } from "./types.ts";
 
 /** These make the apiserver send requests to a pod. */
 const callingKinds = /^((Validating|Mutating)WebhookConfiguration|APIService)$/;
@@ -20,6 +21,13 @@ export function omitWhatCannotRun(draft: Draft): void {
   }
   omitPodFields(draft);
   for (const service of draft.ownOfKind<Service>("Service")) omitAddresses(draft, service);
+}
+
+/** Names the Jobs and CronJobs that wait for somebody to resume them, and so make no pod in a run. */
+export function suspendedJobsOf(objects: readonly KubeObject[]): Assumption[] {
+  return objects.filter(isSuspended).map((each) =>
+    assumption(each, "spec.suspend", "It is suspended, so it makes no pods.")
+  );
 }
 
 function omitUndefinedResources(draft: Draft): void {

@@ -77,6 +77,7 @@ export function restoredCluster(dump: Input): RestoredCluster {
   return {
     objects: [...nodes.map((node) => ({ object: nodePatchOf(node), file })), ...valid.objects],
     assumptions: [...valid.assumptions, ...admitted, ...nodes.flatMap(nodeAssumptions)],
+    gaps: dump.gaps ?? [],
     workerNames: nodes.map(({ metadata }) => metadata?.name ?? ""),
     nodes: nodes.map(settingsOf),
   };

@@ -1,49 +1,84 @@
 /** Finds the objects of files, directories, standard input, kustomizations and charts, as they are written. */
-import { basename, dirname, join, resolve } from "node:path";
-import { apiVersionOf, resources } from "../../../api/resources.ts";
-import { defaultKubernetesVersion, type VersionSettings } from "../../../api/versions/mod.ts";
-import { cliPlatform } from "../../../cluster/host/access/mod.ts";
+import { basename, dirname, join } from "node:path";
+import type { VersionSettings } from "../../../api/versions/mod.ts";
 import type { ManifestSource } from "../../../cluster/model/mod.ts";
-import { filesAt, objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
+import { filesAt } from "../../../cluster/operations/lifecycle/mod.ts";
 import {
-  type Command,
   decodeUserText,
-  findOnPath,
   listDirectory,
-  readStandardInput,
+  readStandardInputBytes,
   readUserBytes,
-  runCommand,
   usageError,
 } from "../../../cluster/system/mod.ts";
 import { maxInputBytes } from "../limits.ts";
-import type { Input, SourceObjects } from "./types.ts";
-import { standardInput } from "./objects.ts";
-import { acceptSources, readText } from "./manifests.ts";
+import { objectsWithCharts } from "./helm_sources.ts";
+import { isManifestName, listTree, mentionsObjects } from "./listing.ts";
+import { type AcceptOptions, acceptSources, readText } from "./manifests.ts";
+import { someOf, standardInput } from "./objects.ts";
+import { renderChart, renderKustomization } from "./render.ts";
+import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
 
 const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
-const chartName = "Chart.yaml";
+export const chartName = "Chart.yaml";
+
+/** Finds the objects of one file. @throws CliError */
+export type FileReader = (file: string, bytes: Uint8Array) => SourceObjects;
 
 /** Returns the sources' objects as {@linkcode acceptSources} does. @throws CliError */
-export function readObjects(sources: readonly ManifestSource[], version: VersionSettings = {}): Promise<Input> {
-  return acceptSources(sources, readSource, version);
+export async function readObjects(
+  sources: readonly ManifestSource[],
+  version: VersionSettings = {},
+  options: ManifestOptions & AcceptOptions = {},
+): Promise<Input> {
+  return await acceptSources(sources, (source) => readSource(source, options), version, options);
+}
+
+/** Values that no chart takes would leave the user believing that they were judged. @throws CliError */
+export async function requireChartForValues(paths: readonly string[], { values, set }: ManifestOptions): Promise<void> {
+  const flag = values?.length ? "--values" : set?.length ? "--set" : undefined;
+  if (flag === undefined) return;
+  for (const path of paths) if ((await renderedAt(path))?.by === "helm") return;
+  throw usageError(`${flag} needs a chart${paths.length === 0 ? "" : `, and there is none in ${paths.join(", ")}`}`, {
+    hint: "give the chart's directory or .tgz; the output of helm template has its values already",
+  });
+}
+
+/** Returns the program that must render a path, with the operand for it, or null for plain manifests. */
+export async function renderedAt(path: string): Promise<{ by: "helm" | "kustomize"; operand: string } | null> {
+  if (path === standardInput.path) return null;
+  const name = basename(path);
+  const names = await listDirectory(path).catch(() => null);
+  if (names === null ? /\.(tgz|tar\.gz)$/.test(name) : names.includes(chartName)) return { by: "helm", operand: path };
+  if (name === chartName) return { by: "helm", operand: dirname(path) };
+  if (names?.some((each) => kustomizationNames.includes(each))) return { by: "kustomize", operand: path };
+  return kustomizationNames.includes(name) ? { by: "kustomize", operand: dirname(path) } : null;
+}
+
+/** @throws CliError */
+export function refuseUrl(path: string): void {
+  if (!/^[a-z][a-z\d+.-]*:\/\//i.test(path)) return;
+  throw usageError(`Cannot use ${path}: URLs are not fetched`, { hint: "download it, or pipe it in with -f -" });
+}
+
+function readManifestFile(file: string, bytes: Uint8Array): SourceObjects {
+  return objectsWithCharts(file, decodeUserText(bytes, file));
 }
 
 /** @throws CliError if the source cannot be read or rendered */
-export async function readSource(source: ManifestSource): Promise<SourceObjects> {
+export async function readSource(
+  source: ManifestSource,
+  options: ManifestOptions,
+  readFile: FileReader = readManifestFile,
+): Promise<SourceObjects> {
   if ("text" in source) return await readText(source);
   const { path } = source;
-  if (path === standardInput.path) {
-    return await readSource({ name: standardInput.name, text: await readStandardInput(maxInputBytes) });
-  }
-  if (/^[a-z][a-z\d+.-]*:\/\//i.test(path)) {
-    throw usageError(`Cannot use ${path}: URLs are not fetched`, { hint: "download it, or pipe it in with -f -" });
-  }
-  const name = basename(path);
+  if (path === standardInput.path) return readFile(standardInput.name, await readStandardInputBytes(maxInputBytes));
+  refuseUrl(path);
+  const rendered = await renderedAt(path);
+  if (rendered?.by === "helm") return await renderChart(rendered.operand, options);
+  if (rendered?.by === "kustomize") return await renderKustomization(rendered.operand);
   const names = await listDirectory(path).catch(() => null);
-  if (names?.includes(chartName) || /\.(tgz|tar\.gz)$/.test(name)) return await renderChart(path);
-  if (name === chartName) return await renderChart(dirname(path));
-  if (names?.some((each) => kustomizationNames.includes(each))) return await renderKustomization(path);
-  if (kustomizationNames.includes(name)) return await renderKustomization(dirname(path));
+  if (names !== null && options.recursive) return await readRecursively(path, readFile);
 
   const files = await filesAt(path);
   const directories: string[] = [];
@@ -52,68 +87,53 @@ export async function readSource(source: ManifestSource): Promise<SourceObjects>
   }
   if (files.length === 0 && directories.length > 0) {
     throw usageError(`Cannot use ${path}: it has no .yaml, .yml or .json file, and subdirectories are not read`, {
-      hint: `name one of them: ${directories.slice(0, 5).join(", ")}`,
+      hint: `give -R, or name one of them: ${directories.slice(0, 5).join(", ")}`,
     });
   }
-  const texts: (readonly [file: string, text: string])[] = [];
-  for (const file of files) texts.push([file, decodeUserText(await readUserBytes(file, maxInputBytes), file)]);
+  const parts: SourceObjects[] = [];
+  for (const file of files) parts.push(readFile(file, await readUserBytes(file, maxInputBytes)));
+  const assumed = "The subdirectory is not read. -R reads it.";
+  return joined(parts, directories.map((object) => ({ object, field: "", assumed })));
+}
+
+async function readRecursively(directory: string, readFile: FileReader): Promise<SourceObjects> {
+  const { files, unreadable: [unreadable] } = await listTree(directory);
+  if (unreadable !== undefined) throw usageError(`Cannot list the directory ${join(directory, unreadable)}`);
+  // The templates of a chart and the patches of a kustomization are not the objects that would be installed.
+  const nested = files.find(({ path }) => [chartName, ...kustomizationNames].includes(basename(path)));
+  if (nested !== undefined) {
+    const what = basename(nested.path) === chartName ? "a chart" : "a kustomization";
+    throw usageError(`Cannot use ${directory}: ${dirname(nested.path)} is ${what}, which -R does not render`, {
+      hint: `give ${join(directory, dirname(nested.path))} and the other directories one by one`,
+    });
+  }
+  const parts: SourceObjects[] = [];
+  const skipped: string[] = [];
+  for (const { path, read } of files) {
+    const bytes = isManifestName(path) ? await read() : null;
+    if (bytes !== null && mentionsObjects(bytes)) parts.push(readFile(join(directory, path), bytes));
+    else skipped.push(path);
+  }
+  return joined(parts, skippedFiles(directory, skipped));
+}
+
+/** Returns the assumption that counts the files without objects. It names those that could be taken for manifests. */
+export function skippedFiles(object: string, paths: readonly string[]): Assumption[] {
+  const named = paths.filter(isManifestName);
+  const examples = named.length === 0 ? "" : ` They include ${someOf(named, 3)}.`;
+  const assumed = `Files without objects, which are skipped: ${paths.length}.${examples}`;
+  return paths.length === 0 ? [] : [{ object, field: "", assumed }];
+}
+
+/** Returns the objects of several files as those of one source. */
+export function joined(parts: readonly SourceObjects[], assumptions: readonly Assumption[]): SourceObjects {
   return {
-    objects: texts.values().flatMap(([file, text]) => objectsIn(file, () => text)),
-    assumptions: directories.map((object) => ({ object, field: "", assumed: "The subdirectory is not read." })),
+    objects: parts.values().flatMap(({ objects }) => objects),
+    assumptions: [...parts.flatMap((part) => part.assumptions), ...assumptions],
+    isFromHelm: parts.some(({ isFromHelm }) => isFromHelm),
+    finish() {
+      const all = parts.flatMap(({ finish }) => finish?.() ?? []);
+      return { assumptions: all.flatMap((each) => each.assumptions), gaps: all.flatMap(({ gaps }) => gaps) };
+    },
   };
-}
-
-/** A hint leaves out the `details` of a command, which are too long to type. */
-type Renderer = Command & { readonly details?: readonly string[] };
-
-async function renderChart(path: string): Promise<SourceObjects> {
-  // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
-  const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
-  const details = ["--kube-version", defaultKubernetesVersion, "--api-versions", kinds.join(",")];
-  const command = { program: "helm", args: ["template", "release", asOperand(path), "--include-crds"], details };
-  const text = await render(`${path} is a Helm chart`, [command]);
-  // Helm names each document's template in a comment. The lines of its output are not those of the templates.
-  const objects = text.split(/^(?=---\r?\n# Source: )/m).values().flatMap((part) => {
-    const template = /^# Source: [^/\n]+\/(.+)$/m.exec(part)?.[1]?.trim();
-    const file = template === undefined ? path : join(path, template);
-    return objectsIn(`the output of helm template for ${file}`, () => part).map(({ object }) => ({ object, file }));
-  });
-  const assumed = 'The chart has its default values and the release name "release". For others, pipe in helm template.';
-  return { objects, assumptions: [{ object: path, field: "", assumed }] };
-}
-
-async function renderKustomization(path: string): Promise<SourceObjects> {
-  const text = await render(`${path} is a kustomization`, [
-    { program: "kubectl", args: ["kustomize", asOperand(path)] },
-    { program: "kustomize", args: ["build", asOperand(path)] },
-  ]);
-  const objects = objectsIn(`the output of kustomize for ${path}`, () => text);
-  return { objects: objects.map(({ object }) => ({ object, file: path })), assumptions: [] };
-}
-
-/** A relative path could be taken for a flag, or for a chart of a repository. */
-function asOperand(path: string): string {
-  return /^\.{0,2}(\/|$)/.test(path) ? path : resolve(path);
-}
-
-/** Runs the first command whose program is installed. @param what a sentence that says why it is needed */
-async function render(what: string, commands: readonly [Renderer, ...Renderer[]]): Promise<string> {
-  for (const { program, args, details = [] } of commands) {
-    const found = await findOnPath(program);
-    if (found === null) continue;
-    const { code, stdout, stderr } = await runCommand({ program: found, args: [...args, ...details] }, cliPlatform());
-    if (code === 0) return stdout;
-    throw usageError(`${what}, and ${program} ${args[0]} fails: ${stderr.trim()}`, {
-      hint: `to give it values or flags, pipe it in: ${commandText({ program, args })} | ... -f -`,
-    });
-  }
-  const [first] = commands;
-  throw usageError(`${what}, and ${first.program} is not on the PATH`, {
-    hint: `render it where ${first.program} is installed, and give the result: ${commandText(first)} > app.yaml`,
-  });
-}
-
-function commandText({ program, args }: Command): string {
-  const quoted = args.map((each) => /^[\w./=-]+$/.test(each) ? each : `'${each.replaceAll("'", "'\\''")}'`);
-  return [program, ...quoted].join(" ");
 }

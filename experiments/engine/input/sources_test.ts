@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { CliError } from "../../../cluster/system/mod.ts";
-import { nameOf, readObjects } from "./mod.ts";
+import { type ManifestOptions, nameOf, readCluster, readObjects, requireChartForValues } from "./mod.ts";
+import { redactedAssignments } from "./option_values.ts";
 import { deployment, manifestText } from "./testing.ts";
 
 /** Creates the files, and makes their `bin` the PATH while `work` runs. */
@@ -56,3 +57,74 @@ Deno.test("a directory's subdirectories are listed as unread", () =>
     assert.deepEqual([objects.length, assumptions.map(({ object }) => object)], [1, [`${root}/app/jobs`]]);
     await assert.rejects(readObjects([{ path: root }]), /subdirectories are not read/);
   }));
+
+async function namesOf(text: string, options: ManifestOptions = {}): Promise<string[]> {
+  const names = (await readObjects([{ name: "a.yaml", text }], {}, options)).objects.map(({ object }) =>
+    nameOf(object)
+  );
+  const asCluster = await readCluster({ file: "a.yaml", text }, options);
+  assert.deepEqual(asCluster.objects.map(({ object }) => nameOf(object)), names);
+  return names;
+}
+
+Deno.test("-R reads subdirectories, counts files without objects, and refuses what it would have to render", () => {
+  const files = { "app/a/b/web.yaml": web, "app/values.yaml": "image:\n  kind: a\n", "app/README.md": "" };
+  return withFiles({ ...files, "repo/base/kustomization.yaml": "", "bad/a/b.yaml": "kind: Pod\n" }, async (root) => {
+    const read = (name: string) => readObjects([{ path: `${root}/${name}` }], {}, { recursive: true });
+    const { objects, assumptions } = await read("app");
+    assert.deepEqual(objects.map(({ file }) => file), [`${root}/app/a/b/web.yaml`]);
+    assert.match(assumptions[0]?.assumed ?? "", /skipped: 2\. They include values\.yaml/);
+    await assert.rejects(read("repo"), /base is a kustomization/);
+    await assert.rejects(read("bad"), /not a Kubernetes object/);
+  });
+});
+
+Deno.test("helm gets the namespace and the values, and none of the user's settings", () => {
+  const helm = '#!/bin/sh\necho "$* [$HELM_NAMESPACE$HELM_KUBECONTEXT] $KUBECONFIG" >&2; exit 1\n';
+  return withFiles({ "chart/Chart.yaml": "", "bin/helm": helm, "a,b.yaml": "" }, async (root) => {
+    const before = { ...Deno.env.toObject() };
+    const settings = ["HELM_NAMESPACE", "HELM_KUBECONTEXT", "KUBECONFIG"];
+    using stack = new DisposableStack();
+    for (const name of settings) {
+      stack.adopt(before[name], (value) => value === undefined ? Deno.env.delete(name) : Deno.env.set(name, value));
+      Deno.env.set(name, "team");
+    }
+    const read = (options: ManifestOptions) => readObjects([{ path: `${root}/chart` }], {}, options);
+    await assert.rejects(read({}), / --namespace=default .* \[\] \/dev\/null$/);
+    const options = { namespace: "shop", values: [`${root}/a,b.yaml`], set: ["a=1"] };
+    await assert.rejects(read(options), / --namespace=shop --values=".*a,b\.yaml" --set=a=1 /);
+    await assert.rejects(read({ values: ["https://example.test/values.yaml"] }), /Cannot read https/);
+    await assert.rejects(requireChartForValues(["-", `${root}/bin`], options), /--values needs a chart/);
+  });
+});
+
+Deno.test("an object without a namespace goes to --namespace, to its chart's only namespace, or to default", async () => {
+  const from = (chart: string, name: string, namespace?: string) =>
+    `---\n# Source: ${chart}/templates/a.yaml\n${manifestText([deployment(name, {}, namespace ? { namespace } : {})])}`;
+  const one = from("shop", "a", "prod") + from("shop/charts/db", "b");
+  assert.deepEqual(await namesOf(one), ["deployment/prod/a", "deployment/prod/b"]);
+  const { assumptions } = await readObjects([{ name: "a.yaml", text: one }]);
+  assert.deepEqual(assumptions.map(({ object, field }) => [object, field]), [[
+    "deployment/prod/b",
+    "metadata.namespace",
+  ]]);
+  assert.equal((await namesOf(one, { namespace: "team" })).join(), "deployment/prod/a,deployment/team/b");
+  const unchanged = [one + from("other", "c"), one + from("shop", "c", "test"), one.replaceAll("# Source", "# From")];
+  for (const text of unchanged) assert.equal((await namesOf(text))[1], "deployment/b");
+  assert.equal((await namesOf(one, { namespace: "default" }))[1], "deployment/b");
+  const kinds = "{ apiVersion: v1, kind: Namespace, metadata: { name: a } }\n---\n" +
+    "{ apiVersion: example.test/v1, kind: Cache, metadata: { name: b } }";
+  assert.deepEqual(await namesOf(kinds, { namespace: "team" }), ["namespace/a", "cache/team/b"]);
+});
+
+Deno.test("each object with generateName gets a name of its own", async () => {
+  const named = (metadata: object) => ({ ...deployment("web"), metadata });
+  const [generated, taken] = [{ generateName: "web-" }, { name: "web-2" }].map(named);
+  const names = await namesOf(manifestText([generated ?? {}, generated ?? {}, taken ?? {}]));
+  assert.deepEqual(names, ["deployment/web-2", "deployment/web-1", "deployment/web-3"]);
+});
+
+Deno.test("redactedAssignments() keeps only switches, counts and quantities", () => {
+  assert.equal(redactedAssignments("a=3,b.c=true,d=512Mi"), "a=3,b.c=true,d=512Mi");
+  assert.equal(redactedAssignments("a=x\\,y=1,b={p,q=1},c=123456,d=2"), "a=redacted,b=redacted,c=redacted,d=2");
+});

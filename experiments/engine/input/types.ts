@@ -10,13 +10,43 @@ export interface Assumption {
   readonly assumed: string;
 }
 
+/** Something that a cluster has or may have, and its dump lacks. */
+export interface Gap {
+  readonly text: string;
+  /** The resource whose list is incomplete, such as `pods`. It is absent for kinds that the dump has no list of. */
+  readonly resource?: string;
+}
+
 export interface Input {
   readonly objects: readonly ManifestObject[];
   readonly assumptions: readonly Assumption[];
+  /** Only a dump has gaps. Each is among the assumptions too. */
+  readonly gaps?: readonly Gap[];
+}
+
+/** The settings with which `helm install` or `kubectl apply` would get the manifests. */
+export interface ManifestOptions {
+  /** The namespace of a chart's release, and of each object that names none. */
+  readonly namespace?: string | undefined;
+  /** The files of a chart's values. Later ones win. */
+  readonly values?: readonly string[] | undefined;
+  /** Assignments such as `a.b=1,c=2`, which win over the files. */
+  readonly set?: readonly string[] | undefined;
+  /** Whether a directory is read with its subdirectories. */
+  readonly recursive?: boolean | undefined;
+}
+
+export interface SourceObject extends ManifestObject {
+  /** The chart that Helm's `# Source:` comment names. For a subchart's object, it is the outermost one. */
+  readonly chart?: string;
 }
 
 export interface SourceObjects {
   /** They are parsed while they are iterated, which may throw a CliError. */
-  readonly objects: Iterable<ManifestObject>;
+  readonly objects: Iterable<SourceObject>;
   readonly assumptions: readonly Assumption[];
+  /** Whether some of the objects may have a `chart`. */
+  readonly isFromHelm?: boolean;
+  /** Returns what is known only when all objects have been iterated. @throws CliError */
+  readonly finish?: () => { readonly assumptions: readonly Assumption[]; readonly gaps: readonly Gap[] };
 }

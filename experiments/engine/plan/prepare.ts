@@ -6,6 +6,7 @@ import type { Target } from "../input/draft.ts";
 import { ignoredFieldsOf } from "../input/field_classes.ts";
 import { replaceNamesOfStep, withNodePools } from "../input/node_pools.ts";
 import { withNodeSizes } from "../input/node_sizes.ts";
+import { suspendedJobsOf } from "../input/omissions.ts";
 import type { Assumption } from "../input/types.ts";
 
 /** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
@@ -58,6 +59,7 @@ export function prepareCluster(
     objects,
     assumptions: [
       ...assumptions,
+      ...suspendedJobsOf(own),
       ...pools.assumptions,
       ...sizes?.assumptions ?? [],
       ...target.runsContainers ? [] : described.flatMap(ignoredFieldsOf),

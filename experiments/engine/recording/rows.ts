@@ -261,6 +261,8 @@ export interface RunRecording {
   readonly nemesis?: Readonly<Record<string, number>>;
   /** A sentence for each way in which the run did not begin as its input describes. */
   readonly caveats?: readonly string[];
+  /** A sentence for each reason why the dump of the run's cluster may lack pods, which would have taken room. */
+  readonly missingPods?: readonly string[];
   /** A sentence for each fault that at some time could not follow its targets. */
   readonly faultProblems: readonly string[];
   readonly timeline: readonly TimelineEvent[];

@@ -1,0 +1,27 @@
+/** The flags with which the verbs that read manifests take them as `helm install` and `kubectl apply` do. */
+import type { Flags } from "../cluster/model/mod.ts";
+import { parseAssignments, parseNamespace } from "../experiments/engine/input/option_values.ts";
+import { path } from "./flags.ts";
+
+export const manifestFlags = {
+  namespace: {
+    value: "<namespace>",
+    short: "-n",
+    help: "the namespace of a chart's release, and of the manifests' objects that name none",
+    parse: parseNamespace,
+    defaultText: "default",
+  },
+  values: {
+    value: "<file>",
+    help: "a file of values for the chart, as for helm; repeatable",
+    parse: (text: string, before: readonly string[] = []) => [...before, ...text.split(",").map(path)],
+  },
+  set: {
+    value: "<key=value>",
+    help: "a value for the chart, as for helm; repeatable",
+    parse: (text: string, before: readonly string[] = []) => [...before, parseAssignments(text)],
+  },
+  recursive: { short: "-R", help: "read a directory of manifests with its subdirectories" },
+} as const satisfies Flags;
+
+export const manifestFlagNames = ["namespace", "values", "set", "recursive"] as const;

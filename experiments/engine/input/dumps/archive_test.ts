@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { concatBytes, fromUtf8 } from "../../../../base/bytes.ts";
+import type { TarEntry } from "../../../../containers/images/tar/types.ts";
+import { encodeEntry, entryWithDefaults } from "../../../../containers/images/tar/writer.ts";
+import { readCluster } from "../mod.ts";
+import { listArchive } from "./archive.ts";
+import { kubectlGet, Scratch, tarGzOf, tarOf } from "./test_layouts.ts";
+
+const node = (name: string) => kubectlGet([{ apiVersion: "v1", kind: "Node", metadata: { name } }], "yaml");
+
+function header(entry: Partial<TarEntry> & Pick<TarEntry, "path" | "kind">): Uint8Array {
+  return encodeEntry(entryWithDefaults(entry));
+}
+
+Deno.test("an archive is refused past each of its limits, and a huge file already by its header", async () => {
+  const limits = { entries: 3, unpackedBytes: 2 ** 21, keptBytes: 2 ** 20 };
+  const list = (files: Record<string, string>) => listArchive("a.tgz", tarGzOf(new Map(Object.entries(files))), limits);
+  const large = "x".repeat(0.6 * 2 ** 20);
+  assert.equal((await list({ "a.log": large, "b.log": large, "c.json": large })).files.length, 3);
+  await assert.rejects(list({ a: "", b: "", c: "", d: "" }), /more than 3 entries/);
+  await assert.rejects(list({ "a.json": large, "b.yaml": large }), /more than 1 MiB of YAML and JSON/);
+  await assert.rejects(list({ "a.log": large + large, "b.log": large + large }), /unpacks to more than 2 MiB/);
+  await assert.rejects(list({ ["a".repeat(5_000)]: "" }), /a name of more than/);
+  const padded = gzipSync(concatBytes([tarOf(new Map([["a", ""]])), new Uint8Array(2 ** 22)]));
+  await assert.rejects(listArchive("a.tgz", padded, limits), /unpacks to more than 2 MiB/);
+  await assert.rejects(listArchive("a.tar", header({ path: "a", kind: "file", sizeBytes: 2 ** 33 })), /4 GiB/);
+});
+
+Deno.test("an archive whose gzip is cut off is refused, even if all of its files are whole", async () => {
+  const whole = tarGzOf(new Map([["a.yaml", node("a")]]));
+  await assert.rejects(listArchive("a.tgz", whole.subarray(0, -12)), /damaged or incomplete/);
+});
+
+Deno.test("an archive's entries write no file and follow no symbolic link", async () => {
+  using scratch = new Scratch();
+  const outside = scratch.write(node("outside"), "outside.yaml");
+  const archive = concatBytes([
+    header({ path: "link.yaml", kind: "link", link: outside }),
+    header({ path: "hard.yaml", kind: "name", link: outside }),
+    tarOf(new Map([[outside, node("absolute")], ["../up.yaml", node("up")]])),
+  ]);
+  const file = scratch.write(archive, "a.tar");
+  const { objects } = await readCluster({ file });
+  assert.deepEqual(objects.map(({ object }) => object.metadata?.name).sort(), ["absolute", "up"]);
+  assert.equal(fromUtf8(Deno.readFileSync(outside)), node("outside"));
+  assert.deepEqual([...Deno.readDirSync(scratch.root)].map(({ name }) => name).sort(), ["0", "1"]);
+});

@@ -1,0 +1,104 @@
+/** Renders charts and kustomizations with the user's own helm and kubectl, but without their settings. */
+import { join, resolve } from "node:path";
+import { apiVersionOf, resources } from "../../../api/resources.ts";
+import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
+import { cliPlatform } from "../../../cluster/host/access/mod.ts";
+import { objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
+import {
+  type Command,
+  decodeUserText,
+  findOnPath,
+  hostEnvironment,
+  readUserBytes,
+  runCommand,
+  usageError,
+} from "../../../cluster/system/mod.ts";
+import type { ManifestOptions, SourceObjects } from "./types.ts";
+
+/** A hint leaves out the `details` of a command, which are too long to type or may hold a password. */
+type Renderer = Command & { readonly details?: readonly string[] };
+
+/** @throws CliError */
+export async function renderChart(path: string, options: ManifestOptions): Promise<SourceObjects> {
+  const { namespace = "default", values = [], set = [] } = options;
+  // A file that is missing or is no text gets the same error as any other input, and helm is never given a URL.
+  for (const file of values) decodeUserText(await readUserBytes(file), file);
+  // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
+  const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
+  const args = [
+    ...["template", "release", asOperand(path), "--include-crds", `--namespace=${namespace}`],
+    ...values.map((file) => `--values=${asCsvField(asOperand(file))}`),
+  ];
+  const details = [
+    ...set.map((assignments) => `--set=${assignments}`),
+    ...["--kube-version", defaultKubernetesVersion, "--api-versions", kinds.join(",")],
+  ];
+  const text = await render(`${path} is a Helm chart`, [{ program: "helm", args, details }]);
+  // Helm names each document's template in a comment. The lines of its output are not those of the templates.
+  const objects = text.split(/^(?=---\r?\n# Source: )/m).values().flatMap((part) => {
+    const template = /^# Source: [^/\n]+\/(.+)$/m.exec(part)?.[1]?.trim();
+    const file = template === undefined ? path : join(path, template);
+    return objectsIn(`the output of helm template for ${file}`, () => part)
+      .map(({ object }) => ({ object, file, chart: path }));
+  });
+  const given = [...values, ...set.length > 0 ? ["--set"] : []];
+  const assumed = given.length === 0
+    ? 'The chart has its default values and the release name "release". --values and --set give other values.'
+    : `The chart has the values of ${given.join(" and ")}, and the release name "release".`;
+  return { objects, assumptions: [{ object: path, field: "", assumed }], isFromHelm: true };
+}
+
+/** @throws CliError */
+export async function renderKustomization(path: string): Promise<SourceObjects> {
+  const text = await render(`${path} is a kustomization`, [
+    { program: "kubectl", args: ["kustomize", asOperand(path)] },
+    { program: "kustomize", args: ["build", asOperand(path)] },
+  ]);
+  const objects = objectsIn(`the output of kustomize for ${path}`, () => text);
+  return { objects: objects.map(({ object }) => ({ object, file: path })), assumptions: [] };
+}
+
+/** A relative path could be taken for a flag, or for a chart of a repository. */
+function asOperand(path: string): string {
+  return /^\.{0,2}(\/|$)/.test(path) ? path : resolve(path);
+}
+
+/** Helm reads the value of `--values` as a line of CSV. */
+function asCsvField(text: string): string {
+  return /[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/**
+ * Returns an environment in which the programs find no kubeconfig, plug-in or preference. The other variables stay,
+ * because a version manager's shim needs them to find the program.
+ */
+function neutralEnvironment(): Record<string, string> {
+  const kept = Object.entries(hostEnvironment()).filter(([name]) =>
+    !/^(HELM_|KUBE|KUSTOMIZE_|POD_NAMESPACE$)/.test(name)
+  );
+  return { ...Object.fromEntries(kept), KUBECONFIG: "/dev/null", KUBERC: "off", HELM_NO_PLUGINS: "1" };
+}
+
+/** Runs the first command whose program is installed. @param what a sentence that says why it is needed */
+async function render(what: string, commands: readonly [Renderer, ...Renderer[]]): Promise<string> {
+  for (const { program, args, details = [] } of commands) {
+    const found = await findOnPath(program);
+    if (found === null) continue;
+    const command = { program: found, args: [...args, ...details], env: neutralEnvironment() };
+    const { code, stdout, stderr } = await runCommand(command, cliPlatform());
+    if (code === 0) return stdout;
+    const flags = program === "helm" ? "--values and --set give it values; for other flags" : "to give it flags";
+    throw usageError(`${what}, and ${program} ${args[0]} fails: ${stderr.trim()}`, {
+      hint: `${flags}, pipe it in: ${commandText({ program, args })} | ... -f -`,
+    });
+  }
+  const [first] = commands;
+  throw usageError(`${what}, and ${first.program} is not on the PATH`, {
+    hint: `render it where ${first.program} is installed, and give the result: ${commandText(first)} > app.yaml`,
+  });
+}
+
+function commandText({ program, args }: Command): string {
+  const quoted = args.map((each) => /^[\w./=-]+$/.test(each) ? each : `'${each.replaceAll("'", "'\\''")}'`);
+  return [program, ...quoted].join(" ");
+}
