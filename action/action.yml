@@ -35,8 +35,20 @@ inputs:
     description: Files, directories, kustomizations or charts, one on each line. The action surveys them and creates no cluster.
     default: ""
   survey_cluster:
-    description: Path of a dump of the cluster whose nodes the survey uses.
+    description: Path of a dump of the cluster whose nodes the survey uses, as a file, a directory or an archive.
     default: ""
+  namespace:
+    description: The namespace of a surveyed chart's release, and of the objects that name none.
+    default: ""
+  values:
+    description: Files of values for the surveyed chart, one on each line.
+    default: ""
+  set:
+    description: Values for the surveyed chart, as key=value, one on each line.
+    default: ""
+  recursive:
+    description: Whether the survey reads directories with their subdirectories.
+    default: "false"
   fail_on:
     description: The lowest severity of a finding that fails the step, error or warning.
     default: error
@@ -73,6 +85,10 @@ runs:
         INPUT_PACKAGE: ${{ inputs.package }}
         INPUT_SURVEY: ${{ inputs.survey }}
         INPUT_SURVEY_CLUSTER: ${{ inputs.survey_cluster }}
+        INPUT_NAMESPACE: ${{ inputs.namespace }}
+        INPUT_VALUES: ${{ inputs.values }}
+        INPUT_SET: ${{ inputs.set }}
+        INPUT_RECURSIVE: ${{ inputs.recursive }}
         INPUT_FAIL_ON: ${{ inputs.fail_on }}
         INPUT_ACCEPT: ${{ inputs.accept }}
         INPUT_ONLY: ${{ inputs.only }}

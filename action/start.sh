@@ -2,7 +2,7 @@
 # The one step of action.yml, which sets the INPUT_ variables.
 set -euo pipefail
 
-for input in INPUT_REGISTRY INPUT_INSTALL_ONLY INPUT_PREPARE_HOST; do
+for input in INPUT_REGISTRY INPUT_INSTALL_ONLY INPUT_PREPARE_HOST INPUT_RECURSIVE; do
   case ${!input} in
     true | false) ;;
     *)
@@ -12,6 +12,19 @@ for input in INPUT_REGISTRY INPUT_INSTALL_ONLY INPUT_PREPARE_HOST; do
       ;;
   esac
 done
+
+if [ -n "$INPUT_NAMESPACE$INPUT_VALUES$INPUT_SET" ] && [ -z "$INPUT_SURVEY" ]; then
+  echo "::error::The inputs namespace, values and set need the input survey"
+  exit 1
+fi
+
+# Appends the flag $1 to the array "flags", once with each line of $2.
+add_for_each_line() {
+  local line
+  while IFS= read -r line; do
+    if [ -n "$line" ]; then flags+=("$1=$line"); fi
+  done <<<"$2"
+}
 
 prefix=$(mktemp -d "$RUNNER_TEMP/sauropod.XXXXXX")
 package=$INPUT_PACKAGE
@@ -35,9 +48,11 @@ kind version
 if [ -n "$INPUT_SURVEY$INPUT_SURVEY_CLUSTER" ]; then
   report=$prefix/survey
   flags=("--out=$report" "--fail-on=$INPUT_FAIL_ON")
-  while IFS= read -r path; do
-    if [ -n "$path" ]; then flags+=("--file=$path"); fi
-  done <<<"$INPUT_SURVEY"
+  add_for_each_line --file "$INPUT_SURVEY"
+  add_for_each_line --values "$INPUT_VALUES"
+  add_for_each_line --set "$INPUT_SET"
+  if [ -n "$INPUT_NAMESPACE" ]; then flags+=("--namespace=$INPUT_NAMESPACE"); fi
+  if [ "$INPUT_RECURSIVE" = true ]; then flags+=(--recursive); fi
   if [ -n "$INPUT_SURVEY_CLUSTER" ]; then flags+=("--cluster=$INPUT_SURVEY_CLUSTER"); fi
   if [ -n "$INPUT_ACCEPT" ]; then flags+=("--accept=$INPUT_ACCEPT"); fi
   if [ -n "$INPUT_ONLY" ]; then flags+=("--only=$INPUT_ONLY"); fi
