@@ -72,6 +72,10 @@ export class RealCluster implements AsyncDisposable {
     return new RealCluster(upstream);
   }
 
+  get kubeconfig(): string {
+    return this.#upstream.kubeconfig;
+  }
+
   async kubectl(...args: string[]): Promise<string> {
     const { kubeconfig } = this.#upstream;
     const flags = [`--kubeconfig=${kubeconfig}`, `--cache-dir=${kubeconfig}.cache`];
