@@ -11,15 +11,16 @@ import {
   usageError,
 } from "../../../cluster/system/mod.ts";
 import { maxInputBytes } from "../limits.ts";
+import { isArchive, listArchive } from "./dumps/archive.ts";
 import { objectsWithCharts } from "./helm_sources.ts";
-import { isManifestName, listTree, mentionsObjects } from "./listing.ts";
+import { isManifestName, type Listing, listTree, mentionsObjects } from "./listing.ts";
 import { type AcceptOptions, acceptSources, readText } from "./manifests.ts";
 import { someOf, standardInput } from "./objects.ts";
 import { renderChart, renderKustomization } from "./render.ts";
 import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
 
 const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
-export const chartName = "Chart.yaml";
+const chartName = "Chart.yaml";
 
 /** Finds the objects of one file. @throws CliError */
 export type FileReader = (file: string, bytes: Uint8Array) => SourceObjects;
@@ -75,7 +76,10 @@ export async function readSource(
   if (path === standardInput.path) return readFile(standardInput.name, await readStandardInputBytes(maxInputBytes));
   refuseUrl(path);
   const rendered = await renderedAt(path);
-  if (rendered?.by === "helm") return await renderChart(rendered.operand, options);
+  if (rendered?.by === "helm") {
+    await refuseOtherArchive(rendered.operand);
+    return await renderChart(rendered.operand, options);
+  }
   if (rendered?.by === "kustomize") return await renderKustomization(rendered.operand);
   const names = await listDirectory(path).catch(() => null);
   if (names !== null && options.recursive) return await readRecursively(path, readFile);
@@ -94,6 +98,21 @@ export async function readSource(
   for (const file of files) parts.push(readFile(file, await readUserBytes(file, maxInputBytes)));
   const assumed = "The subdirectory is not read. -R reads it.";
   return joined(parts, directories.map((object) => ({ object, field: "", assumed })));
+}
+
+/** Returns whether an archive is a packaged chart, which has one directory with a Chart.yaml. */
+export function isPackagedChart({ files }: Listing): boolean {
+  return files.some(({ path }) => path.split("/")[1] === chartName);
+}
+
+/** A dump's archive has the same extension as a chart's, and helm's error for it would mislead. @throws CliError */
+async function refuseOtherArchive(path: string): Promise<void> {
+  if (await listDirectory(path).catch(() => null) !== null) return;
+  const bytes = await readUserBytes(path, maxInputBytes);
+  if (!await isArchive(path, bytes) || isPackagedChart(await listArchive(path, bytes))) return;
+  throw usageError(`Cannot use ${path} as manifests: the archive has no ${chartName}`, {
+    hint: "give a cluster's dump to --cluster, to from, or to bench as its input; unpack other manifests",
+  });
 }
 
 async function readRecursively(directory: string, readFile: FileReader): Promise<SourceObjects> {

@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib";
 import { concatBytes, fromUtf8 } from "../../../../base/bytes.ts";
 import type { TarEntry } from "../../../../containers/images/tar/types.ts";
 import { encodeEntry, entryWithDefaults } from "../../../../containers/images/tar/writer.ts";
-import { readCluster } from "../mod.ts";
+import { readCluster, readObjects } from "../mod.ts";
 import { listArchive } from "./archive.ts";
 import { kubectlGet, Scratch, tarGzOf, tarOf } from "./test_layouts.ts";
 
@@ -45,4 +45,10 @@ Deno.test("an archive's entries write no file and follow no symbolic link", asyn
   assert.deepEqual(objects.map(({ object }) => object.metadata?.name).sort(), ["absolute", "up"]);
   assert.equal(fromUtf8(Deno.readFileSync(outside)), node("outside"));
   assert.deepEqual([...Deno.readDirSync(scratch.root)].map(({ name }) => name).sort(), ["0", "1"]);
+});
+
+Deno.test("an archive that is no chart is refused as manifests before helm is looked for", async () => {
+  using scratch = new Scratch();
+  const path = scratch.write(tarGzOf(new Map([["dump/nodes.yaml", node("a")]])), "dump.tar.gz");
+  await assert.rejects(readObjects([{ path }]), /the archive has no Chart\.yaml/);
 });

@@ -3,9 +3,10 @@ import { experimentFormat } from "../../file/fields.ts";
 import { readExperiment } from "../../file/read.ts";
 import { redactedExperiment } from "../../file/redact.ts";
 import { runBench } from "../../../bench/pipeline.ts";
-import { survey, type SurveyOptions } from "../../../survey/of_files.ts";
+import { surveyInputOf } from "../../../survey/input.ts";
+import { plainCluster, survey, type SurveyOptions } from "../../../survey/of_files.ts";
 import { nameOf } from "../mod.ts";
-import { deployment, manifestText } from "../testing.ts";
+import { deployment, inputOf, manifestText } from "../testing.ts";
 import { generateCluster } from "./test_cluster.ts";
 import { clusterInfoDirectory, Scratch } from "./test_layouts.ts";
 
@@ -38,6 +39,19 @@ Deno.test("a finding's experiment reads the manifests with the survey's namespac
     "deployment/shop/web",
     "service/shop/web",
   ]);
+});
+
+Deno.test("a finding's experiment repeats the values, or reads a redacted copy if --set may hold a password", async () => {
+  const containers = [{ name: "c", image: "a", env: [{ name: "PASSWORD", value: "hunter2" }] }];
+  const given = { paths: ["chart"], read: await inputOf([deployment("web", { containers })]), fields: {} };
+  const plain = await plainCluster({});
+  const inputWith = (set: string) =>
+    surveyInputOf({ ...given, plain, options: { values: ["a.yaml"], set: [set] }, pathOf: (path) => `../${path}` });
+  assert.deepEqual(inputWith("n=2").clusterFields, { manifests: ["../chart"], values: ["../a.yaml"], set: ["n=2"] });
+  const { clusterFields, files } = inputWith("n=2,password=hunter2");
+  assert.deepEqual(clusterFields, { manifests: ["rendered-manifests.yaml"] });
+  assert.match(files["rendered-manifests.yaml"] ?? "", /name: web/);
+  assert.doesNotMatch(JSON.stringify(files), /hunter2/);
 });
 
 Deno.test("the reports quote an experiment without the values of its set that may be passwords", () => {

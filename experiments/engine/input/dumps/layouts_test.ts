@@ -97,6 +97,7 @@ Deno.test("every form of cluster-info dump -A gives the objects and answers of a
         ...inBothForms(scratch, `${format} directory`, files, seed),
         "stream": scratch.write(stream, "dump.txt"),
         "stream without logs": scratch.write(layouts.streamOf(without(files, /logs\.txt$/))),
+        "stream with trailing spaces": scratch.write(new TextDecoder().decode(stream).replaceAll("\n", " \n")),
         "compressed stream": scratch.write(gzipSync(stream), "dump.gz"),
         "stream in an archive": scratch.write(layouts.tarGzOf(new Map([["dump.log", stream]])), "dump.tar.gz"),
         "stream from PowerShell": scratch.write(Buffer.from(onWindows, "utf16le")),
@@ -128,6 +129,7 @@ Deno.test("a dump in which pods may be missing never fits, and the answer says w
   const bundle = layouts.supportBundle(cluster, "lists");
   const list = (keep: (object: KubeObject) => boolean) => layouts.kubectlGet(cluster.objects.filter(keep), "yaml");
   const inZoo = ({ kind, metadata }: KubeObject) => metadata?.namespace === "zoo" && kind === "Pod";
+  const zooPods = "cluster-resources/pods/zoo.json";
   const restricted = new Map([...without(bundle, /\/zoo\.json$/), ["cluster-resources/namespaces.json", "[]"]]);
   const selections = [["kube-system", "default"], ["default", "kube-system", "zoo"], [
     "kube-system",
@@ -148,6 +150,7 @@ Deno.test("a dump in which pods may be missing never fits, and the answer says w
     [without(bundle, /\/zoo\.json$/), /^unknown: .*zoo/],
     [new Map([...bundle, ["cluster-resources/pods-errors.json", '{"a": "forbidden"}']]), /^unknown: .*pods-errors/],
     [without(restricted, /kube-public/), /^unknown: .*only some namespaces/],
+    [new Map([...bundle, [zooPods, String(bundle.get(zooPods)).replace('"Pod"', '"pod"')]]), /^refused: .*not Pod/],
     [without(bundle, /^cluster-resources\/pods\//), /^refused: .*no list of pods/],
     [layouts.mustGather(cluster, ["default", "kube-system"]), /^unknown: .*only some namespaces/],
     [without(layouts.mustGather(cluster), /zoo\/(core\/)?pods/), /^unknown: .*zoo/],

@@ -24,7 +24,7 @@ export function textWithLogs(bytes: Uint8Array): string | null {
 }
 
 export function withoutLogs(text: string): TextWithoutLogs {
-  const start = new RegExp(`^${opening}(\\S+ of pod (\\S+)) ====$`, "gm");
+  const start = new RegExp(`^${opening}(\\S+ of pod (\\S+)) ====[ \\t]*$`, "gm");
   const parts: string[] = [];
   const pods = new Set<string>();
   let at = 0;

@@ -11,7 +11,7 @@ import { maxInputBytes } from "../../limits.ts";
 import { isManifestName, type Listing, listTree, mentionsObjects, textOrNothing } from "../listing.ts";
 import { someOf, standardInput } from "../objects.ts";
 import { renderChart } from "../render.ts";
-import { chartName, joined, readSource, refuseUrl, renderedAt, skippedFiles } from "../sources.ts";
+import { isPackagedChart, joined, readSource, refuseUrl, renderedAt, skippedFiles } from "../sources.ts";
 import type { ManifestOptions, SourceObjects } from "../types.ts";
 import { decompressed, isArchive, listArchive } from "./archive.ts";
 import { readDumpFile, readDumpText } from "./cluster_info.ts";
@@ -75,7 +75,7 @@ async function readArchive(file: string, bytes: Uint8Array, options: ManifestOpt
     files: listing.files.filter(({ path }) => !basename(path).startsWith(".")),
   });
   if (dump !== null) return await readTree(listing, dump);
-  if (listing.files.some(({ path }) => path.split("/")[1] === chartName)) return await renderChart(file, options);
+  if (isPackagedChart(listing)) return await renderChart(file, options);
   const parts: SourceObjects[] = [];
   const skipped: string[] = [];
   for (const { path, read } of listing.files) {

@@ -111,6 +111,9 @@ class TreeReading {
     const { kind = "", metadata } = object;
     const { namespace, name = "" } = metadata ?? {};
     const key = `${groupOf(object)} ${nameOf({ ...object, metadata: metadata ?? {} })}`;
+    if (info?.kind === "Pod" && kind !== "Pod") {
+      throw usageError(`Cannot use ${file}: ${name} has the kind "${kind}", not Pod`);
+    }
     if (this.#names.has(key)) return false;
     this.#names.add(key);
     if (!isBuiltIn(object)) return true;
