@@ -79,9 +79,10 @@ function columnsOf<Field extends string>(
     });
     // One column of a known format may hold several fields, as Slurm's AllocTRES does.
     const isFree = ({ index }: Column) => format.signature !== undefined || !chosen.has(index);
+    const isTaken = (each: Column) => !each.isOnRequest && (each.ambiguous !== "ignored" || each.title === field);
     const found = mapped.length > 0
       ? mapped.map((each) => ({ ...each, isMapped: true }))
-      : known.filter((each) => !each.isOnRequest && isFree(each));
+      : known.filter((each) => isTaken(each) && isFree(each));
     if (found.length > 0) columns[field] = found;
   }
   return columns;
@@ -97,10 +98,39 @@ export function ambiguityOf(columns: Columns<string>, hasOtherTitles: boolean): 
       return `${titles.join(" and ")} could both be ${field}: choose with --columns ${field}=NAME`;
     }
     const { ambiguous, isMapped, title } = found[0] ?? {};
-    if (ambiguous === undefined || isMapped || title === field || ambiguous === "inOwnTable" && isOwnTable) continue;
+    if (isMapped || title === field || !(ambiguous === "always" || ambiguous === "inOwnTable" && !isOwnTable)) continue;
     return `the title ${title} is ambiguous: --columns ${field}=${title} reads it as ${field}, and --columns ${field}= ignores it`;
   }
   return null;
+}
+
+/** Returns a note for each title whose meaning was open, and that was read or ignored without a question. */
+export function ambiguityNotes<Field extends string>(
+  { format, titles, columns }: Header<Field, TableFormat<Field>>,
+  mapping: ColumnMapping,
+): string[] {
+  const find = titleIndex(titles);
+  const taken = new Set(
+    Object.values<readonly Column[] | undefined>(columns).flat().filter((each) => each?.isMapped).map((each) =>
+      each?.index
+    ),
+  );
+  return Object.entries<readonly Source[] | undefined>(format.columns).flatMap(([field, sources = []]) =>
+    sources.flatMap(({ title: own, ambiguous }) =>
+      find(own).flatMap((index) => {
+        const title = titles[index]?.trim();
+        if (title === field || field in mapping || taken.has(index)) return [];
+        if (ambiguous === "read") {
+          return [
+            `The column ${title} is read as ${field}. If it means something else, --columns ${field}= ignores it.`,
+          ];
+        }
+        return ambiguous === "ignored"
+          ? [`The column ${title} is not used. --columns ${field}=${title} reads it as ${field}.`]
+          : [];
+      })
+    )
+  );
 }
 
 interface Line {

@@ -9,9 +9,9 @@ import type { ColumnReading, TableReading } from "../report/reading_types.ts";
 import { isUnitName } from "./cells.ts";
 import type { ColumnMapping, FieldInfo } from "./columns.ts";
 import { FieldReader } from "./field_reader.ts";
-import type { RowRule, TableFormat } from "./formats/format.ts";
+import type { RowRule, Source, TableFormat } from "./formats/format.ts";
 import { unsupportedTextOf } from "./formats/unsupported.ts";
-import { ambiguityOf, type Column, findHeader, type Header, titleIndex } from "./header.ts";
+import { ambiguityNotes, ambiguityOf, type Column, findHeader, type Header, titleIndex } from "./header.ts";
 import { cellsOf, type FreeText, lineAt, rejoined, splitRows, type Syntax } from "./rows.ts";
 
 type Cells = readonly string[];
@@ -134,7 +134,10 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
     const others = titles.map((title, index) => ({ index, title: title.trim() }))
       .filter(({ index, title }) => title !== "" && !taken.has(index));
     this.resources = others.filter(({ title }) => resourceTitle.test(title));
-    const ambiguity = format.signature ? null : ambiguityOf(columns, others.length > this.resources.length);
+    const ignored = Object.values<readonly Source[] | undefined>(format.columns).flat()
+      .flatMap((source) => source?.ambiguous === "ignored" ? this.#find(source.title) : []);
+    const hasOtherTitles = others.some(({ index, title }) => !resourceTitle.test(title) && !ignored.includes(index));
+    const ambiguity = format.signature ? null : ambiguityOf(columns, hasOtherTitles);
     if (ambiguity !== null) throw usageError(`Cannot use ${this.#placeOf(header.start)}: ${ambiguity}`);
   }
 
@@ -296,7 +299,7 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
         .filter((title, index) => title !== "" && !indexes.has(index) && !tested.has(index)),
       rows: this.#rows,
       leftOut: [...this.#leftOut.values()],
-      notes: this.format.notes ?? [],
+      notes: [...this.format.notes ?? [], ...ambiguityNotes(this.#header, this.#options.mapping ?? {})],
     };
   }
 }

@@ -23,10 +23,11 @@ export interface Source {
   /** Whether the column is read only if `--columns` names it. */
   readonly isOnRequest?: boolean;
   /**
-   * Other programs use this title for something else, so only its exact spelling is taken without a question. The
-   * value `inOwnTable` also accepts other spellings in a table that has no title but ours.
+   * Other programs use this title for something else, so only its exact spelling is taken without a question. With
+   * `always`, another spelling is refused, and with `inOwnTable` it is unless the table has no title but ours. With `read`
+   * and `ignored`, the report has a note that says which was done.
    */
-  readonly ambiguous?: "always" | "inOwnTable";
+  readonly ambiguous?: "always" | "inOwnTable" | "read" | "ignored";
 }
 
 /** Leaves out a row in which each of the named cells matches. It has no effect if the table lacks one of them. */

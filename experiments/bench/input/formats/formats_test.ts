@@ -215,8 +215,23 @@ Deno.test("the published tables of machines are recognised", () => {
   }
 });
 
+Deno.test("a table's Priority is read and its Nodes is not, each with a note, unless --columns decides", () => {
+  const lines = ["Name,CPU,Priority,Nodes", "a,2,5,2"];
+  const { pods, reading } = read(lines);
+  assert.deepEqual([pods.count, reading.unusedColumns], [1, ["Nodes"]]);
+  assert.ok(reading.columns.some(({ title, field }) => title === "Priority" && field === "priority"));
+  assert.deepEqual(reading.notes.filter((note) => note.startsWith("The column")), [
+    "The column Nodes is not used. --columns nodes=Nodes reads it as nodes.",
+    "The column Priority is read as priority. If it means something else, --columns priority= ignores it.",
+  ]);
+  assert.equal(read(["CPU,Nodes,Count", "1,2,3"]).pods.count, 3);
+  const decided = read(lines, "priority=,nodes=Nodes");
+  assert.deepEqual([decided.pods.count, decided.reading.unusedColumns], [2, ["Priority"]]);
+  assert.deepEqual(decided.reading.notes.filter((note) => note.startsWith("The column")), []);
+});
+
 Deno.test("a title that could change the meaning is refused until --columns takes or ignores it", () => {
-  for (const title of ["Group", "Priority", "Nodes", "End", "Count"]) {
+  for (const title of ["Group", "End", "Count"]) {
     const lines = [`cpu,queue,${title}`, "2,short,1"];
     const field = title.toLowerCase();
     assert.throws(() => read(lines), new RegExp(`the title ${title} is ambiguous: --columns ${field}=${title} reads`));
