@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { runVerb } from "../../cli/frame.ts";
-import type { Verb } from "../../cli/verb.ts";
-import { verbs } from "../../cli/verbs/mod.ts";
 import { versionRangeText } from "../../cluster/options/mod.ts";
+import { isAccepted, sauropodCalls } from "./calls.ts";
 import { lists, runByTutorial, runOnTutorialCluster, runWithOtherArguments, tutorials } from "./openings.ts";
 import { consoleBlocks, pageNames, readPage } from "./pages.ts";
 import { specialCommands, withoutComment } from "./special_commands.ts";
@@ -54,12 +52,6 @@ Deno.test("every tutorial is run as a whole, and each command that needs help th
 });
 
 Deno.test("the CLI's parser accepts every sauropod command in the console blocks of the manual", async () => {
-  const withoutAction = (verb: Verb): Verb => ({ ...verb, run: async () => {} });
-  const parsers = verbs.map((each) =>
-    "verbs" in each
-      ? { name: each.name, summary: each.summary, verbs: each.verbs.map(withoutAction) }
-      : withoutAction(each)
-  );
   // The tutorials use shell variables, and are run as a whole.
   const pages = ["../README.md", "../examples/README.md", ...pageNames().filter((name) => !tutorials.includes(name))];
   const calls = pages.flatMap((page) =>
@@ -68,15 +60,7 @@ Deno.test("the CLI's parser accepts every sauropod command in the console blocks
   assert.ok(calls.length > pages.length, "the commands were not found");
   const refused: string[] = [];
   for (const { page, args } of calls) {
-    if (await runVerb(parsers, args) !== 0) refused.push(`${page}: sauropod ${args.join(" ")}`);
+    if (!await isAccepted(args)) refused.push(`${page}: sauropod ${args.join(" ")}`);
   }
   assert.deepEqual(refused, []);
 });
-
-/** Returns the arguments of each call of sauropod in a shell command, except for calls that are shortened by `...`. */
-function sauropodCalls(command: string): string[][] {
-  const word = String.raw`'[^']*'|"[^"]*"|[^\s#|&)'"]+`;
-  return [...command.matchAll(new RegExp(String.raw`(?:^|sudo |&& |\| |\$\()sauropod((?: (?:${word}))+)`, "g"))]
-    .map(([, args = ""]) => [...args.matchAll(new RegExp(word, "g"))].map(([arg]) => arg.replace(/^['"]|['"]$/g, "")))
-    .filter((args) => !args.includes("..."));
-}

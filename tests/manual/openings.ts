@@ -84,4 +84,5 @@ export const lists: readonly string[] = [
   "performance.md",
   "reference.md",
   "store-format.md",
+  "upgrading.md",
 ];

@@ -35,6 +35,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:oracle": { args: ["2"], prints: /"agrees":1\b/ },
   // The shortest run of this task starts two browsers, so it only loads its jobs and refuses another.
   "soak:browsers": { args: ["none"], prints: /There is no job "none".*survey/s, exitCodes: [2] },
+  "soak:released": { args: ["up --all-in-one"], prints: passed, needsRoot: true },
   "soak:demo": { args: ["4"], prints: /^1 passed, 0 failed$/m },
   "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
   "soak:scheduler": { args: ["--filter", "floating-point shortcuts"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },

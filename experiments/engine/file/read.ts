@@ -84,8 +84,10 @@ export async function readExperiment(source: string, file: string, flags: Manife
 function renamed(variants: readonly Variant[], redacted: string): Variant[] {
   const builder = new ConfigBuilder(clusterFields);
   const documents = readDocuments(redacted).flatMap((tree) => expandVary(builder, tree));
+  // Two values of `cluster.set` that differ only in a password are equal after redaction, and then name no variant.
+  const areDistinct = new Set(documents.map(({ name }) => name)).size === variants.length;
   return variants.map((variant, i) => {
-    const { name = `variant ${i + 1}`, tree } = documents.length === variants.length && documents[i] || {};
+    const { name = "", tree } = documents.length === variants.length && documents[i] || {};
     const stepsTree = tree?.kind === "mapping" ? tree.entries.get("steps") : undefined;
     const round = stepsTree === undefined ? [] : readSteps(builder, stepsTree);
     const steps = variant.steps.map((step, number) => {
@@ -94,7 +96,7 @@ function renamed(variants: readonly Variant[], redacted: string): Variant[] {
       const twin = round[number % round.length];
       return { ...step, text: twin?.kind === step.kind && twin.line === step.line ? twin.text : step.kind };
     });
-    return { ...variant, name, steps };
+    return { ...variant, name: areDistinct ? name : `variant ${i + 1}`, steps };
   });
 }
 

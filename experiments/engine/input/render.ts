@@ -2,6 +2,7 @@
 import { join, resolve } from "node:path";
 import { apiVersionOf, resources } from "../../../api/resources.ts";
 import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
+import { shownWord } from "../../../base/shell.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
 import { objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
 import {
@@ -99,6 +100,5 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
 }
 
 function commandText({ program, args }: Command): string {
-  const quoted = args.map((each) => /^[\w./=-]+$/.test(each) ? each : `'${each.replaceAll("'", "'\\''")}'`);
-  return [program, ...quoted].join(" ");
+  return [program, ...args.map(shownWord)].join(" ");
 }
