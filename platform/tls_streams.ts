@@ -13,7 +13,8 @@ export interface TlsStreams {
   listen(
     address: Address,
     options: TlsListenOptions,
-    accept: (connection: ByteConnection, serverName: string) => void,
+    /** `protocol` is the one that ALPN chose, or "". */
+    accept: (connection: ByteConnection, serverName: string, protocol: string) => void,
   ): Promise<StreamListener>;
   /** Dials without verifying the server's certificate. @throws NetworkError, or the signal's reason */
   dialUnverified(address: Address, options: { alpn: string; signal: AbortSignal }): Promise<ByteConnection>;

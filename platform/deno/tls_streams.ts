@@ -31,6 +31,7 @@ export const tlsStreams: TlsStreams = {
       accept(
         connectionOf(socket, takeFlowControl(socket)),
         String(Reflect.get(socket, "servername") || "").toLowerCase(),
+        socket.alpnProtocol || "",
       );
     });
     await once(server.listen(at.port, at.host), "listening").catch((cause) => {

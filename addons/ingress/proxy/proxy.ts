@@ -7,6 +7,7 @@ import * as limits from "../limits.ts";
 import { BackendBalancer, type BackendDeps } from "./backends.ts";
 import { Forwarder } from "./forwarder.ts";
 import { serveHttp1Client } from "./serve_http1.ts";
+import { serveHttp2Client } from "./serve_http2.ts";
 import { Watchdog } from "./watchdog.ts";
 import { BufferedConnection } from "./wire.ts";
 
@@ -82,21 +83,27 @@ export class HttpProxy {
     const { network, tls } = this.#deps;
     const bound: BoundPort = { site, isClosed: false };
     const address = tcpAddress(this.#host, port);
-    const accept = (connection: ByteConnection, serverName = "") =>
-      void this.#serveConnection(bound, connection, serverName);
+    const accept = (connection: ByteConnection, serverName = "", protocol = "") =>
+      void this.#serveConnection(bound, connection, serverName, protocol);
     const options = { alpn: ["h2", "http/1.1"], certificateFor: (name: string) => certificateFor(bound.site, name) };
     bound.listener =
       await (site.isTls ? tls.listen(address, options, accept) : network.streams.listen(address, {}, accept));
     this.#boundPorts.set(port, bound);
   }
 
-  async #serveConnection(bound: BoundPort, connection: ByteConnection, serverName: string): Promise<void> {
+  async #serveConnection(
+    bound: BoundPort,
+    connection: ByteConnection,
+    serverName: string,
+    protocol: string,
+  ): Promise<void> {
     if (this.#connections >= limits.connectionsMax) return connection.close();
     this.#connections++;
     const client = { address: connection.remote.replace(/^tcp:\[?|\]?:\d+$/g, ""), serverName };
     const wire = new BufferedConnection(connection, this.#watchdog);
     try {
-      await serveHttp1Client(wire, {
+      // A client that chose HTTP/2 cannot read the 400 that HTTP/1.1 gives to a wrong preface.
+      await (protocol === "h2" ? serveHttp2Client : serveHttp1Client)(wire, {
         watchdog: this.#watchdog,
         isEnding: () => this.#isShuttingDown || bound.isClosed,
         handle: (head, body, call) => this.#forwarder.handle(bound.site, client, head, body, call),

@@ -209,3 +209,11 @@ Deno.test("HttpProxy keeps a proxied WebSocket open while its routing configurat
   socket.onopen = () => front.proxy.serve(planOf([]).sites).then(() => socket.send("still here"));
   assert.equal((await closed).reason, "still here");
 });
+
+Deno.test("HttpProxy answers a wrong preface with GOAWAY if the client chose HTTP/2 by ALPN", async () => {
+  await using front = await startProxy([]);
+  const address = front.urls[1].replace("https://localhost", "tcp:127.0.0.1");
+  const connection = await tls.dialUnverified(address, { alpn: "h2", signal: new AbortController().signal });
+  await connection.write(fromLatin1("INVALID CONNECTION PREFACE\r\n\r\n"));
+  assert.match(await heard(connection).finally(() => connection.close()), /This is not HTTP\/2$/);
+});

@@ -15,6 +15,12 @@ import {
 import { buildDirectResponse } from "./reply.ts";
 import type { BufferedConnection } from "./wire.ts";
 
+/** Serves a client that chose HTTP/2 by ALPN. */
+export function serveHttp2Client(wire: BufferedConnection, serving: ServerContext): Promise<void> {
+  wire.closeIn(clientIdleMs);
+  return serveHttp2(wire, emptyBytes, serving);
+}
+
 /** Serves an HTTP/2 client until its connection closes. @param begun the bytes already read from the connection */
 export async function serveHttp2(wire: BufferedConnection, begun: Uint8Array, serving: ServerContext): Promise<void> {
   let inFlight = 0;
