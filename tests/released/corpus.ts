@@ -17,7 +17,7 @@ export interface Corpus {
 
 /** These differences are intended. Each matches a line of {@linkcode differencesOf}, and docs/upgrading.md explains it. */
 const intendedDifferences: readonly RegExp[] = [
-  // The survey has since learnt to try the worst placement, which this shop does not survive on two nodes.
+  // The survey now reports errors that this release missed.
   /^da20a67c: chaos survey [^:]*: exits with 4 instead of 0/,
 ];
 
