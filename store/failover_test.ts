@@ -103,3 +103,15 @@ Deno.test("a client follows a store that has replaced its own, although that cou
   assert.notEqual(member("m0").status().leaderId, "m2");
   assert.equal((await world.complete(put(client, "v"))).revision, 2);
 });
+
+Deno.test("a leader that is stopped learns the outcome of its last write from the next leader", async () => {
+  const { world, pass, member, leader, followers: [next = "", other = ""] } = await startTrio();
+  // Neither its own disk nor the other follower lets it commit the write itself, and the next leader is far away.
+  Object.assign(world.host(leader).diskFaults, { syncSpikeRate: 1, syncSpikeMs: 200 });
+  world.network.partitionOneWay([other], [leader]);
+  world.network.setLink(next, other, { delayMs: 80 });
+  const written = put(member(leader).store, "last");
+  await pass(5);
+  void member(leader).stop();
+  assert.equal((await world.complete(written)).revision, 2);
+});

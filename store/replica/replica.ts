@@ -309,6 +309,11 @@ class RunningReplica<R> implements Replica<R> {
     if (this.#state.phase !== "running") return;
     this.#state.phase = "stopping";
     await this.transferLeadership();
+    // The next leader soon commits the writes that still wait here, which would otherwise end with an unknown outcome.
+    const { config: { timers }, deps } = this.#state;
+    for (let i = 0; i < timers.electionTicks && this.#requests.proposals.size > 0; i++) {
+      await deps.timers.sleep(timers.tickMs);
+    }
     await this.#release("the member was stopped");
   }
 
