@@ -17,8 +17,8 @@ export class Violation extends Error {
 
 const authority = createSimAuthority("failover");
 const adminTls = authority.issue("admin", ["system:masters"]);
-/** A healed cluster gets this long for anything that it owes. It covers TCP's and the informers' back-offs. */
-const livenessMs = 60_000;
+/** A healed cluster gets this long for anything that it owes. A lease that a backup saw end gets 60 s after a restore. */
+const livenessMs = 90_000;
 const pollMs = 100;
 
 /** Three members and some apiservers, each on a machine of its own, and the clients' ways to them. */

@@ -1,4 +1,4 @@
-/** Clients of etcd's API hold keys and a lock by leases, which they renew, abandon or revoke. */
+/** Clients hold keys and a lock of etcd's API by leases, which they renew, abandon or revoke. */
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { GrpcError } from "../../../platform/grpc/mod.ts";
 import { etcdCodec } from "../../../store/etcd/messages.ts";
@@ -37,7 +37,7 @@ export const judgeLeases: FailoverJudge = async (world, log) => {
   async function holdLease(client: EtcdClient): Promise<boolean> {
     const { store, platform: { timers } } = client;
     const beganAtMs = world.nowMs;
-    const { id, ttlSeconds } = await store.leaseGrant(pick(random, [1, 2, 2, 4]));
+    const { id, ttlSeconds } = await store.leaseGrant(pick(random, [1, 1, 2, 4]));
     const session: Session = {
       id,
       key: `${keyPrefix}${id}`,
@@ -86,7 +86,12 @@ export const judgeLeases: FailoverJudge = async (world, log) => {
     }
   }
 
-  const working = Promise.all(["c1", "c2", "c3", "c4"].map((host) => work(addEtcdClient(plane, host))));
+  const clients = ["c1", "c2", "c3", "c4"].map((host, index) => {
+    const client = addEtcdClient(plane, host);
+    // Half of the clients hold their leases as apiservers do, without a gateway that would wait for its own member.
+    return index % 2 === 0 ? client : { ...client, store: plane.connectStore(client.platform) };
+  });
+  const working = Promise.all(clients.map(work));
   plane.background(working);
   const nemesis = new Nemesis(plane);
   await nemesis.run({ durationMs: 10_000, faultMsMax: pick(random, [1_500, 6_000, 6_000]) });

@@ -53,12 +53,15 @@ export class Nemesis {
     const { world: { network }, watchFaults, repeatedMessages } = plane;
     const sometimes = (share: number, max: number) => random.next() < share ? random.next() * max : 0;
     this.#isActive = true;
-    network.setDefaultLink({ lossRate: sometimes(0.2, 0.02), resetRate: sometimes(0.3, 0.02) });
     repeatedMessages.rate = sometimes(0.5, 0.2);
     watchFaults.stallRate = sometimes(0.8, 0.5);
     watchFaults.stallMsMax = faultMsMax;
     watchFaults.cutRate = sometimes(0.5, 0.2);
     const kinds = Object.entries(this.#machineFaults()).filter(() => random.next() < 0.7);
+    // The simulator has no TCP keepalive, so a reset that a partition swallows would leave a watch open for ever.
+    const resetRate = kinds.some(([name]) => name.startsWith("partition")) ? 0 : sometimes(0.7, 0.02);
+    network.setDefaultLink({ lossRate: sometimes(0.2, 0.02), resetRate });
+    if (random.int(2) === 0) this.#spoilDisk(plane.cluster.leaderId() ?? memberIds[0], durationMs);
     this.#repeat(durationMs / (3 + random.int(8)), () => this.#strike(kinds, faultMsMax));
     for (const [name, fault] of Object.entries({ compaction: () => this.#compact(), ...ownFaults })) {
       if (random.next() < 0.7) this.#repeat(durationMs / (2 + random.int(8)), () => this.#attempt(name, fault));
@@ -104,6 +107,14 @@ export class Nemesis {
         },
       },
       partition: { hits: everyRole, begin: (victim) => this.#partition(victim) },
+      // A machine whose disk is attached over the network loses both at once.
+      "partition with its disk": {
+        hits: ["member"],
+        begin: (victim, durationMs) => {
+          const healers = [this.#partition(victim), slowSyncs(victim, 3 * durationMs)];
+          return () => healers.forEach((heal) => heal());
+        },
+      },
       "delayed messages": {
         hits: everyRole,
         begin: (victim, durationMs) => {
@@ -117,6 +128,14 @@ export class Nemesis {
       "slow disk": { hits: ["member"], begin: (victim) => slowSyncs(victim, 20 + random.int(600)) },
       "hung disk": { hits: ["member"], begin: (victim, durationMs) => slowSyncs(victim, 3 * durationMs) },
     };
+  }
+
+  /** Gives a member a disk that is slow now and then. What adapts to such a disk then meets the other faults. */
+  #spoilDisk(id: string, durationMs: number): void {
+    const { diskFaults } = this.#plane.world.host(id);
+    this.#count("bad disk", `of ${id}`);
+    Object.assign(diskFaults, { syncSpikeRate: 0.3, syncSpikeMs: 700 });
+    this.#healAfter(durationMs, () => void (diskFaults.syncSpikeRate = 0));
   }
 
   /** Hits one machine with up to three faults, which overlap. */
@@ -142,7 +161,7 @@ export class Nemesis {
   #partition(victim: string): () => void {
     const { network } = this.#plane.world;
     const random = this.#random;
-    const share = pick(random, [0, 0.5]);
+    const share = pick(random, [0, 0.5, 0.5]);
     const inside = this.#hosts().filter((host) =>
       host === victim || (this.#roleOf(host) !== "member" && random.next() < share)
     );

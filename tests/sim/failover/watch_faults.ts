@@ -1,8 +1,9 @@
+import { concatBytes, utf8 } from "../../../base/bytes.ts";
 import type { Prng } from "../../../base/prng.ts";
 import type { Timers } from "../../../platform/mod.ts";
 
-/** The bytes before a cut get this long to arrive, since a reset discards what is in flight. */
-const cutDelayMs = 50;
+/** A cut response ends in a line that is no JSON. A reset would discard the bytes before it, or be lost in a partition. */
+const cutMark = utf8("#\n");
 
 /**
  * Makes single watches slow, or breaks them in the middle of a chunk. It reads the response at the apiserver, because
@@ -31,9 +32,9 @@ export class WatchFaults {
         if (isCancelled) return;
         if (done) return sink.close();
         if (random.next() >= this.cutRate) return sink.enqueue(value);
-        sink.enqueue(value.subarray(0, 1 + random.int(value.length)));
-        await Promise.all([reader.cancel(), timers.sleep(cutDelayMs)]);
-        throw new Error("the connection was cut");
+        sink.enqueue(concatBytes([value.subarray(0, random.int(value.length)), cutMark]));
+        sink.close();
+        await reader.cancel();
       },
       cancel() {
         isCancelled = true;

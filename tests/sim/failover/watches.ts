@@ -44,7 +44,7 @@ export const judgeWatches: FailoverJudge = async (world, log) => {
   await nemesis.run({ durationMs: 5_000, faultMsMax: pick(random, [500, 2_000, 3_000]) });
   readers.isHealed = true;
   await plane.finish(writing, "the last write");
-  await plane.eventually(() => readers.active === 0 ? null : `a resumed watch does not advance: ${readers.waiting}`);
+  await plane.eventually(() => readers.active === 0 ? null : "a resumed watch does not advance");
   await plane.eventually(() => {
     for (const { informer, group } of informers) {
       const cached = describeObjects(informer.list());
@@ -121,8 +121,6 @@ class Readers {
   isHealed = false;
   judged = 0;
   active = 0;
-  /** Describes the watch that was opened last. */
-  waiting = "";
   readonly #plane: ControlPlane;
 
   constructor(plane: ControlPlane) {
@@ -145,8 +143,9 @@ class Readers {
   drawOldRevision(): number {
     const { random, history, cluster } = this.#plane;
     const compacted = Math.max(0, ...cluster.members().map((member) => member.status().compactRevision));
-    const nearCompaction = Math.min(history.revision, compacted - 2 + random.int(3));
-    return nearCompaction > 0 && random.int(2) === 0 ? nearCompaction : pick(random, history.changes).revision;
+    const revisions = [...new Set(history.changes.map(({ revision }) => revision))];
+    const nearCompaction = revisions[revisions.indexOf(compacted) - 2 + random.int(3)];
+    return compacted > 0 && random.int(2) === 0 && nearCompaction || pick(random, revisions);
   }
 
   /** Makes a consistent list, perhaps in pages, and returns its revision. @throws Violation */
@@ -180,7 +179,7 @@ class Readers {
       const name = `a watch from ${revision}${group === undefined ? "" : " with a selector"}`;
       const expected = new ExpectedEvents(history, revision, group);
       if (expected.next === null && world.nowMs >= endMs) return;
-      this.waiting = `${name} waits for ${expected.next?.text}`;
+      this.#plane.log(`${name} waits for ${expected.next?.text ?? "nothing"}`);
       const options = { resourceVersion: String(revision), allowWatchBookmarks: true, timeoutSeconds: 1 };
       const require = (problem: string | null) => problem === null || this.#plane.violated(`${name} ${problem}`);
       try {
