@@ -1,0 +1,114 @@
+/**
+ * `deno task soak:counters [--faults N]`: twenty clients increment counters in a live cluster, while its store's leader
+ * and its apiservers are killed and paused. Each counter must end between the increments that got 200, and those plus
+ * the ones of unknown outcome.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import type { ConfigMap } from "../../api/gen/types.ts";
+import { configMaps } from "../../api/resources.ts";
+import { ApiError, createRestClient, createTransport, type RestClient, wasNotSent } from "../../client/mod.ts";
+import { openKubeconfig } from "../../client/read_kubeconfig.ts";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+import { kubeconfigHost } from "../../platform/node/mod.ts";
+import { TestHome } from "../e2e/harness.ts";
+
+interface Tally {
+  readonly name: string;
+  acknowledged: number;
+  unknown: number;
+  refused: number;
+}
+
+const counters = 4;
+const clientsPerCounter = 5;
+const thinkMsMax = 400;
+/** These responses promise that nothing was changed. */
+const refusals = [409, 429, 503];
+
+/** Reads the counter and writes the next count, as the other clients of that counter do with equal bytes. */
+async function increment(client: RestClient, tally: Tally): Promise<void> {
+  const read = await client.get<ConfigMap>(configMaps, tally.name, "default").catch(() => null);
+  if (read === null) return;
+  try {
+    await client.update<ConfigMap>(configMaps, { ...read, data: { count: String(Number(read.data?.["count"]) + 1) } });
+    tally.acknowledged++;
+  } catch (error) {
+    if (wasNotSent(error) || (error instanceof ApiError && refusals.includes(error.code))) tally.refused++;
+    else tally.unknown++;
+  }
+}
+
+/** Returns the arguments of `chaos` for the fault of that number: kills and pauses take turns, as do their targets. */
+function faultArguments(number: number): string[] {
+  const target = number % 4 < 2 ? ["store", "--leader"] : [`apiserver-${Math.floor(number / 4) % 3}`];
+  return number % 2 === 0 ? ["kill", ...target] : ["pause", ...target, "--for", "700ms"];
+}
+
+async function soak(faults: number): Promise<number> {
+  await using test = await TestHome.make();
+  await test.clusterOk("up", "--workers", "0");
+  const access = await openKubeconfig(kubeconfigHost, { paths: [test.kubeconfig] });
+  const platform = createDenoPlatform({ component: "counters", logLevel: "error" });
+  const connect = () => createTransport(access, platform);
+  const transports = Array.from({ length: counters * clientsPerCounter + 1 }, connect);
+  using _closing = { [Symbol.dispose]: () => transports.forEach((transport) => transport.close()) };
+  const [judge, ...clients] = transports.map((each) =>
+    createRestClient(each, { encoding: "json", userAgent: "counter" })
+  );
+  if (judge === undefined) throw new Error("there is no client");
+  const tallies = Array.from(
+    { length: counters },
+    (_, i): Tally => ({ name: `c${i}`, acknowledged: 0, unknown: 0, refused: 0 }),
+  );
+  for (const { name } of tallies) {
+    await judge.create<ConfigMap>(configMaps, { metadata: { name, namespace: "default" }, data: { count: "0" } });
+  }
+
+  let isDone = false;
+  const working = Promise.all(
+    tallies.flatMap((tally, i) =>
+      clients.slice(i * clientsPerCounter, (i + 1) * clientsPerCounter).map(async (client) => {
+        while (!isDone) {
+          await increment(client, tally);
+          await delay(platform.random.next() * thinkMsMax);
+        }
+      })
+    ),
+  );
+  const acknowledged = () => tallies.reduce((sum, tally) => sum + tally.acknowledged, 0);
+  try {
+    for (let number = 0; number < faults; number++) {
+      const args = ["chaos", ...faultArguments(number)];
+      // The command is refused while its target has not come back from an earlier fault.
+      await test.until(args.join(" "), async () => (await test.cluster(args)).code === 0);
+      const wanted = acknowledged() + clients.length;
+      await until(() => acknowledged() >= wanted, { description: "increments after a fault", timeoutMs: 60_000 });
+      if ((number + 1) % 20 === 0) console.log(`${number + 1} faults, ${acknowledged()} increments`);
+    }
+  } finally {
+    isDone = true;
+    await working;
+  }
+
+  let failed = 0;
+  for (const { name, acknowledged, unknown, refused } of tallies) {
+    const read = () => judge.get<ConfigMap>(configMaps, name, "default").catch(() => undefined);
+    const count = Number((await until(read, { description: `a read of ${name}`, timeoutMs: 60_000 })).data?.["count"]);
+    const isRight = acknowledged <= count && count <= acknowledged + unknown;
+    if (!isRight) failed++;
+    const verdict = isRight ? "ok" : "WRONG";
+    console.log(`${name} is ${count}: ${acknowledged} got 200, ${unknown} unknown, ${refused} refused: ${verdict}`);
+  }
+  console.log(`${counters - failed} passed, ${failed} failed`);
+  return failed === 0 ? 0 : 1;
+}
+
+if (import.meta.main) {
+  const [flag = "--faults", text = "200", ...rest] = Deno.args;
+  if (flag === "--faults" && /^[1-9]\d*$/.test(text) && rest.length === 0) Deno.exitCode = await soak(Number(text));
+  else {
+    console.error("Usage: deno task soak:counters [--faults N]");
+    Deno.exitCode = 2;
+  }
+}
