@@ -167,6 +167,8 @@ export const promises: Readonly<Record<string, string>> = {
     take over another machine's pod range or volumes => cluster/operations/machines/node_origins_test.ts => claims another machine's pod CIDR
   `,
   "store.md": `
+    no key expires within its TTL => store/failover_test.ts => acknowledges no renewal of a lease
+    may or may not have happened => apiserver/lost_answer_test.ts => does not take another client's equal write
     itself once there is room => store/quota_test.ts => accepts writes again after a deletion
     only 10 s after a deletion => store/quota_test.ts => stays in NoSpace until a key is deleted
   `,
