@@ -172,7 +172,7 @@ export async function startMember(
   const unsubscribe = replica.onLeaderChange(onLeader);
   const unsubscribeRest = replica.onRestChange(() => server.leaderChanged());
   const unsubscribeFull = replica.onDiskFull(() => noSpaceMonitor.full());
-  const unsubscribeNotes = replica.onTold((from, note) => {
+  const unsubscribeNotes = replica.onNote((from, note) => {
     try {
       const { kind, fields } = decodePeerNote(note);
       if (kind === peerNoteKind.noSpace) front.raiseAlarm("NoSpace", from);

@@ -89,7 +89,7 @@ export function createMembership(
       }
       await replica.transferLeadership(id);
       if (replica.status().leaderId !== id) {
-        throw new StoreError("Unavailable", `Cannot sendNote whether ${id} leads: the handover took too long`);
+        throw new StoreError("Unavailable", `Cannot tell whether ${id} leads: the handover took too long`);
       }
     },
   };

@@ -298,7 +298,7 @@ class RunningReplica<R> implements Replica<R> {
     if (this.#state.phase !== "stopped") this.#state.transport.sendNote(member, note);
   }
 
-  onTold(listener: (from: string, note: Uint8Array) => void): () => void {
+  onNote(listener: (from: string, note: Uint8Array) => void): () => void {
     this.#noteListeners.add(listener);
     return () => void this.#noteListeners.delete(listener);
   }

@@ -146,7 +146,7 @@ export interface Replica<R> {
   /** Sends a short, best-effort message to another member, bypassing the log. */
   sendNote(member: string, note: Uint8Array): void;
   /** Subscribes to the messages that peers send with `sendNote`. Returns a function that unsubscribes. */
-  onTold(listener: (from: string, note: Uint8Array) => void): () => void;
+  onNote(listener: (from: string, note: Uint8Array) => void): () => void;
   /** Transfers leadership away from this member. Resolves when that is done or has timed out. */
   transferLeadership(target?: string): Promise<void>;
   /** Resolves with the error if the member stops itself after a disk failure or a bug. It must then be restarted. */

@@ -66,7 +66,7 @@ function replacedError(): StoreError {
 }
 
 function unknownOutcomeError(why: string): StoreError {
-  return new StoreError("Unavailable", `Cannot sendNote whether the write took effect: ${why}`);
+  return new StoreError("Unavailable", `Cannot tell whether the write took effect: ${why}`);
 }
 
 interface ReadWaiter {

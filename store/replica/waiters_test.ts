@@ -28,6 +28,14 @@ Deno.test("ProposalWaiters resolves a Raft proposal by index and term, and rejec
   assert.equal(waiters.size, 0);
 });
 
+Deno.test("ProposalWaiters.expire() says in a sentence that the write's outcome is unknown", () => {
+  const waiters = new ProposalWaiters<number>();
+  const messages: string[] = [];
+  waiters.add(7, { ...waiter(2).proposal, reject: ({ message }) => void messages.push(message) });
+  waiters.expire(101);
+  assert.match(messages.join("\n"), /^Cannot tell whether the write took effect: /);
+});
+
 Deno.test("ProposalWaiters.add() reports an unknown outcome for a proposal whose entry was truncated from the local log", () => {
   const waiters = new ProposalWaiters<number>();
   const cut = waiter(2);
