@@ -1,7 +1,8 @@
 /**
- * The kernel's memory layout, which must match asm/assembly/layout.ts (layout_test.ts checks this). Node columns hold
- * one float64 per node. A slot holds three int32 columns for one pod signature: the static plugins' code (0 passes),
- * the number of untolerated PreferNoSchedule taints, and the summed weights of preferred node affinity terms.
+ * The kernel's memory layout, which must match asm/assembly/layout.ts (scheduler/hot/hot_test.ts compares the two).
+ * Node columns hold one float64 per node. A slot holds three int32 columns for one pod signature: the static plugins'
+ * code (0 passes), the number of untolerated PreferNoSchedule taints, and the summed weights of preferred node
+ * affinity terms.
  */
 export const nodeColumns = {
   allocCpu: 0,

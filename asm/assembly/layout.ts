@@ -1,5 +1,6 @@
 // @ts-nocheck: AssemblyScript, compiled by asm/compiler.
-// The memory layout, which must match asm/layout.ts (layout_test.ts compares the two). Offsets are in elements.
+// The memory layout, which must match asm/layout.ts (scheduler/hot/hot_test.ts compares the two).
+// Offsets are in elements.
 
 // Indexes of the float64 columns, which hold one value per node. Column c starts at base + c * capacity * 8.
 export const ALLOC_CPU: usize = 0;

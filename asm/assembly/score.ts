@@ -43,6 +43,9 @@ import { addMeans } from "./strategy.ts";
 
 export { addScored, deriveScored } from "./strategy.ts";
 
+// A loop takes four nodes at a time. Their byte offset is `offset32` in a column of 32-bit values, and `offset64`, which is
+// twice that, in a column of 64-bit values.
+
 // A float32 from 256 to 512 is a fixed-point number with 15 bits of fraction, and one from 512 to 1,024 has 14. With these
 // offsets, the bits of half a percentage (for the fit) and of a quarter (for the balance) are a 16.16 fixed-point number.
 const FIT_OFFSET: f64 = 256;
@@ -109,8 +112,8 @@ export function flagShort(amounts: usize, count: usize, flags: usize, wanted: f6
   const want = f64x2.splat(wanted);
   const bits = i32x4.splat(bit);
   const kept = i32x4.splat(keeps != 0 ? -1 : 0);
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    v128.store(flags + slim, v128.or(v128.and(v128.load(flags + slim), kept), short4(amounts + (slim << 1), want, bits)));
+  for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+    v128.store(flags + offset32, v128.or(v128.and(v128.load(flags + offset32), kept), short4(amounts + (offset32 << 1), want, bits)));
   }
 }
 
@@ -154,24 +157,24 @@ export function filter(
   let feasible = zero;
   let maxTaints = zero;
   let maxAffinity = zero;
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    const wide = slim << 1;
-    let reason = short4(freePods + wide, one, podsBit);
-    reason = v128.or(reason, short4(freeCpu + wide, wantCpu, cpuBit));
-    reason = v128.or(reason, short4(freeMemory + wide, wantMemory, memoryBit));
+  for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+    const offset64 = offset32 << 1;
+    let reason = short4(freePods + offset64, one, podsBit);
+    reason = v128.or(reason, short4(freeCpu + offset64, wantCpu, cpuBit));
+    reason = v128.or(reason, short4(freeMemory + offset64, wantMemory, memoryBit));
     if (hasRarities) {
-      if (anyRequest != 0 && ephemeral > 0) reason = v128.or(reason, short4(freeEphemeral + wide, wantEphemeral, ephemeralBit));
-      if (extra != 0) reason = v128.or(reason, v128.load(extra + slim));
+      if (anyRequest != 0 && ephemeral > 0) reason = v128.or(reason, short4(freeEphemeral + offset64, wantEphemeral, ephemeralBit));
+      if (extra != 0) reason = v128.or(reason, v128.load(extra + offset32));
     }
     // The cached result for the pod's signature comes before NodeResourcesFit, and a node stops at its first failing
     // plugin.
-    const code = v128.load(codes + slim);
+    const code = v128.load(codes + offset32);
     reason = v128.or(code, v128.and(reason, i32x4.eq(code, zero)));
-    v128.store(reasons + slim, reason);
+    v128.store(reasons + offset32, reason);
     const fits = i32x4.eq(reason, zero);
     feasible = i32x4.sub(feasible, fits);
-    maxTaints = i32x4.max_s(maxTaints, v128.and(fits, v128.load(taints + slim)));
-    maxAffinity = i32x4.max_s(maxAffinity, v128.and(fits, v128.load(affinity + slim)));
+    maxTaints = i32x4.max_s(maxTaints, v128.and(fits, v128.load(taints + offset32)));
+    maxAffinity = i32x4.max_s(maxAffinity, v128.and(fits, v128.load(affinity + offset32)));
   }
   store<i32>(result + RESULT_FEASIBLE * 4, sumLanes(feasible));
   store<i32>(result + RESULT_MAX_TAINTS * 4, maxLane(maxTaints));
@@ -292,32 +295,32 @@ function estimate(
   const trusted = i32x4.splat((2 * MARGIN) << doublesBalance);
   const zero = f32x4.splat(0);
   let unsure = column(base, capacity, UNSURE);
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    const wide = slim << 1;
-    const unitMemory = v128.load(fitMemory + wide, 16);
+  for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+    const offset64 = offset32 << 1;
+    const unitMemory = v128.load(fitMemory + offset64, 16);
     let total = i32x4.splat(0);
     let fraction = i32x4.splat(-1);
     if (fitWeight != 0) {
       // Round cpu amounts often leave a whole percentage, which an estimate cannot resolve, so cpu is divided exactly.
-      const spareCpu = f32x4.pmax(f32x4.sub(v128.load(fitCpu + wide), fitWantCpu), zero);
+      const spareCpu = f32x4.pmax(f32x4.sub(v128.load(fitCpu + offset64), fitWantCpu), zero);
       fraction = f32x4.add(
-        f32x4.trunc(f32x4.div(spareCpu, v128.load(fitCpu + wide, 16))),
-        left4(v128.load(fitMemory + wide), unitMemory, fitWantMemory, fitLeast),
+        f32x4.trunc(f32x4.div(spareCpu, v128.load(fitCpu + offset64, 16))),
+        left4(v128.load(fitMemory + offset64), unitMemory, fitWantMemory, fitLeast),
       );
       total = i32x4.mul(i32x4.shr_u(i32x4.shl(fraction, 9), 25), fitWeights);
     }
     if (balanceWeight != 0) {
       const distance = i32x4.abs(i32x4.sub(
-        left4(v128.load(balanceCpu + wide), v128.load(balanceCpu + wide, 16), wantCpu, balanceLeast),
-        left4(v128.load(balanceMemory + wide), unitMemory, wantMemory, balanceLeast),
+        left4(v128.load(balanceCpu + offset64), v128.load(balanceCpu + offset64, 16), wantCpu, balanceLeast),
+        left4(v128.load(balanceMemory + offset64), unitMemory, wantMemory, balanceLeast),
       ));
-      let balance = i32x4.sub(v128.load(balanceMemory + wide, 16), distance);
+      let balance = i32x4.sub(v128.load(balanceMemory + offset64, 16), distance);
       if (doublesBalance != 0) balance = i32x4.add(balance, balance);
       total = i32x4.add(total, i32x4.mul(i32x4.shr_s(balance, 16), balanceWeights));
       fraction = i16x8.min_u(fraction, balance);
     }
-    v128.store(scores + slim, total);
-    store<u32>(unsure, slim);
+    v128.store(scores + offset32, total);
+    store<u32>(unsure, offset32);
     unsure += <usize> v128.any_true(i16x8.sub_sat_u(trusted, fraction)) << 2;
   }
   return unsure;
@@ -327,9 +330,9 @@ function estimate(
 function scoreNormalized(raw: usize, count: usize, scores: usize, most: i32, weight: i32): void {
   const divisor = f64x2.splat(<f64> most);
   const weights = i32x4.splat(weight);
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    const weighted = i32x4.mul(normalized4(v128.load(raw + slim), divisor), weights);
-    v128.store(scores + slim, i32x4.add(v128.load(scores + slim), weighted));
+  for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+    const weighted = i32x4.mul(normalized4(v128.load(raw + offset32), divisor), weights);
+    v128.store(scores + offset32, i32x4.add(v128.load(scores + offset32), weighted));
   }
 }
 
@@ -364,8 +367,8 @@ export function score(
   const fitWeight = sums == 0 ? anyFitWeight : 0;
   const end = estimate(base, capacity, count, scores, nonZeroWantCpu, nonZeroWantMemory, cpu, memory, fitWeight, balanceWeight, doublesBalance);
   for (let unsure = column(base, capacity, UNSURE); unsure < end; unsure += 4) {
-    const slim = <usize> load<u32>(unsure);
-    const group = base + (slim << 1);
+    const offset32 = <usize> load<u32>(unsure);
+    const group = base + (offset32 << 1);
     if (i64x2.all_true(v128.and(areRegular2(group, capacity), areRegular2(group + 16, capacity)))) {
       const fit = fitWeight == 0 ? i32x4.splat(0) : narrow(
         doubledFit2(group, capacity, f64x2.splat(nonZeroWantCpu), f64x2.splat(nonZeroWantMemory)),
@@ -375,7 +378,7 @@ export function score(
         doubledBalance2(group, capacity, f64x2.splat(cpu), f64x2.splat(memory)),
         doubledBalance2(group + 16, capacity, f64x2.splat(cpu), f64x2.splat(memory)),
       );
-      v128.store(scores + slim, i32x4.add(
+      v128.store(scores + offset32, i32x4.add(
         i32x4.mul(i32x4.shr_s(fit, 1), i32x4.splat(fitWeight)),
         i32x4.mul(i32x4.shr_s(balance, 1 - doublesBalance), i32x4.splat(balanceWeight)),
       ));
@@ -384,7 +387,7 @@ export function score(
     for (let i: usize = 0; i < 4; i++) {
       const fit = fitOfOne(group + i * 8, capacity, nonZeroWantCpu, nonZeroWantMemory);
       const balance = doubledBalanceOfOne(group + i * 8, capacity, cpu, memory) >> (1 - doublesBalance);
-      store<i32>(scores + slim + i * 4, fitWeight * fit + balanceWeight * balance);
+      store<i32>(scores + offset32 + i * 4, fitWeight * fit + balanceWeight * balance);
     }
   }
   if (sums != 0) addMeans(sums, count, scores, anyFitWeight, rounding);
@@ -399,10 +402,10 @@ export function score(
   // Each lane tracks its own best score and tie count.
   let best = i32x4.splat(-1);
   let ties = zero;
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
+  for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
     // For an infeasible node the comparison sets all bits, which makes its score -1.
-    const total = v128.or(i32x4.add(v128.load(scores + slim), untainted), i32x4.gt_s(v128.load(reasons + slim), zero));
-    v128.store(scores + slim, total);
+    const total = v128.or(i32x4.add(v128.load(scores + offset32), untainted), i32x4.gt_s(v128.load(reasons + offset32), zero));
+    v128.store(scores + offset32, total);
     ties = v128.andnot(ties, i32x4.gt_s(total, best));
     best = i32x4.max_s(best, total);
     ties = i32x4.sub(ties, i32x4.eq(total, best));

@@ -61,22 +61,22 @@ export function addScored(
     const first = v128.load32_splat(table);
     const steps = i32x4.splat(step);
     const lacking = i32x4.splat(LACKING);
-    for (let slim: usize = 0; slim < count << 2; slim += 16) {
-      const left = left4(free + (slim << 1), unit + (slim << 1), want);
+    for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+      const left = left4(free + (offset32 << 1), unit + (offset32 << 1), want);
       const terms = v128.and(i32x4.add(first, i32x4.dot_i16x8_s(left, steps)), i32x4.gt_s(lacking, left));
-      v128.store(sums + slim, i32x4.add(v128.load(sums + slim), terms));
+      v128.store(sums + offset32, i32x4.add(v128.load(sums + offset32), terms));
       most = i32x4.max_s(most, left);
     }
   } else {
     const tables = i32x4.splat(<i32> table);
-    for (let slim: usize = 0; slim < count << 2; slim += 16) {
-      const left = left4(free + (slim << 1), unit + (slim << 1), want);
+    for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+      const left = left4(free + (offset32 << 1), unit + (offset32 << 1), want);
       const at = i32x4.add(tables, i32x4.shl(left, 2));
       let terms = v128.load32_zero(<usize> i32x4.extract_lane(at, 0));
       terms = v128.load32_lane(<usize> i32x4.extract_lane(at, 1), terms, 1);
       terms = v128.load32_lane(<usize> i32x4.extract_lane(at, 2), terms, 2);
       terms = v128.load32_lane(<usize> i32x4.extract_lane(at, 3), terms, 3);
-      v128.store(sums + slim, i32x4.add(v128.load(sums + slim), terms));
+      v128.store(sums + offset32, i32x4.add(v128.load(sums + offset32), terms));
       most = i32x4.max_s(most, left);
     }
   }
@@ -99,15 +99,15 @@ export function addMeans(sums: usize, count: usize, scores: usize, weight: i32, 
   // Adding 2^23 to a small whole number leaves that number in the low bits.
   const bias = f32x4.splat(8388608);
   const one = i32x4.splat(1);
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    const sum = v128.load(sums + slim);
-    v128.store(sums + slim, i32x4.splat(0));
+  for (let offset32: usize = 0; offset32 < count << 2; offset32 += 16) {
+    const sum = v128.load(sums + offset32);
+    v128.store(sums + offset32, i32x4.splat(0));
     // Both numbers are below 2^18, so a quotient that is no multiple of a half is not rounded to one.
     const mean = f32x4.div(
       f32x4.convert_i32x4_s(v128.and(sum, scoreBits)),
       f32x4.convert_i32x4_s(i32x4.max_s(i32x4.shr_u(sum, TERM_WEIGHT_SHIFT), one)),
     );
     const whole = v128.xor(f32x4.add(f32x4.trunc(f32x4.add(mean, roundings)), bias), bias);
-    v128.store(scores + slim, i32x4.add(v128.load(scores + slim), i32x4.mul(whole, weights)));
+    v128.store(scores + offset32, i32x4.add(v128.load(scores + offset32), i32x4.mul(whole, weights)));
   }
 }
