@@ -27,7 +27,7 @@ export interface LeaderHint {
   readonly leaderId: string;
   readonly term: number;
   /** Whether the member is quiescent (slow heartbeats), so that the client must report overdue calls to it. */
-  readonly isResting: boolean;
+  readonly isQuiescent: boolean;
 }
 
 /** The connection broke or the leader changed before a response arrived. The call may or may not have run. */
@@ -122,7 +122,7 @@ export class Link {
 
   /** Wakes a quiescent member, so that it checks whether the leader is still alive. */
   reportOverdue(): void {
-    if (this.#leaderHint?.isResting) this.#connection?.send(pack([overdueCode, 0]));
+    if (this.#leaderHint?.isQuiescent) this.#connection?.send(pack([overdueCode, 0]));
   }
 
   /** Fails all pending calls with ConnectionLostError. */
@@ -251,7 +251,7 @@ export class Link {
           memberId: asText(message[2]),
           leaderId: asText(message[3]),
           term: asInteger(message[4]),
-          isResting: message[6] === true,
+          isQuiescent: message[6] === true,
         };
         this.#redials = 0;
         return this.#changed();

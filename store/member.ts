@@ -143,7 +143,7 @@ export async function startMember(
     timers: platform.timers,
     log: platform.log,
     clusterId: config.clusterId,
-    rest: replica,
+    quiescence: replica,
     metrics: platform.metrics,
   });
   const listener = await new MemberDialer(platform.network.frames, config)
@@ -170,7 +170,7 @@ export async function startMember(
     );
   };
   const unsubscribe = replica.onLeaderChange(onLeader);
-  const unsubscribeRest = replica.onRestChange(() => server.leaderChanged());
+  const unsubscribeQuiescence = replica.onQuiescenceChange(() => server.leaderChanged());
   const unsubscribeFull = replica.onDiskFull(() => noSpaceMonitor.full());
   const unsubscribeNotes = replica.onNote((from, note) => {
     try {
@@ -188,7 +188,7 @@ export async function startMember(
   let closing: Promise<void> | null = null;
   const close = async () => {
     unsubscribe();
-    unsubscribeRest();
+    unsubscribeQuiescence();
     unsubscribeFull();
     unsubscribeNotes();
     hashCheck.close();

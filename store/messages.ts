@@ -21,7 +21,7 @@ export const responseKind = {
   watchEvents: 3,
   watchProgress: 4,
   watchClosed: 5,
-  /** `[leader, 0, memberId, leaderId, term, clusterId?, isResting?]`, sent on connect, on change and as a heartbeat. */
+  /** `[leader, 0, memberId, leaderId, term, clusterId?, isQuiescent?]`, sent on connect, on change and as a heartbeat. */
   leader: 6,
 } as const;
 

@@ -284,7 +284,7 @@ class RemoteStore implements Store {
    * Starts a timer that reports an overdue call to quiescent members. Returns null if there are none, as under load.
    */
   #reportIfOverdue(): Timer | null {
-    if (!this.#links.some((link) => link.news?.isResting)) return null;
+    if (!this.#links.some((link) => link.news?.isQuiescent)) return null;
     return this.#deps.timers.schedule(storeLimits.clientOverdueMs, () => {
       for (const link of this.#links) link.reportOverdue();
     });

@@ -19,7 +19,7 @@ import { asInteger, encodeEvents, pack, unpack, WireError } from "./wire.ts";
 
 /** The client server's view of a member's quiescence (slow heartbeats). */
 export interface Quiescence {
-  isResting(): boolean;
+  isQuiescent(): boolean;
   overdue(): void;
 }
 
@@ -30,7 +30,7 @@ export class ClientServer {
   readonly #timers: Timers;
   readonly #log: Log;
   readonly #clusterId: string | undefined;
-  readonly #rest: Quiescence | undefined;
+  readonly #quiescence: Quiescence | undefined;
   readonly #dispatch: (question: readonly unknown[]) => Promise<unknown>;
   readonly #metrics: CallMetrics;
   readonly #sessions = new Set<Session>();
@@ -46,12 +46,12 @@ export class ClientServer {
       timers: Timers;
       log: Log;
       clusterId?: string;
-      rest?: Quiescence;
+      quiescence?: Quiescence;
       metrics?: Metrics;
     },
   ) {
     this.#metrics = callMetrics(parts.metrics ?? createMetrics());
-    this.#rest = parts.rest;
+    this.#quiescence = parts.quiescence;
     this.#clusterId = parts.clusterId;
     this.#front = parts.front;
     this.#dispatch = dispatcher(handlersOf(parts.front));
@@ -69,7 +69,7 @@ export class ClientServer {
       answer: this.#dispatch,
       metrics: this.#metrics,
       encode: (events) => this.#encode(events),
-      overdue: () => this.#rest?.overdue(),
+      overdue: () => this.#quiescence?.overdue(),
       ended: (error) => {
         this.#sessions.delete(session);
         if (error instanceof WireError) this.#log.warn("disconnected a client after a protocol error", { error });
@@ -95,7 +95,7 @@ export class ClientServer {
   #leaderMessage(): Uint8Array {
     const { memberId, leaderId, term } = this.#front.statusNow();
     const fields = [responseKind.leader, 0, memberId, leaderId, term];
-    if (this.#rest?.isResting()) return pack([...fields, this.#clusterId ?? null, true]);
+    if (this.#quiescence?.isQuiescent()) return pack([...fields, this.#clusterId ?? null, true]);
     return pack(this.#clusterId === undefined ? fields : [...fields, this.#clusterId]);
   }
 

@@ -7,7 +7,7 @@ export interface ClusterTimers {
     readonly batchesAppends?: boolean;
     /** As in etcd, only the election timeout reveals a killed leader, and not its closed connections. */
     readonly ignoresClosedConnections?: boolean;
-    readonly rest?: { readonly ticks: number; readonly maxRequests: number };
+    readonly quiescence?: { readonly ticks: number; readonly maxRequests: number };
   };
   readonly leaderElection: {
     readonly leaseDurationMs: number;

@@ -24,7 +24,7 @@ function electionMs({ store }: ClusterTimers): number {
 /** The store counts in heartbeats, so its election timeout is rounded to a whole number of them. */
 function withStore(timers: ClusterTimers, tickMs: number, timeoutMs: number): ClusterTimers {
   // An idle leader's longer interval would delay elections beyond the timeout that was asked for.
-  const { rest: _, ...store } = timers.store;
+  const { quiescence: _, ...store } = timers.store;
   return { ...timers, store: { ...store, tickMs, electionTicks: Math.round(timeoutMs / tickMs) } };
 }
 

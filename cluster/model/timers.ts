@@ -17,7 +17,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       heartbeatTicks: 1,
       electionTicks: 6,
       batchesAppends: true,
-      rest: { ticks: 10, maxRequests: 12 },
+      quiescence: { ticks: 10, maxRequests: 12 },
     },
     // The supervisor releases a killed leader's Lease, so the duration matters only for a hung leader. It must exceed a
     // renewal's latency on a heavily overloaded machine.

@@ -37,7 +37,7 @@ export type PeerFrame =
   /** Since version 5, in both directions of a connection between machines. */
   | { readonly kind: "keepalive" }
   /** Since version 6. The leader goes quiescent: its next heartbeat is `ticks` ticks away. */
-  | { readonly kind: "rest"; readonly ticks: number }
+  | { readonly kind: "quiesce"; readonly ticks: number }
   /** Since version 6. The sender has left quiescence, and the receiver must too. */
   | { readonly kind: "wake" }
   /** Refuses a hello: its sender was removed from the cluster. */
@@ -49,7 +49,7 @@ export type PeerFrame =
 
 /** Two members use the newest version that both support. */
 export const protocolVersions = { oldest: 4, newest: 6 } as const;
-/** The first version with `rest` and `wake`. */
+/** The first version with `quiesce` and `wake`. */
 export const quiescenceMinVersion = 6;
 
 const hello = 1;
@@ -61,7 +61,7 @@ const welcome = 6;
 const keepalive = 7;
 const superseded = 8;
 const refused = 9;
-const rest = 10;
+const quiesce = 10;
 const wake = 11;
 /** A message's wire code is `firstKind` plus its index in this list, so only append to it. */
 const kinds = [
@@ -125,8 +125,8 @@ export function encodePeerFrame(frame: PeerFrame): Uint8Array<ArrayBuffer> {
       writer.u8(refused);
       writer.text(frame.reason);
       break;
-    case "rest":
-      writer.u8(rest);
+    case "quiesce":
+      writer.u8(quiesce);
       writer.u8(frame.ticks);
       break;
     case "wake":
@@ -240,8 +240,8 @@ function readFrame(reader: ByteReader, link: { from: MemberId; to: MemberId }): 
       return { kind: "welcome", version: reader.u32() };
     case keepalive:
       return { kind: "keepalive" };
-    case rest:
-      return { kind: "rest", ticks: reader.u8() };
+    case quiesce:
+      return { kind: "quiesce", ticks: reader.u8() };
     case wake:
       return { kind: "wake" };
     case superseded:

@@ -59,7 +59,7 @@ const frames: readonly PeerFrame[] = [
   { kind: "removed" },
   { kind: "offer", version: 5 },
   { kind: "welcome", version: 5 },
-  { kind: "rest", ticks: 10 },
+  { kind: "quiesce", ticks: 10 },
   { kind: "wake" },
   { kind: "keepalive" },
   { kind: "superseded" },
@@ -71,7 +71,7 @@ const ignoredEvents: TransportEvents = {
   onMessage: () => {},
   wasRemoved: () => false,
   onNote: () => {},
-  onRest: () => {},
+  onQuiesce: () => {},
   onWake: () => {},
   onConnected: () => {},
   onConnectionLost: () => {},
@@ -313,6 +313,6 @@ Deno.test("Raft messages that pause and resume heartbeats when idle go only to p
     await world.run(world.nowMs + 100);
     transport.sendWake();
     await world.run(world.nowMs + 100);
-    deepEqual([transport.canRest, received.includes("wake")], [version === 6, version === 6]);
+    deepEqual([transport.canQuiesce, received.includes("wake")], [version === 6, version === 6]);
   }
 });

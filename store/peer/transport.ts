@@ -32,7 +32,7 @@ export interface TransportEvents {
   onMessage(message: Message): void;
   onNote(from: MemberId, note: Uint8Array): void;
   /** Called when the leader goes quiescent. Its next heartbeat is `ticks` ticks away. */
-  onRest(from: MemberId, ticks: number): void;
+  onQuiesce(from: MemberId, ticks: number): void;
   onWake(from: MemberId): void;
   /** Called when a connection arrives, whose hello timeout needs ticks. */
   onAccepted(): void;
@@ -173,7 +173,7 @@ export class Transport {
   }
 
   /** Whether all peers are connected and support quiescence. A leaving peer prevents it, since it needs ticks. */
-  get canRest(): boolean {
+  get canQuiesce(): boolean {
     return this.#peers.values().every(({ link, leavingTicks }) =>
       leavingTicks === null && link.canSend && link.version >= quiescenceMinVersion
     );
@@ -184,9 +184,9 @@ export class Transport {
     return this.#peers.size === 0 && this.#unidentified.size === 0;
   }
 
-  /** Announces quiescence to every peer. Check {@linkcode canRest} first. */
-  sendRest(ticks: number): void {
-    for (const { link } of this.#peers.values()) link.send({ kind: "rest", ticks });
+  /** Announces quiescence to every peer. Check {@linkcode canQuiesce} first. */
+  sendQuiesce(ticks: number): void {
+    for (const { link } of this.#peers.values()) link.send({ kind: "quiesce", ticks });
   }
 
   /** Wakes the peer `to`, or all peers if it is omitted. */
@@ -331,8 +331,8 @@ export class Transport {
         return this.#events.onMessage(frame.message);
       case "note":
         return this.#events.onNote(from, frame.data);
-      case "rest":
-        return this.#events.onRest(from, frame.ticks);
+      case "quiesce":
+        return this.#events.onQuiesce(from, frame.ticks);
       case "wake":
         return this.#events.onWake(from);
       case "chunk":

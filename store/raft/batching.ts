@@ -11,7 +11,7 @@ import { type RaftState, tallyVotes } from "./state.ts";
 /** The followers whose new entries wait for the next tick. */
 export function batchedFollowers(state: RaftState): readonly MemberId[] {
   const { config, log, peers, progress } = state;
-  if (config.batchesAppends !== true || state.isResting || state.savingTicks > 0) return [];
+  if (config.batchesAppends !== true || state.isQuiescent || state.savingTicks > 0) return [];
   if (state.transferTarget !== null || state.pendingChange > log.delivered) return [];
   return peers.filter((peer) => {
     const own = progress.get(peer);

@@ -11,7 +11,7 @@ import type { Progress } from "./progress.ts";
 import { readIndex } from "./reads.ts";
 import { advance, ready } from "./ready.ts";
 import { snapshotSent } from "./replication.ts";
-import { canQuiesce, skipQuiescedTicks } from "./rest.ts";
+import { canQuiesce, skipQuiescedTicks } from "./quiescence.ts";
 import { drawJitter } from "./roles.ts";
 import { RaftState } from "./state.ts";
 import { step } from "./step.ts";
@@ -63,7 +63,7 @@ export class Raft {
   }
 
   /** Whether this member is an idle leader, which may skip ticks. */
-  canRest(): boolean {
+  canQuiesce(): boolean {
     return canQuiesce(this.#state);
   }
 
@@ -74,7 +74,7 @@ export class Raft {
   }
 
   /** Called when this member and its peers are about to skip `ticks` ticks. */
-  rest(ticks: number): void {
+  quiesce(ticks: number): void {
     skipQuiescedTicks(this.#state, ticks);
   }
 

@@ -48,7 +48,7 @@ export function sendAppends(state: RaftState, peer: MemberId): void {
     const commit = log.committed;
     if (progress.state === "replicate" && entries.length === 0 && !progress.nudge) {
       // During quiescence the next heartbeat is too late for readers on the follower.
-      if (progress.commitIsUrgent || state.isResting) sendCommit(state, peer, progress);
+      if (progress.commitIsUrgent || state.isQuiescent) sendCommit(state, peer, progress);
       return;
     }
     state.messages.push({ kind: "append", ...envelope(state, peer), prevIndex, prevTerm, entries, commit });

@@ -42,8 +42,8 @@ export class RaftState {
   vote: MemberId | null;
   leader: MemberId | null = null;
   wantsCommits = true;
-  /** Whether ticks are being skipped; see rest.ts. */
-  isResting = false;
+  /** Whether ticks are being skipped; see quiescence.ts. */
+  isQuiescent = false;
 
   // When to campaign: campaign.ts, tick.ts, connections.ts
   /** Times the leader's silence. It restarts with every campaign. */

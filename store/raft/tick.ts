@@ -9,7 +9,7 @@ import { type RaftState, tallyVotes } from "./state.ts";
 import { reconsiderPreVote } from "./voting.ts";
 
 export function tick(state: RaftState): void {
-  state.isResting = false;
+  state.isQuiescent = false;
   learnFromDisk(state);
   if (state.role === "leader") return tickLeader(state);
   state.electionTimer.tick();

@@ -22,7 +22,7 @@ export const retainedEntriesFraction = 0.5;
 export const snapshotTimeSliceMs = 5;
 /** How often a member advances its watermark to the end of its log. */
 export const watermarkIntervalMs = 250;
-/** A resting follower wakes when the leader has been silent for this many of its slow heartbeats. */
+/** A quiescent follower wakes when the leader has been silent for this many of its slow heartbeats. */
 export const missedQuiescedHeartbeats = 2;
-/** Members do not rest for this many ticks after a stall, an overdue request or a missed heartbeat. */
+/** Members do not quiesce for this many ticks after a stall, an overdue request or a missed heartbeat. */
 export const quiesceCooldownTicks = 40;

@@ -13,7 +13,7 @@ import { readWatermark, unreachableWatermark, Watermark } from "../wal/watermark
 import { Applier } from "./applier.ts";
 import { Leadership } from "./leadership.ts";
 import { defaultLogResidentBytes, minRequestMs, requestTimeoutElections, watermarkIntervalMs } from "./limits.ts";
-import { Ticker } from "./pace.ts";
+import { Ticker } from "./ticker.ts";
 import { ReadyLoop } from "./ready_loop.ts";
 import { PendingRequests } from "./requests.ts";
 import { configurationAtStart, MemberTable } from "./member_table.ts";
@@ -21,7 +21,7 @@ import { Snapshotter } from "./snapshots.ts";
 import { type ReplicaState, runRaftInput } from "./state.ts";
 import type { Replica, ReplicaConfig, ReplicaDeps, ReplicaStatus, ReplicaTesting, StateMachine } from "./types.ts";
 
-/** A healthy cluster sends only these messages. Any other ends a rest. */
+/** A healthy cluster sends only these messages. Any other ends quiescence. */
 const routineMessages: ReadonlySet<Message["kind"]> = new Set(
   ["append", "appendAccepted", "commit", "heartbeat", "heartbeatAnswer", "readIndex", "readIndexAnswer"] as const,
 );
@@ -125,7 +125,7 @@ class RunningReplica<R> implements Replica<R> {
       { frames: deps.network.frames, log: deps.log, metrics: deps.metrics },
       {
         onMessage: (message) => runRaftInput(this.#state, () => this.#step(message)),
-        onRest: (member, ticks) => runRaftInput(this.#state, () => this.#ticker.toldToRest(member, ticks)),
+        onQuiesce: (member, ticks) => runRaftInput(this.#state, () => this.#ticker.toldToQuiesce(member, ticks)),
         onWake: () => runRaftInput(this.#state, () => this.#ticker.alert()),
         onNote: (member, note) => {
           if (this.#state.phase === "stopped") return;
@@ -269,11 +269,11 @@ class RunningReplica<R> implements Replica<R> {
     return this.#leadership.onChange(listener);
   }
 
-  isResting(): boolean {
-    return this.#ticker.isResting;
+  isQuiescent(): boolean {
+    return this.#ticker.isQuiescent;
   }
 
-  onRestChange(listener: () => void): () => void {
+  onQuiescenceChange(listener: () => void): () => void {
     return this.#ticker.onChange(listener);
   }
 

@@ -33,7 +33,7 @@ export interface ReplicaTimers {
   /** As in etcd, followers wait for the election timeout even if the leader's connection has closed. */
   readonly ignoresClosedConnections?: boolean;
   /** Enables quiescence: up to `maxRequests` per `ticks` (at most 255), the leader sends one heartbeat per `ticks`. */
-  readonly rest?: { readonly ticks: number; readonly maxRequests: number };
+  readonly quiescence?: { readonly ticks: number; readonly maxRequests: number };
 }
 
 export interface ReplicaConfig extends RouteConfig {
@@ -135,9 +135,9 @@ export interface Replica<R> {
   /** Subscribes to leader changes; null means no leader. Returns a function that unsubscribes. */
   onLeaderChange(listener: (leaderId: string | null) => void): () => void;
   /** Whether the member is quiescent. It then notices a dead leader late, unless a client reports `overdue`. */
-  isResting(): boolean;
-  /** Subscribes to changes of `isResting`. Returns a function that unsubscribes. */
-  onRestChange(listener: () => void): () => void;
+  isQuiescent(): boolean;
+  /** Subscribes to changes of `isQuiescent`. Returns a function that unsubscribes. */
+  onQuiescenceChange(listener: () => void): () => void;
   /** Called when a client's request has had no response for `storeLimits.clientOverdueMs`. */
   overdue(): void;
   /** Subscribes to non-fatal ENOSPC errors. Returns a function that unsubscribes. */

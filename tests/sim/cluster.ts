@@ -172,12 +172,14 @@ export class SimCluster {
   #config(id: string): MemberConfig {
     const first = memberIds.some((name) => name === id);
     const members = (first ? memberIds : everyId).map(placeOf); // who joins is told of all that it may meet
-    const { snapshotEntries, segmentBytes, batchesAppends, restTicks, restRequests } = this.#swarm;
-    const rest = restTicks === 0 ? {} : { rest: { ticks: restTicks, maxRequests: restRequests } };
+    const { snapshotEntries, segmentBytes, batchesAppends, quiescentTicks, quiescentRequests } = this.#swarm;
+    const quiescence = quiescentTicks === 0
+      ? {}
+      : { quiescence: { ticks: quiescentTicks, maxRequests: quiescentRequests } };
     const config = { clusterId: this.#clusterId, id, members, join: !first, dataDirectory: directory };
     return {
       ...config,
-      timers: { ...timers, batchesAppends, ...rest },
+      timers: { ...timers, batchesAppends, ...quiescence },
       ...(this.#hasWatermarks ? { watermark: { path: "/members/watermark", expectsLog: false } } : {}),
       snapshotEntries,
       segmentBytes,

@@ -46,9 +46,9 @@ export interface Swarm {
   /** Share of crashes after which one member's data are gone or rolled back; 0: the members run without watermarks. */
   readonly forgetShare: number;
   readonly batchesAppends: boolean;
-  /** Ticks between the heartbeats of a resting leader (0: it never rests), and the requests that it takes in that time. */
-  readonly restTicks: number;
-  readonly restRequests: number;
+  /** Ticks between the heartbeats of a quiescent leader (0: it never is), and the requests that it takes in that time. */
+  readonly quiescentTicks: number;
+  readonly quiescentRequests: number;
 }
 
 export function drawSwarm(seed: number): Swarm {
@@ -97,8 +97,8 @@ export function drawSwarm(seed: number): Swarm {
     rotShare: some(0.15, 0.3),
     forgetShare: some(0.5, 1),
     batchesAppends: random.next() < 0.6,
-    restTicks: Math.ceil(some(0.6, 12)),
-    restRequests: 4 << random.int(8),
+    quiescentTicks: Math.ceil(some(0.6, 12)),
+    quiescentRequests: 4 << random.int(8),
   };
 }
 

@@ -38,9 +38,11 @@ export class ControlPlane {
 
   constructor(world: World, log: (line: string) => void, config: Partial<MemberConfig> & { tickMs: number }) {
     const swarm = { ...drawSwarm(world.seed), forgetShare: 0, failpointRate: 0 };
-    const { batchesAppends, restTicks, restRequests } = swarm;
-    const rest = restTicks === 0 ? {} : { rest: { ticks: restTicks, maxRequests: restRequests } };
-    const timers = { tickMs: config.tickMs, heartbeatTicks: 2, electionTicks: 6, batchesAppends, ...rest };
+    const { batchesAppends, quiescentTicks, quiescentRequests } = swarm;
+    const quiescence = quiescentTicks === 0
+      ? {}
+      : { quiescence: { ticks: quiescentTicks, maxRequests: quiescentRequests } };
+    const timers = { tickMs: config.tickMs, heartbeatTicks: 2, electionTicks: 6, batchesAppends, ...quiescence };
     this.world = world;
     this.random = world.random.fork();
     this.log = (line) => log(`${world.nowMs.toFixed(1)} ${line}`);

@@ -11,9 +11,9 @@ import { readWatermark } from "./wal/watermark.ts";
 const ids = ["a", "b", "c"];
 const members = ids.map((id) => ({ id, peerAddress: `unix:${id}.peer`, clientAddress: `unix:${id}.client` }));
 const plain: ReplicaTimers = { tickMs: 25, heartbeatTicks: 1, electionTicks: 6 };
-const fast: ReplicaTimers = { ...plain, batchesAppends: true, rest: { ticks: 10, maxRequests: 12 } };
+const fast: ReplicaTimers = { ...plain, batchesAppends: true, quiescence: { ticks: 10, maxRequests: 12 } };
 const upstream: ReplicaTimers = { tickMs: 100, heartbeatTicks: 1, electionTicks: 10, ignoresClosedConnections: true };
-const seeds = Number(Deno.env.get("REST_SEEDS") ?? 12);
+const seeds = Number(Deno.env.get("TIMING_SEEDS") ?? 12);
 
 function countingTimers(platform: Platform, count: () => void): Platform {
   const schedule: Timers["schedule"] = (delayMs, fn) =>
@@ -111,7 +111,7 @@ for (const fault of ["killed", "paused"] as const) {
         meansMs.push(sumMs / seeds);
       }
       const [plainMs = 0, fastMs = Infinity] = meansMs;
-      if (Deno.env.has("REST_SEEDS")) {
+      if (Deno.env.has("TIMING_SEEDS")) {
         console.log(`mean ${plainMs.toFixed(1)} ms without, ${fastMs.toFixed(1)} ms with`);
       }
       // The random part of the election timeout does not even out over few seeds.

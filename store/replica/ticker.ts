@@ -14,9 +14,9 @@ export interface TickWork {
 }
 
 /**
- * Schedules a member's ticks. A leader with few requests "rests" (goes quiescent): it ticks once per `rest.ticks` and
+ * Schedules a member's ticks. A leader with few requests goes quiescent: it ticks once per `quiescence.ticks` and
  * tells its followers, which then stop ticking. Load, a fault or an overdue client request wakes them (docs/adr/0021).
- * Where resting is off, a follower that hears its leader runs its ticks when messages arrive, and needs a timer only for
+ * Where quiescence is off, a follower that hears its leader runs its ticks when messages arrive, and needs a timer only for
  * every few. An idle member without peers has no timer at all.
  * Raft's safety does not depend on clocks, so a bug here can only cause delays.
  */
@@ -30,14 +30,14 @@ export class Ticker {
   #deferredTicks = 0;
   /** Whether the timer was stopped because this member is alone and idle. */
   #isParked = false;
-  #isResting = false;
+  #isQuiescent = false;
   /** When tick skipping began, or null if no ticks are being skipped. */
   #skippedSinceMs: number | null = null;
-  /** The ticks until a leader next decides whether to rest. */
+  /** The ticks until a leader next decides whether to quiesce. */
   #awakeTicks = 0;
   /** The number of requests since that decision was last made. */
   #requests = 0;
-  /** When the leader was last heard. It is not kept while a member that can rest is awake. */
+  /** When the leader was last heard. It is not kept while a member that can quiesce is awake. */
   #leaderHeardAtMs = -Infinity;
 
   constructor(state: ReplicaState, work: TickWork) {
@@ -45,13 +45,13 @@ export class Ticker {
     this.#work = work;
   }
 
-  get isResting(): boolean {
-    return this.#isResting;
+  get isQuiescent(): boolean {
+    return this.#isQuiescent;
   }
 
   /** Whether ticks may be skipped or deferred, so that messages must be reported to `heardLeader` or `wake`. */
   get followsMessages(): boolean {
-    return this.#isResting || this.#state.config.timers.rest === undefined;
+    return this.#isQuiescent || this.#state.config.timers.quiescence === undefined;
   }
 
   onChange(listener: () => void): () => void {
@@ -69,7 +69,7 @@ export class Ticker {
 
   requested(): void {
     this.unpark();
-    if (++this.#requests > (this.#state.config.timers.rest?.maxRequests ?? Infinity)) this.wake();
+    if (++this.#requests > (this.#state.config.timers.quiescence?.maxRequests ?? Infinity)) this.wake();
   }
 
   heardLeader(): void {
@@ -79,9 +79,9 @@ export class Ticker {
   /** Restarts the timer of a member that was alone and idle. */
   unpark(): void {
     if (!this.#isParked || this.#state.phase === "stopped") return;
-    const { rest } = this.#state.config.timers;
-    if (rest === undefined) this.#schedule(1);
-    else this.#rest(rest.ticks, rest.ticks);
+    const { quiescence } = this.#state.config.timers;
+    if (quiescence === undefined) this.#schedule(1);
+    else this.#quiesce(quiescence.ticks, quiescence.ticks);
   }
 
   /** Runs the deferred ticks that are due. Call it before an input, so that the core sees both in their true order. */
@@ -97,19 +97,19 @@ export class Ticker {
   }
 
   /** Called when `from` announces that it will be silent for `ticks` ticks. */
-  toldToRest(from: MemberId, ticks: number): void {
+  toldToQuiesce(from: MemberId, ticks: number): void {
     const { raft, transport } = this.#state;
     if (raft.status().leader !== from) return transport.sendWake(from);
     this.#work.elapse(this.#takeSkipped());
-    this.#rest(ticks, missedQuiescedHeartbeats * ticks);
+    this.#quiesce(ticks, missedQuiescedHeartbeats * ticks);
   }
 
   /** Called when a client has waited `storeLimits.clientOverdueMs` for a response, which counts as leader silence. */
   overdue(): void {
     const { raft, config, deps } = this.#state;
     const { clientOverdueMs } = storeLimits;
-    if (this.#isResting && deps.clock.monotonic() - this.#leaderHeardAtMs >= clientOverdueMs) {
-      // Add one tick: without resting, the silence would have begun at the heartbeat before the request.
+    if (this.#isQuiescent && deps.clock.monotonic() - this.#leaderHeardAtMs >= clientOverdueMs) {
+      // Add one tick: without quiescence, the silence would have begun at the heartbeat before the request.
       raft.leaderOverdue(Math.floor(clientOverdueMs / config.timers.tickMs) + 1);
     }
     this.alert();
@@ -134,15 +134,15 @@ export class Ticker {
         Math.max(0, (this.#dueAtMs - deps.clock.monotonic()) / config.timers.tickMs - this.#deferredTicks),
       );
     }
-    if (!this.#isResting) return;
-    this.#awakeTicks = config.timers.rest?.ticks ?? 0;
+    if (!this.#isQuiescent) return;
+    this.#awakeTicks = config.timers.quiescence?.ticks ?? 0;
     this.#requests = 0;
     const { role, leader } = raft.status();
     if (role === "leader") transport.sendWake();
     else if (leader !== null) transport.sendWake(leader);
     // Followers wake together, so stagger their ticks. Otherwise a third of their elections would split the vote.
     this.#schedule(role === "leader" ? 0 : deps.random.next());
-    this.#setResting(false);
+    this.#setQuiescent(false);
   }
 
   #schedule(ticks: number): void {
@@ -166,35 +166,35 @@ export class Ticker {
   }
 
   #onTimer(): void {
-    const { raft, transport, config: { timers: { rest } } } = this.#state;
+    const { raft, transport, config: { timers: { quiescence } } } = this.#state;
     this.catchUp();
     this.#work.elapse(Math.max(1, this.#takeSkipped()));
-    if (rest === undefined) {
+    if (quiescence === undefined) {
       this.#work.tickCore();
-      return this.#scheduleWithoutRest();
+      return this.#scheduleWithoutQuiescence();
     }
-    const decides = this.#isResting || --this.#awakeTicks <= 0;
-    const rests = decides && this.#requests <= rest.maxRequests && raft.canRest() && transport.canRest;
+    const decides = this.#isQuiescent || --this.#awakeTicks <= 0;
+    const quiesces = decides && this.#requests <= quiescence.maxRequests && raft.canQuiesce() && transport.canQuiesce;
     this.#work.tickCore();
-    if (rests) {
+    if (quiesces) {
       this.#requests = 0;
-      this.#state.wake(); // Do this first, so that the heartbeat shares a write with the rest frame.
-      transport.sendRest(rest.ticks);
-      this.#rest(rest.ticks, rest.ticks);
+      this.#state.wake(); // Do this first, so that the heartbeat shares a write with the `quiesce` frame.
+      transport.sendQuiesce(quiescence.ticks);
+      this.#quiesce(quiescence.ticks, quiescence.ticks);
       if (this.#work.isAloneAndIdle()) this.#park();
       return;
     }
     if (decides) {
       this.wake();
       this.#requests = 0;
-      this.#awakeTicks = rest.ticks;
+      this.#awakeTicks = quiescence.ticks;
     }
     this.#schedule(1);
   }
 
-  #scheduleWithoutRest(): void {
+  #scheduleWithoutQuiescence(): void {
     const { raft, deps, config: { timers: { tickMs, electionTicks } } } = this.#state;
-    if (this.#work.isAloneAndIdle() && raft.canRest()) return this.#park();
+    if (this.#work.isAloneAndIdle() && raft.canQuiesce()) return this.#park();
     const { role, leader } = raft.status();
     const hearsLeader = role === "follower" && leader !== null &&
       deps.clock.monotonic() - this.#leaderHeardAtMs < 2 * tickMs;
@@ -210,11 +210,11 @@ export class Ticker {
     this.#isParked = true;
   }
 
-  #rest(ticks: number, timerTicks: number): void {
-    this.#state.raft.rest(ticks);
+  #quiesce(ticks: number, timerTicks: number): void {
+    this.#state.raft.quiesce(ticks);
     this.#skippedSinceMs = this.#state.deps.clock.monotonic();
     this.#schedule(timerTicks);
-    this.#setResting(true);
+    this.#setQuiescent(true);
   }
 
   /** Returns the skipped ticks, capped so that a local stall does not time out peers and requests. */
@@ -223,12 +223,12 @@ export class Ticker {
     if (this.#skippedSinceMs === null) return 0;
     const ticks = Math.round((deps.clock.monotonic() - this.#skippedSinceMs) / timers.tickMs);
     this.#skippedSinceMs = null;
-    return Math.min(ticks, timers.rest?.ticks ?? 1);
+    return Math.min(ticks, timers.quiescence?.ticks ?? 1);
   }
 
-  #setResting(isResting: boolean): void {
-    if (isResting === this.#isResting) return;
-    this.#isResting = isResting;
+  #setQuiescent(isQuiescent: boolean): void {
+    if (isQuiescent === this.#isQuiescent) return;
+    this.#isQuiescent = isQuiescent;
     for (const listener of this.#listeners) listener();
   }
 }

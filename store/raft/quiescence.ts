@@ -1,6 +1,6 @@
 import type { RaftState } from "./state.ts";
 
-/** Quiescence ("rest"), in which heartbeats slow down. replica/pace.ts decides when to use it. */
+/** Quiescence, in which heartbeats slow down. replica/ticker.ts decides when to use it. */
 
 /** Whether this member is an idle leader, and every follower is caught up and responded to the last heartbeat. */
 export function canQuiesce(state: RaftState): boolean {
@@ -15,7 +15,7 @@ export function canQuiesce(state: RaftState): boolean {
 
 /** Skips `ticks` ticks. They do not count as a peer's silence, but they do age the adaptive timeouts. */
 export function skipQuiescedTicks(state: RaftState, ticks: number): void {
-  state.isResting = true;
+  state.isQuiescent = true;
   state.slowDiskTicksLeft = Math.max(0, state.slowDiskTicksLeft - ticks);
   state.electionTimer.age(ticks);
   for (const { electionTimer } of state.progress.values()) electionTimer.age(ticks);
