@@ -3,8 +3,6 @@ export { type AuditFile, openAuditFile } from "./audit/log.ts";
 export { type AuditPolicy, parseAuditPolicy } from "./audit/policy.ts";
 export type { ApiServerConfig, FrontProxy, ServerConfig, ServerDeps, ServerTimings } from "./config.ts";
 export { type ApiServer, createApiServer } from "./server.ts";
-export type { Caller, ObjectAccess } from "./object_access.ts";
-export type { ObjectChange } from "./watchcache/object_watcher.ts";
 export { startApiServer } from "./serve.ts";
 export { type EncryptionRule, parseEncryptionConfiguration } from "./encryption/configuration.ts";
 export { configurationOfFlags, type OidcFlags, parseAuthenticationConfiguration } from "./authn/configuration.ts";

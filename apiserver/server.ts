@@ -46,8 +46,6 @@ import { flowControlFilter } from "./flowcontrol/filter.ts";
 import { registerGauges } from "./gauges.ts";
 import { IdleEvictingCache } from "./idle_cache.ts";
 import { limits } from "./limits.ts";
-import { ObjectAccess } from "./object_access.ts";
-import { hidePlaceholders } from "./placeholders.ts";
 import { handleNonResource, type NonResourceDeps, respondToUnknownPath } from "./plain_handler.ts";
 import { createComponents, type ServerComponents, withEncryption } from "./parts.ts";
 import { checkTimeout } from "./query.ts";
@@ -63,11 +61,18 @@ import type { ResourceCache } from "./watchcache/resource_cache.ts";
 import { handleSchedulingExplanation } from "./why.ts";
 import { WriteStreams } from "./write_streams.ts";
 
+export interface ServerInternals {
+  readonly parts: ServerComponents;
+  readonly store: ServerDeps["store"];
+  /** The watch caches of the built-in resources. */
+  readonly caches: readonly ResourceCache[];
+}
+
 /** The apiserver's request handler and lifecycle, without a network listener. */
 export interface ApiServer {
   handle(request: Request, context: RequestContext): Promise<Response>;
-  /** Opens the calls of an abridged simulation. It changes the store, which must be local and this server's alone. */
-  openObjectAccess(): ObjectAccess;
+  /** The parts behind the handler, on which `abridged/` builds its shortcuts. */
+  readonly internals: ServerInternals;
   /** Resolves when the watch cache is loaded and the bootstrap objects exist. */
   readonly ready: Promise<void>;
   stop(): Promise<void>;
@@ -132,10 +137,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
         );
       });
     },
-    openObjectAccess() {
-      hidePlaceholders(deps.store, caches);
-      return new ObjectAccess(parts);
-    },
+    internals: { parts, store: deps.store, caches },
     ready,
     stop: async () => {
       if (state.stopping) return;

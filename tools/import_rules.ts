@@ -89,6 +89,9 @@ const unrestrictedPackages = new Set(["tests", "bench", "experiments", "tools"])
 const cliEntries: readonly string[] = ["cluster/main.ts", "cluster/entry/up.ts"];
 const cliImporters: readonly string[] = ["cli/", ...cliEntries, "bench/", "tools/", "tests/"];
 
+const abridgedShortcuts = "apiserver/abridged/";
+const abridgedImporters: readonly string[] = [abridgedShortcuts, "cluster/sim/abridged/", "tests/"];
+
 /** Where npm packages may be imported, besides tests. Prefixes of paths. */
 const npmImporters: readonly string[] = [
   "platform/spdy/",
@@ -178,6 +181,13 @@ export function violatedImportRule(edge: Edge): string | null {
   if (!packages.has(source)) return `${source} is not a package: add it to tools/import_rules.ts`;
   if (target === "cli" && !isTest(from) && !cliImporters.some((prefix) => from.startsWith(prefix))) {
     return "cli is imported only by cluster/main.ts, bench, tools and tests";
+  }
+  if (to.startsWith(abridgedShortcuts) && !isTest(from) && !abridgedImporters.some((each) => from.startsWith(each))) {
+    return "apiserver/abridged skips validation, so only cluster/sim/abridged and tests import it";
+  }
+  // Otherwise a live process could reach the simulator's shortcuts in two steps.
+  if (from.startsWith("cluster/entry/") && to.startsWith("cluster/sim/") && !isTest(from)) {
+    return "an entry point starts a live process, so it does not import cluster/sim";
   }
   if (unrestrictedPackages.has(source) || cliEntries.includes(from) && target === "cli") return null;
   if (source === "cli" && target === "experiments") return null;

@@ -119,6 +119,28 @@ Deno.test("the layering check accepts allowed imports between the repository's p
   for (const [from, to] of forbidden) ok(violatedImportRule({ from, to }) !== null, `${from} -> ${to}`);
 });
 
+Deno.test("only the abridged simulation and tests may import the apiserver's shortcuts", () => {
+  const live = ["server", "mod", "registry/update", "watchcache/feed"].map((name) => `apiserver/${name}.ts`);
+  const others = [
+    "cluster/entry/apiserver.ts",
+    "cluster/wiring/apiserver.ts",
+    "cluster/sim/components.ts",
+    "bench/a.ts",
+  ];
+  for (const from of [...live, ...others]) {
+    for (const to of ["apiserver/abridged/mod.ts", "apiserver/abridged/routine_writes.ts"]) {
+      match(violatedImportRule({ from, to, dynamic: true }) ?? "", /skips validation/, `${from} -> ${to}`);
+    }
+  }
+  const throughSimulator = { from: "cluster/entry/apiserver.ts", to: "cluster/sim/abridged/control_plane.ts" };
+  match(violatedImportRule(throughSimulator) ?? "", /live process/);
+  for (
+    const from of ["cluster/sim/abridged/control_plane.ts", "apiserver/abridged/a.ts", "tests/sim/oracle/oracle.ts"]
+  ) {
+    equal(violatedImportRule({ from, to: "apiserver/abridged/mod.ts" }), null, from);
+  }
+});
+
 Deno.test("fileCycles() finds files that import each other's types", () => {
   const forth = { from: "cluster/model/a.ts", to: "cluster/model/b.ts" };
   const back = { from: forth.to, to: forth.from, typeOnly: true };

@@ -1,4 +1,5 @@
-import type { ApiServer, ObjectAccess, ObjectChange } from "../../../apiserver/mod.ts";
+import type { ObjectAccess, ObjectChange } from "../../../apiserver/abridged/mod.ts";
+import type { ApiServer } from "../../../apiserver/mod.ts";
 import { copyIfShared } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/mod.ts";
 import { BytesRequest } from "../../../platform/sim/portable.ts";

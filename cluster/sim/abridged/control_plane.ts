@@ -2,7 +2,8 @@
  * The API of an abridged simulation (ADR 61). One apiserver with a store in memory stands for all control
  * planes, and the other components call it directly for as long as their links have no fault.
  */
-import { type ApiServer, createApiServer, type ObjectAccess } from "../../../apiserver/mod.ts";
+import { type ObjectAccess, openObjectAccess } from "../../../apiserver/abridged/mod.ts";
+import { type ApiServer, createApiServer } from "../../../apiserver/mod.ts";
 import { must } from "../../../base/assert.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { SimHost } from "../../../platform/sim/mod.ts";
@@ -41,7 +42,7 @@ export class AbridgedControlPlane {
   }
 
   get objects(): ObjectAccess {
-    return this.#objects ??= this.server.openObjectAccess();
+    return this.#objects ??= openObjectAccess(this.server);
   }
 
   /** Starts an apiserver's process, which only passes the requests that reach its address on to the shared server. */

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { pods, type ResourceInfo } from "../../../api/resources.ts";
-import type { Caller } from "../../../apiserver/mod.ts";
+import type { Caller } from "../../../apiserver/abridged/mod.ts";
 import {
   type ListOptions,
   type ObjectList,

@@ -6,7 +6,7 @@
  * down to a race only if these runs differ in the same kind of event, and the verdicts must still be those of one of them.
  */
 import { isDeepStrictEqual } from "node:util";
-import { ParsedObjects } from "../../../apiserver/watchcache/parsed_objects.ts";
+import { ParsedObjects } from "../../../apiserver/abridged/parsed_objects.ts";
 import { prng } from "../../../base/prng.ts";
 import type { ExperimentReport } from "../../../experiments/engine/analysis/report.ts";
 import type { Experiment } from "../../../experiments/engine/file/types.ts";

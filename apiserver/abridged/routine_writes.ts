@@ -2,20 +2,20 @@
  * The writes that make up most of a cluster's work: renewals, statuses, endpoints and bindings. When one of Sauropod's own
  * components makes them in an abridged simulation, only the part that changes is decoded, and it is not validated.
  */
-import { asRecord, equalJson, type Json } from "../api/json_value.ts";
-import type { KubeObject } from "../api/meta.ts";
-import { applyMergePatch, applyStrategicMergePatch } from "../api/patch/mod.ts";
-import * as resources from "../api/resources.ts";
-import { fieldsOf } from "../api/rules/generic.ts";
-import { formatTime } from "../api/time.ts";
-import { invariant } from "../base/assert.ts";
-import { podTopologyLabels, withTopologyLabels } from "./admission/pod_topology.ts";
-import type { ServerComponents } from "./parts.ts";
+import { asRecord, equalJson, type Json } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { applyMergePatch, applyStrategicMergePatch } from "../../api/patch/mod.ts";
+import * as resources from "../../api/resources.ts";
+import { fieldsOf } from "../../api/rules/generic.ts";
+import { formatTime } from "../../api/time.ts";
+import { invariant } from "../../base/assert.ts";
+import { podTopologyLabels, withTopologyLabels } from "../admission/pod_topology.ts";
+import type { ServerComponents } from "../parts.ts";
 import { placeholder } from "./placeholders.ts";
-import type { Strategy } from "./registry/strategy.ts";
-import { keyOf } from "./registry/write.ts";
-import { bindPod } from "./subresources/binding.ts";
-import { type ParsedObjects, UnencodedEntry } from "./watchcache/parsed_objects.ts";
+import type { Strategy } from "../registry/strategy.ts";
+import { keyOf } from "../registry/write.ts";
+import { bindPod } from "../subresources/binding.ts";
+import { type ParsedObjects, UnencodedEntry } from "./parsed_objects.ts";
 
 export interface WriteTarget {
   readonly strategy: Strategy;

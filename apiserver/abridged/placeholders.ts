@@ -2,10 +2,10 @@
  * A routine write of an abridged simulation gives the store only a placeholder, and the watch cache the object. Most
  * versions of an object are replaced before anyone asks for their bytes, and are then never encoded.
  */
-import { fromUtf8 } from "../base/bytes.ts";
-import { type KeyValue, type RangeResponse, type Store, StoreError } from "../store/types.ts";
-import { parseCached, storedBytes } from "./watchcache/cached.ts";
-import type { ResourceCache } from "./watchcache/resource_cache.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
+import { type KeyValue, type RangeResponse, type Store, StoreError } from "../../store/types.ts";
+import { parseCached, storedBytes } from "../watchcache/cached.ts";
+import type { ResourceCache } from "../watchcache/resource_cache.ts";
 
 /** No object is encoded as a single byte. */
 export const placeholder = new Uint8Array([0]);

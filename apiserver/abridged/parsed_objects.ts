@@ -1,6 +1,12 @@
 import { getPath, text } from "../../api/json_value.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
-import { type CachedObject, cacheEntryFromBytes, parseCached, storedBytes, type StoredResource } from "./cached.ts";
+import {
+  type CachedObject,
+  cacheEntryFromBytes,
+  parseCached,
+  storedBytes,
+  type StoredResource,
+} from "../watchcache/cached.ts";
 
 export interface ParsedObject {
   /** The object without its managedFields. All readers share it, so none may modify it. */

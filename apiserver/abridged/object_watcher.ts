@@ -1,8 +1,8 @@
 import type { KubeObject } from "../../api/meta.ts";
-import { type CachedObject, type ChangeType } from "./cached.ts";
-import type { Change } from "./change.ts";
-import type { FlushPacer } from "./pacer.ts";
-import type { ResourceCache, Subscriber } from "./resource_cache.ts";
+import { type CachedObject, type ChangeType } from "../watchcache/cached.ts";
+import type { Change } from "../watchcache/change.ts";
+import type { FlushPacer } from "../watchcache/pacer.ts";
+import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
 
 export interface ObjectChange {
   readonly type: ChangeType | "BOOKMARK";

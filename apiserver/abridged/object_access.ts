@@ -2,26 +2,28 @@
  * Calls to the registry with objects in place of HTTP messages, for the abridged simulation. Defaults, validation and
  * admission apply, except to `routine_writes.ts`. Authentication, authorization, flow control and the encodings are left out.
  */
-import { stringifyWithBigints } from "../api/codec/json.ts";
-import type { KubeObject } from "../api/meta.ts";
-import { leases, pods, type ResourceInfo } from "../api/resources.ts";
-import { notFound } from "../api/status.ts";
-import { utf8 } from "../base/bytes.ts";
-import { peekText } from "../base/json_peek.ts";
-import type { PeerIdentity } from "../platform/mod.ts";
-import { anonymous, userOfCertificate } from "./authn/user.ts";
-import type { ServerComponents } from "./parts.ts";
-import type { WriteContext, WriteResult } from "./registry/context.ts";
-import { create } from "./registry/create.ts";
-import { patch } from "./registry/patch.ts";
-import { selectAll, type Selection, selectionOf } from "./registry/selection.ts";
-import type { Strategy } from "./registry/strategy.ts";
-import { update } from "./registry/update.ts";
-import { triggerOf } from "./registry/watch.ts";
-import { isSameKindSubresource } from "./subresources/handle.ts";
+import { stringifyWithBigints } from "../../api/codec/json.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { leases, pods, type ResourceInfo } from "../../api/resources.ts";
+import { notFound } from "../../api/status.ts";
+import { utf8 } from "../../base/bytes.ts";
+import { peekText } from "../../base/json_peek.ts";
+import type { PeerIdentity } from "../../platform/mod.ts";
+import { anonymous, userOfCertificate } from "../authn/user.ts";
+import type { ServerComponents } from "../parts.ts";
+import type { WriteContext, WriteResult } from "../registry/context.ts";
+import { create } from "../registry/create.ts";
+import { patch } from "../registry/patch.ts";
+import { selectAll, type Selection, selectionOf } from "../registry/selection.ts";
+import type { Strategy } from "../registry/strategy.ts";
+import { update } from "../registry/update.ts";
+import { triggerOf } from "../registry/watch.ts";
+import type { ApiServer } from "../server.ts";
+import { isSameKindSubresource } from "../subresources/handle.ts";
+import { hidePlaceholders } from "./placeholders.ts";
 import { type ObjectPatch, RoutineWrites, type WriteTarget } from "./routine_writes.ts";
-import { ParsedObjects, parseWithoutManagedFields } from "./watchcache/parsed_objects.ts";
-import { type ObjectSink, ObjectWatcher } from "./watchcache/object_watcher.ts";
+import { ParsedObjects, parseWithoutManagedFields } from "./parsed_objects.ts";
+import { type ObjectSink, ObjectWatcher } from "./object_watcher.ts";
 
 export interface Caller {
   readonly peer: PeerIdentity;
@@ -152,6 +154,12 @@ export class ObjectAccess {
     if (labelSelector === "" && fieldSelector === "") return selectAll;
     return selectionOf(cache.resource, new URLSearchParams({ labelSelector, fieldSelector }), this.#parts.features);
   }
+}
+
+/** Opens the calls to a server. This changes its store, which must be local and that server's alone. */
+export function openObjectAccess({ internals: { parts, store, caches } }: ApiServer): ObjectAccess {
+  hidePlaceholders(store, caches);
+  return new ObjectAccess(parts);
 }
 
 function contextOf({ peer, manager }: Caller): WriteContext {
