@@ -53,7 +53,7 @@ export class Nemesis {
     const { world: { network }, watchFaults, repeatedMessages } = plane;
     const sometimes = (share: number, max: number) => random.next() < share ? random.next() * max : 0;
     this.#isActive = true;
-    repeatedMessages.rate = sometimes(0.5, 0.2);
+    repeatedMessages.rate = sometimes(0.7, 0.6);
     watchFaults.stallRate = sometimes(0.8, 0.5);
     watchFaults.stallMsMax = faultMsMax;
     watchFaults.cutRate = sometimes(0.5, 0.2);
@@ -87,14 +87,20 @@ export class Nemesis {
       Object.assign(diskFaults, { syncSpikeRate: 1, syncSpikeMs });
       return () => void (diskFaults.syncSpikeRate = 0);
     };
+    const crash = (victim: string) => {
+      const options = { silent: random.int(3) === 0, keepDisk: random.int(2) === 0 };
+      if (this.#roleOf(victim) === "member") cluster.crash(victim, options);
+      else if (world.host(victim).running) world.host(victim).crash(options);
+      return () => this.#plane.revive(victim);
+    };
     return {
-      crash: {
+      crash: { hits: ["member", "apiserver"], begin: crash },
+      // A supervisor starts a killed process again at once.
+      restart: {
         hits: ["member", "apiserver"],
         begin: (victim) => {
-          const options = { silent: random.int(3) === 0, keepDisk: random.int(2) === 0 };
-          if (this.#roleOf(victim) === "member") cluster.crash(victim, options);
-          else if (world.host(victim).running) world.host(victim).crash(options);
-          return () => this.#plane.revive(victim);
+          this.#healAfter(random.next() * 20, crash(victim));
+          return () => {};
         },
       },
       pause: {

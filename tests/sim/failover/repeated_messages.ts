@@ -7,14 +7,14 @@ import type { CoreObserver } from "../cluster.ts";
 /** The number of messages of one kind that are kept for a member. */
 const keptMax = 48;
 /** Responses to repeated messages cause steps too, so without a pause the repeats would multiply. */
-const pauseMs = 100;
+const pauseMs = 10;
 
 /**
  * Delivers old Raft messages again, also to a member's later processes. Raft must tolerate that (paper §2), and the
  * simulated connections, which are reliable and ordered, would bring it about only by rare accidents.
  */
 export class RepeatedMessages implements CoreObserver {
-  /** The share of a member's steps after which it gets all kept messages of one kind again. */
+  /** The share of a member's steps after which it gets kept messages of one kind again. */
   rate = 0;
   readonly #random: Prng;
   readonly #keptByMember = new Map<string, Map<Message["kind"], Message[]>>();
@@ -40,7 +40,12 @@ export class RepeatedMessages implements CoreObserver {
         if (this.#now() >= pausedUntilMs && this.#random.next() < this.rate) {
           pausedUntilMs = this.#now() + pauseMs;
           const kinds = [...keptByKind.values()];
-          for (const message of kinds[Math.floor(this.#random.next() * kinds.length)] ?? []) core.step(message);
+          const kept = kinds[Math.floor(this.#random.next() * kinds.length)] ?? [];
+          // A request causes a response, and costs much more to repeat.
+          const requestIndex = Math.floor(this.#random.next() * kept.length);
+          for (const [index, message] of kept.entries()) {
+            if (message.kind.endsWith("Answer") || index === requestIndex) core.step(message);
+          }
         }
         return core.ready();
       },
