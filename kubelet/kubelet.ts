@@ -464,7 +464,9 @@ export function podHandlers(agentOf: (pod: Readonly<PodObject>) => NodeAgent | u
   return {
     added: changed,
     updated(old: Readonly<PodObject>, pod: Readonly<PodObject>): void {
-      if (old.metadata?.uid !== pod.metadata?.uid) agentOf(old)?.podDeleted(old);
+      // A restore can undo a bind, and the pod may then go to another of the nodes that share this informer.
+      const hasMoved = old.spec?.nodeName !== pod.spec?.nodeName;
+      if (hasMoved || old.metadata?.uid !== pod.metadata?.uid) agentOf(old)?.podDeleted(old);
       changed(pod);
     },
     deleted: (pod: Readonly<PodObject>) => agentOf(pod)?.podDeleted(pod),

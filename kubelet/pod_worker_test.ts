@@ -5,6 +5,7 @@ import { allContainers } from "../api/pods.ts";
 import { validatePodStatusUpdate } from "../api/rules/pod_status.ts";
 import type { RuleContext } from "../api/rules/types.ts";
 import { defaultFeatures } from "../api/versions/mod.ts";
+import { podHandlers } from "./kubelet.ts";
 import { podOf, TestNode } from "./testing.ts";
 
 const initContainers = [
@@ -351,4 +352,15 @@ Deno.test("a deleted pod that a restore brings back runs again, also if it was s
   node.put(pod);
   await node.pass(60_000);
   deepEqual(await node.running("p"), ["c"]);
+});
+
+Deno.test("a simulated node stops a pod that a restore has let another node take", async () => {
+  using node = new TestNode();
+  const pod = podOf("p");
+  node.put(pod);
+  await node.pass(2_000);
+  const sharedInformer = podHandlers(({ spec }) => spec?.nodeName === "node" ? node.agent : undefined);
+  sharedInformer.updated(pod, podOf("p", { nodeName: "other" }));
+  await node.pass(60_000);
+  deepEqual(await node.running("p"), []);
 });
