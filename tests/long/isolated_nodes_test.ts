@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 const objects = (path: string) => `
@@ -52,7 +53,7 @@ spec: { podSelector: { matchLabels: { app: other } }, policyTypes: [Ingress, Egr
 `;
 
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("up --isolate-nodes gives each worker its own ports and files", async (t) => {
+  testWith(["busybox"], "up --isolate-nodes gives each worker its own ports and files", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const flags = "--control-planes 1 --workers 2 --all-in-one --addons none --timers upstream --wait 240s";
     const up = await test.cluster(["up", "--isolate-nodes", ...flags.split(" ")], { timeoutMs: 250_000 });
