@@ -29,8 +29,6 @@ class Cluster {
   readonly world: World;
   readonly members = new Map<string, Member>();
   readonly saves = new Map<string, number>();
-  /** How many of each member's timers have fired. */
-  readonly wakeUps = new Map<string, number>();
   readonly store: Store;
 
   private constructor(seed: number) {
@@ -45,8 +43,7 @@ class Cluster {
     for (const id of ids) {
       const config = { clusterId: "c", id, members, dataDirectory: "/data", segmentBytes: 65_536, timers };
       const failpoint = (name: string) => void (name === "afterPersist" && saves.set(id, (saves.get(id) ?? 0) + 1));
-      const count = () => cluster.wakeUps.set(id, (cluster.wakeUps.get(id) ?? 0) + 1);
-      const platform = countingTimers(world.host(id).platform, count);
+      const { platform } = world.host(id);
       cluster.members.set(id, await world.complete(startMember(config, platform, { failpoint })));
     }
     await cluster.wait(1_500 + world.random.int(250));
@@ -167,14 +164,6 @@ Deno.test("idle Raft followers apply a new write within one tick, so that local 
     equal(new Set(cluster.statuses().map(({ revision }) => revision)).size, 1);
     await cluster.wait(300);
   }
-});
-
-Deno.test("with etcd's timers, a follower that hears its leader needs a timer only for every third tick", async () => {
-  const cluster = await Cluster.start(upstream);
-  cluster.wakeUps.clear();
-  await cluster.wait(10_000);
-  // The heartbeats to clients take another ten.
-  for (const [id, count] of cluster.wakeUps) ok(id === cluster.leader ? count >= 110 : count <= 45, `${id}: ${count}`);
 });
 
 Deno.test("with etcd's timers, followers give up a silent leader after 10 to 14 ticks, also after a stall of their own", async () => {

@@ -191,16 +191,14 @@ class RunningReplica<R> implements Replica<R> {
 
   #step(message: Message): void {
     const { raft } = this.#state;
-    this.#ticker.catchUp();
     raft.step(message);
-    if (!this.#ticker.followsMessages) return;
+    if (!this.#ticker.isQuiescent) return;
     if (!routineMessages.has(message.kind)) this.#ticker.wake();
     else if (message.from === raft.status().leader) this.#ticker.heardLeader();
   }
 
   #connectionChanged(tellCore: () => void): void {
     runRaftInput(this.#state, () => {
-      this.#ticker.catchUp();
       tellCore();
       this.#ticker.wake();
     });

@@ -1,6 +1,5 @@
 import type { Timer } from "../../platform/mod.ts";
 import { storeLimits } from "../limits.ts";
-import { silenceTimeoutFactor } from "../raft/limits.ts";
 import type { MemberId } from "../raft/messages.ts";
 import { missedQuiescedHeartbeats, quiesceCooldownTicks } from "./limits.ts";
 import { type ReplicaState, runRaftInput } from "./state.ts";
@@ -16,18 +15,14 @@ export interface TickWork {
 /**
  * Schedules a member's ticks. A leader with few requests goes quiescent: it ticks once per `quiescence.ticks` and
  * tells its followers, which then stop ticking. Load, a fault or an overdue client request wakes them (docs/adr/0021).
- * Where quiescence is off, a follower that hears its leader runs its ticks when messages arrive, and needs a timer only for
- * every few. An idle member without peers has no timer at all.
- * Raft's safety does not depend on clocks, so a bug here can only cause delays.
+ * An idle member without peers has no timer at all.
+ * Reads and lease renewals are confirmed by a quorum and never by a count of ticks, so a bug here can only cause delays.
  */
 export class Ticker {
   readonly #state: ReplicaState;
   readonly #work: TickWork;
   readonly #listeners = new Set<() => void>();
   #timer: Timer | null = null;
-  #dueAtMs = 0;
-  /** The ticks before `#dueAtMs` that have no timer of their own and have not run yet. */
-  #deferredTicks = 0;
   /** Whether the timer was stopped because this member is alone and idle. */
   #isParked = false;
   #isQuiescent = false;
@@ -37,7 +32,7 @@ export class Ticker {
   #awakeTicks = 0;
   /** The number of requests since that decision was last made. */
   #requests = 0;
-  /** When the leader was last heard. It is not kept while a member that can quiesce is awake. */
+  /** When the leader was last heard. It is kept only during quiescence. */
   #leaderHeardAtMs = -Infinity;
 
   constructor(state: ReplicaState, work: TickWork) {
@@ -47,11 +42,6 @@ export class Ticker {
 
   get isQuiescent(): boolean {
     return this.#isQuiescent;
-  }
-
-  /** Whether ticks may be skipped or deferred, so that messages must be reported to `heardLeader` or `wake`. */
-  get followsMessages(): boolean {
-    return this.#isQuiescent || this.#state.config.timers.quiescence === undefined;
   }
 
   onChange(listener: () => void): () => void {
@@ -82,18 +72,6 @@ export class Ticker {
     const { quiescence } = this.#state.config.timers;
     if (quiescence === undefined) this.#schedule(1);
     else this.#quiesce(quiescence.ticks, quiescence.ticks);
-  }
-
-  /** Runs the deferred ticks that are due. Call it before an input, so that the core sees both in their true order. */
-  catchUp(): void {
-    if (this.#deferredTicks === 0) return;
-    const { config, deps } = this.#state;
-    const aheadMs = this.#dueAtMs - deps.clock.monotonic();
-    while (this.#deferredTicks > 0 && this.#deferredTicks * config.timers.tickMs >= aheadMs) {
-      this.#deferredTicks--;
-      this.#work.elapse(1);
-      this.#work.tickCore();
-    }
   }
 
   /** Called when `from` announces that it will be silent for `ticks` ticks. */
@@ -129,11 +107,6 @@ export class Ticker {
     const { raft, transport, config, deps, phase } = this.#state;
     if (phase === "stopped") return;
     this.unpark();
-    if (this.#deferredTicks > 0) {
-      this.#schedule(
-        Math.max(0, (this.#dueAtMs - deps.clock.monotonic()) / config.timers.tickMs - this.#deferredTicks),
-      );
-    }
     if (!this.#isQuiescent) return;
     this.#awakeTicks = config.timers.quiescence?.ticks ?? 0;
     this.#requests = 0;
@@ -148,15 +121,13 @@ export class Ticker {
   #schedule(ticks: number): void {
     const { config, deps } = this.#state;
     const { tickMs, electionTicks } = config.timers;
-    this.#dueAtMs = deps.clock.monotonic() + ticks * tickMs;
-    this.#deferredTicks = 0;
+    const dueAtMs = deps.clock.monotonic() + ticks * tickMs;
     this.#isParked = false;
     this.#timer?.cancel();
     this.#timer = deps.timers.schedule(ticks * tickMs, () => {
       this.#timer = null;
       if (this.#state.phase === "stopped") return;
-      const lateMs = Math.round(deps.clock.monotonic() - this.#dueAtMs);
-      if (lateMs > tickMs) this.#deferredTicks = 0; // A local stall must not count as the leader's silence.
+      const lateMs = Math.round(deps.clock.monotonic() - dueAtMs);
       if (lateMs > tickMs * electionTicks / 2) {
         deps.log.warn("this member's event loop stalled", { lateMs });
         this.alert();
@@ -167,11 +138,10 @@ export class Ticker {
 
   #onTimer(): void {
     const { raft, transport, config: { timers: { quiescence } } } = this.#state;
-    this.catchUp();
     this.#work.elapse(Math.max(1, this.#takeSkipped()));
     if (quiescence === undefined) {
       this.#work.tickCore();
-      return this.#scheduleWithoutQuiescence();
+      return this.#work.isAloneAndIdle() && raft.canQuiesce() ? this.#park() : this.#schedule(1);
     }
     const decides = this.#isQuiescent || --this.#awakeTicks <= 0;
     const quiesces = decides && this.#requests <= quiescence.maxRequests && raft.canQuiesce() && transport.canQuiesce;
@@ -190,18 +160,6 @@ export class Ticker {
       this.#awakeTicks = quiescence.ticks;
     }
     this.#schedule(1);
-  }
-
-  #scheduleWithoutQuiescence(): void {
-    const { raft, deps, config: { timers: { tickMs, electionTicks } } } = this.#state;
-    if (this.#work.isAloneAndIdle() && raft.canQuiesce()) return this.#park();
-    const { role, leader } = raft.status();
-    const hearsLeader = role === "follower" && leader !== null &&
-      deps.clock.monotonic() - this.#leaderHeardAtMs < 2 * tickMs;
-    // No timeout can expire within these ticks, and a stall of this length is too short to raise the adaptive one.
-    const ticks = hearsLeader ? Math.max(1, Math.floor(electionTicks / silenceTimeoutFactor)) : 1;
-    this.#schedule(ticks);
-    this.#deferredTicks = ticks - 1;
   }
 
   #park(): void {
