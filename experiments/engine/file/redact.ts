@@ -1,5 +1,5 @@
 /** Removes from the text of an experiment what may be a password, because the reports quote that text. */
-import { CST, type Document, isAlias, isMap, isScalar, isSeq, Lexer, parseDocument, type Scalar } from "yaml";
+import { CST, type Document, isAlias, isMap, isScalar, isSeq, Lexer, parseAllDocuments, type Scalar } from "yaml";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
 import { redactedAssignments } from "../input/option_values.ts";
@@ -12,7 +12,7 @@ const command = /^(traffic\.(\d+\.)?pod\.command|(steps\.(\d+\.)?|targets\.[^.]+
 const commandWord = /^(traffic|steps|targets)\..*\b(run|command)\.\d+$/;
 /** A setting that was turned into a comment still holds its value. */
 const privateComment =
-  /\b(bearer|basic) \S|(passw|token|secret|auth|cookie|api.?key|headers|env|body|command|run)\w*"?\s*[:=]|:\/\/\S+@/i;
+  /\b(bearer|basic) \S|(passw|token|secret|auth|cookie|api.?key|headers|env|body|command|run)\w*"?\s*[:=]|\b(path|set)"?\s*:|:\/\/\S+@/i;
 
 /**
  * Returns the text with placeholders for headers, bodies, paths of requests, variables and the arguments of commands. It is
@@ -21,10 +21,13 @@ const privateComment =
  */
 export function redactedExperiment(source: string): string {
   const text = cleanPastedYaml(source);
-  const document = parseDocument(text);
-  const finder = new PrivateValueFinder(document);
-  finder.visit(document.contents, []);
-  const redacted = withoutPrivateComments(withReplacements(text, finder.replacements));
+  // The reader skips empty documents, so the experiment need not be the first.
+  const replacements = parseAllDocuments(text).flatMap((document) => {
+    const finder = new PrivateValueFinder(document);
+    finder.visit(document.contents, []);
+    return [...finder.replacements];
+  });
+  const redacted = withoutPrivateComments(withReplacements(text, new Map(replacements)));
   return redacted === text ? source : redacted;
 }
 

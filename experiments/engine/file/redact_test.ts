@@ -57,6 +57,17 @@ Deno.test("readExperiment() shows no password, in any style of YAML, and the run
   await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
+Deno.test("readExperiment() shows no password of an experiment that follows an empty document", async () => {
+  const text = `---\n# A licence.\n---\n${header}steps: [{ run: [login, marker] }]\n`;
+  assert.doesNotMatch(shownText(await readExperiment(text, "a.yaml")), /marker/);
+});
+
+Deno.test("readExperiment() drops a request's path and a chart's values from comments too", async () => {
+  const text =
+    `${header}steps: [{ sleep: 1s }]\n# path: /orders?key=marker\n# set: [db.key=marker]\n# The offset: 1s\n`;
+  assert.match((await readExperiment(text, "a.yaml")).source, /\n# redacted\n# redacted\n# The offset: 1s\n$/);
+});
+
 Deno.test("readExperiment() quotes a file without private values as it is, and drops a setting in a comment", async () => {
   const plain =
     `${header}# Kill a node.\ntraffic: [{ service: web, path: /healthz }]\nsteps: [{ run: [sh, check.sh] }]\n`;
