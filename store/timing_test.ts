@@ -117,6 +117,22 @@ for (const fault of ["killed", "paused"] as const) {
   }
 }
 
+Deno.test("members that an overdue request has woken are quiescent again within half a second", async () => {
+  const cluster = await Cluster.start(fast);
+  const { world } = cluster;
+  const tasksIn = async (delayMs: number) => {
+    const { executed } = world;
+    await cluster.wait(delayMs);
+    return world.executed - executed;
+  };
+  const idleTasks = await tasksIn(500);
+  world.host(cluster.leader).stall(2 * fast.tickMs);
+  await cluster.write(4 * fast.tickMs, (count) => count > 0);
+  ok(await tasksIn(400) > 2 * idleTasks, "the request has woken nobody");
+  const laterTasks = await tasksIn(500);
+  ok(laterTasks < 2 * idleTasks, `${laterTasks} tasks, and ${idleTasks} before`);
+});
+
 Deno.test("a silent leader is replaced within a second even without client requests", async () => {
   const cluster = await Cluster.start(fast);
   const { leader } = cluster;

@@ -24,5 +24,3 @@ export const snapshotTimeSliceMs = 5;
 export const watermarkIntervalMs = 250;
 /** A quiescent follower wakes when the leader has been silent for this many of its slow heartbeats. */
 export const missedQuiescedHeartbeats = 2;
-/** Members do not quiesce for this many ticks after a stall, an overdue request or a missed heartbeat. */
-export const quiesceCooldownTicks = 40;

@@ -126,7 +126,7 @@ class RunningReplica<R> implements Replica<R> {
       {
         onMessage: (message) => runRaftInput(this.#state, () => this.#step(message)),
         onQuiesce: (member, ticks) => runRaftInput(this.#state, () => this.#ticker.toldToQuiesce(member, ticks)),
-        onWake: () => runRaftInput(this.#state, () => this.#ticker.alert()),
+        onWake: () => runRaftInput(this.#state, () => this.#ticker.wake()),
         onNote: (member, note) => {
           if (this.#state.phase === "stopped") return;
           for (const listener of this.#noteListeners) listener(member, note);

@@ -1,7 +1,7 @@
 import type { Timer } from "../../platform/mod.ts";
 import { storeLimits } from "../limits.ts";
 import type { MemberId } from "../raft/messages.ts";
-import { missedQuiescedHeartbeats, quiesceCooldownTicks } from "./limits.ts";
+import { missedQuiescedHeartbeats } from "./limits.ts";
 import { type ReplicaState, runRaftInput } from "./state.ts";
 
 export interface TickWork {
@@ -90,13 +90,7 @@ export class Ticker {
       // Add one tick: without quiescence, the silence would have begun at the heartbeat before the request.
       raft.leaderOverdue(Math.floor(clientOverdueMs / config.timers.tickMs) + 1);
     }
-    this.alert();
-  }
-
-  /** Wakes up, and stays awake long enough for the adaptive timeouts to adjust. */
-  alert(): void {
     this.wake();
-    this.#awakeTicks = quiesceCooldownTicks;
   }
 
   /**
@@ -130,7 +124,7 @@ export class Ticker {
       const lateMs = Math.round(deps.clock.monotonic() - dueAtMs);
       if (lateMs > tickMs * electionTicks / 2) {
         deps.log.warn("this member's event loop stalled", { lateMs });
-        this.alert();
+        this.wake();
       }
       runRaftInput(this.#state, () => this.#onTimer());
     });
