@@ -1,3 +1,4 @@
+import { isLauncherGone, wasLaunched } from "../cluster/system/launcher.ts";
 import { CliError, exitCode, onSignals } from "../cluster/system/mod.ts";
 import { printProgress } from "./output.ts";
 
@@ -5,8 +6,7 @@ const launcherPollMs = 500;
 
 /** Calls `handler` once the Node process that launched this one is gone, because that cannot forward a SIGKILL. */
 export function onLauncherExit(handler: () => void): Disposable {
-  const isChild = () => Deno.env.get("SAUROPOD_LAUNCHER_PID") === String(Deno.ppid);
-  const timer = isChild() ? setInterval(() => isChild() || handler(), launcherPollMs) : undefined;
+  const timer = wasLaunched ? setInterval(() => isLauncherGone() && handler(), launcherPollMs) : undefined;
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 

@@ -13,3 +13,20 @@ Deno.test("runInterruptible() aborts its body when the launcher that started the
   }).output();
   assert.equal(new TextDecoder().decode(stdout), "aborted\n");
 });
+
+Deno.test("runInterruptible() aborts its body if the launcher was killed while the modules loaded", async () => {
+  const code = `
+    import "${import.meta.resolve("../cluster/main.ts")}";
+    const launcher = Deno.ppid;
+    Deno.kill(launcher, "SIGKILL");
+    while (Deno.ppid === launcher) await new Promise((resolve) => setTimeout(resolve, 10));
+    const { runInterruptible } = await import("${import.meta.resolve("./interruptible.ts")}");
+    await runInterruptible((signal) => new Promise(() => {
+      signal.onabort = () => (console.log("aborted"), Deno.exit());
+      setTimeout(Deno.exit, 10_000);
+    }));`;
+  const { stdout } = await new Deno.Command("sh", {
+    args: ["-c", 'SAUROPOD_LAUNCHER_PID=$$ "$0" eval "$1" & wait', Deno.execPath(), code],
+  }).output();
+  assert.equal(new TextDecoder().decode(stdout), "aborted\n");
+});

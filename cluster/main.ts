@@ -1,4 +1,5 @@
 // The entry point of the CLI, whose code is in cli/. Released scripts and shell completions run this path.
+import "./system/launcher.ts";
 import { exitOnOldDeno } from "./system/deno_version.ts";
 
 /** Changes to the user's directory, because `deno task` runs commands in the directory of deno.json. */

@@ -37,7 +37,12 @@ child.on("error", (error) => {
   console.error(` ✖ Cannot run Deno: ${error.message}`);
   process.exit(1);
 });
-child.on("exit", (code) => void stopForwarding().then(() => process.exit(code ?? 1)));
+child.on("exit", (code, signal) => {
+  // The child dies of such a signal until it has loaded its handlers, which exit with this code.
+  const isInterrupted = signal === "SIGINT" || signal === "SIGTERM";
+  if (signal !== null) console.error(isInterrupted ? " ✖ Interrupted" : ` ✖ Deno was ended by ${signal}`);
+  void stopForwarding().then(() => process.exit(code ?? (isInterrupted ? 130 : 1)));
+});
 
 /**
  * Passes on the standard streams, and the descriptors that arguments name, as `-f <(...)` does. Node closes inherited
