@@ -1,5 +1,4 @@
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
-import { stringifyWithBigints } from "../../../api/go_text.ts";
 import { isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
@@ -15,7 +14,7 @@ export interface ParsedManifest {
 }
 
 /** It is called with the kind of a document that is a list, such as `PodList`, before the list's items are yielded. */
-export type ListObserver = (kind: string) => void;
+export type ListObserver = (kind: string, list: KubeObject) => void;
 
 /** Parses YAML or JSON documents, flattening lists. @throws TypeError or YamlSyntaxError, with the line number */
 export function parseManifestText(text: string): KubeObject[] {
@@ -64,7 +63,7 @@ function* objectsOfDocument(document: string, lineBefore: number, onList: ListOb
     try {
       const header = parseYaml(list.withoutItems).value;
       if (isList(header)) {
-        onList(header.kind ?? "");
+        onList(header.kind ?? "", header);
         isObserved = true;
         for (const item of list.items) {
           for (const each of flattenLists(withKindOfList(item.parse(), header), line)) {
@@ -81,7 +80,7 @@ function* objectsOfDocument(document: string, lineBefore: number, onList: ListOb
     }
   }
   const value = parseAt(document, lineBefore);
-  if (!isObserved && isList(value)) onList(value.kind ?? "");
+  if (!isObserved && isList(value)) onList(value.kind ?? "", value);
   if (value !== undefined && value !== null) yield* flattenLists(value, lineBefore + firstLine(document)).drop(yielded);
 }
 
@@ -91,8 +90,15 @@ function parseAt(part: string, lineBefore: number): unknown {
   } catch (cause) {
     if (!(cause instanceof YamlSyntaxError)) throw cause;
     const message = cause.message.replace(/\bline (\d+)/, (_, line) => `line ${Number(line) + lineBefore}`);
-    throw new YamlSyntaxError(message, { cause });
+    throw new YamlSyntaxError(withoutValues(message));
   }
+}
+
+/** A password without quotes may be read as the name of an anchor or a tag, which the parser's message repeats. */
+function withoutValues(message: string): string {
+  return message.replace(/unknown anchor .*/s, "unknown anchor referenced; a value that begins with * needs quotes")
+    .replace(/(?<=line \d+: ).*\btag (name|handle|suffix)\b.*/s, "invalid tag; a value that begins with ! needs quotes")
+    .replace(/cannot decode .* as a /s, "cannot decode the value as a ");
 }
 
 function lineBreaksIn(text: string): number {
@@ -112,10 +118,26 @@ function* flattenLists(value: unknown, line: number): Generator<ParsedManifest> 
     throw new TypeError(`line ${line}: the list has no kind, so the file may be cut off`);
   }
   if (!isObject(value)) {
-    throw new TypeError(`line ${line}: not a Kubernetes object: ${stringifyWithBigints(value)?.slice(0, 100)}`);
+    throw new TypeError(`line ${line}: not a Kubernetes object: ${whyNoObject(value)}`);
   }
   if (!isList(value)) yield { object: value, line };
   else for (const item of value.items ?? []) yield* flattenLists(withKindOfList(item, value), line);
+}
+
+/** This names at most the top-level keys, because the values may be passwords and the message reaches CI logs. */
+function whyNoObject(value: unknown): string {
+  if (!isRecord(value)) return `it is ${Array.isArray(value) ? "a list" : "a single value"}, and not a mapping`;
+  const missing = ["apiVersion", "kind"].filter((key) => typeof value[key] !== "string");
+  const keys = Object.keys(value).filter((key) => /^[A-Za-z][\w.-]{0,39}$/.test(key));
+  const shown = keys.length === 0 ? "" : ` (its keys: ${keys.slice(0, 6).join(", ")}${keys.length > 6 ? ", ..." : ""})`;
+  const lack = `it has no ${missing.join(" and no ")}${shown}`;
+  if (missing.length === 1) return lack;
+  if ("Items" in value || "items" in value && "metadata" in value) {
+    return `${lack}. It looks like a dump of an old kubectl, whose lists have no kind: make it again with a newer one`;
+  }
+  return "metadata" in value || "spec" in value
+    ? lack
+    : `${lack}. If these are a chart's values, give them to --values`;
 }
 
 /** The items of a list that the API returns, such as a PodList, do not repeat their kind. */

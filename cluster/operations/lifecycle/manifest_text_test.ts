@@ -50,3 +50,23 @@ Deno.test("parseManifestText() reads a list item by item as it reads it whole, w
     { seed: 1, numRuns: 200 },
   );
 });
+
+Deno.test("parseManifestText() says what a document lacks, and repeats none of its values", () => {
+  const cases = [
+    ["kind: Secret\nstringData: { a: hunter2 }", /no apiVersion \(its keys: kind, stringData\)$/],
+    ["adminPassword: hunter2", /chart's values/],
+    ['{ "selfLink": "hunter2", "Items": [] }', /old kubectl/],
+    ["hunter2", /a single value/],
+    ["- hunter2", /a list/],
+    ["a: *hunter2", /line 1: unknown anchor/],
+    ["a: !hunter2!b c", /line 1: invalid tag/],
+    ["a: !!int hunter2", /line 1: cannot decode/],
+  ] as const;
+  for (const [text, expected] of cases) {
+    throws(
+      () => parseManifestText(text),
+      ({ message }: Error) => expected.test(message) && !/hunter2/.test(message),
+      text,
+    );
+  }
+});
