@@ -13,6 +13,7 @@ const commandWord = /^(traffic|steps|targets)\..*\b(run|command)\.\d+$/;
 /** A setting that was turned into a comment still holds its value. */
 const privateComment =
   /\b(bearer|basic) \S|(passw|token|secret|auth|cookie|api.?key|headers|env|body|command|run)\w*"?\s*[:=]|\b(path|set)"?\s*:|:\/\/\S+@/i;
+const credentialWord = /passw|passphrase|\bpwd?\b|token|secret|credential|cookie|(api|access|private).?key/i;
 
 /**
  * Returns the text with placeholders for headers, bodies, paths of requests, variables and the arguments of commands. It is
@@ -27,7 +28,8 @@ export function redactedExperiment(source: string): string {
     finder.visit(document.contents, []);
     return [...finder.replacements];
   });
-  const redacted = withoutPrivateComments(withReplacements(text, new Map(replacements)));
+  const replaced = withReplacements(text, new Map(replacements));
+  const redacted = withoutPrivateComments(replaced, changedLines(text, replaced));
   return redacted === text ? source : redacted;
 }
 
@@ -111,11 +113,21 @@ function withReplacements(text: string, replacements: ReadonlyMap<Scalar, string
   return result + text.slice(copied);
 }
 
-function withoutPrivateComments(text: string): string {
+/** Returns the indexes of the lines that differ between two texts with the same number of lines. */
+function changedLines(before: string, after: string): Set<number> {
+  const lines = before.split("\n");
+  return new Set(after.split("\n").flatMap((line, i) => line === lines[i] ? [] : [i]));
+}
+
+/** @param privateLines the lines with a replaced value, whose comments may repeat it or an earlier one */
+function withoutPrivateComments(text: string, privateLines: ReadonlySet<number>): string {
+  let line = 0;
   const markers: readonly string[] = [CST.DOCUMENT, CST.FLOW_END, CST.SCALAR];
   return [...new Lexer().lex(text)].map((token, i, tokens) => {
     if (markers.includes(token)) return "";
     const isComment = token.startsWith("#") && tokens[i - 1] !== CST.SCALAR;
-    return isComment && privateComment.test(token) ? "# redacted" : token;
+    const isPrivate = privateLines.has(line) || privateComment.test(token) || credentialWord.test(token);
+    line += token.split("\n").length - 1;
+    return isComment && isPrivate ? "# redacted" : token;
   }).join("");
 }
