@@ -56,8 +56,10 @@ export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions):
       printNote(`${out}/${dumpName} exists, so no dump is written`);
       return exitCode.ok;
     }
-    const { objects, assumptions } = await listCluster(client).catch(failToRead("objects for the dump"));
-    await writeFiles(out, { [dumpName]: dumpText(objects) });
+    const { objects, assumptions, ...completeness } = await listCluster(client).catch(
+      failToRead("objects for the dump"),
+    );
+    await writeFiles(out, { [dumpName]: dumpText(objects, completeness) });
     ok(`dumped ${objects.length} objects, without Secrets and the values of variables`);
     for (const { assumed } of assumptions) printNote(assumed);
     printNote(`deno task cluster bench ${out}/${dumpName} --fewest-nodes asks how many nodes they need`);

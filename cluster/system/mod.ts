@@ -14,6 +14,7 @@ export { linuxHint, requireLinux, requireUnix, whyPortable } from "./requirement
 export { type Account, accountOf, chownToSudoCaller, makeCallersDirectory, sudoCaller } from "./sudo.ts";
 export {
   decodeUserText,
+  isStream,
   readBounded,
   readStandardInput,
   readStandardInputBytes,

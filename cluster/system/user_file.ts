@@ -92,3 +92,10 @@ export async function requireWritableFile(path: string): Promise<void> {
 export function toAbsolutePath<T extends string | undefined>(path: T): T | string {
   return path === undefined || path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
 }
+
+/** Returns whether a path gives its bytes only once, as a pipe does, or only to this process, as `/dev/stdin` does. */
+export async function isStream(path: string): Promise<boolean> {
+  const info = await Deno.stat(path).catch(() => null);
+  if (info === null || info.isDirectory) return false;
+  return !info.isFile || /^\/(dev\/stdin|(dev|proc\/[^/]+)\/fd\/\d+)$/.test(toAbsolutePath(path));
+}

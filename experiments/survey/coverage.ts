@@ -1,7 +1,7 @@
 /** Says what a survey has judged, and what it has not. */
 import type { Service } from "../../api/gen/types.ts";
 import { controllerOf } from "../../api/pods.ts";
-import { nameOf } from "../engine/input/portable.ts";
+import { groupOf, nameOf } from "../engine/input/objects.ts";
 import { grants } from "../engine/input/rights.ts";
 import { counted } from "../engine/report/tables.ts";
 import { hasRollout, mayBringPods, namedOfKind, whyQuorum, type Workload } from "./application.ts";
@@ -47,8 +47,13 @@ export function namesText(names: readonly string[]): string {
   return own.slice(0, namesMax).join(", ") + (own.length > namesMax ? ` and ${own.length - namesMax} more` : "");
 }
 
-/** @param only the words of `--only` */
-export function coverageOf(input: SurveyInput, examination: Examination, only: readonly string[]): Coverage {
+/** @param only the words of `--only` @param missing the selected workloads that the dump lacks */
+export function coverageOf(
+  input: SurveyInput,
+  examination: Examination,
+  only: readonly string[],
+  missing: readonly string[],
+): Coverage {
   const { application, given } = input;
   const { trials } = examination;
   const kinds = new Map<string, Set<Loss["kind"]>>();
@@ -74,9 +79,13 @@ export function coverageOf(input: SurveyInput, examination: Examination, only: r
     })),
     services,
     notCovered: [
-      ...input.gaps.map(({ text }) => text),
+      ...input.gaps.filter(({ isForbidden }) => !isForbidden).map(({ text }) => text),
       ...about(
-        input.forbiddenResources,
+        missing,
+        (text) => `The input has pods of these workloads, but no usable definition, so they were not judged: ${text}.`,
+      ),
+      ...about(
+        input.gaps.flatMap(({ resource, isForbidden }) => isForbidden && resource ? [resource] : []),
         (text) => `The kubeconfig's user may not list these, so none were read: ${text}.`,
       ),
       ...about(
@@ -189,7 +198,9 @@ function limitsOfLosses(
     ...input.isRunning
       ? ["No rollout was tried, and no workload was scaled down to its autoscaler's minimum. -f tries both."]
       : [],
-    ...input.isRunning ? ["A cluster's Gateway routes are not read."] : [],
+    ...input.isRunning && !given.some((each) => groupOf(each) === "gateway.networking.k8s.io")
+      ? ["The input has no Gateway routes, so none was judged."]
+      : [],
     ...input.isRunning && webhooksOf(input.given).length === 0
       ? ["The input has no admission webhooks, so none was judged."]
       : [],

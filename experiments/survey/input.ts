@@ -9,7 +9,7 @@ import type { ClusterDescription } from "../engine/file/types.ts";
 import { kubeconfigNameOf } from "../engine/input/kubeconfig_source.ts";
 import type { Assumption, ClusterSource, Gap, Input, ManifestOptions } from "../engine/input/mod.ts";
 import { dumpText, nameOf, placeOf, standardInput } from "../engine/input/portable.ts";
-import { assumption, claimsOf, isBuiltIn, ofKind } from "../engine/input/objects.ts";
+import { assumption, claimsOf, isBuiltIn, ofKind, ownerNameOf } from "../engine/input/objects.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
@@ -40,8 +40,6 @@ export interface Subject {
 export interface SurveyInput extends Subject {
   /** The kinds of objects that need an operator or a running pod. */
   readonly skippedKinds: readonly string[];
-  /** The resources that the user of a kubeconfig may not list. */
-  readonly forbiddenResources: readonly string[];
   /** The gaps of the dump, if there is one. */
   readonly gaps: readonly Gap[];
   /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
@@ -70,6 +68,8 @@ const defaultDisks: StorageClass = {
 /** The files of a survey as they were read. */
 export interface ReadInput {
   readonly paths: readonly string[];
+  /** The paths of the input that an experiment could not read again, such as pipes. */
+  readonly streams?: ReadonlySet<string>;
   /** The objects of `paths`. */
   readonly read: Input;
   /** The settings with which they were read. */
@@ -86,9 +86,9 @@ export interface ReadInput {
 
 /** @throws CliError */
 export function surveyInputOf(
-  { paths, read, options = {}, plain, fields, source, dump, pathOf }: ReadInput,
+  { paths, streams, read, options = {}, plain, fields, source, dump, pathOf }: ReadInput,
 ): SurveyInput {
-  const isPiped = source !== undefined && "file" in source && source.file === standardInput.path;
+  const isPiped = (path: string) => path === standardInput.path || streams?.has(path) === true;
   const hasDefaultDisks = source === undefined && needsDefaultDisks(read);
   const manifests = hasDefaultDisks ? withDefaultDisks(read) : read;
   const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
@@ -107,18 +107,19 @@ export function surveyInputOf(
   );
   const appliedKinds = new Set(cluster.objects.map(({ object }) => object.kind));
   const skipped = read.objects.filter(({ object }) => !isBuiltIn(object) || !appliedKinds.has(object.kind));
-  const from = source && ("kubeconfig" in source || isPiped ? clusterCopy : pathOf(source.file));
+  const from = source && ("kubeconfig" in source || isPiped(source.file) ? clusterCopy : pathOf(source.file));
   // The experiments are published, so they get a redacted copy of the objects in the place of a --set with a password.
-  const isCopied = options.set?.some((each) => redactedAssignments(each) !== each) ?? false;
+  const isCopied = options.set?.some((each) => redactedAssignments(each) !== each) || options.values?.some(isPiped);
+  // The copy has only the definitions that have won, so one in the place of the last pipe serves for all.
+  const lastPiped = paths.findLast(isPiped);
+  const repeated = paths.flatMap((path) => path === lastPiped ? [pipedCopy] : isPiped(path) ? [] : [pathOf(path)]);
   // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
   const listed = [
     ...hasDefaultDisks ? [defaultClassFile] : [],
-    ...isCopied ? [renderedCopy] : paths.map((path) => path === standardInput.path ? pipedCopy : pathOf(path)),
+    ...isCopied ? [renderedCopy] : repeated,
   ];
-  const forbidden =
-    dump?.assumptions.filter(({ assumed }) => assumed.includes("may not list")).map(({ object }) => object) ?? [];
-  const isListed = source !== undefined && "kubeconfig" in source && !forbidden.includes("poddisruptionbudgets");
-  const piped = read.objects.filter(({ file }) => file === standardInput.name);
+  const isListed = dump?.isListed === true && !dump.gaps?.some(({ resource }) => resource === "poddisruptionbudgets");
+  const piped = read.objects.filter(({ file }) => file === standardInput.name || isPiped(file));
   return {
     cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
     application,
@@ -126,7 +127,6 @@ export function surveyInputOf(
     hasRealNodes: source !== undefined,
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
-    forbiddenResources: forbidden,
     gaps: dump?.gaps ?? [],
     skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
     clusterFields: {
@@ -137,9 +137,9 @@ export function surveyInputOf(
     },
     files: {
       ...isCopied && { [renderedCopy]: dumpText(read.objects.map(({ object }) => object)) },
-      ...!isCopied && paths.includes(standardInput.path) &&
+      ...!isCopied && lastPiped !== undefined &&
         { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
-      ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? []) },
+      ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? [], dump) },
       ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
     },
     rescaled: new Set(scaled.map(({ object }) => object)),
@@ -176,7 +176,12 @@ function onCluster(
   const { nodes, workerNames } = restored;
   if (nodes.length === 0) throw usageError(`${from} has no Node`, { hint: "kubectl get nodes,... prints them" });
   if (nodes.length > maxSimWorkers) throw usageError(`A survey takes ${maxSimWorkers} nodes, and ${from} has more`);
-  const origins = new Map(dump.objects.map((each) => [nameOf(each.object), each]));
+  // A ReplicaSet that is reconstructed from its pods has the place of one of them.
+  const pods = dump.objects.filter(({ object }) => object.kind === "Pod");
+  const origins = new Map([
+    ...pods.map((each) => [ownerNameOf(each.object), each] as const),
+    ...dump.objects.map((each) => [nameOf(each.object), each] as const),
+  ]);
   const objects = restored.objects.map((each) => ({
     ...each,
     ...origins.get(nameOf(each.object)),

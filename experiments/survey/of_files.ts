@@ -1,7 +1,7 @@
 /** The survey of files or of a cluster, in several threads. */
 import { relative, resolve } from "node:path";
 import { must } from "../../base/assert.ts";
-import { usageError } from "../../cluster/system/mod.ts";
+import { isStream, usageError } from "../../cluster/system/mod.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
@@ -53,7 +53,11 @@ async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
   const existing = dump?.objects.map(({ object }) => object) ?? [];
   const read = await readObjects(paths.map((path) => ({ path })), {}, { ...options, existing });
   const pathOf = (path: string) => relative(resolve(options.out), resolve(path)) || ".";
-  return surveyInputOf({ paths, read, options, plain, fields, source, dump, pathOf });
+  const streams = new Set<string>();
+  for (const path of [...paths, ...options.values ?? [], ...source && "file" in source ? [source.file] : []]) {
+    if (await isStream(path)) streams.add(path);
+  }
+  return surveyInputOf({ paths, streams, read, options, plain, fields, source, dump, pathOf });
 }
 
 /** Returns the cluster that these fields of an experiment describe. @throws CliError */

@@ -1,8 +1,10 @@
 /** Reads `--only`, which narrows a survey to some losses, places, workloads or causes. */
+import type { Pod, PodDisruptionBudget, Service } from "../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
 import { usageError } from "../../cluster/system/portable.ts";
 import { parseObjectReference } from "../engine/file/references.ts";
-import { nameOf, objectText } from "../engine/input/portable.ts";
-import type { Workload } from "./application.ts";
+import { nameOf, namespaceOf, objectText, ownerNameOf, someOf } from "../engine/input/objects.ts";
+import { namedOfKind, type Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import { type Loss, lossKinds, singleLossesOf } from "./losses.ts";
 import { surveyNodesOf, zonesOf } from "./nodes.ts";
@@ -11,12 +13,14 @@ import { causes, type Weakness } from "./weakness.ts";
 export interface Selection {
   readonly hasLoss: (loss: Loss) => boolean;
   readonly hasWorkload: (workload: Workload) => boolean;
+  /** Whether a pod is selected by its place and its names, also if its workload is unknown. */
+  readonly hasPod: (pod: Pod) => boolean;
   readonly hasObjectOf: (weakness: Weakness) => boolean;
   readonly hasCause: (cause: string) => boolean;
 }
 
 /** Words of one sort are alternatives, and each sort that has words must match. @throws CliError for an unknown word */
-export function selectionOf(words: readonly string[], subject: Subject): Selection {
+export function selectionOf(words: readonly string[], subject: Subject, namespace?: string): Selection {
   const nodes = surveyNodesOf(subject.cluster);
   const singles = singleLossesOf(subject, nodes);
   const knownPlaces = new Set([...zonesOf(nodes), ...singles.map(({ place }) => place)]);
@@ -38,20 +42,35 @@ export function selectionOf(words: readonly string[], subject: Subject): Selecti
     else if (place !== "" && knownPlaces.has(place)) chosen.places.add(place);
     else if (knownObjects.has(object)) chosen.objects.add(object);
     else if (cause !== undefined) chosen.causes.add(cause);
-    else {
-      throw usageError(`--only ${word} names nothing in this survey`, {
-        hint: `give a node, a zone, namespace/NAME, a workload such as deployment/web, a cause, or one of ${
-          lossKinds.join(", ")
-        }`,
-      });
-    }
+    else chosen.objects.add(inAnyNamespace(word, knownObjects, namespace));
   }
   const allows = (set: ReadonlySet<string>, ...names: string[]) =>
     set.size === 0 || names.some((name) => set.has(name));
   const served = new Set(
     subject.application.services.filter(({ name }) => chosen.objects.has(name)).flatMap(({ workloads }) => workloads),
   );
+  const zones = new Map(nodes.map(({ name, zone }) => [name, zone]));
+  const namedLosses = singles.filter(({ name }) => chosen.losses.has(name));
+  const hasKindOfLoss = lossKinds.some((kind) => chosen.losses.has(kind));
+  const lostPlaces = new Set(hasKindOfLoss ? [] : namedLosses.map(({ place }) => place));
+  const selectors = [
+    ...namedOfKind<Service>(objects, "Service").map((each) => {
+      const matchLabels = each.object.spec?.selector;
+      return { ...each, selector: matchLabels && { matchLabels } };
+    }),
+    ...namedOfKind<PodDisruptionBudget>(objects, "PodDisruptionBudget")
+      .map((each) => ({ ...each, selector: each.object.spec?.selector })),
+  ].filter(({ name, selector }) => chosen.objects.has(name) && selector !== undefined);
   return {
+    hasPod(pod) {
+      const node = pod.spec?.nodeName ?? "";
+      const selecting = selectors.filter((each) =>
+        each.namespace === namespaceOf(pod) && matchesLabelSelector(each.selector, pod.metadata?.labels)
+      );
+      const names = [nameOf(pod), ownerNameOf(pod), `namespace/${namespaceOf(pod)}`];
+      return [chosen.places, lostPlaces].every((places) => allows(places, node, zones.get(node) ?? "")) &&
+        (selecting.length > 0 || allows(chosen.objects, ...names));
+    },
     // An upgrade drains every node, so whatever blocks a drain blocks it too.
     hasLoss: ({ kind, name, place, isInRollout }) =>
       allows(chosen.losses, kind, name, ...kind === "drain" && !isInRollout ? ["upgrade"] : []) &&
@@ -69,6 +88,21 @@ export function selectionOf(words: readonly string[], subject: Subject): Selecti
       allows(chosen.objects, object, workload, `namespace/${namespace}`),
     hasCause: (cause) => allows(chosen.causes, cause),
   };
+}
+
+/** Returns the object that `KIND/NAME` means outside `default`. @throws CliError if there is none, or several */
+function inAnyNamespace(word: string, known: ReadonlySet<string>, namespace: string | undefined): string {
+  const short = word.split("/").length === 2 ? canonical(word) : undefined;
+  const matches = [...known].filter((each) => each.replace(/\/[^/]+\//, "/") === short);
+  const meant = matches.length === 1 ? matches[0] : matches.find((each) => each.split("/")[1] === namespace);
+  if (meant !== undefined) return meant;
+  if (matches.length > 1) {
+    throw usageError(`--only ${word} names objects in several namespaces`, { hint: `give one of ${someOf(matches)}` });
+  }
+  throw usageError(`--only ${word} names nothing in this survey`, {
+    hint: "give a node, a zone, namespace/NAME, a workload such as deployment/NAME or deployment/NAMESPACE/NAME, " +
+      `a cause, or one of ${lossKinds.join(", ")}`,
+  });
 }
 
 /** Gives `deploy/default/web` and `deployment/web` one spelling. */

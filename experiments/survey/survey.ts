@@ -24,6 +24,7 @@ import {
 } from "./findings.ts";
 import type { SurveyInput } from "./input.ts";
 import { installation } from "./losses.ts";
+import { missingWorkloadsOf } from "./missing_workloads.ts";
 import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
 import { selectionOf } from "./selection.ts";
 import type { TrialOptions } from "./trials.ts";
@@ -32,6 +33,8 @@ import type { Severity, Weakness } from "./weakness.ts";
 export interface JudgeOptions extends TrialOptions {
   /** The losses, places, objects and causes to look at. By default all are. */
   readonly only?: readonly string[] | undefined;
+  /** The namespace that decides between workloads of `only` with the same name. */
+  readonly namespace?: string | undefined;
   readonly accepted?: readonly Accepted[] | undefined;
   /** The lowest severity that makes the survey fail. The default is `error`. */
   readonly failOn?: Severity | undefined;
@@ -85,6 +88,8 @@ export interface SurveyReport {
   readonly interrupted: boolean;
   /** Whether the needed objects were read, something was judged, and every loss could be begun. */
   readonly isComplete: boolean;
+  /** It is present if nodes were drained although the input may have left out the PodDisruptionBudgets. */
+  readonly drainedWithoutBudgets?: true;
   readonly failOn: Severity;
   /** Whether the survey is complete, and every finding is accepted or below `failOn`. */
   readonly green: boolean;
@@ -134,7 +139,8 @@ export async function judge(
     const source = paths.length > 0 ? paths.join(", ") : cluster.from;
     throw usageError(`A survey needs a Deployment, StatefulSet or DaemonSet with pods, and ${source} has none`);
   }
-  const selection = selectionOf(only, input);
+  const selection = selectionOf(only, input, options.namespace);
+  const missing = missingWorkloadsOf(input, selection);
   const optionsFor = (what: "losses" | "remedies") => (
     { ...options, selection, pool, onProgress: (done: number, all: number) => options.onProgress(done, all, what) }
   );
@@ -165,9 +171,9 @@ export async function judge(
   });
   const coverage = examination === null
     ? { workloads: [], services: [], notCovered: [] }
-    : coverageOf(input, examination, only);
-  const unread = [...input.forbiddenResources, ...input.gaps.flatMap(({ resource }) => resource ?? [])];
-  const isComplete = !signal.aborted && !unread.some((each) => neededResources.test(each)) &&
+    : coverageOf(input, examination, only, missing);
+  const unread = input.gaps.flatMap(({ resource }) => resource ?? []);
+  const isComplete = !signal.aborted && missing.length === 0 && !unread.some((each) => neededResources.test(each)) &&
     trials.every(({ loss, replicas, problem }) =>
       problem === undefined || replicas.length > 0 || loss.isWorstPlacement
     ) &&
@@ -197,6 +203,8 @@ export async function judge(
     notTriedInRollouts,
     interrupted: signal.aborted,
     isComplete,
+    ...!input.knowsBudgets && losses.some(({ kind }) => kind === "drain" || kind === "upgrade") &&
+      { drainedWithoutBudgets: true },
     failOn,
     green: isComplete && !findings.some((each) => isFailing(each, failOn)),
     findings,

@@ -68,13 +68,24 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   }));
   const objects = inKubectlOrder([...byName.values()]);
   const file = "file" in source ? source.file : kubeconfigNameOf(source);
-  const gaps = "file" in source ? [...finished?.gaps ?? [], ...gapsOfObjects(objects)] : [];
-  const lacks = gaps.map(({ text }) => ({ object: file, field: "", assumed: text }));
-  return { objects, gaps, assumptions: [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...unknown] };
+  const found = [...finished?.gaps ?? [], ...("file" in source ? gapsOfObjects(objects) : [])];
+  // A dump that Sauropod has written also states the gaps that its objects show.
+  const gaps = [...new Map(found.map((gap) => [gap.text, gap])).values()];
+  const lacks = gaps.map(({ text, resource = file, isForbidden }) => ({
+    object: isForbidden ? resource : file,
+    field: "",
+    assumed: text,
+  }));
+  const assumptions = [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...unknown];
+  return { objects, gaps, isListed: finished?.isListed ?? false, assumptions };
 }
 
 async function sourceObjectsOf(source: ClusterSource, options: ManifestOptions): Promise<SourceObjects> {
   if ("file" in source) return await readDump(source, options);
-  const { objects, assumptions } = await listKubeconfig(source.kubeconfig, source.context);
-  return { objects: objects.map((object) => ({ object, file: kubeconfigNameOf(source) })), assumptions };
+  const { objects, assumptions, gaps, isListed } = await listKubeconfig(source.kubeconfig, source.context);
+  return {
+    objects: objects.map((object) => ({ object, file: kubeconfigNameOf(source) })),
+    assumptions: assumptions.filter(({ assumed }) => !gaps.some(({ text }) => text === assumed)),
+    finish: () => ({ assumptions: [], gaps, isListed }),
+  };
 }

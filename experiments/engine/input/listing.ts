@@ -19,11 +19,17 @@ export interface Listing {
   readonly files: readonly ListedFile[];
   /** The paths of the subdirectories that could not be listed. */
   readonly unreadable: readonly string[];
+  /** The paths of the symbolic links that are not followed, except those of logs. They are among the files too. */
+  readonly links: readonly string[];
 }
 
 /** Returns whether kubectl reads a file of this name in a directory. */
 export function isManifestName(path: string): boolean {
   return /\.(ya?ml|json)$/.test(path);
+}
+
+export function isLogName(path: string): boolean {
+  return /\.(log|txt)$/.test(path);
 }
 
 export function byPath(a: Pick<ListedFile, "path">, b: Pick<ListedFile, "path">): number {
@@ -35,6 +41,7 @@ export async function listTree(directory: string): Promise<Listing> {
   const { disk } = hostPlatform;
   const files: ListedFile[] = [];
   const unreadable: string[] = [];
+  const links: string[] = [];
   const pending = [""];
   let entries = 0;
   for (const prefix of pending) {
@@ -49,13 +56,20 @@ export async function listTree(directory: string): Promise<Listing> {
         const path = prefix + name;
         if (subdirectories.has(name)) pending.push(`${path}/`);
         else files.push({ path, read: () => readUserBytes(join(directory, path), maxInputBytes) });
+        const isOther = !subdirectories.has(name) && !isManifestName(name) && !isLogName(name);
+        if (isOther && await isUnfollowedLink(join(directory, path))) links.push(path);
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       unreadable.push(prefix);
     }
   }
-  return { name: directory, files: files.sort(byPath), unreadable };
+  return { name: directory, files: files.sort(byPath), unreadable, links: links.sort() };
+}
+
+/** An entry that is no directory itself is a link if it leads to one, or to nothing. */
+async function isUnfollowedLink(path: string): Promise<boolean> {
+  return (await hostPlatform.disk.stat(path).catch(() => null))?.isDirectory ?? true;
 }
 
 /** Returns the text of a file, or "" if it is no text. */

@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import * as resources from "../../../api/resources.ts";
 import { ApiError, isExpired, type RestClient } from "../../../client/mod.ts";
-import type { Assumption } from "./types.ts";
+import type { Assumption, Gap } from "./types.ts";
 
 /** The resources that decide where pods run and what they serve. Secrets and ConfigMaps are never requested. */
 const listedResources: readonly resources.ResourceInfo[] = [
@@ -58,12 +58,16 @@ export interface ListedCluster {
   readonly objects: readonly KubeObject[];
   /** There is one for each kind that may not be listed, and one for the routes without a CRD. */
   readonly assumptions: readonly Assumption[];
+  /** The kinds that may not be listed. */
+  readonly gaps: readonly Gap[];
+  readonly isListed: true;
 }
 
 /** @throws ApiError or TransportError, unless a kind other than nodes and pods is forbidden or not served */
 export async function listCluster(client: RestClient): Promise<ListedCluster> {
   const lists: KubeObject[][] = [];
   const assumptions: Assumption[] = [];
+  const gaps: Gap[] = [];
   /** Returns whether the cluster may serve the resource. */
   async function read(info: resources.ResourceInfo): Promise<boolean> {
     try {
@@ -74,6 +78,7 @@ export async function listCluster(client: RestClient): Promise<ListedCluster> {
       if (error.code === 404) return false;
       const assumed = `The kubeconfig's user may not list ${info.resource}, so none were read.`;
       assumptions.push({ object: info.resource, field: "", assumed });
+      gaps.push({ text: assumed, resource: info.resource, isForbidden: true });
     }
     return true;
   }
@@ -88,7 +93,7 @@ export async function listCluster(client: RestClient): Promise<ListedCluster> {
     const assumed = `The cluster has no CRD for ${unserved.join(", ")}, so it has no such routes.`;
     assumptions.push({ object: gatewayGroup, field: "", assumed });
   }
-  return { objects: lists.flat(), assumptions };
+  return { objects: lists.flat(), assumptions, gaps, isListed: true };
 }
 
 /** Lists a resource in pages, and begins again if the store compacts the list's revision meanwhile. */

@@ -25,6 +25,13 @@ export function withNamespaces(read: SourceObjects, namespace: string | undefine
   const candidates = target === "default" ? [] : namespace === undefined ? ofCharts : namespaced;
   const moved = new Set(candidates.filter(({ object }) => !object.metadata?.namespace));
   const assumptions: Assumption[] = [];
+  const [unplaced] = ofCharts.filter(({ object }) => namedIn(object) === "");
+  if (namespace === undefined && unplaced !== undefined && (charts.size > 1 || named.size !== 1)) {
+    const assumed =
+      "Helm's output does not show the release's namespace, so the objects that name none go to default. " +
+      "--namespace chooses another.";
+    assumptions.push({ object: unplaced.chart ?? unplaced.file, field: "metadata.namespace", assumed });
+  }
   const objects = all.map((each): SourceObject => {
     const { chart: _chart, ...given } = each;
     if (!moved.has(each)) return given;

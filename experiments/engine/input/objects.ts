@@ -2,6 +2,7 @@
 import type { PersistentVolumeClaim, PodTemplateSpec, StatefulSet } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { controllerOf } from "../../../api/pods.ts";
 import { resources } from "../../../api/resources.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { Assumption } from "./types.ts";
@@ -20,6 +21,12 @@ export function nameOf({ kind = "", metadata }: KubeObject): string {
 
 export function namespaceOf({ metadata }: KubeObject): string {
   return metadata?.namespace ?? "default";
+}
+
+/** Returns the name of the controller of a pod. */
+export function ownerNameOf(pod: KubeObject): string {
+  const { kind = "", name = "" } = controllerOf(pod.metadata) ?? {};
+  return objectText(kind.toLowerCase(), { namespace: namespaceOf(pod), name });
 }
 
 /** Returns the file and, if it is known, the line. */

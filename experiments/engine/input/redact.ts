@@ -5,8 +5,10 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
+import { listMetadataOf } from "./dumps/completeness.ts";
 import { groupOf, isBuiltIn } from "./objects.ts";
 import { isReadAnnotation, isReadByName } from "./read_annotations.ts";
+import type { Completeness } from "./types.ts";
 
 /** The names of annotations in which deployment tools keep a copy of the whole object, or a command line. */
 const repeatsObject = /last-applied|change-cause|original|objectset\.rio\.cattle\.io\/applied/i;
@@ -173,8 +175,11 @@ function removeCopies(annotations: Json): void {
 }
 
 /** Returns the objects as `kubectl get -o yaml` prints a list, without the values that may be passwords. */
-export function dumpText(objects: readonly KubeObject[]): string {
+export function dumpText(objects: readonly KubeObject[], completeness: Completeness = {}): string {
   const redactor = new Redactor();
   const texts = objects.map((each) => encodeYaml([redactor.published(each)]));
-  return `apiVersion: v1\nitems:${texts.length === 0 ? " []" : ""}\n${texts.join("")}kind: List\n`;
+  const metadata = listMetadataOf(completeness);
+  // The kind comes last, because a list without it is known to be cut off.
+  const end = `${metadata === undefined ? "" : encodeYaml({ metadata })}kind: List\n`;
+  return `apiVersion: v1\nitems:${texts.length === 0 ? " []" : ""}\n${texts.join("")}${end}`;
 }

@@ -5,16 +5,9 @@ import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
 import { shownWord } from "../../../base/shell.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
 import { objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
-import {
-  type Command,
-  decodeUserText,
-  findOnPath,
-  hostEnvironment,
-  readUserBytes,
-  runCommand,
-  usageError,
-} from "../../../cluster/system/mod.ts";
+import { type Command, findOnPath, hostEnvironment, runCommand, usageError } from "../../../cluster/system/mod.ts";
 import type { ManifestOptions, SourceObjects } from "./types.ts";
+import { helmValuesOf } from "./values_files.ts";
 
 /** A hint leaves out the `details` of a command, which are too long to type or may hold a password. */
 type Renderer = Command & { readonly details?: readonly string[] };
@@ -22,19 +15,18 @@ type Renderer = Command & { readonly details?: readonly string[] };
 /** @throws CliError */
 export async function renderChart(path: string, options: ManifestOptions): Promise<SourceObjects> {
   const { namespace = "default", values = [], set = [] } = options;
-  // A file that is missing or is no text gets the same error as any other input, and helm is never given a URL.
-  for (const file of values) decodeUserText(await readUserBytes(file), file);
+  const { files, input } = await helmValuesOf(values);
   // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
   const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
   const args = [
     ...["template", "release", asOperand(path), "--include-crds", `--namespace=${namespace}`],
-    ...values.map((file) => `--values=${asCsvField(asOperand(file))}`),
+    ...files.map((file) => `--values=${file === "-" ? file : asCsvField(asOperand(file))}`),
   ];
   const details = [
     ...set.map((assignments) => `--set=${assignments}`),
     ...["--kube-version", defaultKubernetesVersion, "--api-versions", kinds.join(",")],
   ];
-  const text = await render(`${path} is a Helm chart`, [{ program: "helm", args, details }]);
+  const text = await render(`${path} is a Helm chart`, [{ program: "helm", args, details, input }]);
   // Helm names each document's template in a comment. The lines of its output are not those of the templates.
   const objects = text.split(/^(?=---\r?\n# Source: )/m).values().flatMap((part) => {
     const template = /^# Source: [^/\n]+\/(.+)$/m.exec(part)?.[1]?.trim();
@@ -82,10 +74,10 @@ function neutralEnvironment(): Record<string, string> {
 
 /** Runs the first command whose program is installed. @param what a sentence that says why it is needed */
 async function render(what: string, commands: readonly [Renderer, ...Renderer[]]): Promise<string> {
-  for (const { program, args, details = [] } of commands) {
+  for (const { program, args, details = [], input } of commands) {
     const found = await findOnPath(program);
     if (found === null) continue;
-    const command = { program: found, args: [...args, ...details], env: neutralEnvironment() };
+    const command = { program: found, args: [...args, ...details], env: neutralEnvironment(), input };
     const { code, stdout, stderr } = await runCommand(command, cliPlatform());
     if (code === 0) return stdout;
     const flags = program === "helm" ? "--values and --set give it values; for other flags" : "to give it flags";

@@ -23,7 +23,7 @@ import {
   sortedJson,
 } from "../../../api/pods.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { assumption, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "./objects.ts";
+import { assumption, nameOf, namespaceOf, ofKind, ownerNameOf, podPartOf } from "./objects.ts";
 import type { Assumption } from "./types.ts";
 
 const templateHashLabel = "pod-template-hash";
@@ -85,11 +85,6 @@ export function restorePods(
 
 function partition<T>(list: readonly T[], test: (item: T) => boolean): [T[], T[]] {
   return [list.filter(test), list.filter((item) => !test(item))];
-}
-
-function ownerNameOf(pod: Pod): string {
-  const { kind = "", name = "" } = controllerOf(pod.metadata) ?? {};
-  return objectText(kind.toLowerCase(), { namespace: namespaceOf(pod), name });
 }
 
 /** @param owner the controller that does not run here, if the pod has one */

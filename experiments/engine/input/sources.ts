@@ -116,7 +116,7 @@ async function refuseOtherArchive(path: string): Promise<void> {
 }
 
 async function readRecursively(directory: string, readFile: FileReader): Promise<SourceObjects> {
-  const { files, unreadable: [unreadable] } = await listTree(directory);
+  const { files, links, unreadable: [unreadable] } = await listTree(directory);
   if (unreadable !== undefined) throw usageError(`Cannot list the directory ${join(directory, unreadable)}`);
   // The templates of a chart and the patches of a kustomization are not the objects that would be installed.
   const nested = files.find(({ path }) => [chartName, ...kustomizationNames].includes(basename(path)));
@@ -133,7 +133,9 @@ async function readRecursively(directory: string, readFile: FileReader): Promise
     if (bytes !== null && mentionsObjects(bytes)) parts.push(readFile(join(directory, path), bytes));
     else skipped.push(path);
   }
-  return joined(parts, skippedFiles(directory, skipped));
+  const assumed = "The symbolic link is not followed. Give its target by itself.";
+  const unfollowed = links.map((path) => ({ object: join(directory, path), field: "", assumed }));
+  return joined(parts, [...unfollowed, ...skippedFiles(directory, skipped.filter((path) => !links.includes(path)))]);
 }
 
 /** Returns the assumption that counts the files without objects. It names those that could be taken for manifests. */
@@ -152,7 +154,11 @@ export function joined(parts: readonly SourceObjects[], assumptions: readonly As
     isFromHelm: parts.some(({ isFromHelm }) => isFromHelm),
     finish() {
       const all = parts.flatMap(({ finish }) => finish?.() ?? []);
-      return { assumptions: all.flatMap((each) => each.assumptions), gaps: all.flatMap(({ gaps }) => gaps) };
+      return {
+        assumptions: all.flatMap((each) => each.assumptions),
+        gaps: all.flatMap(({ gaps }) => gaps),
+        isListed: all.some(({ isListed }) => isListed),
+      };
     },
   };
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { CliError } from "../../../cluster/system/mod.ts";
+import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { type ManifestOptions, nameOf, readCluster, readObjects, requireChartForValues } from "./mod.ts";
 import { redactedAssignments } from "./option_values.ts";
 import { deployment, manifestText } from "./testing.ts";
@@ -127,4 +128,28 @@ Deno.test("each object with generateName gets a name of its own", async () => {
 Deno.test("redactedAssignments() keeps only switches, counts and quantities", () => {
   assert.equal(redactedAssignments("a=3,b.c=true,d=512Mi"), "a=3,b.c=true,d=512Mi");
   assert.equal(redactedAssignments("a=x\\,y=1,b={p,q=1},c=123456,d=2"), "a=redacted,b=redacted,c=redacted,d=2");
+});
+
+testWith(["mkfifo", "/bin/cat"], "helm gets the values of pipes, which are read once for all charts", async () => {
+  const helm = `#!/bin/sh\necho "$*" >&2; /bin/cat >&2; exit 1\n`;
+  const mkfifo = programPath("mkfifo");
+  await withFiles({ "chart/Chart.yaml": "", "bin/helm": helm, "c.yaml": "a: { c: 3 }" }, async (root) => {
+    const a = `${root}/a`;
+    const b = `${root}/b`;
+    const c = `${root}/c.yaml`;
+    await new Deno.Command(mkfifo, { args: [a, b] }).output();
+    const written = Promise.all([Deno.writeTextFile(a, "a: { b: 1, c: 1 }"), Deno.writeTextFile(b, "a: { b: null }")]);
+    const read = (...values: string[]) => readObjects([{ path: `${root}/chart` }], {}, { values });
+    await assert.rejects(read(a, c, b), /--values=- .*\n\{"a":\{"b":null,"c":3\}\}$/);
+    await written;
+    await assert.rejects(read(c, a), /c\.yaml --values=- .*\na: \{ b: 1, c: 1 \}$/);
+  });
+});
+
+Deno.test("Helm's output that shows no namespace of its release lists one assumption about default", async () => {
+  const text = `# Source: shop/templates/a.yaml\n${manifestText([deployment("a"), deployment("b")])}`;
+  const assumed = async (options: ManifestOptions) =>
+    (await readObjects([{ name: "a.yaml", text }], {}, options)).assumptions.map(({ assumed }) => assumed);
+  assert.match((await assumed({})).join("\n"), /^.* go to default\. --namespace chooses another\.$/);
+  assert.deepEqual(await assumed({ namespace: "default" }), []);
 });

@@ -15,14 +15,21 @@ export interface Gap {
   readonly text: string;
   /** The resource whose list is incomplete, such as `pods`. It is absent for kinds that the dump has no list of. */
   readonly resource?: string;
+  /** Whether the user of a kubeconfig was not allowed to list that resource. */
+  readonly isForbidden?: boolean;
 }
 
 export interface Input {
   readonly objects: readonly ManifestObject[];
   readonly assumptions: readonly Assumption[];
-  /** Only a dump has gaps. Each is among the assumptions too. */
+  /** Only a cluster has gaps. Each is among the assumptions too. */
   readonly gaps?: readonly Gap[];
+  /** Whether the API was asked for every kind, so that a kind without objects and without a gap has none. */
+  readonly isListed?: boolean;
 }
+
+/** These facts about a cluster cannot be told from its objects, so a written dump states them. */
+export type Completeness = Pick<Input, "gaps" | "isListed">;
 
 /** The settings with which `helm install` or `kubectl apply` would get the manifests. */
 export interface ManifestOptions {
@@ -48,5 +55,5 @@ export interface SourceObjects {
   /** Whether some of the objects may have a `chart`. */
   readonly isFromHelm?: boolean;
   /** Returns what is known only when all objects have been iterated. @throws CliError */
-  readonly finish?: () => { readonly assumptions: readonly Assumption[]; readonly gaps: readonly Gap[] };
+  readonly finish?: () => Completeness & { readonly assumptions: readonly Assumption[]; readonly gaps: readonly Gap[] };
 }

@@ -135,12 +135,18 @@ function notReplaced(evidence: Evidence): Diagnosis[] {
   }
 }
 
+/** A lost node gets its taint within this time. */
+const taintDelayMs = 60_000;
+
 function toleratedLoss({ run, loss, workload, before, after }: Evidence): Diagnosis[] {
   const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" };
   const isOnLost = ({ node, zone }: { node: string; zone: string }) =>
     (loss.kind === "zone" ? zone : node) === loss.place;
   const stays = podRowsOf(workload, run.podsAfter).some((pod) => isOnLost(pod) && !pod.isTerminating);
-  const isTolerated = workload.template.spec?.tolerations?.some((each) => tolerates(each, taint));
+  const toleration = workload.template.spec?.tolerations?.find((each) => tolerates(each, taint));
+  const seconds = toleration?.tolerationSeconds;
+  // A pod also outstays a short toleration if evictions stop, as they do when every node is lost.
+  const isTolerated = toleration !== undefined && (seconds ?? Infinity) * 1_000 + taintDelayMs > run.durationMs;
   if (!stays || !isTolerated || loss.kind === "drain" || workload.object.kind === "StatefulSet") return [];
   return [{
     cause: "never replaced",
@@ -149,7 +155,11 @@ function toleratedLoss({ run, loss, workload, before, after }: Evidence): Diagno
     explanation:
       `It still has ${after} of ${workload.replicas} ready pods after ${timeText(run.durationMs)}, because ` +
       `its pods tolerate ${taint.key}.`,
-    remedy: remedies.advice("Narrow that toleration, or give it tolerationSeconds."),
+    remedy: remedies.advice(
+      seconds === undefined
+        ? "Narrow that toleration, or give it tolerationSeconds."
+        : `Lower its tolerationSeconds of ${seconds}.`,
+    ),
   }];
 }
 

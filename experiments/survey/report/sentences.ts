@@ -152,7 +152,13 @@ export function notesOf({ outages, notes }: SurveyReport): string[] {
   return [...outages.length > 0 ? [own] : [], ...notes, modelNote];
 }
 
-export function conclusionOf({ findings, interrupted, isComplete, failOn }: SurveyReport): string {
+export function conclusionOf(report: SurveyReport): string {
+  const caveat =
+    " Drains were tried without PodDisruptionBudgets, because the input has none and may have left them out.";
+  return verdictOf(report) + (report.drainedWithoutBudgets ? caveat : "");
+}
+
+function verdictOf({ findings, interrupted, isComplete, failOn }: SurveyReport): string {
   const count = (severity: string) =>
     findings.filter((each) => each.accepted === null && each.severity === severity).length;
   const accepted = findings.filter((each) => each.accepted !== null).length;

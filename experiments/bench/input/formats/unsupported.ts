@@ -9,7 +9,7 @@ export interface UnsupportedFormat {
 
 type Known = readonly [head: RegExp, what: string, hint: string];
 
-const unpack = "unpack it, and give the table inside; only gzip is read as it is";
+const unpack = "unpack it, and give the dump's directory or the table; only gzip is read as it is";
 const exportCsv = "export the table as CSV; docs/traces.md lists the columns";
 const mapColumns = "a table with a row for each job can be read with --columns; see docs/traces.md";
 

@@ -7,7 +7,7 @@ import { decodeTarName } from "../../../../containers/images/tar/writer.ts";
 import { readUpTo } from "../../../../platform/async/mod.ts";
 import { loadArchives } from "../../../../platform/deno/mod.ts";
 import { maxEntryPathLength, maxInputBytes, maxListedEntries, maxUnpackedBytes } from "../../limits.ts";
-import { byPath, isManifestName, type Listing } from "../listing.ts";
+import { byPath, isLogName, isManifestName, type Listing } from "../listing.ts";
 
 export interface ArchiveLimits {
   readonly entries: number;
@@ -73,7 +73,7 @@ export async function listArchive(file: string, bytes: Uint8Array, limits = defa
     throw usageError(`Cannot read ${file} as a tar archive: ${cause.message}`, { cause });
   }
   const files = [...sink.contents].map(([path, content]) => ({ path, read: () => Promise.resolve(content) }));
-  return { name: file, files: files.sort(byPath), unreadable: [] };
+  return { name: file, files: files.sort(byPath), unreadable: [], links: sink.links.sort() };
 }
 
 function sizeText(bytes: number): string {
@@ -93,6 +93,7 @@ function beginsWithList(head: Uint8Array): boolean {
 /** Keeps the contents of the files that may hold objects, and only the names of logs and links. */
 class ObjectFiles implements TarSink {
   readonly contents = new Map<string, Uint8Array>();
+  readonly links: string[] = [];
   readonly #file: string;
   readonly #limits: ArchiveLimits;
   #entries = 0;
@@ -126,6 +127,7 @@ class ObjectFiles implements TarSink {
     this.#isUndecided = kind === "file" && !isManifestName(this.#path);
     this.#content = noBytes;
     if (kind === "directory") return;
+    if (kind === "link" && !isLogName(this.#path)) this.links.push(this.#path);
     // A hard link is how tar stores the second name of a file.
     const linked = kind === "name" ? this.contents.get(pathOf(link)) ?? noBytes : noBytes;
     this.#count(linked.length);

@@ -4,7 +4,8 @@
  */
 import { decodeUserText, usageError } from "../../../../cluster/system/mod.ts";
 import { objectsWithCharts } from "../helm_sources.ts";
-import type { Gap, SourceObject, SourceObjects } from "../types.ts";
+import type { Completeness, Gap, SourceObject, SourceObjects } from "../types.ts";
+import { completenessOf } from "./completeness.ts";
 import { gapsOfKinds, podGap, someNamespacesGap, systemNamespaces } from "./gaps.ts";
 import { textWithLogs, withoutLogs } from "./logs.ts";
 
@@ -29,9 +30,11 @@ export function readDumpText(file: string, whole: string): SourceObjects {
   const logs = withoutLogs(whole);
   const lists: string[] = [];
   const sections: Section[] = [];
+  const stated: Required<Completeness>[] = [];
   // An older kubectl ends its output with this sentence.
   const text = logs.text.replace(/^Cluster info dumped to standard output\s*$(?![^])/m, "");
-  const read = objectsWithCharts(file, text, (kind) => {
+  const read = objectsWithCharts(file, text, (kind, list) => {
+    stated.push(completenessOf(list, file));
     if (lists.at(-1) === "NodeList" || lists.at(-1) === "PodList") sections.push({ namespace: undefined, pods: [] });
     lists.push(kind);
   });
@@ -65,7 +68,12 @@ export function readDumpText(file: string, whole: string): SourceObjects {
     ];
   }
 
-  return { ...read, objects: objects(), finish: () => ({ assumptions: [], gaps: gaps() }) };
+  const finish = () => ({
+    assumptions: [],
+    gaps: [...gaps(), ...stated.flatMap((each) => each.gaps)],
+    isListed: stated.some(({ isListed }) => isListed),
+  });
+  return { ...read, objects: objects(), finish };
 }
 
 export function noPodsError(file: string): Error {

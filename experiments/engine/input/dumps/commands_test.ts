@@ -5,10 +5,13 @@ import { redactedExperiment } from "../../file/redact.ts";
 import { runBench } from "../../../bench/pipeline.ts";
 import { surveyInputOf } from "../../../survey/input.ts";
 import { plainCluster, survey, type SurveyOptions } from "../../../survey/of_files.ts";
-import { nameOf } from "../mod.ts";
+import { selectionOf } from "../../../survey/selection.ts";
+import { conclusionOf } from "../../../survey/report/sentences.ts";
+import { dumpText, nameOf, readCluster } from "../mod.ts";
+import { restoredCluster } from "../restored_cluster.ts";
 import { deployment, inputOf, manifestText } from "../testing.ts";
 import { generateCluster } from "./test_cluster.ts";
-import { clusterInfoDirectory, Scratch } from "./test_layouts.ts";
+import { clusterInfoDirectory, kubectlGet, Scratch, supportBundle } from "./test_layouts.ts";
 
 const signal = new AbortController().signal;
 
@@ -81,4 +84,107 @@ Deno.test("bench counts a suspended Job's manifest, and names a suspended CronJo
   assert.deepEqual([answer?.pods.placed, answer?.pods.unfit], [3, 1]);
   const named = assumptions.filter(({ field }) => field === "spec.suspend").map(({ object }) => object);
   assert.deepEqual(named, ["job/a-1", "job/a-2", "cronjob/a-1"]);
+});
+
+Deno.test("a finding's experiment reads copies of pipes, and the copy of a cluster keeps its gaps", async () => {
+  const gaps = [{ text: "No budgets.", resource: "poddisruptionbudgets", isForbidden: true }];
+  const text = dumpText(generateCluster(1).objects, { gaps, isListed: true });
+  const source = { file: "pipe" };
+  const dump = await readCluster({ ...source, text });
+  const given = { read: await inputOf([deployment("web")]), plain: await plainCluster({}), fields: {}, pathOf: String };
+  const piped = surveyInputOf({ ...given, paths: ["a.yaml"], source, dump, streams: new Set(["a.yaml", "pipe"]) });
+  assert.deepEqual(piped.clusterFields, { from: "input/cluster.yaml", manifests: ["piped-manifests.yaml"] });
+  assert.match(piped.files["piped-manifests.yaml"] ?? "", /name: web/);
+  const copy = await readCluster({ file: "copy", text: piped.files["input/cluster.yaml"] ?? "" });
+  assert.deepEqual([copy.gaps, copy.isListed, copy.assumptions[0]?.object], [gaps, true, "poddisruptionbudgets"]);
+  const valued = surveyInputOf({
+    ...given,
+    paths: ["chart"],
+    options: { values: ["pipe"] },
+    streams: new Set(["pipe"]),
+  });
+  assert.deepEqual(valued.clusterFields, { manifests: ["rendered-manifests.yaml"] });
+});
+
+/** Returns a dump of ready pods, each given by its namespace, its controller's kind and its node. */
+function dumpOfPods(pods: readonly (readonly [string, string, string])[]): string {
+  const ready = [{ type: "Ready", status: "True" }];
+  const status = { allocatable: { cpu: "4", memory: "8Gi", pods: "110" }, conditions: ready };
+  const nodes = [...new Set(pods.map(([, , node]) => node))];
+  const tolerations = [{
+    key: "node.kubernetes.io/unreachable",
+    operator: "Exists",
+    effect: "NoExecute",
+    tolerationSeconds: 300,
+  }];
+  const objects = pods.map(([namespace, kind, nodeName]) => {
+    const ownerReferences = [{ apiVersion: "apps/v1", kind, name: "a", uid: "1", controller: true }];
+    return {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "a-0", namespace, labels: { app: "a" }, ownerReferences },
+      spec: { nodeName, tolerations, containers: [{ name: "c", image: "a" }] },
+      status: { phase: "Running", conditions: ready },
+    };
+  });
+  return kubectlGet([
+    ...nodes.map((name) => ({ apiVersion: "v1", kind: "Node", metadata: { name }, status })),
+    ...objects,
+  ], "yaml");
+}
+
+Deno.test("a survey is incomplete if a selected pod's workload is not in the dump, and says if budgets are unknown", async () => {
+  using scratch = new Scratch();
+  const file = scratch.write(dumpOfPods([["web", "ReplicaSet", "n1"], ["db", "StatefulSet", "n2"]]));
+  const surveyed = (...only: string[]) => surveyOf({ cluster: { file }, out: scratch.root, only });
+  const { isComplete, coverage } = await surveyed("installation");
+  assert.equal(isComplete, false);
+  assert.match(coverage.notCovered.join(), /not judged: statefulset\/db\/a\./);
+  assert.equal((await surveyed("installation", "namespace/web")).isComplete, true);
+  const drained = await surveyed("drain", "n1", "no-budget");
+  assert.equal(drained.isComplete, true);
+  assert.match(conclusionOf(drained), /Drains were tried without PodDisruptionBudgets/);
+});
+
+Deno.test("a pod that outstays its toleration on the only node is not blamed for that toleration", async () => {
+  using scratch = new Scratch();
+  const file = scratch.write(dumpOfPods([["web", "ReplicaSet", "n1"]]));
+  const { findings, losses } = await surveyOf({
+    cluster: { file },
+    out: scratch.root,
+    only: ["node", "never-replaced"],
+  });
+  assert.deepEqual([losses, findings.map(({ cause }) => cause)], [1, []]);
+});
+
+Deno.test("--only takes KIND/NAME outside default if the name is unique or --namespace decides", async () => {
+  const objects = [["a", "shop"], ["b", "shop"], ["b", "test"]] as const;
+  const read = await inputOf(objects.map(([name, namespace]) => deployment(name, {}, { namespace })));
+  const input = surveyInputOf({ paths: ["a.yaml"], read, plain: await plainCluster({}), fields: {}, pathOf: String });
+  const selected = (word: string, namespace?: string) =>
+    input.application.workloads.filter(selectionOf([word], input, namespace).hasWorkload).map(({ name }) => name);
+  assert.deepEqual([selected("deploy/a"), selected("deployment/b", "test")], [["deployment/shop/a"], [
+    "deployment/test/b",
+  ]]);
+  assert.throws(() => selected("deployment/b"), /several namespaces/);
+  assert.throws(() => selected("deployment/default/a"), /names nothing/);
+});
+
+Deno.test("a support bundle with redacted labels is restored, with an assumption", async () => {
+  using scratch = new Scratch();
+  const files = [...supportBundle(generateCluster(1), "lists")].map(([path, text]) =>
+    [path, String(text).replaceAll(/(?<="(site|app|kubernetes.io\/hostname)": ")[^"]+/g, "***HIDDEN***")] as const
+  );
+  const { nodes, assumptions } = restoredCluster(await readCluster({ file: scratch.write(new Map(files)) }));
+  assert.equal(new Set(nodes.map(({ labels }) => labels["kubernetes.io/hostname"])).size, nodes.length);
+  assert.match(JSON.stringify(assumptions), /Redacted values of labels/);
+  assert.doesNotMatch(JSON.stringify(assumptions), /refuses it/);
+});
+
+Deno.test("the reports quote no comment about a credential, and none beside a replaced value", () => {
+  const text = redactedExperiment(
+    "# The db password is hunter2\n# A note.\ntraffic:\n- body: a=b # was hunter2\n  rate: 1 # Slow.",
+  );
+  assert.doesNotMatch(text, /hunter2/);
+  assert.match(text, /# A note\.[^]*# Slow\./);
 });

@@ -30,6 +30,12 @@ export function podGap(text: string): Gap {
   return { text, resource: "pods" };
 }
 
+/** @param links the symbolic links that may lead to objects */
+export function linkGaps(links: readonly string[]): Gap[] {
+  const text = `These symbolic links are not followed, so pods may be missing: ${someOf(links)}.`;
+  return links.length === 0 ? [] : [podGap(text)];
+}
+
 /** Returns a sentence for each reason why the cluster may have pods that the input lacks. */
 export function missingPodsOf({ gaps = [] }: Pick<Input, "gaps">): string[] {
   return gaps.filter(({ resource }) => resource === "pods").map(({ text }) => text);

@@ -23,6 +23,10 @@ export interface Layout {
   readonly what: string;
   /** A sentence on how to make one of all namespaces. */
   readonly advice: string;
+  /** Matches the directories that may hold objects, by their paths within the dump's directory. */
+  readonly objectDirectories: RegExp;
+  /** Whether a directory beside the dump's may be another part of it. */
+  readonly hasSeveralRoots?: boolean;
   /** Returns the dump's directory, with a slash or as "", if only this layout has such a path among such others. */
   rootOf(path: string, all: ReadonlySet<string>): string | undefined;
   /** Returns null for a file that holds none of the cluster's objects. @param path relative to the dump's directory */
@@ -52,6 +56,7 @@ function partsOf(path: string): string[] {
 export const clusterInfoLayout: Layout = {
   what: clusterInfo.what,
   advice: clusterInfo.advice,
+  objectDirectories: /^[^/.]+$/,
   rootOf(path, all) {
     const [, root, namespace, format] = /^(.*\/|)([^/]+)\/replication-controllers\.(json|yaml)$/.exec(path) ?? [];
     return all.has(`${root}${namespace}/events.${format}`) ? root : undefined;
@@ -68,6 +73,7 @@ export const clusterInfoLayout: Layout = {
 const supportBundle: Layout = {
   what: "The support bundle",
   advice: "Collect clusterResources without a list of namespaces.",
+  objectDirectories: /^cluster-resources(\/[^/]+)?$/,
   rootOf: (path) =>
     /^((?:[^/]+\/)*?)cluster-resources\/(nodes|namespaces|pods-errors|pods\/[^/]+)\.json$/.exec(path)?.[1],
   placeOf(path) {
@@ -87,6 +93,8 @@ const supportBundle: Layout = {
 const mustGather: Layout = {
   what: "The must-gather",
   advice: "oc adm inspect namespaces gathers all of them.",
+  objectDirectories: /^(namespaces|cluster-scoped-resources)(\/[^/]+){0,3}$/,
+  hasSeveralRoots: true,
   rootOf: (path) =>
     /^((?:[^/]+\/)*?)(cluster-scoped-resources\/[^/]+\/|namespaces\/[^/]+\/core\/pods\.yaml$)/.exec(path)?.[1],
   placeOf(path) {

@@ -7,7 +7,7 @@ import { prng } from "../../../../base/prng.ts";
 import { CliError, exitCode } from "../../../../cluster/system/mod.ts";
 import { type BenchOptions, runBench } from "../../../bench/pipeline.ts";
 import type { BenchReport } from "../../../bench/report/types.ts";
-import { readCluster } from "../mod.ts";
+import { dumpText, readCluster } from "../mod.ts";
 import { generateCluster, type GeneratedCluster, shuffled } from "./test_cluster.ts";
 import * as layouts from "./test_layouts.ts";
 import { type Files, Scratch } from "./test_layouts.ts";
@@ -159,7 +159,13 @@ Deno.test("a dump in which pods may be missing never fits, and the answer says w
     [list(({ kind }) => kind === "Node"), /^unknown: .*no pod/],
   ];
   for (const [i, [content, expected]] of cases.entries()) {
-    assert.match(`${await outcomeAt(scratch.write(content))} (case ${i})`, expected);
+    const file = scratch.write(content);
+    const outcome = await outcomeAt(file);
+    assert.match(`${outcome} (case ${i})`, expected);
+    if (outcome.startsWith("refused")) continue;
+    const read = await readCluster({ file });
+    const copy = await readCluster({ file, text: dumpText(read.objects.map(({ object }) => object), read) });
+    assert.deepEqual(copy.gaps, read.gaps, `the written copy of case ${i}`);
   }
   const some = scratch.write(must(partial[0], "there is one"));
   assert.match(await outcomeAt(some, { fewestNodes: true }), /^unknown/);
@@ -222,4 +228,26 @@ Deno.test("a directory with its own manifests is read without the dump in its su
     await outcomeAt(scratch.write(new Map([...nested("a/"), ...nested("b/")]))),
     /^refused: .*several dumps/,
   );
+});
+
+Deno.test("a symbolic link in the place of a directory of objects is a gap in the pods, unlike that of a log", async () => {
+  using scratch = new Scratch();
+  const cluster = generateCluster(1);
+  const cases = [
+    [layouts.clusterInfoDirectory(cluster, "json"), "linked", /^unknown: .*links.*linked/],
+    [layouts.mustGather(cluster), "image/namespaces/linked", /^unknown: .*links.*linked/],
+    [layouts.supportBundle(cluster, "lists"), "cluster-resources/jobs", /^unknown: .*links.*jobs/],
+    [layouts.supportBundle(cluster, "lists"), "cluster-resources/pods/logs/a.log", /^fits/],
+    [new Map([["a.yaml", layouts.kubectlGet(cluster.objects, "yaml")]]), "more", /^unknown: .*links.*more/],
+  ] as const;
+  const target = scratch.write(new Map([["pods.yaml", layouts.kubectlGet(cluster.objects, "yaml")]]));
+  for (const [files, link, expected] of cases) {
+    const directory = scratch.write(files);
+    Deno.symlinkSync(target, `${directory}/${link}`);
+    assert.match(await outcomeAt(directory), expected);
+    assert.match(await outcomeAt(scratch.write(layouts.tarOf(files, "a/", [link]))), expected);
+    if (link !== "more") continue;
+    const { assumptions } = await readCluster({ file: directory }, { recursive: true });
+    assert.ok(assumptions.some(({ object }) => object === `${directory}/more`));
+  }
 });

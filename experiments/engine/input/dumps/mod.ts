@@ -12,10 +12,10 @@ import { isManifestName, type Listing, listTree, mentionsObjects, textOrNothing 
 import { someOf, standardInput } from "../objects.ts";
 import { renderChart } from "../render.ts";
 import { isPackagedChart, joined, readSource, refuseUrl, renderedAt, skippedFiles } from "../sources.ts";
-import type { ManifestOptions, SourceObjects } from "../types.ts";
+import type { Gap, ManifestOptions, SourceObjects } from "../types.ts";
 import { decompressed, isArchive, listArchive } from "./archive.ts";
 import { readDumpFile, readDumpText } from "./cluster_info.ts";
-import { podGap } from "./gaps.ts";
+import { linkGaps, podGap } from "./gaps.ts";
 import { findDump } from "./layouts.ts";
 import { readTree } from "./tree.ts";
 
@@ -50,14 +50,27 @@ async function readDirectory(path: string, options: ManifestOptions): Promise<So
   if (dump !== null) return await readTree(listing, dump);
   const read = await readSource({ path }, options, readDumpFile);
   const unread = options.recursive ? [] : await nestedFilesWithPods(listing);
-  if (unread.length === 0) return read;
-  const gaps = [
-    podGap(`The pods in ${someOf(unread)} are not read, because they are in a subdirectory. -R reads them.`),
-  ];
-  return joined([{ objects: [], assumptions: [], finish: () => ({ assumptions: [], gaps }) }, read], []);
+  const text = `The pods in ${someOf(unread)} are not read, because they are in a subdirectory. -R reads them.`;
+  const gaps = [...unread.length === 0 ? [] : [podGap(text)], ...linkGaps(await linksToPods(listing))];
+  return gaps.length === 0 ? read : joined([onlyGaps(gaps), read], []);
 }
 
-async function nestedFilesWithPods({ files }: Listing): Promise<string[]> {
+function onlyGaps(gaps: readonly Gap[]): SourceObjects {
+  return { objects: [], assumptions: [], finish: () => ({ assumptions: [], gaps }) };
+}
+
+/** A directory of manifests may have links for other purposes, so only those count that lead to a cluster's pods. */
+async function linksToPods({ name, links }: Listing): Promise<string[]> {
+  const found: string[] = [];
+  for (const link of links) {
+    const { files } = await listTree(join(name, link));
+    const behind = files.map((file) => ({ ...file, path: `${link}/${file.path}` }));
+    if ((await nestedFilesWithPods({ files: behind })).length > 0) found.push(link);
+  }
+  return found;
+}
+
+async function nestedFilesWithPods({ files }: Pick<Listing, "files">): Promise<string[]> {
   const found: string[] = [];
   for (const { path, read } of files.filter(({ path }) => /^[^.].*\//.test(path) && isManifestName(path))) {
     // A file that cannot be read, such as a dangling link, is not part of the input and must not refuse it.
@@ -85,7 +98,7 @@ async function readArchive(file: string, bytes: Uint8Array, options: ManifestOpt
       parts.push(readDumpFile(join(file, path), content));
     } else skipped.push(path);
   }
-  if (parts.length > 0) return joined(parts, skippedFiles(file, skipped));
+  if (parts.length > 0) return joined([...parts, onlyGaps(linkGaps(listing.links))], skippedFiles(file, skipped));
   throw usageError(`Cannot use ${file}: it is a tar archive without Kubernetes objects`, {
     hint: "if it holds a table, unpack it and give the table",
   });

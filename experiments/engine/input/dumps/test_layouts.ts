@@ -152,13 +152,17 @@ export function mustGather(cluster: GeneratedCluster, namespaces = cluster.names
   return files;
 }
 
-export function tarOf(files: Files, prefix = ""): Uint8Array {
+/** @param links the paths of symbolic links, whose targets are outside the archive */
+export function tarOf(files: Files, prefix = "", links: readonly string[] = []): Uint8Array {
   const entries = [...files].flatMap(([path, content]) => {
     const bytes = bytesOf(content);
     const header = encodeEntry(entryWithDefaults({ path: prefix + path, kind: "file", sizeBytes: bytes.length }));
     return [header, bytes, new Uint8Array(paddingOf(bytes.length))];
   });
-  return concatBytes([...entries, endOfArchive]);
+  const linked = links.map((path) =>
+    encodeEntry(entryWithDefaults({ path: prefix + path, kind: "link", link: "../a" }))
+  );
+  return concatBytes([...entries, ...linked, endOfArchive]);
 }
 
 export function tarGzOf(files: Files, prefix = ""): Uint8Array {

@@ -5,22 +5,21 @@ import { getPath, isRecord, items, text as textOf } from "../../../../api/json_v
 import type { KubeObject } from "../../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../../api/resources.ts";
 import type { ManifestObject } from "../../../../cluster/model/mod.ts";
-import { objectsIn } from "../../../../cluster/operations/lifecycle/mod.ts";
+import { type ListObserver, objectsIn } from "../../../../cluster/operations/lifecycle/mod.ts";
 import { CliError, decodeUserText, usageError } from "../../../../cluster/system/mod.ts";
 import { isManifestName, type Listing, mentionsObjects, textOrNothing } from "../listing.ts";
 import { groupOf, isBuiltIn, nameOf, someOf } from "../objects.ts";
 import { skippedFiles } from "../sources.ts";
 import type { Assumption, Gap, SourceObjects } from "../types.ts";
 import { clusterInfo, lacksLastLogs, noPodsError } from "./cluster_info.ts";
-import { gapsOfKinds, podGap, someNamespacesGap, systemNamespaces } from "./gaps.ts";
+import { completenessOf } from "./completeness.ts";
+import { gapsOfKinds, linkGaps, podGap, someNamespacesGap, systemNamespaces } from "./gaps.ts";
 import { clusterInfoLayout, type FoundDump, type Layout, type Place } from "./layouts.ts";
+import { maskStandIn, redactionMask, replaceMaskedLabels } from "./redaction_mask.ts";
 
 /** These resources are most of a dump's bytes, or are secret, and no answer about a running cluster depends on them. */
 const unneededResources =
   /^(events|secrets|configmaps|customresourcedefinitions|endpoints|endpointslices|leases|apiservices|certificatesigningrequests|serviceaccounts|(cluster)?role(binding)?s|controllerrevisions|flowschemas|prioritylevelconfigurations)$/;
-
-/** troubleshoot.sh writes this in the place of what it redacts. */
-const redactionMask = "***HIDDEN***";
 
 interface DumpFile extends Place {
   /** The path within the listing. */
@@ -43,6 +42,10 @@ export async function readTree(listing: Listing, { layout, roots }: FoundDump): 
     else if (unneededResources.test(place.info?.resource ?? "")) reading.unneeded++;
     else files.push({ ...place, path, bytes: await read() });
   }
+  for (const path of listing.links) {
+    const root = roots.find((each) => path.startsWith(each));
+    if (mayLeadToObjects(layout, root === undefined ? undefined : path.slice(root.length))) reading.links.push(path);
+  }
   // A list is read before the single files of its objects, of which only a cut-off list is sure to be noticed.
   const ordered = files.toSorted((a, b) => Number(b.isList ?? false) - Number(a.isList ?? false));
   return {
@@ -52,10 +55,20 @@ export async function readTree(listing: Listing, { layout, roots }: FoundDump): 
   };
 }
 
+/** @param path that of a link within the dump's directory, or undefined for a link beside that directory */
+function mayLeadToObjects(layout: Layout, path: string | undefined): boolean {
+  if (path === undefined) return layout.hasSeveralRoots === true;
+  if (!isManifestName(path)) return layout.objectDirectories.test(path);
+  const place = layout.placeOf(path);
+  return place !== null && !place.isCustom && !unneededResources.test(place.info?.resource ?? "");
+}
+
 class TreeReading {
   /** The namespaces that the cluster is known to have. */
   readonly namespaces = new Set<string>();
   readonly loggedPods = new Set<string>();
+  /** The links that are not followed, and may lead to objects. */
+  readonly links: string[] = [];
   readonly withoutObjects: string[] = [];
   unneeded = 0;
   readonly #listing: Listing;
@@ -66,6 +79,7 @@ class TreeReading {
   readonly #pods = new Map<string, string[]>();
   readonly #gaps: Gap[] = [];
   readonly #damaged: string[] = [];
+  readonly #masked: string[] = [];
   #listsAllNamespaces = false;
 
   constructor(listing: Listing, layout: Layout) {
@@ -79,7 +93,9 @@ class TreeReading {
     if (file.isErrors) return this.#readErrors(file);
     let hasList = false;
     let hasObjects = false;
-    const onList = (kind: string) => {
+    const isMasked = textOrNothing(file.bytes).includes(redactionMask);
+    const onList: ListObserver = (kind, list) => {
+      this.#gaps.push(...completenessOf(list, join(this.#listing.name, path)).gaps);
       hasList = true;
       this.#kinds.add(kind.replace(/List$/, ""));
       // A support bundle of chosen namespaces has them in an array.
@@ -92,7 +108,9 @@ class TreeReading {
         if (info === undefined && textOf(getPath(each.object, "metadata", "name")) === "") continue;
         hasObjects = true;
         if (each.object.kind === "Node") quoteNodeInfo(each.object);
-        if (this.#isNew(each, file)) yield each;
+        if (!this.#isNew(each, file)) continue;
+        if (isMasked && replaceMaskedLabels(each.object)) this.#masked.push(nameOf(each.object));
+        yield each;
       }
     } catch (error) {
       if (!(error instanceof CliError && file.isCustom)) throw error;
@@ -150,6 +168,10 @@ class TreeReading {
     const notes = [
       this.unneeded > 0 &&
       `Files of kinds that no answer depends on, such as events, which are skipped: ${this.unneeded}.`,
+      this.#masked.length > 0 &&
+      `Redacted values of labels, taints and selectors are all read as ${maskStandIn}, so they count as equal: ${
+        someOf(this.#masked)
+      }.`,
       this.#damaged.length > 0 &&
       `Files of custom resources that cannot be read, and are skipped: ${someOf(this.#damaged)}.`,
     ];
@@ -158,6 +180,7 @@ class TreeReading {
         ...hasAll ? [] : [someNamespacesGap(what, covered, advice)],
         ...lacking.length === 0 ? [] : [podGap(`${what} has no list of the pods in ${someOf(lacking)}.`)],
         ...unreadable.length === 0 ? [] : [podGap(`These directories cannot be read: ${someOf(unreadable)}.`)],
+        ...linkGaps(this.links),
         ...isCutOff ? [clusterInfo.cutOff] : [],
         ...this.#gaps,
         ...gapsOfKinds(what, this.#kinds),
@@ -183,7 +206,7 @@ function quoteNodeInfo(node: KubeObject): void {
 function* parse(
   file: string,
   { bytes, info }: DumpFile,
-  onList: (kind: string) => void,
+  onList: ListObserver,
   onArray: () => void,
 ): Generator<ManifestObject> {
   const text = info !== undefined || mentionsObjects(bytes) ? decodeUserText(bytes, file) : textOrNothing(bytes);
@@ -194,7 +217,7 @@ function* parse(
     return;
   }
   // The mask has no quotes in the YAML of custom resources, where its asterisk would begin an alias.
-  const value = parseWhole(file, info === undefined ? text.replaceAll(redactionMask, "HIDDEN") : text);
+  const value = parseWhole(file, info === undefined ? text.replaceAll(redactionMask, maskStandIn) : text);
   const isArray = !isRecord(value) || "items" in value;
   if (isArray && value !== null) onArray();
   for (const item of !isArray ? [value] : items(isRecord(value) ? value["items"] : value)) {
