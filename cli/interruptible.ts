@@ -1,5 +1,4 @@
-import { isLauncherGone, wasLaunched } from "../cluster/system/launcher.ts";
-import { CliError, exitCode, onSignals } from "../cluster/system/mod.ts";
+import { CliError, exitCode, isLauncherGone, onSignals, wasLaunched } from "../cluster/system/mod.ts";
 import { printProgress } from "./output.ts";
 
 const launcherPollMs = 500;

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 
 /** The child prints a line for each SIGINT, until it gets SIGTERM. */
 const launcher = `
@@ -43,4 +44,28 @@ Deno.test("the npm launcher passes on a SIGINT to its pid, but not one that its 
   clearTimeout(watchdog);
   assert.equal(output, "ready\nforwarded\ninterrupted\ninterrupted\n");
   assert.ok(success);
+});
+
+Deno.test("the npm launcher exits with 130 and a message if a signal ends its child before that handles it", async () => {
+  const root = await Deno.makeTempDir();
+  try {
+    // The launcher finds the CLI by its own path, so a copy of it runs a stand-in.
+    const source = (await Deno.readTextFile(new URL("launcher.ts", import.meta.url)))
+      .replaceAll(/(?<=from ")\.[^"]+/g, (path) => import.meta.resolve(path));
+    await Deno.mkdir(`${root}/cluster/npm`, { recursive: true });
+    await Deno.writeTextFile(`${root}/cluster/npm/launcher.ts`, source);
+    await Deno.writeTextFile(
+      `${root}/cluster/main.js`,
+      'Deno.kill(Deno.pid, "SIGTERM"); setTimeout(() => {}, 10_000);',
+    );
+    await Deno.writeTextFile(`${root}/deno.json`, "{}");
+    const config = fileURLToPath(new URL("../../deno.json", import.meta.url));
+    const { code, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["run", "--allow-all", "--no-check", `--config=${config}`, `${root}/cluster/npm/launcher.ts`],
+    }).output();
+    assert.match(new TextDecoder().decode(stderr), /Interrupted/);
+    assert.equal(code, 130);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
 });
