@@ -140,6 +140,7 @@ Deno.test("a survey is incomplete if a selected pod's workload is not in the dum
   const { isComplete, coverage } = await surveyed("installation");
   assert.equal(isComplete, false);
   assert.match(coverage.notCovered.join(), /not judged: statefulset\/db\/a\./);
+  assert.match(coverage.notCovered.join(), /The input has no Gateway routes/);
   assert.equal((await surveyed("installation", "namespace/web")).isComplete, true);
   const drained = await surveyed("drain", "n1", "no-budget");
   assert.equal(drained.isComplete, true);
@@ -187,4 +188,14 @@ Deno.test("the reports quote no comment about a credential, and none beside a re
   );
   assert.doesNotMatch(text, /hunter2/);
   assert.match(text, /# A note\.[^]*# Slow\./);
+});
+
+Deno.test("a ReplicaSet that is reconstructed has the file of its pod", async () => {
+  using scratch = new Scratch();
+  const cluster = generateCluster(1);
+  const objects = cluster.objects.filter(({ kind }) => kind !== "ReplicaSet" && kind !== "Deployment");
+  const source = { file: scratch.write(supportBundle({ ...cluster, objects }, "lists")) };
+  const given = { paths: [], read: await inputOf([]), plain: await plainCluster({}), fields: {}, pathOf: String };
+  const { application } = surveyInputOf({ ...given, source, dump: await readCluster(source) });
+  assert.match(application.workloads.find(({ object }) => object.kind === "ReplicaSet")?.file ?? "", /\/pods\//);
 });

@@ -251,3 +251,8 @@ Deno.test("a symbolic link in the place of a directory of objects is a gap in th
     assert.ok(assumptions.some(({ object }) => object === `${directory}/more`));
   }
 });
+
+Deno.test("the refusal of a zip archive says to give the directory of its dump", async () => {
+  using scratch = new Scratch();
+  assert.match(await outcomeAt(scratch.write("PK\x03\x04", "dump.zip")), /unpack it, and give the dump's directory/);
+});
