@@ -32,7 +32,8 @@ const session: readonly RegExp[] = [
   /^addons disable/,
   /^port add 8080/,
   /^(backup|snapshot) (save|schedule)/,
-  /^(backup list|snapshot status)/,
+  // `backup list` is left out, because it prints its table only once the first scheduled backup has ended.
+  /^snapshot status/,
   /^chaos (kill|delay apiserver|partition|shutdown)/,
   /^chaos heal/,
   /^(node|member) add/,
