@@ -266,7 +266,10 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       signal,
     });
     let initialObjects = initial;
+    const resumedAt = this.#resourceVersion;
+    let isEmpty = true;
     for await (const change of changes) {
+      isEmpty = false;
       if (this.#stop.signal.aborted) return true;
       if (change.type === "ERROR") throw errorFromBody(change.object.code ?? 500, { ...change.object, kind: "Status" });
       if (initialObjects === null) this.#apply(change);
@@ -275,6 +278,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
         initialObjects = null;
       }
     }
+    // The server has repeated the last revision and ended the watch, as it does after every copy of a huge one.
+    if (!signal.aborted && !isEmpty && this.#resourceVersion === resumedAt) this.#mayLackEvents = false;
     return signal.aborted;
   }
 
