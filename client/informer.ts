@@ -284,8 +284,9 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   #apply(change: Exclude<WatchChange<T>, { type: "ERROR" }>): void {
-    this.#failures = 0;
     const version = change.object.metadata?.resourceVersion;
+    // An event that a resumed watch repeats does not show that the failure after it has passed.
+    if (change.type === "BOOKMARK" || version !== this.#resourceVersion) this.#failures = 0;
     this.#mayLackEvents = change.type !== "BOOKMARK";
     if (change.type === "BOOKMARK") {
       this.#advanceVersion(version);

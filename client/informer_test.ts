@@ -275,3 +275,23 @@ Deno.test("an informer whose watch breaks between two events of one revision get
   await time.advance(100);
   assert.deepEqual(seen, ["+a", "+b"]);
 });
+
+Deno.test("an informer backs off from a watch that repeats the last event and then fails, as for a broken webhook", async () => {
+  const time = new VirtualTime();
+  const event = { type: "ADDED", object: { metadata: { name: "a", resourceVersion: "7" } } };
+  const failure = { type: "ERROR", object: { kind: "Status", code: 500, message: "the conversion failed" } };
+  let watches = 0;
+  const transport: Transport = async (path) => {
+    if (!path.includes("watch=")) return Response.json({ items: [], metadata: { resourceVersion: "5" } });
+    watches++;
+    const sent = path.includes("resourceVersion=7") ? [failure] : [event, failure];
+    return new Response(sent.map((each) => `${JSON.stringify(each)}\n`).join(""));
+  };
+  const client = createRestClient(transport, { encoding: "json", userAgent: "test" });
+  const deps = { clock: time, timers: time, random: testRandom(1), log: silentLog };
+  const informer = createInformer(client, configMaps, {}, deps);
+  informer.start();
+  for (let i = 0; i < 100; i++) await time.advance(100);
+  informer.stop();
+  assert.ok(2 < watches && watches < 15, `${watches} watches in ten seconds`);
+});
