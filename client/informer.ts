@@ -147,7 +147,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     const version = metadata.resourceVersion ?? "";
     let before = this.#resourceVersion;
     for (let waits = 1; !this.#stop.signal.aborted; waits++) {
-      await this.#waitFor(version);
+      // Reopening a quiet watch brings a bookmark, which costs far less than a list.
+      await (waits === 1 ? this.reaches(version) : this.#waitFor(version));
       if (atLeast(this.#resourceVersion, version)) return;
       if (waits >= limits.catchUpWaitsMax) throw new Error(`The informer of ${this.#info.resource} lags behind`);
       // A watch that has not moved may hang or wait out a back-off, or its server may send no bookmarks.

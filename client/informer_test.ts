@@ -127,7 +127,12 @@ Deno.test("an informer reopens its watch when its event batching delay changes, 
   await put("b", "1");
   await settle();
   assert.equal(caughtUp, true);
-  assert.deepEqual(api.calls.filter((call) => call.startsWith("watch")), ["watch configmaps 2", "watch configmaps 2"]);
+  const watches = api.calls.filter((call) => call.startsWith("watch"));
+  assert.deepEqual(
+    watches,
+    [2, 2, 3].map((from) => `watch configmaps ${from}`),
+    "pace() and caughtUp() each reopen it",
+  );
   assert.deepEqual(seen, ["+a=1", "+b=1"]);
   assert.equal(informer.resourceVersion, "4");
   informer.stop();

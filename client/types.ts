@@ -141,8 +141,8 @@ export interface Informer<T extends KubeObject> {
   /** Lets the server batch events for up to `gatherMs`. A running watch is resumed with the new delay. */
   pace(gatherMs: number): void;
   /**
-   * Resolves when the cache has all changes made before this call, or the informer has stopped. It lists again if its
-   * watch stands still for `limits.catchUpTimeoutMs`. Rejects if the server cannot be read.
+   * Resolves when the cache has all changes made before this call, or the informer has stopped. It reopens a watch
+   * that is behind, and lists again if that stands still for `limits.catchUpTimeoutMs`. Rejects if the server cannot be read.
    */
   caughtUp(): Promise<void>;
   /**

@@ -49,3 +49,14 @@ Deno.test("an informer gets past a revision that is so large that the apiserver 
   for (let i = 0; i < 20 && names() !== "new"; i++) await api.time.advance(100);
   assert.equal(names(), "new", started.paths.join("\n"));
 });
+
+Deno.test("caughtUp() of an informer whose watch is only quiet does not list everything again", async () => {
+  await using api = await start();
+  using started = await startInformer(api, { gatherMs: 0 });
+  await api.time.advance(100);
+  await put(api, "/elsewhere", "other");
+  const caughtUp = started.informer.caughtUp();
+  for (let i = 0; i < 10; i++) await api.time.advance(100);
+  await caughtUp;
+  assert.equal(started.paths.filter((path) => !/watch=|limit=/.test(path)).length, 1, started.paths.join("\n"));
+});
