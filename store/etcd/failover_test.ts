@@ -257,3 +257,20 @@ Deno.test("listenWhileUp() listens only while the member responds, and tries aga
   await complete(listener.close());
   assert.equal(await after(1_000), 0);
 });
+
+Deno.test("a busy etcd Watch answers progress requests again after one that its cut-off member could not answer", async () => {
+  const { world, leader, own, other, wait, put, watch } = await start();
+  const busy = await watch("a");
+  world.network.partition([own], [leader, other]);
+  await put("a");
+  await busy.send({ progress_request: {} });
+  await wait(20_000);
+  world.network.heal();
+  for (let i = 0; i < 12; i++) {
+    await put("a");
+    await busy.send({ progress_request: {} });
+    await wait(1_000);
+  }
+  assert.equal(busy.seen().length, 13);
+  assert.ok(busy.answers.some(({ watch_id }) => watch_id === -1), "no progress request was answered");
+});

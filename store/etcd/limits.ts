@@ -4,7 +4,7 @@ export const etcdLimits = {
   streamCongestedBytes: 4 * 1024 ** 2,
   /** With `fragment` set, larger watch responses are split. This is etcd's request limit plus overhead. */
   fragmentBytes: 2 * 1024 ** 2,
-  /** The delay before a watch that lost its member is retried. */
+  /** The delay before a watch that lost its member, or a progress request that it could not answer, is retried. */
   watchRetryMs: 50,
   /** A client that requires a leader gets an error after this long without one: three etcd election timeouts. */
   leaderlessMs: 3_000,

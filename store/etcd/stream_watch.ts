@@ -99,6 +99,11 @@ export class StreamWatch implements WatchSink {
   }
 
   onProgress(revision: number): void {
+    // A member that is cut off reports too little, and a busy watch gets no progress that it has not asked for.
+    if (this.#wantedProgress !== null && revision < this.#wantedProgress) {
+      this.#retry?.cancel();
+      this.#retry = this.#facade.timers.schedule(etcdLimits.watchRetryMs, () => this.#watch?.requestProgress());
+    }
     if (revision + 1 < this.#next) return;
     this.#next = revision + 1;
     if (this.#wantedProgress !== null && revision >= this.#wantedProgress) {
@@ -112,6 +117,7 @@ export class StreamWatch implements WatchSink {
     this.#watch = null;
     const isOverLimit = error?.code === "Overloaded" && !this.#created;
     if (!isOverLimit && (error === null || ["Unavailable", "NoLeader", "Overloaded"].includes(error.code))) {
+      this.#retry?.cancel();
       this.#retry = this.#facade.timers.schedule(etcdLimits.watchRetryMs, () => this.start());
       return;
     }
