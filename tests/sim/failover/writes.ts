@@ -11,7 +11,13 @@ import {
   etcdCounters,
   kubernetesCounters,
 } from "./counter_clients.ts";
-import { checkCounters, type Counter, type CounterCall, type CounterRequest } from "./counter_history.ts";
+import {
+  checkCounters,
+  type Counter,
+  type CounterCall,
+  type CounterRequest,
+  type CounterResponse,
+} from "./counter_history.ts";
 import { addEtcdClient } from "./etcd_client.ts";
 import type { StoredValue } from "./history.ts";
 import type { FailoverJudge, JudgeReport } from "./judge.ts";
@@ -49,7 +55,7 @@ export const judgeEtcdWrites: FailoverJudge = async (world, log) => {
   return await judgeWrites(plane, callers, etcdCounterPrefix, counterOfValue);
 };
 
-async function judgeWrites(
+export async function judgeWrites(
   plane: ControlPlane,
   callers: readonly Caller[],
   prefix: string,
@@ -65,6 +71,7 @@ async function judgeWrites(
   const known = new Map<string, Counter>();
   const calls: CounterCall[] = [];
   let isHealed = false;
+  let wasWrittenAfterHealing = false;
 
   function drawRequest(name: string): CounterRequest {
     const from = known.get(name);
@@ -74,7 +81,7 @@ async function judgeWrites(
     return kind === "set" ? { kind, count: random.int(2) } : { kind: "increment", from };
   }
 
-  /** Calls until one call that began after the faults gets a definite response. */
+  /** Calls until one call that began after the faults gets a definite response, and some client's write has worked. */
   async function work({ client, timers, onlyReads }: Caller): Promise<void> {
     for (let isDone = false, mustRead = false; !isDone;) {
       await timers.sleep(random.next() * thinkMsMax);
@@ -88,7 +95,9 @@ async function judgeWrites(
       if (response.kind === "ok" && request.kind !== "delete") known.set(name, response.counter);
       else if (response.kind === "ok" || response.kind === "missing") known.delete(name);
       mustRead = response.kind === "conflict";
-      isDone = beganHealed && response.kind !== "refused" && response.kind !== "unknown";
+      // A set may change nothing.
+      wasWrittenAfterHealing ||= beganHealed && response.kind === "ok" && !["read", "set"].includes(request.kind);
+      isDone = beganHealed && isDefinite(response) && wasWrittenAfterHealing;
     }
   }
 
@@ -106,5 +115,9 @@ async function judgeWrites(
   }));
   const violation = checkCounters(calls, changes, history.restoreTimesMs);
   if (violation !== null) throw new Violation(violation);
-  return { judged: calls.length, faults: nemesis.counts };
+  return { judged: calls.filter(({ response }) => isDefinite(response)).length, faults: nemesis.counts };
+}
+
+function isDefinite({ kind }: CounterResponse): boolean {
+  return kind !== "refused" && kind !== "unknown";
 }
