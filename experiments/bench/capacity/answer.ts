@@ -83,6 +83,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
   const unread = [
     ...contents.missingPods,
+    ...scenario.added.size > 0 ? contents.missingAdmissionRules : [],
     ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
   ];
   const isUnknown = counts.unchecked + unread.length > 0 || controlPlane?.verdict === "unknown";
@@ -188,7 +189,7 @@ function summaryOf(
       `and the lower bound by arithmetic is ${fewestNodes.lowerBound.nodes}.`,
     isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
     isScenario && hasQuestion && added.size + removedNodes.size === 0 &&
-    "The manifests add no pod to those of the cluster.",
+    "The manifests add no pod to those of the cluster. Whether their rollout has room is not checked.",
     isScenario && (added.size > 0 || preemptions.length > 0) && preemptedText(preemptions.length),
     isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,

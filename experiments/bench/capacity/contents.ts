@@ -26,6 +26,8 @@ export interface ClusterPod {
   readonly refusal?: string;
 }
 
+const admissionResources: readonly string[] = ["resourcequotas", "limitranges", "namespaces"];
+
 export interface ClusterContents {
   readonly nodes: readonly Node[];
   /** The pods that have not finished. */
@@ -39,6 +41,8 @@ export interface ClusterContents {
   readonly listedKinds: ReadonlySet<string>;
   /** A sentence for each reason why the cluster may have pods that the input lacks. */
   readonly missingPods: readonly string[];
+  /** A sentence for each kind that could not be read, and by which the API may refuse or change a new pod. */
+  readonly missingAdmissionRules: readonly string[];
   readonly assumptions: readonly Assumption[];
 }
 
@@ -71,6 +75,8 @@ export function contentsOf(input: Input): ClusterContents {
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
     listedKinds: new Set(all.map(({ kind = "" }) => kind)),
     missingPods: missingPodsOf(input),
+    missingAdmissionRules: (input.gaps ?? []).filter(({ resource = "" }) => admissionResources.includes(resource))
+      .map(({ text }) => text),
     assumptions,
   };
 }
