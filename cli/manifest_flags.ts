@@ -3,6 +3,11 @@ import type { Flags } from "../cluster/model/mod.ts";
 import { parseAssignments, parseNamespace } from "../experiments/engine/input/option_values.ts";
 import { path } from "./flags.ts";
 
+/** As for helm, `-` is standard input. */
+function valuesPath(text: string): string {
+  return text === "-" ? "/dev/stdin" : path(text);
+}
+
 export const manifestFlags = {
   namespace: {
     value: "<namespace>",
@@ -14,7 +19,7 @@ export const manifestFlags = {
   values: {
     value: "<file>",
     help: "a file of values for the chart, as for helm; repeatable",
-    parse: (text: string, before: readonly string[] = []) => [...before, ...text.split(",").map(path)],
+    parse: (text: string, before: readonly string[] = []) => [...before, ...text.split(",").map(valuesPath)],
   },
   set: {
     value: "<key=value>",

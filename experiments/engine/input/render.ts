@@ -81,7 +81,7 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
     const { code, stdout, stderr } = await runCommand(command, cliPlatform());
     if (code === 0) return stdout;
     const flags = program === "helm" ? "--values and --set give it values; for other flags" : "to give it flags";
-    throw usageError(`${what}, and ${program} ${args[0]} fails: ${stderr.trim()}`, {
+    throw usageError(`${what}, and ${program} ${args[0]} fails: ${withoutQuotedValues(stderr.trim())}`, {
       hint: `${flags}, pipe it in: ${commandText({ program, args })} | ... -f -`,
     });
   }
@@ -89,6 +89,12 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
   throw usageError(`${what}, and ${first.program} is not on the PATH`, {
     hint: `render it where ${first.program} is installed, and give the result: ${commandText(first)} > app.yaml`,
   });
+}
+
+/** Helm takes a password that begins with `*` for an anchor, and the part after a comma for a key, and quotes them. */
+function withoutQuotedValues(error: string): string {
+  return error.replace(/unknown anchor '.*?' referenced/g, "unknown anchor; a value that begins with * needs quotes")
+    .replace(/key ".*?" has no value/g, "a key has no value; a comma within a value needs a backslash");
 }
 
 function commandText({ program, args }: Command): string {

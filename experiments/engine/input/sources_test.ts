@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { shellWord } from "../../../base/shell.ts";
 import { CliError } from "../../../cluster/system/mod.ts";
 import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { type ManifestOptions, nameOf, readCluster, readObjects, requireChartForValues } from "./mod.ts";
@@ -152,4 +153,14 @@ Deno.test("Helm's output that shows no namespace of its release lists one assump
     (await readObjects([{ name: "a.yaml", text }], {}, options)).assumptions.map(({ assumed }) => assumed);
   assert.match((await assumed({})).join("\n"), /^.* go to default\. --namespace chooses another\.$/);
   assert.deepEqual(await assumed({ namespace: "default" }), []);
+});
+
+Deno.test("helm's error is passed on without the part of a value that it quotes", async () => {
+  const said = `failed to parse -: yaml: unknown anchor 'marker' referenced; key "marker" has no value`;
+  const helm = `#!/bin/sh\necho ${shellWord(said)} >&2; exit 1\n`;
+  await withFiles({ "chart/Chart.yaml": "", "bin/helm": helm }, async (root) => {
+    const error = await readObjects([{ path: `${root}/chart` }]).then(() => "", String);
+    assert.match(error, /unknown anchor.*has no value/);
+    assert.doesNotMatch(error, /marker/);
+  });
 });
