@@ -12,6 +12,7 @@ import { judgeControlPlane } from "./control_plane.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import type { Scenario, ScenarioResult } from "./scenario.ts";
 import type { PodState } from "./simulation.ts";
+import { unreadKindsOf } from "./unread_kinds.ts";
 import {
   type CapacityAnswer,
   type NodeResult,
@@ -81,9 +82,10 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
   const isEmpty = pods.length + contents.finishedCount === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
+  const scheduled = pods.filter(({ outcome }) => outcome === "placed" || outcome === "moved");
   const unread = [
     ...contents.missingPods,
-    ...scenario.added.size > 0 ? contents.missingAdmissionRules : [],
+    ...unreadKindsOf(scenario, scheduled.map(({ source }) => source)),
     ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
   ];
   const isUnknown = counts.unchecked + unread.length > 0 || controlPlane?.verdict === "unknown";

@@ -6,7 +6,7 @@ import { isPodTerminal } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
-import { type Assumption, type Input, missingPodsOf, nameOf, placeOf } from "../../engine/input/mod.ts";
+import { type Assumption, type Gap, type Input, missingPodsOf, nameOf, placeOf } from "../../engine/input/mod.ts";
 import { assumption, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
@@ -26,8 +26,6 @@ export interface ClusterPod {
   readonly refusal?: string;
 }
 
-const admissionResources: readonly string[] = ["resourcequotas", "limitranges", "namespaces"];
-
 export interface ClusterContents {
   readonly nodes: readonly Node[];
   /** The pods that have not finished. */
@@ -41,8 +39,8 @@ export interface ClusterContents {
   readonly listedKinds: ReadonlySet<string>;
   /** A sentence for each reason why the cluster may have pods that the input lacks. */
   readonly missingPods: readonly string[];
-  /** A sentence for each kind that could not be read, and by which the API may refuse or change a new pod. */
-  readonly missingAdmissionRules: readonly string[];
+  /** The gaps of the input include the kinds that its reader was not allowed to list. */
+  readonly gaps: readonly Gap[];
   readonly assumptions: readonly Assumption[];
 }
 
@@ -75,8 +73,7 @@ export function contentsOf(input: Input): ClusterContents {
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
     listedKinds: new Set(all.map(({ kind = "" }) => kind)),
     missingPods: missingPodsOf(input),
-    missingAdmissionRules: (input.gaps ?? []).filter(({ resource = "" }) => admissionResources.includes(resource))
-      .map(({ text }) => text),
+    gaps: input.gaps ?? [],
     assumptions,
   };
 }

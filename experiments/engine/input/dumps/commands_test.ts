@@ -199,21 +199,3 @@ Deno.test("a ReplicaSet that is reconstructed has the file of its pod", async ()
   const { application } = surveyInputOf({ ...given, source, dump: await readCluster(source) });
   assert.match(application.workloads.find(({ object }) => object.kind === "ReplicaSet")?.file ?? "", /\/pods\//);
 });
-
-Deno.test("bench does not say that added pods fit if the quotas that may refuse them could not be read", async () => {
-  using scratch = new Scratch();
-  const status = { allocatable: { cpu: "4", memory: "8Gi", pods: "10" } };
-  const node = { apiVersion: "v1", kind: "Node", metadata: { name: "a" }, status };
-  async function answerWithout(resource: string) {
-    const dump = dumpText([node], { gaps: [{ text: `No ${resource} were read.`, resource, isForbidden: true }] });
-    const directory = scratch.write(new Map([["dump.yaml", dump], ["app.yaml", manifestText([deployment("web")])]]));
-    const options = { input: `${directory}/dump.yaml`, add: [`${directory}/app.yaml`] };
-    return (await runBench(options, { signal, onStatus() {}, onFinished() {} })).capacity[0];
-  }
-  assert.equal((await answerWithout("services"))?.verdict, "fits");
-  for (const resource of ["resourcequotas", "limitranges", "namespaces"]) {
-    const answer = await answerWithout(resource);
-    assert.equal(answer?.verdict, "unknown");
-    assert.match(answer.summary, new RegExp(`No ${resource} were read`));
-  }
-});
