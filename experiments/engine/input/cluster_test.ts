@@ -127,7 +127,7 @@ Deno.test("dumpText() keeps no password of a volume's mount options or a class's
 });
 
 Deno.test("dumpText() keeps the status and the annotations that are read, and revisions that differ by another", async () => {
-  const revisionOf = (checksum: string) => {
+  const revisionOf = (checksum: string): Record<string, unknown> => {
     const object = deployment(`with-${checksum.length}`);
     const annotations = { "checksum/config": checksum, "sauropod.dev/start-time": "5s" };
     Object.assign(asRecord(getPath(object, "spec", "template", "metadata")), { annotations });
