@@ -91,10 +91,14 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
   });
 }
 
-/** Helm takes a password that begins with `*` for an anchor, and the part after a comma for a key, and quotes them. */
+/** Helm quotes the part of a value that it cannot parse, which may be a password. A syntax error quotes nothing. */
 function withoutQuotedValues(error: string): string {
-  return error.replace(/unknown anchor '.*?' referenced/g, "unknown anchor; a value that begins with * needs quotes")
-    .replace(/key ".*?" has no value/g, "a key has no value; a comma within a value needs a backslash");
+  return error
+    .replace(
+      /(?<=error converting YAML to JSON: )(?!yaml: line \d+: [^"`\n]*(\n|$)).*/s,
+      "a value is invalid; one that begins with *, ! or { needs quotes",
+    )
+    .replace(/(?<=failed parsing --set data: ).*/s, "it is not KEY=VALUE; a comma within a value needs a backslash");
 }
 
 function commandText({ program, args }: Command): string {

@@ -156,11 +156,21 @@ Deno.test("Helm's output that shows no namespace of its release lists one assump
 });
 
 Deno.test("helm's error is passed on without the part of a value that it quotes", async () => {
-  const said = `failed to parse -: yaml: unknown anchor 'marker' referenced; key "marker" has no value`;
-  const helm = `#!/bin/sh\necho ${shellWord(said)} >&2; exit 1\n`;
-  await withFiles({ "chart/Chart.yaml": "", "bin/helm": helm }, async (root) => {
-    const error = await readObjects([{ path: `${root}/chart` }]).then(() => "", String);
-    assert.match(error, /unknown anchor.*has no value/);
-    assert.doesNotMatch(error, /marker/);
-  });
+  const yaml = "error converting YAML to JSON:";
+  const errors: readonly (readonly [said: string, kept: RegExp])[] = [
+    [`${yaml} yaml: unknown anchor 'marker' referenced`, /needs quotes/],
+    [`${yaml} yaml: invalid map key: map[interface {}]interface {}{"marker":interface {}(nil)}`, /needs quotes/],
+    [`${yaml} yaml: cannot decode !!str \`marker\` as a !!int`, /needs quotes/],
+    [`${yaml} yaml: line 2: did not find expected key`, /line 2: did not find/],
+    [`failed parsing --set data: key "marker" has no value`, /backslash/],
+    [`failed parsing --set data: error parsing index: strconv.Atoi: parsing "marker": invalid syntax`, /backslash/],
+  ];
+  for (const [said, kept] of errors) {
+    const helm = `#!/bin/sh\necho ${shellWord(said)} >&2; exit 1\n`;
+    await withFiles({ "chart/Chart.yaml": "", "bin/helm": helm }, async (root) => {
+      const error = await readObjects([{ path: `${root}/chart` }]).then(() => "", String);
+      assert.match(error, kept);
+      assert.doesNotMatch(error, /marker/);
+    });
+  }
 });
