@@ -83,9 +83,10 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const isEmpty = pods.length + contents.finishedCount === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
   const scheduled = pods.filter(({ outcome }) => outcome === "placed" || outcome === "moved");
+  const preemptors = new Set(simulation.victims.map(({ by }) => by.source));
   const unread = [
     ...contents.missingPods,
-    ...unreadKindsOf(scenario, scheduled.map(({ source }) => source)),
+    ...unreadKindsOf(scenario, scheduled.map(({ source }) => source), preemptors),
     ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
   ];
   const isUnknown = counts.unchecked + unread.length > 0 || controlPlane?.verdict === "unknown";

@@ -31,6 +31,8 @@ const placementFields = [
   "hostNetwork",
 ] as const;
 
+const replicatedKinds: readonly string[] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
+
 /**
  * Returns the contents with the given objects and the pods of their workloads, which have no nodes yet. An object
  * replaces one of the same name. @throws CliError if that makes too many pods
@@ -55,11 +57,11 @@ export function withObjects(
       byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : withLabelsOf(before, object));
       continue;
     }
-    const workload = withReplicasOf(before, object);
+    const existing = podsByOwner.get(nameOf(object)) ?? [];
+    const workload = withReplicas(object, presentReplicasOf(before, existing));
     if (workload.kind !== "DaemonSet" && made.length + replicasOf(workload) > limits.maxClusterPods) {
       throw usageError(`Too many pods with ${nameOf(workload)}: the limit is ${limits.maxClusterPods}`);
     }
-    const existing = podsByOwner.get(nameOf(workload)) ?? [];
     const candidates = before !== undefined && placesAlike(before, workload) ? existing : [];
     const fresh = newPodsOf(workload, contents.nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
     const { kept, missing } = matchPods(workload, candidates, fresh.pods);
@@ -131,9 +133,17 @@ function withLabelsOf(before: KubeObject | undefined, object: KubeObject): KubeO
   return { ...object, metadata: { ...object.metadata, labels: { ...labels, ...object.metadata?.labels } } };
 }
 
+/** If the input lacks the workload, its pods show the number. A stand-in for it has no replicas. */
+function presentReplicasOf(before: KubeObject | undefined, existing: readonly ClusterPod[]): unknown {
+  const owner = existing[0]?.owner;
+  const isUnread = owner !== undefined && owner.object === undefined && replicatedKinds.includes(owner.kind);
+  if (!isUnread) return getPath(before, "spec", "replicas");
+  return existing.filter(({ pod }) => owner.kind === "StatefulSet" || pod.metadata?.deletionTimestamp === undefined)
+    .length;
+}
+
 /** A manifest without `replicas` leaves the number that the cluster has. */
-function withReplicasOf(before: KubeObject | undefined, workload: KubeObject): KubeObject {
-  const replicas = getPath(before, "spec", "replicas");
+function withReplicas(workload: KubeObject, replicas: unknown): KubeObject {
   if (replicas === undefined || getPath(workload, "spec", "replicas") !== undefined) return workload;
   const scaled = { ...workload, spec: { ...getPath(workload, "spec") ?? {}, replicas } };
   return scaled;

@@ -1,28 +1,66 @@
 /** Finds the kinds of objects that could not be read, although they decide whether a pod gets its node. */
+import type { PersistentVolume, PersistentVolumeClaim, Pod, PriorityClass } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
+import { systemPriorities } from "../../../api/kinds/priority_class.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { termsOf } from "../../../scheduler/core/terms.ts";
+import { ofKind } from "../../engine/input/objects.ts";
 import type { ClusterPod } from "./contents.ts";
 import type { Scenario } from "./scenario.ts";
 
-const admissionResources: readonly string[] = ["resourcequotas", "limitranges", "namespaces"];
-const storageResources: readonly string[] = [
-  "persistentvolumeclaims",
-  "persistentvolumes",
-  "storageclasses",
-  "csinodes",
-];
+/** A node takes any number of volumes of these types, so its CSINode does not matter to them. */
+const unlimitedVolumeTypes = ["nfs", "local", "hostPath"] as const;
 
-/** A pod of the cluster has been admitted, so its spec already holds what its RuntimeClass adds. */
-function resourcesDecidingOn(source: ClusterPod, { added }: Scenario): string[] {
-  const isAdded = added.has(source);
-  return [
-    ...isAdded ? admissionResources : [],
-    ...isAdded && source.pod.spec?.runtimeClassName ? ["runtimeclasses"] : [],
-    ...claimKeysOf(source.pod).length > 0 ? storageResources : [],
-  ];
+/**
+ * Returns a sentence for each such kind.
+ * @param scheduled the pods to which the answer gives a new node @param preemptors those that preempt another
+ */
+export function unreadKindsOf(
+  { contents, added }: Scenario,
+  scheduled: readonly ClusterPod[],
+  preemptors: ReadonlySet<ClusterPod>,
+): string[] {
+  if (contents.gaps.length === 0 || scheduled.length === 0) return [];
+  const byKey = <T extends KubeObject>(kind: string) =>
+    new Map(ofKind<T>(contents.objects, kind).map((each) => [keyOf(each), each]));
+  // A class that neither the pods nor the manifests show has a stand-in with the value 0.
+  const knownClasses = new Set([
+    ...Object.keys(systemPriorities),
+    ...contents.pods.filter((each) => !added.has(each)).map(({ pod }) => pod.spec?.priorityClassName),
+    ...ofKind<PriorityClass>(contents.objects, "PriorityClass").filter(({ value }) => value !== 0).map(keyOf),
+  ]);
+  const claims = byKey<PersistentVolumeClaim>("PersistentVolumeClaim");
+  const volumes = byKey<PersistentVolume>("PersistentVolume");
+
+  function* decidingOnAdmission(source: ClusterPod): Generator<string> {
+    const { runtimeClassName, priorityClassName: name } = source.pod.spec ?? {};
+    yield* ["resourcequotas", "limitranges", "namespaces"];
+    if (runtimeClassName) yield "runtimeclasses";
+    // A pod without a class gets the priority of the default class, which matters only if it preempts.
+    if (name ? !knownClasses.has(name) : preemptors.has(source)) yield "priorityclasses";
+  }
+
+  function* decidingOnVolumes(source: ClusterPod): Generator<string> {
+    for (const key of claimKeysOf(source.pod)) {
+      const volume = volumes.get(claims.get(key)?.spec?.volumeName ?? "");
+      yield* ["persistentvolumeclaims", "persistentvolumes"];
+      if (volume === undefined || added.has(source)) yield "storageclasses";
+      if (!unlimitedVolumeTypes.some((type) => getPath(volume, "spec", type))) yield "csinodes";
+    }
+  }
+
+  // A pod of the cluster has been admitted, so its spec already holds what admission adds.
+  const deciding = new Set(
+    scheduled.flatMap((each) => [...added.has(each) ? decidingOnAdmission(each) : [], ...decidingOnVolumes(each)]),
+  );
+  // The anti-affinity of a pod that stays keeps other pods away too.
+  if (contents.pods.some(({ pod }) => selectsNamespaces(pod))) deciding.add("namespaces");
+  return contents.gaps.filter(({ resource = "" }) => deciding.has(resource)).map(({ text }) => text);
 }
 
-/** Returns a sentence for each such kind. @param scheduled the pods to which the answer gives a new node */
-export function unreadKindsOf(scenario: Scenario, scheduled: readonly ClusterPod[]): string[] {
-  const deciding = new Set(scheduled.flatMap((pod) => resourcesDecidingOn(pod, scenario)));
-  return scenario.contents.gaps.filter(({ resource = "" }) => deciding.has(resource)).map(({ text }) => text);
+/** Returns whether a required affinity or anti-affinity of the pod depends on the labels of namespaces. */
+function selectsNamespaces(pod: Readonly<Pod>): boolean {
+  return termsOf(pod).some(({ kind, namespaceSelector = [] }) => kind !== "preferred" && namespaceSelector.length > 0);
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../../api/meta.ts";
+import { resources } from "../../../../api/resources.ts";
 import { runBench } from "../../../bench/pipeline.ts";
 import { dumpText } from "../mod.ts";
 import { deployment, manifestText } from "../testing.ts";
@@ -9,10 +10,15 @@ import { Scratch } from "./test_layouts.ts";
 /** `DUMP_SEEDS=100` tries more clusters. */
 const seeds = Array.from({ length: Number(Deno.env.get("DUMP_SEEDS") ?? 1) }, (_, i) => i + 1);
 
-/** These objects keep a new pod with these fields from running. */
-interface Obstacle {
-  readonly objects: Readonly<Record<string, KubeObject>>;
-  readonly pod?: object;
+/** The objects are planted in a generated cluster. The question adds a workload, or else removes `node-0`. */
+interface Question {
+  readonly objects: readonly KubeObject[];
+  readonly add?: object;
+}
+
+/** The objects keep a pod from running. Each resource has the verdict for a user who may not list it. */
+interface Obstacle extends Question {
+  readonly without: Readonly<Record<string, "unknown" | "does not fit">>;
 }
 
 function objectOf(type: string, metadata: object, fields: object = {}): KubeObject {
@@ -21,95 +27,156 @@ function objectOf(type: string, metadata: object, fields: object = {}): KubeObje
 }
 
 const inDefault = { namespace: "default" };
+
+function containersOf(cpu: string): object[] {
+  return [{ name: "c", image: "a", resources: { requests: { cpu } } }];
+}
+
+/** Returns a running pod of the StatefulSet `db`. */
+function podOn(node: number, spec: object = {}, ordinal: number = node): KubeObject {
+  const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db", controller: true }];
+  return objectOf("v1 Pod", { ...inDefault, name: `db-${ordinal}`, labels: { app: "db" }, ownerReferences }, {
+    spec: { containers: containersOf("1m"), nodeName: `node-${node}`, ...spec },
+    status: { phase: "Running" },
+  });
+}
+
+function statefulSet(cpu: string, fields: object = {}): KubeObject {
+  const labels = { app: "db" };
+  const template = { metadata: { labels }, spec: { containers: containersOf(cpu) } };
+  const spec = { selector: { matchLabels: labels }, template, ...fields };
+  return objectOf("apps/v1 StatefulSet", { ...inDefault, name: "db" }, { spec });
+}
+
 const withClaim = { volumes: [{ name: "a", persistentVolumeClaim: { claimName: "a" } }] };
 const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-const zone = { key: "topology.kubernetes.io/zone", values: ["without-nodes"] };
+const driver = "example.com/disks";
+const csi = { csi: { driver, volumeHandle: "a" } };
+const firstNode = { key: "kubernetes.io/hostname", operator: "In", values: ["node-0"] };
+const nowhere = { key: "topology.kubernetes.io/zone", values: ["without-nodes"] };
 
-/** The key of each object is its resource. */
-const obstacles: readonly Obstacle[] = [
-  { objects: { resourcequotas: objectOf("v1 ResourceQuota", inDefault, { spec: { hard: { pods: "0" } } }) } },
-  {
-    objects: {
-      limitranges: objectOf("v1 LimitRange", inDefault, {
-        spec: { limits: [{ type: "Container", defaultRequest: { cpu: "17" } }] },
-      }),
-    },
-  },
-  {
-    objects: {
-      namespaces: objectOf("v1 Namespace", {
-        name: "default",
-        labels: { "pod-security.kubernetes.io/enforce": "restricted" },
-      }),
-    },
-  },
-  {
-    objects: {
-      runtimeclasses: objectOf("node.k8s.io/v1 RuntimeClass", {}, {
-        handler: "a",
-        overhead: { podFixed: { cpu: "17" } },
-      }),
-    },
-    pod: { runtimeClassName: "a" },
-  },
-  {
-    objects: {
-      persistentvolumeclaims: objectOf("v1 PersistentVolumeClaim", inDefault, {
-        spec: { ...claim, storageClassName: "a" },
-      }),
-      storageclasses: objectOf("storage.k8s.io/v1 StorageClass", {}, {
-        provisioner: "example.com/disks",
-        volumeBindingMode: "WaitForFirstConsumer",
-        allowedTopologies: [{ matchLabelExpressions: [zone] }],
-      }),
-    },
-    pod: withClaim,
-  },
-  {
-    objects: {
-      persistentvolumeclaims: objectOf(
-        "v1 PersistentVolumeClaim",
-        { ...inDefault, annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
-        { spec: { ...claim, volumeName: "a" }, status: { phase: "Bound" } },
-      ),
-      persistentvolumes: objectOf("v1 PersistentVolume", {}, {
-        spec: {
-          accessModes: claim.accessModes,
-          capacity: claim.resources.requests,
-          claimRef: { ...inDefault, name: "a" },
-          csi: { driver: "example.com/disks", volumeHandle: "a" },
-          nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ ...zone, operator: "In" }] }] } },
-        },
-      }),
-    },
-    pod: withClaim,
-  },
-];
+function boundClaim(volume: object, requirement?: object): KubeObject[] {
+  const nodeAffinity = requirement && { required: { nodeSelectorTerms: [{ matchExpressions: [requirement] }] } };
+  const spec = { capacity: claim.resources.requests, claimRef: { ...inDefault, name: "a" }, nodeAffinity, ...volume };
+  return [
+    objectOf("v1 PersistentVolumeClaim", inDefault, { spec: { ...claim, volumeName: "a" } }),
+    objectOf("v1 PersistentVolume", {}, { spec: { accessModes: claim.accessModes, ...spec } }),
+  ];
+}
 
-/** Returns the verdict on adding a pod, for a user who may list everything but `forbidden`. */
-async function verdictOf(seed: number, { objects, pod = {} }: Obstacle, forbidden?: string): Promise<string> {
+const apartFromTeam = {
+  affinity: {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [{
+        topologyKey: "site",
+        labelSelector: { matchLabels: { app: "db" } },
+        namespaceSelector: { matchLabels: { team: "a" } },
+      }],
+    },
+  },
+};
+const defaultNamespace = (labels: object) => objectOf("v1 Namespace", { name: "default", labels });
+
+const obstacles: readonly Obstacle[] = [{
+  objects: [objectOf("v1 ResourceQuota", inDefault, { spec: { hard: { pods: "0" } } })],
+  add: deployment("web"),
+  without: { resourcequotas: "unknown" },
+}, {
+  objects: [
+    objectOf("v1 LimitRange", inDefault, { spec: { limits: [{ type: "Container", defaultRequest: { cpu: "17" } }] } }),
+  ],
+  add: deployment("web"),
+  without: { limitranges: "unknown" },
+}, {
+  objects: [defaultNamespace({ "pod-security.kubernetes.io/enforce": "restricted" })],
+  add: deployment("web"),
+  without: { namespaces: "unknown" },
+}, {
+  objects: [objectOf("node.k8s.io/v1 RuntimeClass", {}, { handler: "a", overhead: { podFixed: { cpu: "17" } } })],
+  add: deployment("web", { runtimeClassName: "a" }),
+  without: { runtimeclasses: "unknown" },
+}, {
+  objects: [objectOf("scheduling.k8s.io/v1 PriorityClass", {}, { value: 1 })],
+  add: deployment("web", { priorityClassName: "absent" }),
+  without: { priorityclasses: "unknown" },
+}, {
+  objects: [
+    objectOf("scheduling.k8s.io/v1 PriorityClass", {}, { value: -10, globalDefault: true }),
+    podOn(0, { priority: -5, containers: containersOf("9") }),
+  ],
+  add: deployment("web", { nodeSelector: { [firstNode.key]: "node-0" }, containers: containersOf("9") }),
+  without: { priorityclasses: "unknown" },
+}, {
+  objects: [
+    objectOf("v1 PersistentVolumeClaim", inDefault, { spec: { ...claim, storageClassName: "a" } }),
+    objectOf("storage.k8s.io/v1 StorageClass", {}, {
+      provisioner: driver,
+      volumeBindingMode: "WaitForFirstConsumer",
+      allowedTopologies: [{ matchLabelExpressions: [nowhere] }],
+    }),
+  ],
+  add: deployment("web", withClaim),
+  without: { persistentvolumeclaims: "unknown", storageclasses: "unknown" },
+}, {
+  objects: boundClaim(csi, { ...nowhere, operator: "In" }),
+  add: deployment("web", withClaim),
+  without: { persistentvolumeclaims: "does not fit", persistentvolumes: "unknown" },
+}, {
+  objects: [podOn(0, withClaim), ...boundClaim({ local: { path: "/a" } }, firstNode)],
+  without: { persistentvolumeclaims: "unknown", persistentvolumes: "unknown" },
+}, {
+  objects: [
+    podOn(0, withClaim),
+    ...boundClaim(csi),
+    ...[0, 1, 2, 3, 4].map((i) =>
+      objectOf("storage.k8s.io/v1 CSINode", { name: `node-${i}` }, {
+        spec: { drivers: [{ name: driver, nodeID: "a", allocatable: { count: 0 } }] },
+      })
+    ),
+  ],
+  without: { csinodes: "unknown" },
+}, {
+  objects: [defaultNamespace({ team: "a" }), podOn(0), podOn(1, apartFromTeam)],
+  without: { namespaces: "unknown" },
+}, {
+  // No cluster has a node for each of these six pods.
+  objects: [statefulSet("1m", { replicas: 6 }), ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i))],
+  add: statefulSet("9"),
+  without: { statefulsets: "does not fit" },
+}];
+
+/** Returns the verdict and its summary, for a user who may list everything but `forbidden`. */
+async function verdictOf(seed: number, { objects, add }: Question, forbidden?: string): Promise<string> {
   using scratch = new Scratch();
-  const planted = Object.entries(objects).filter(([resource]) => resource !== forbidden).map(([, object]) => object);
+  const forbiddenKind = resources.find(({ resource }) => resource === forbidden)?.kind;
   const cluster = generateCluster(seed).objects.filter(({ kind }) => kind !== "Namespace");
+  const listed = [...cluster, ...objects].filter(({ kind }) => kind !== forbiddenKind);
   const gaps = forbidden === undefined ? [] : [{ text: `No ${forbidden}.`, resource: forbidden, isForbidden: true }];
-  const input = scratch.write(dumpText([...cluster, ...planted], { gaps, isListed: true }), "dump.yaml");
-  const add = [scratch.write(manifestText([deployment("web", pod)]), "web.yaml")];
+  const input = scratch.write(dumpText(listed, { gaps, isListed: true }), "dump.yaml");
+  const question = add ? { add: [scratch.write(manifestText([add]), "added.yaml")] } : { withoutNodes: ["node-0"] };
   const signal = new AbortController().signal;
-  const { capacity: [answer] } = await runBench({ input, add }, { signal, onStatus() {}, onFinished() {} });
+  const { capacity: [answer] } = await runBench({ input, ...question }, { signal, onStatus() {}, onFinished() {} });
   return `${answer?.verdict}: ${answer?.summary}`;
 }
 
-Deno.test("an added pod that does not fit never fits for a user who may not list what keeps it out", async () => {
+Deno.test("a pod that does not fit never fits for a user who may not list what keeps it out", async () => {
   for (const seed of seeds) {
-    for (const unrelated of ["services", "runtimeclasses", "persistentvolumes"]) {
-      assert.match(await verdictOf(seed, { objects: {} }, unrelated), /^fits/);
-    }
-    for (const obstacle of obstacles) {
-      assert.match(await verdictOf(seed, obstacle), /^does not fit/);
-      for (const resource of Object.keys(obstacle.objects)) {
-        const expected = new RegExp(`^(does not fit|unknown: No ${resource})`);
-        assert.match(await verdictOf(seed, obstacle, resource), expected);
+    for (const [i, obstacle] of obstacles.entries()) {
+      assert.match(`${await verdictOf(seed, obstacle)} (obstacle ${i})`, /^does not fit/);
+      for (const [resource, verdict] of Object.entries(obstacle.without)) {
+        const expected = RegExp(verdict === "unknown" ? `^unknown: No ${resource}` : `^${verdict}`);
+        assert.match(`${await verdictOf(seed, obstacle, resource)} (obstacle ${i})`, expected);
       }
     }
+  }
+});
+
+Deno.test("a pod fits although the user may not list a kind on which it does not depend", async () => {
+  for (const resource of ["services", "runtimeclasses", "priorityclasses", "persistentvolumes"]) {
+    assert.match(await verdictOf(1, { objects: [], add: deployment("web") }, resource), /^fits/);
+  }
+  const objects = [podOn(0, withClaim), ...boundClaim({ nfs: { server: "a", path: "/" } })];
+  for (const resource of ["resourcequotas", "namespaces", "storageclasses", "csinodes"]) {
+    assert.match(await verdictOf(1, { objects }, resource), /^fits/);
   }
 });
