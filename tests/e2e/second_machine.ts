@@ -55,7 +55,7 @@ export async function tryMachine(machine: Deno.ChildProcess, { home, ask, client
   await using away = await TestHome.make({}, machine.pid);
   const created = await home.cluster(["token", "create"]);
   assert.equal(created.code, 0, created.stderr);
-  const [, printed = ""] = /^(?:npx -y )?deno task cluster (join .*)\n$/.exec(created.stdout) ?? [];
+  const [, printed = ""] = /^(?:npx -y deno@[\d.]+|deno) task cluster (join .*)\n$/.exec(created.stdout) ?? [];
   const join = (node: string) =>
     away.cluster([...printed.split(" "), "--name", "elsewhere", "--node-name", node], { timeoutMs: 90_000 });
   assert.match((await join("worker-1")).stderr, /The cluster has a node named "worker-1" already/);
