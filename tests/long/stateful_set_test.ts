@@ -119,7 +119,8 @@ Deno.test("a StatefulSet keeps pod order, stable names and PVCs through kubectl 
 
   const uidOf = (name: string) => test.ok("get", "pod", name, "-o", "jsonpath={.metadata.uid}");
   const before = await uidOf("web-0");
-  await test.ok("delete", "pod", "web-0");
+  // An older kubectl waits for ever if the pod is replaced as its wait begins (kubernetes/kubernetes#135563).
+  await test.ok("delete", "pod", "web-0", "--wait=false");
   await test.until("web-0 is back with its name", async () => {
     const { code, stdout } = await test.kubectl(["get", "pod", "web-0", "-o", "jsonpath={.metadata.uid}"]);
     return code === 0 && stdout !== before;
