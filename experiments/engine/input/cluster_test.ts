@@ -162,3 +162,10 @@ Deno.test("dumpText() keeps a CRD's schema, and keeps the length of a sleep that
   assert.deepEqual(getPath(first?.object, "spec", "versions"), definition.spec.versions);
   assert.match(text, /sleep 30\b/);
 });
+
+Deno.test("dumpText() drops the message of a waiting container, which may quote the command of its hook", () => {
+  const state = { waiting: { reason: "PostStartHookError", message: `redis-cli -a ${password} failed` } };
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "a" }, status: { containerStatuses: [{ state }] } };
+  assert.match(dumpText([pod]), /PostStartHookError/);
+  assert.doesNotMatch(dumpText([pod]), RegExp(password));
+});

@@ -94,8 +94,8 @@ export class Redactor {
       else if (argumentFields.includes(name)) value[name] = field.map((each) => this.#argument(String(each)));
       else this.#visit(field);
     }
-    // A container that fails may have its log as its message.
-    if (isRecord(value["terminated"])) delete value["terminated"]["message"];
+    // A container that fails may have its log, or the command of its hook, as its message.
+    for (const state of [value["terminated"], value["waiting"]]) if (isRecord(state)) delete state["message"];
   }
 
   #removeFreeText(value: unknown, isTemplate = false): void {
