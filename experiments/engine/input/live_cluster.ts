@@ -13,6 +13,7 @@ const listedResources: readonly resources.ResourceInfo[] = [
   resources.storageClasses,
   resources.csiDrivers,
   resources.csiNodes,
+  resources.csiStorageCapacities,
   resources.persistentVolumes,
   resources.persistentVolumeClaims,
   resources.deviceClasses,
