@@ -77,6 +77,7 @@ export function withObjects(
   const storage = createClaims(
     claims.filter((each) => !byName.has(nameOf({ ...each, kind: "PersistentVolumeClaim" }))),
     objects,
+    contents.listedKinds,
   );
   const staying = contents.pods.filter((each) => !replaced.has(each));
   const admission = new Admission(objects, staying.map(({ pod }) => pod), {

@@ -4,6 +4,7 @@ import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
+import { priorityClasses, runtimeClasses, storageClasses } from "../../../api/resources.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
 import { type Assumption, type Gap, type Input, missingPodsOf, nameOf, placeOf } from "../../engine/input/mod.ts";
@@ -63,7 +64,8 @@ export function contentsOf(input: Input): ClusterContents {
   const classes = classesOfPods(allPods).filter((each) =>
     !owners.get("PriorityClass", "default", each.metadata?.name ?? "")
   );
-  const storage = standInsForStorage(active, nodes, given);
+  const listedKinds = new Set([...all.map(({ kind = "" }) => kind), ...listedClassKindsOf(input)]);
+  const storage = standInsForStorage(active, nodes, given, listedKinds);
   assumptions.push(...suspensionsOf(given), ...assumptionsOnPods(pods, nodes), ...storage.assumptions);
   return {
     nodes,
@@ -71,11 +73,17 @@ export function contentsOf(input: Input): ClusterContents {
     replaced: [],
     finishedCount: allPods.length - active.length,
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
-    listedKinds: new Set(all.map(({ kind = "" }) => kind)),
+    listedKinds,
     missingPods: missingPodsOf(input),
     gaps: input.gaps ?? [],
     assumptions,
   };
+}
+
+/** Returns the kinds of classes that were listed from a cluster. If the input has none of a kind, the cluster has none. */
+function listedClassKindsOf({ isListed = false, gaps = [] }: Input): string[] {
+  return [priorityClasses, runtimeClasses, storageClasses]
+    .filter(({ resource }) => isListed && !gaps.some((gap) => gap.resource === resource)).map(({ kind }) => kind);
 }
 
 /** A dump is not validated, so its quantities and selectors are checked here. The casts follow a check of the kind. */

@@ -4,7 +4,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
-import { type Assumption, complete, type Input, readObjects } from "../../engine/input/mod.ts";
+import { type Assumption, complete, type Input, nameOf, readObjects } from "../../engine/input/mod.ts";
 import { isBuiltIn, podPartOf } from "../../engine/input/objects.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
 import { suspensionsOf } from "../input/manifests.ts";
@@ -47,14 +47,15 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const { contents, customResources } = add.length === 0
-    ? { contents: present, customResources: 0 }
+  const { contents, applied, customResources } = add.length === 0
+    ? { contents: present, applied: new Set<string>(), customResources: 0 }
     : await withApplication(present, options, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
   const scenario = {
     contents,
     customResources,
     added,
+    applied,
     removedNodes,
     hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes,
   };
@@ -72,7 +73,7 @@ async function withApplication(
   contents: ClusterContents,
   options: QuestionOptions,
   { version, schedulerNames }: QuestionSetup,
-): Promise<Pick<Scenario, "contents" | "customResources">> {
+): Promise<Pick<Scenario, "contents" | "applied" | "customResources">> {
   const { add: paths = [] } = options;
   const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
   const read = await readObjects(paths.map((path) => ({ path })), version, { ...options, existing });
@@ -99,7 +100,11 @@ async function withApplication(
   const whole = withObjects({ ...contents, assumptions }, objects, featuresOf(version));
   // The assumptions about the application come first, since the text shows only some.
   const customResources = given.filter((object) => !isBuiltIn(object)).length;
-  return { contents: { ...whole, assumptions: [...whole.assumptions, ...contents.assumptions] }, customResources };
+  return {
+    contents: { ...whole, assumptions: [...whole.assumptions, ...contents.assumptions] },
+    applied: new Set(objects.map(nameOf)),
+    customResources,
+  };
 }
 
 async function answerQuestion(

@@ -1,6 +1,7 @@
 /** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
 import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
+import { ownerText } from "../input/owners.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
@@ -8,6 +9,8 @@ export interface Scenario {
   readonly contents: ClusterContents;
   /** The pods that `--add` brings. */
   readonly added: ReadonlySet<ClusterPod>;
+  /** The names of the objects of `--add`. Their pods must have nodes, even those that were pending before. */
+  readonly applied: ReadonlySet<string>;
   /** The number of objects of `--add` from which an operator may make further pods. */
   readonly customResources: number;
   readonly removedNodes: ReadonlySet<string>;
@@ -60,7 +63,7 @@ async function play(
   endTerminating(simulation, present);
   await simulation.settle();
   const stillPending = present.filter(({ source, state, isEvicted }) =>
-    state !== "bound" && !isEvicted && !source.isNew
+    state !== "bound" && !isEvicted && !source.isNew && !scenario.applied.has(ownerText(source.owner))
   );
   const excused = new Set(hasQuestion ? stillPending.map(({ source }) => source) : []);
   // The pods that stand in for those which the input lacks count as running where they have just been placed.

@@ -70,11 +70,11 @@ export function standInsForStorage(
   pods: readonly Pod[],
   nodes: readonly Node[],
   given: readonly KubeObject[],
+  listedKinds: ReadonlySet<string>,
 ): StandIns {
   const byKey = <T extends KubeObject>(all: readonly T[]) => new Map(all.map((each) => [keyOf(each), each]));
   const claims = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const volumes = byKey(ofKind<PersistentVolume>(given, "PersistentVolume"));
-  const classes = byKey(ofKind<StorageClass>(given, "StorageClass"));
   const nodesByName = byKey(nodes);
   const users = new Map<string, Node[]>([...claims.keys()].map((key) => [key, []]));
   for (const pod of pods) {
@@ -94,7 +94,9 @@ export function standInsForStorage(
       if (claim.status?.phase !== "Lost") objects.push(...bound(claim, volume));
       continue;
     }
-    if (node === undefined && known !== undefined && !claim.spec?.volumeName && classes.size > 0) continue;
+    if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
+      continue;
+    }
     const lacks = `The input lacks ${
       known === undefined ? "the claim" : claim.spec?.volumeName ? "its volume" : "its class"
     }`;
@@ -113,7 +115,11 @@ export function standInsForStorage(
 }
 
 /** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
-export function createClaims(claims: readonly Claim[], objects: readonly KubeObject[]): StandIns {
+export function createClaims(
+  claims: readonly Claim[],
+  objects: readonly KubeObject[],
+  listedKinds: ReadonlySet<string> = new Set(),
+): StandIns {
   const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
   const defaultClass = classes
     .filter(({ metadata }) => defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true"))
@@ -151,7 +157,7 @@ export function createClaims(claims: readonly Claim[], objects: readonly KubeObj
       created.push(waiting, ofClass(claim, waiting));
       const assumed = `The driver of ${name} chooses a zone before the pod is scheduled. It is taken to suit the pod.`;
       assumptions.push(assumption(claim, "spec.storageClassName", assumed));
-    } else if (storageClass === undefined && classes.length === 0) {
+    } else if (storageClass === undefined && classes.length === 0 && !listedKinds.has("StorageClass")) {
       created.push(ofClass(claim, standInClass));
       assumptions.push(
         assumption(claim, "", "The input has no StorageClass, so a volume is made in the zone of its pod."),

@@ -37,6 +37,11 @@ function startAtAutoscalersMinimum(draft: Draft): void {
     const { scaleTargetRef: target, minReplicas = 1 } = autoscaler.spec ?? {};
     if (target?.kind !== "Deployment" && target?.kind !== "StatefulSet") continue;
     const workload = draft.own<Deployment>(target.kind, target.name, namespaceOf(autoscaler));
+    const present = draft.inCluster<Deployment>(target.kind, target.name, namespaceOf(autoscaler))?.spec?.replicas;
+    // A manifest without replicas leaves the number to which the autoscaler has scaled.
+    if (workload?.spec !== undefined && present !== undefined && present >= minReplicas) {
+      workload.spec.replicas ??= present;
+    }
     const { replicas = 1 } = workload?.spec ?? {};
     if (workload?.spec === undefined || replicas === 0 || replicas >= minReplicas) continue;
     workload.spec.replicas = minReplicas;

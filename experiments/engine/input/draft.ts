@@ -69,6 +69,11 @@ export class Draft {
     return this.#own.get(keyOf(kind, name, namespace)) as T | undefined;
   }
 
+  /** Returns the cluster's object. The cast is safe, because the key holds the kind. */
+  inCluster<T extends KubeObject>(kind: string, name: string, namespace = ""): T | undefined {
+    return this.#inCluster.get(keyOf(kind, name, namespace)) as T | undefined;
+  }
+
   has(kind: string, name: string, namespace = ""): boolean {
     const key = keyOf(kind, name, namespace);
     return this.#own.has(key) || this.#inCluster.has(key);

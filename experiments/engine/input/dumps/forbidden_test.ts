@@ -13,7 +13,7 @@ const seeds = Array.from({ length: Number(Deno.env.get("DUMP_SEEDS") ?? 1) }, (_
 /** The objects are planted in a generated cluster. The question adds a workload, or else removes `node-0`. */
 interface Question {
   readonly objects: readonly KubeObject[];
-  readonly add?: object;
+  readonly add?: object | readonly object[];
 }
 
 /** The objects keep a pod from running. Each resource has the verdict for a user who may not list it. */
@@ -153,7 +153,9 @@ async function verdictOf(seed: number, { objects, add }: Question, forbidden?: s
   const listed = [...cluster, ...objects].filter(({ kind }) => kind !== forbiddenKind);
   const gaps = forbidden === undefined ? [] : [{ text: `No ${forbidden}.`, resource: forbidden, isForbidden: true }];
   const input = scratch.write(dumpText(listed, { gaps, isListed: true }), "dump.yaml");
-  const question = add ? { add: [scratch.write(manifestText([add]), "added.yaml")] } : { withoutNodes: ["node-0"] };
+  const question = add
+    ? { add: [scratch.write(manifestText([add].flat()), "added.yaml")] }
+    : { withoutNodes: ["node-0"] };
   const signal = new AbortController().signal;
   const { capacity: [answer] } = await runBench({ input, ...question }, { signal, onStatus() {}, onFinished() {} });
   return `${answer?.verdict}: ${answer?.summary}`;
@@ -179,4 +181,28 @@ Deno.test("a pod fits although the user may not list a kind on which it does not
   for (const resource of ["resourcequotas", "namespaces", "storageclasses", "csinodes"]) {
     assert.match(await verdictOf(1, { objects }, resource), /^fits/);
   }
+});
+
+Deno.test("a pod does not fit if the cluster was listed and has no class of the kind that it needs", async () => {
+  const objects = [objectOf("v1 PersistentVolumeClaim", inDefault, { spec: claim })];
+  assert.match(await verdictOf(1, { objects, add: deployment("web", withClaim) }), /^does not fit/);
+  assert.match(await verdictOf(1, { objects: [], add: [deployment("web", withClaim), ...objects] }), /^does not fit/);
+  for (const pod of [{ priorityClassName: "a" }, { runtimeClassName: "a" }]) {
+    assert.match(await verdictOf(1, { objects: [], add: deployment("web", pod) }), /^does not fit/);
+  }
+});
+
+Deno.test("an upgrade keeps the replicas to which an autoscaler has scaled", async () => {
+  const objects = [statefulSet("1m", { replicas: 6 }), ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i))];
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "StatefulSet", name: "db" };
+  const spec = { scaleTargetRef, minReplicas: 2, maxReplicas: 9 };
+  const add = [statefulSet("9"), objectOf("autoscaling/v2 HorizontalPodAutoscaler", inDefault, { spec })];
+  assert.match(await verdictOf(1, { objects, add }), /^does not fit.* of 6 added pods/);
+});
+
+Deno.test("a workload whose pod is pending does not fit when it is added again", async () => {
+  const pending = { ...podOn(0, { nodeName: "", containers: containersOf("17") }), status: { phase: "Pending" } };
+  const workload = statefulSet("17", { replicas: 1 });
+  assert.match(await verdictOf(1, { objects: [workload, pending], add: workload }), /^does not fit/);
+  assert.match(await verdictOf(1, { objects: [workload, pending], add: deployment("web") }), /^fits/);
 });
