@@ -96,7 +96,7 @@ function withoutQuotedValues(error: string): string {
   return error
     .replace(
       /(?<=error converting YAML to JSON: )(?!yaml: line \d+: [^"`\n]*(\n|$)).*/s,
-      "a value is invalid; one that begins with *, ! or { needs quotes",
+      "it is not valid YAML; a value with *, !, { or a colon may need quotes",
     )
     .replace(/(?<=failed parsing --set data: ).*/s, "it is not KEY=VALUE; a comma within a value needs a backslash");
 }

@@ -158,9 +158,9 @@ Deno.test("Helm's output that shows no namespace of its release lists one assump
 Deno.test("helm's error is passed on without the part of a value that it quotes", async () => {
   const yaml = "error converting YAML to JSON:";
   const errors: readonly (readonly [said: string, kept: RegExp])[] = [
-    [`${yaml} yaml: unknown anchor 'marker' referenced`, /needs quotes/],
-    [`${yaml} yaml: invalid map key: map[interface {}]interface {}{"marker":interface {}(nil)}`, /needs quotes/],
-    [`${yaml} yaml: cannot decode !!str \`marker\` as a !!int`, /needs quotes/],
+    [`${yaml} yaml: unknown anchor 'marker' referenced`, /need quotes/],
+    [`${yaml} yaml: invalid map key: map[interface {}]interface {}{"marker":interface {}(nil)}`, /need quotes/],
+    [`${yaml} yaml: cannot decode !!str \`marker\` as a !!int`, /need quotes/],
     [`${yaml} yaml: line 2: did not find expected key`, /line 2: did not find/],
     [`failed parsing --set data: key "marker" has no value`, /backslash/],
     [`failed parsing --set data: error parsing index: strconv.Atoi: parsing "marker": invalid syntax`, /backslash/],
