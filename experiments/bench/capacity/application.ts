@@ -3,6 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
+import { storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
@@ -75,7 +76,10 @@ export function withObjects(
   }
   const objects = [...byName.values()];
   const storage = createClaims(
-    claims.filter((each) => !byName.has(nameOf({ ...each, kind: "PersistentVolumeClaim" }))),
+    [
+      ...claimsWithoutClass(contents.objects),
+      ...claims.filter((each) => !byName.has(nameOf({ ...each, kind: "PersistentVolumeClaim" }))),
+    ],
     objects,
     contents.listedKinds,
   );
@@ -115,6 +119,15 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
   ];
   const listed = { ...contents, assumptions: [...contents.assumptions, ...assumptions] };
   return workloads.length === 0 ? listed : withObjects(listed, workloads, features);
+}
+
+/** Returns the cluster's claims that wait because their class is absent. A new class or volume may serve them. */
+function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
+  const classes = new Set<string | undefined>(ofKind(objects, "StorageClass").map(keyOf));
+  const claims = new Map(
+    ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim").map((each) => [keyOf(each), each]),
+  );
+  return [...claims.values()].filter((each) => !each.spec?.volumeName && !classes.has(storageClassNameOf(each)));
 }
 
 function available(volume: KubeObject): PersistentVolume {

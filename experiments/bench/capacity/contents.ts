@@ -36,7 +36,7 @@ export interface ClusterContents {
   readonly finishedCount: number;
   /** All other objects, with the stand-ins for those that the input lacks. */
   readonly objects: readonly KubeObject[];
-  /** The kinds of which the input has an object. */
+  /** The kinds of which the input has an object, or which were listed and have none. */
   readonly listedKinds: ReadonlySet<string>;
   /** A sentence for each reason why the cluster may have pods that the input lacks. */
   readonly missingPods: readonly string[];

@@ -7,6 +7,7 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { zoneOf } from "../input/nodes.ts";
+import { ownerText } from "../input/owners.ts";
 import type { Amounts } from "../input/shapes.ts";
 import * as limits from "../limits.ts";
 import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
@@ -38,7 +39,7 @@ const maxTieBreaks = 20;
 const minRandomOrders = 2;
 
 export async function findFewestNodes(
-  { contents, removedNodes, added }: Scenario,
+  { contents, removedNodes, added, applied }: Scenario,
   shape: Partial<Amounts> | undefined,
   deps: SimulationDeps,
 ): Promise<FewestNodesResult> {
@@ -84,7 +85,11 @@ export async function findFewestNodes(
   };
   return {
     simulation,
-    excused: new Set(movable.filter((each) => each.from === null && !each.isNew && !added.has(each))),
+    excused: new Set(
+      movable.filter((each) =>
+        each.from === null && !each.isNew && !added.has(each) && !applied.has(ownerText(each.owner))
+      ),
+    ),
     nodeBefore: ({ from }) => from,
     fewestNodes: { nodes: simulation.nodes.size, nodesBefore: contents.nodes.length, lowerBound, nodesInRandomOrder },
     boundsByPool: new Map([...byPool].map(([pool, own]) => [pool, boundFor(own)])),

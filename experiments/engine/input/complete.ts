@@ -34,13 +34,13 @@ export function withoutWhatCannotRun(input: Input, cluster: readonly KubeObject[
 /** The autoscaler would scale the workload at its first period, in the middle of the run. */
 function startAtAutoscalersMinimum(draft: Draft): void {
   for (const autoscaler of draft.ownOfKind<HorizontalPodAutoscaler>("HorizontalPodAutoscaler")) {
-    const { scaleTargetRef: target, minReplicas = 1 } = autoscaler.spec ?? {};
+    const { scaleTargetRef: target, minReplicas = 1, maxReplicas = Infinity } = autoscaler.spec ?? {};
     if (target?.kind !== "Deployment" && target?.kind !== "StatefulSet") continue;
     const workload = draft.own<Deployment>(target.kind, target.name, namespaceOf(autoscaler));
     const present = draft.inCluster<Deployment>(target.kind, target.name, namespaceOf(autoscaler))?.spec?.replicas;
     // A manifest without replicas leaves the number to which the autoscaler has scaled.
     if (workload?.spec !== undefined && present !== undefined && present >= minReplicas) {
-      workload.spec.replicas ??= present;
+      workload.spec.replicas ??= Math.min(present, maxReplicas);
     }
     const { replicas = 1 } = workload?.spec ?? {};
     if (workload?.spec === undefined || replicas === 0 || replicas >= minReplicas) continue;

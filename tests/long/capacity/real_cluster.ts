@@ -23,7 +23,8 @@ export const zoneLabel = "topology.kubernetes.io/zone";
 export const diskDriver = "disks.example.com";
 
 /** These are the kinds that the manual tells users to dump. */
-const dumpedKinds = "nodes,ns,pods,deploy,rs,sts,ds,jobs,svc,pdb,pvc,pv,sc,csinodes,pc,runtimeclasses,limits,quota";
+const dumpedKinds =
+  "nodes,ns,pods,deploy,rs,sts,ds,jobs,svc,pdb,pvc,pv,sc,csinodes,csidrivers,csistoragecapacities,pc,runtimeclasses,limits,quota";
 
 /** The kinds that `clear` deletes. Owners come first, so that they make nothing again. */
 const clearedResources = [

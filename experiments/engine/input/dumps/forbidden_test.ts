@@ -14,6 +14,7 @@ const seeds = Array.from({ length: Number(Deno.env.get("DUMP_SEEDS") ?? 1) }, (_
 interface Question {
   readonly objects: readonly KubeObject[];
   readonly add?: object | readonly object[];
+  readonly fewestNodes?: boolean;
 }
 
 /** The objects keep a pod from running. Each resource has the verdict for a user who may not list it. */
@@ -146,7 +147,11 @@ const obstacles: readonly Obstacle[] = [{
 }];
 
 /** Returns the verdict and its summary, for a user who may list everything but `forbidden`. */
-async function verdictOf(seed: number, { objects, add }: Question, forbidden?: string): Promise<string> {
+async function verdictOf(
+  seed: number,
+  { objects, add, fewestNodes = false }: Question,
+  forbidden?: string,
+): Promise<string> {
   using scratch = new Scratch();
   const forbiddenKind = resources.find(({ resource }) => resource === forbidden)?.kind;
   const cluster = generateCluster(seed).objects.filter(({ kind }) => kind !== "Namespace");
@@ -157,7 +162,11 @@ async function verdictOf(seed: number, { objects, add }: Question, forbidden?: s
     ? { add: [scratch.write(manifestText([add].flat()), "added.yaml")] }
     : { withoutNodes: ["node-0"] };
   const signal = new AbortController().signal;
-  const { capacity: [answer] } = await runBench({ input, ...question }, { signal, onStatus() {}, onFinished() {} });
+  const { capacity: [answer] } = await runBench({ input, fewestNodes, ...question }, {
+    signal,
+    onStatus() {},
+    onFinished() {},
+  });
   return `${answer?.verdict}: ${answer?.summary}`;
 }
 
@@ -198,11 +207,27 @@ Deno.test("an upgrade keeps the replicas to which an autoscaler has scaled", asy
   const spec = { scaleTargetRef, minReplicas: 2, maxReplicas: 9 };
   const add = [statefulSet("9"), objectOf("autoscaling/v2 HorizontalPodAutoscaler", inDefault, { spec })];
   assert.match(await verdictOf(1, { objects, add }), /^does not fit.* of 6 added pods/);
+  const lowered = objectOf("autoscaling/v2 HorizontalPodAutoscaler", inDefault, { spec: { ...spec, maxReplicas: 3 } });
+  assert.match(await verdictOf(1, { objects, add: [statefulSet("5"), lowered] }), /^fits.* of 3 added pods/);
 });
 
 Deno.test("a workload whose pod is pending does not fit when it is added again", async () => {
   const pending = { ...podOn(0, { nodeName: "", containers: containersOf("17") }), status: { phase: "Pending" } };
   const workload = statefulSet("17", { replicas: 1 });
   assert.match(await verdictOf(1, { objects: [workload, pending], add: workload }), /^does not fit/);
+  assert.match(await verdictOf(1, { objects: [workload, pending], add: workload, fewestNodes: true }), /^does not fit/);
   assert.match(await verdictOf(1, { objects: [workload, pending], add: deployment("web") }), /^fits/);
+});
+
+Deno.test("a pending claim of the cluster gets a volume or a default class that is added", async () => {
+  const objects = [objectOf("v1 PersistentVolumeClaim", inDefault, { spec: claim })];
+  const spec = { accessModes: claim.accessModes, capacity: claim.resources.requests, nfs: { server: "a", path: "/" } };
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const supplies = [
+    objectOf("v1 PersistentVolume", {}, { spec }),
+    objectOf("storage.k8s.io/v1 StorageClass", { annotations }, { provisioner: driver }),
+  ];
+  for (const supply of supplies) {
+    assert.match(await verdictOf(1, { objects, add: [deployment("web", withClaim), supply] }), /^fits/);
+  }
 });
