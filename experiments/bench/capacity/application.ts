@@ -77,8 +77,9 @@ export function withObjects(
   const objects = [...byName.values()];
   const storage = createClaims(
     [
-      ...claimsWithoutClass(contents.objects),
       ...claims.filter((each) => !byName.has(nameOf({ ...each, kind: "PersistentVolumeClaim" }))),
+      // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
+      ...claimsWithoutClass(contents.objects),
     ],
     objects,
     contents.listedKinds,
@@ -127,7 +128,9 @@ function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeCla
   const claims = new Map(
     ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim").map((each) => [keyOf(each), each]),
   );
-  return [...claims.values()].filter((each) => !each.spec?.volumeName && !classes.has(storageClassNameOf(each)));
+  return [...claims.values()].filter((each) =>
+    !each.spec?.volumeName && each.metadata?.deletionTimestamp === undefined && !classes.has(storageClassNameOf(each))
+  );
 }
 
 function available(volume: KubeObject): PersistentVolume {
