@@ -2,6 +2,7 @@
 import type { Node, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
+import { missingPodsOf } from "../../engine/input/mod.ts";
 import { ofKind } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { poolOf, zoneOf } from "../input/nodes.ts";
@@ -85,7 +86,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const scheduled = pods.filter(({ outcome }) => outcome === "placed" || outcome === "moved");
   const preemptors = new Set(simulation.victims.map(({ by }) => by.source));
   const unread = [
-    ...contents.missingPods,
+    ...missingPodsOf(contents),
     ...unreadKindsOf(scenario, scheduled.map(({ source }) => source), preemptors),
     ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
   ];

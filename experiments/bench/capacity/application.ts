@@ -17,7 +17,7 @@ import { Admission } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { newPodsOf } from "./new_pods.ts";
-import { createClaims } from "./volumes.ts";
+import { byKey, createClaims } from "./volumes.ts";
 
 /** The fields of a pod, besides its requests and labels, by which a scheduler chooses its node. */
 const placementFields = [
@@ -125,9 +125,7 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
 /** Returns the cluster's claims that wait because their class is absent. A new class or volume may serve them. */
 function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
   const classes = new Set<string | undefined>(ofKind(objects, "StorageClass").map(keyOf));
-  const claims = new Map(
-    ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim").map((each) => [keyOf(each), each]),
-  );
+  const claims = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
   return [...claims.values()].filter((each) =>
     !each.spec?.volumeName && each.metadata?.deletionTimestamp === undefined && !classes.has(storageClassNameOf(each))
   );

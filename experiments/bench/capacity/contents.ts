@@ -7,7 +7,7 @@ import { QuantityError } from "../../../api/quantity.ts";
 import { priorityClasses, runtimeClasses, storageClasses } from "../../../api/resources.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
-import { type Assumption, type Gap, type Input, missingPodsOf, nameOf, placeOf } from "../../engine/input/mod.ts";
+import { type Assumption, type Gap, type Input, nameOf, placeOf } from "../../engine/input/mod.ts";
 import { assumption, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
@@ -38,8 +38,6 @@ export interface ClusterContents {
   readonly objects: readonly KubeObject[];
   /** The kinds of which the input has an object, or which were listed and have none. */
   readonly listedKinds: ReadonlySet<string>;
-  /** A sentence for each reason why the cluster may have pods that the input lacks. */
-  readonly missingPods: readonly string[];
   /** The gaps of the input include the kinds that its reader was not allowed to list. */
   readonly gaps: readonly Gap[];
   readonly assumptions: readonly Assumption[];
@@ -74,7 +72,6 @@ export function contentsOf(input: Input): ClusterContents {
     finishedCount: allPods.length - active.length,
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
     listedKinds,
-    missingPods: missingPodsOf(input),
     gaps: input.gaps ?? [],
     assumptions,
   };

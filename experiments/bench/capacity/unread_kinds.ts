@@ -2,13 +2,13 @@
 import type { PersistentVolume, PersistentVolumeClaim, Pod, PriorityClass } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { systemPriorities } from "../../../api/kinds/priority_class.ts";
-import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
 import { ofKind } from "../../engine/input/objects.ts";
 import type { ClusterPod } from "./contents.ts";
 import type { Scenario } from "./scenario.ts";
+import { byKey } from "./volumes.ts";
 
 /** A node takes any number of volumes of these types, so its CSINode does not matter to them. */
 const unlimitedVolumeTypes = ["nfs", "local", "hostPath"] as const;
@@ -23,16 +23,14 @@ export function unreadKindsOf(
   preemptors: ReadonlySet<ClusterPod>,
 ): string[] {
   if (contents.gaps.length === 0 || scheduled.length === 0) return [];
-  const byKey = <T extends KubeObject>(kind: string) =>
-    new Map(ofKind<T>(contents.objects, kind).map((each) => [keyOf(each), each]));
   // A class that neither the pods nor the manifests show has a stand-in with the value 0.
   const knownClasses = new Set([
     ...Object.keys(systemPriorities),
     ...contents.pods.filter((each) => !added.has(each)).map(({ pod }) => pod.spec?.priorityClassName),
     ...ofKind<PriorityClass>(contents.objects, "PriorityClass").filter(({ value }) => value !== 0).map(keyOf),
   ]);
-  const claims = byKey<PersistentVolumeClaim>("PersistentVolumeClaim");
-  const volumes = byKey<PersistentVolume>("PersistentVolume");
+  const claims = byKey(ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim"));
+  const volumes = byKey(ofKind<PersistentVolume>(contents.objects, "PersistentVolume"));
 
   function* decidingOnAdmission(source: ClusterPod): Generator<string> {
     const { runtimeClassName, priorityClassName: name } = source.pod.spec ?? {};

@@ -36,6 +36,11 @@ export const standInClass: StorageClass = {
   volumeBindingMode: "WaitForFirstConsumer",
 };
 
+/** Indexes objects of one kind. Of two with the same key the later one wins, as a stand-in must. */
+export function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, T> {
+  return new Map(objects.map((each) => [keyOf(each), each]));
+}
+
 function isShared({ spec }: Claim): boolean {
   return spec?.accessModes?.some((mode) => mode.endsWith("Many")) ?? false;
 }
@@ -72,7 +77,6 @@ export function standInsForStorage(
   given: readonly KubeObject[],
   listedKinds: ReadonlySet<string>,
 ): StandIns {
-  const byKey = <T extends KubeObject>(all: readonly T[]) => new Map(all.map((each) => [keyOf(each), each]));
   const claims = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const volumes = byKey(ofKind<PersistentVolume>(given, "PersistentVolume"));
   const nodesByName = byKey(nodes);

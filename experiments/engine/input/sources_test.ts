@@ -121,8 +121,9 @@ Deno.test("an object without a namespace goes to --namespace, to its chart's onl
 
 Deno.test("each object with generateName gets a name of its own", async () => {
   const named = (metadata: object) => ({ ...deployment("web"), metadata });
-  const [generated, taken] = [{ generateName: "web-" }, { name: "web-2" }].map(named);
-  const names = await namesOf(manifestText([generated ?? {}, generated ?? {}, taken ?? {}]));
+  const generated = named({ generateName: "web-" });
+  const taken = named({ name: "web-2" });
+  const names = await namesOf(manifestText([generated, generated, taken]));
   assert.deepEqual(names, ["deployment/web-2", "deployment/web-1", "deployment/web-3"]);
 });
 
