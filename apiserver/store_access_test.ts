@@ -4,7 +4,7 @@ import { createTracer, type OtlpSpan } from "../platform/tracing/mod.ts";
 import { ApiError } from "../api/status.ts";
 import { createLocalStore, type LocalStore, type Store, StoreError, type StoreErrorCode } from "../store/mod.ts";
 import { StoreAccess } from "./store_access.ts";
-import { testRandom, VirtualTime } from "./testing.ts";
+import { settle, testRandom, VirtualTime } from "./testing.ts";
 
 type Fault = { readonly code: StoreErrorCode; readonly applied: boolean };
 
@@ -147,4 +147,21 @@ Deno.test("a write to a full store fails without Retry-After, so that kubectl sh
   const error = await through(it.time, it.access.write({ key, expected: 0, value: utf8("1") })).catch((each) => each);
   assert.ok(error instanceof ApiError);
   assert.deepEqual([error.status.code, error.status.details?.retryAfterSeconds], [503, undefined]);
+});
+
+Deno.test("a write whose response was lost is settled without a pause, and only further attempts back off", async () => {
+  using it = world();
+  const lost: Fault = { code: "Unavailable", applied: false };
+  it.faults.push({ ...lost, applied: true });
+  const outcomes: string[] = [];
+  void it.access.write({ key, expected: 0, value: utf8("1") }).then(({ kind }) => outcomes.push(kind));
+  await settle();
+  await it.time.advance(1);
+  assert.deepEqual(outcomes, ["written"]);
+  it.faults.push(lost, lost, lost);
+  const deletion = it.access.write({ key, expected: (await it.access.get(key))?.modRevision ?? 0, value: null });
+  await settle();
+  await it.time.advance(1);
+  assert.equal(it.faults.length, 1);
+  assert.equal((await through(it.time, deletion)).kind, "written");
 });
