@@ -50,7 +50,8 @@ export function createComponents(
   deps: ReturnType<typeof withEncryption>,
   { strategies: builtin, features }: { readonly strategies: readonly Strategy[]; readonly features: Features },
 ): ServerComponents {
-  const store = new StoreAccess(deps.store, deps);
+  const quorum: QuorumCheck = new QuorumCheck(() => store.range({ key: probeKey, countOnly: true }), deps);
+  const store = new StoreAccess(deps.store, { ...deps, onWriteAnswered: (startedAt) => quorum.confirm(startedAt) });
   const catalog = new ResourceCatalog(builtin, features);
   const strategy = (info: ResourceInfo) => {
     const found = catalog.strategy(info);
@@ -67,7 +68,7 @@ export function createComponents(
     store,
     feed,
     gate: new RevisionReadBatcher(store),
-    quorum: new QuorumCheck(() => store.range({ key: probeKey, countOnly: true }), deps),
+    quorum,
     pacers: new WatchPacers(deps, config.timers.watchFlushMs ?? limits.watchFlushMs),
     clock: deps.clock,
     timers: deps.timers,

@@ -4,7 +4,8 @@ import { limits } from "./limits.ts";
 /**
  * Tells whether this apiserver reaches a majority of the store, by a linearizable read, as upstream's `etcd` health
  * check does (k8s.io/apiserver, storagebackend/factory/etcd3.go). It reads only when it is asked, at most once in
- * `limits.quorumCheckIntervalMs`, so a healthy apiserver that nobody probes does not wake the store.
+ * `limits.quorumCheckIntervalMs`, so a healthy apiserver that nobody probes does not wake the store. A write
+ * that the store has answered counts as such a read.
  */
 export class QuorumCheck {
   /** Called once in each outage, after `limits.watchesWithoutQuorumMs`. */
@@ -13,6 +14,7 @@ export class QuorumCheck {
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   readonly #shutdown = new AbortController();
   #hasQuorum = true;
+  /** When the latest read, or the latest write that was answered, began. */
   #startedAt = -Infinity;
   /** Resolves when the current read has succeeded or is overdue. It is null between reads. */
   #verdict: Promise<void> | null = null;
@@ -50,6 +52,11 @@ export class QuorumCheck {
       verdict.resolve();
     });
     return verdict.promise;
+  }
+
+  /** Records that a majority has answered a write. Its start counts, because the response may have been delayed. */
+  confirm(startedAt: number): void {
+    this.#startedAt = Math.max(this.#startedAt, startedAt);
   }
 
   stop(): void {

@@ -64,6 +64,8 @@ const spanNames: Readonly<Record<StoreCall, string>> = {
 interface AccessDeps extends Pick<Platform, "clock" | "timers" | "random"> {
   readonly metrics?: Metrics;
   readonly isStale?: (key: Uint8Array) => boolean;
+  /** Called for each write that the store has answered, with the monotonic time at which it began. */
+  readonly onWriteAnswered?: (startedAt: number) => void;
 }
 
 const unconfirmedText = "the store did not confirm in time: the request may have been carried out";
@@ -200,6 +202,7 @@ export class StoreAccess {
     const callResult = this.#span === null
       ? await this.#withRetries(kind, call)
       : await this.#traced(this.#span.child(spanNames[kind], "client"), kind, key, call);
+    if (kind === "create" || kind === "update" || kind === "delete") this.#deps.onWriteAnswered?.(startedAt);
     this.#latencyHistograms?.[kind].observe((this.#clock.monotonic() - startedAt) / 1000);
     return callResult;
   }

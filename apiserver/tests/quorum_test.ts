@@ -14,10 +14,17 @@ function interceptReads({ store }: TestServer): { isCut: boolean; reads: number 
   return state;
 }
 
-Deno.test("an apiserver without a quorum fails its health checks after 2 s, and passes them when the store is back", async () => {
-  await using server = await start();
+/** Makes reads fail, once the writes of the server's start no longer prove a quorum. */
+async function cutOff(server: TestServer): Promise<{ isCut: boolean }> {
+  await server.time.advance(limits.quorumCheckIntervalMs);
   const store = interceptReads(server);
   store.isCut = true;
+  return store;
+}
+
+Deno.test("an apiserver without a quorum fails its health checks after 2 s, and passes them when the store is back", async () => {
+  await using server = await start();
+  const store = await cutOff(server);
   const first = server.get("/readyz");
   await settle();
   for (const path of ["/livez?exclude=etcd", "/readyz/ping"]) assert.equal((await server.get(path)).code, 200, path);
@@ -35,8 +42,7 @@ Deno.test("an apiserver without a quorum fails its health checks after 2 s, and 
 
 Deno.test("an election of the store that is over within 2 s does not fail /readyz", async () => {
   await using server = await start();
-  const store = interceptReads(server);
-  store.isCut = true;
+  const store = await cutOff(server);
   const during = server.get("/readyz");
   await settle();
   await server.time.advance(1_500);
@@ -64,8 +70,7 @@ Deno.test("an apiserver ends its watches after 5 s without a quorum, and keeps t
   await using server = await start();
   const path = "/api/v1/namespaces/default/configmaps?watch=1&resourceVersion=0";
   const watch = await server.watch(path);
-  const store = interceptReads(server);
-  store.isCut = true;
+  const store = await cutOff(server);
   void server.get("/readyz");
   await settle();
   await server.time.advance(limits.watchesWithoutQuorumMs);
@@ -75,4 +80,23 @@ Deno.test("an apiserver ends its watches after 5 s without a quorum, and keeps t
   store.isCut = false;
   await server.post("/api/v1/namespaces/default/configmaps", { metadata: { name: "later" } });
   assert.equal((await resumed.next())?.object.metadata.name, "later");
+});
+
+Deno.test("a write spares the health checks their read for a second, and no longer", async () => {
+  await using server = await start();
+  await server.time.advance(30_000);
+  const store = interceptReads(server);
+  for (let i = 0; i < 5; i++) {
+    await server.post("/api/v1/namespaces/default/configmaps", { metadata: { name: `c${i}` } });
+    await server.time.advance(limits.quorumCheckIntervalMs - 1);
+    store.reads = 0;
+    assert.equal((await server.get("/readyz")).code, 200);
+    assert.equal(store.reads, 0);
+  }
+  store.isCut = true;
+  await server.time.advance(1);
+  const probe = server.get("/readyz");
+  await settle();
+  await server.time.advance(limits.quorumCheckTimeoutMs);
+  assert.equal((await probe).code, 500);
 });
