@@ -22,6 +22,11 @@ export interface Http2ServeOptions {
   ) => void;
   /** Answers the requests that are not gRPC, with TLS also over HTTP/1.1. Without it, `onStream` gets them all. */
   readonly onRequest?: RequestHandler;
+  /**
+   * Called after each TLS handshake. Nothing is read or sent until it resolves, and the connection is closed if it rejects.
+   * @param closed resolves when the connection has ended
+   */
+  readonly admit?: (closed: Promise<void>) => Promise<void>;
 }
 
 /** Runs an HTTP/2 connection over `wire`. After a close, the wire is destroyed if it does not flush in time. */
@@ -54,9 +59,9 @@ export function runHttp2OverWire(
 export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> {
   const at = parseAddress(options.address);
   const connections = new Set<Http2Connection>();
-  /** The connections that did not choose HTTP/2 by ALPN. */
+  /** The connections that wait to be admitted, or did not choose HTTP/2 by ALPN. */
   const others = new Set<Wire>();
-  const { onRequest: answer } = options;
+  const { onRequest: answer, admit } = options;
   let closed = false;
 
   function accept(wire: Wire, peer: PeerIdentity | null): void {
@@ -92,17 +97,27 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
       clientCertificates: "require",
       alpn: answer === undefined ? ["h2"] : ["h2", "http/1.1"],
       onConnection(socket) {
-        takeFlowControl(socket);
+        const flow = takeFlowControl(socket);
         const peer = peerOf(socket);
         const wire = nodeWire(socket, peer);
-        if (answer === undefined || socket.alpnProtocol === "h2") return accept(wire, peer);
         if (closed || others.size >= maxHttp2Connections) return wire.destroy();
         others.add(wire);
         socket.once("close", () => others.delete(wire));
-        serveSingleRequest(wire, answer, (rest) => {
+        function serveAsHttp2(rest: Wire): void {
           others.delete(wire);
           accept(rest, peer);
-        });
+        }
+        function serve(): void {
+          if (answer === undefined || socket.alpnProtocol === "h2") serveAsHttp2(wire);
+          else serveSingleRequest(wire, answer, serveAsHttp2);
+        }
+        if (admit === undefined) return serve();
+        flow.stop();
+        admit(new Promise((resolve) => socket.once("close", () => resolve()))).then(() => {
+          if (socket.destroyed) return;
+          flow.start();
+          serve();
+        }, () => wire.destroy());
       },
     });
     return {

@@ -7,6 +7,7 @@ import { createTimers } from "./clock.ts";
 import { createHttpClient } from "./http_client.ts";
 import { dialHttp2, runHttp2OverWire, serveHttp2 } from "./http2_transport.ts";
 import { createTestAuthority } from "./test_certificates.ts";
+import { until } from "./test_wait.ts";
 import { connectTls } from "./tls_client.ts";
 import { nodeWire } from "./wire.ts";
 
@@ -113,4 +114,33 @@ Deno.test("serveHttp2() answers plain requests beside gRPC, over HTTP/2 and HTTP
   assert.deepEqual(await grpc.unary("/t.S/Echo", utf8("x"), 5_000), utf8("x"));
   grpc.close();
   await server.close();
+});
+
+Deno.test("serveHttp2() serves a connection only once it is admitted, closes a refused one, and reports each end", async () => {
+  const authority = await createTestAuthority("ca");
+  const waiting: { verdict: PromiseWithResolvers<void>; closed: Promise<void> }[] = [];
+  const server = await serveHttp2({
+    address: "tcp:127.0.0.1:0",
+    tls: await authority.issue("server"),
+    onStream: handler,
+    admit(closed) {
+      const verdict = Promise.withResolvers<void>();
+      waiting.push({ verdict, closed });
+      return verdict.promise;
+    },
+  });
+  const tls = await authority.issue("root");
+  const large = new Uint8Array(1_500_000).fill(1);
+  for (const outcome of ["admitted", "refused", "still waiting when the server closes"]) {
+    const client = new GrpcClient({ address: server.address, tls }, { dial: dialHttp2, timers: createTimers() });
+    const response = client.unary("/t.S/Echo", large, 30_000).catch(() => null);
+    await until(() => waiting.length > 0);
+    const { verdict, closed } = waiting.pop() ?? assert.fail();
+    if (outcome === "admitted") verdict.resolve();
+    else if (outcome === "refused") verdict.reject(new Error("refused"));
+    else await server.close();
+    assert.deepEqual(await response, outcome === "admitted" ? large : null);
+    client.close();
+    await closed;
+  }
 });
