@@ -4,6 +4,7 @@ import { storeLimits } from "./limits.ts";
 import {
   asStoreError,
   MessageReader,
+  muteCode,
   overdueCode,
   responseKind,
   sendMessage,
@@ -66,6 +67,10 @@ export class Link {
   #redial: Timer | null = null;
   #redials = 0;
   #closed = false;
+  #wantsMute = false;
+  /** Whether the member on this connection can stop its heartbeats, and whether it has been told to. */
+  #canMute = false;
+  #isMuted = false;
 
   constructor(parts: { endpoint: Address; clusterId: string | undefined; deps: LinkDeps; changed: () => void }) {
     this.#endpoint = parts.endpoint;
@@ -125,6 +130,23 @@ export class Link {
     if (this.#leaderHint?.isQuiescent) this.#connection?.send(pack([overdueCode, 0]));
   }
 
+  /**
+   * Stops or resumes the member's heartbeats, also on later connections. A muted link has no timer and its `news` grow
+   * stale. It still notices that the connection ends, but not that the member is silent.
+   */
+  setMuted(wantsMute: boolean): void {
+    this.#wantsMute = wantsMute;
+    this.#updateMute();
+  }
+
+  #updateMute(): void {
+    if (!this.#canMute || this.#isMuted === this.#wantsMute) return;
+    this.#isMuted = this.#wantsMute;
+    this.#lastReceivedMs = this.#deps.clock.monotonic();
+    this.#scheduleSweep();
+    this.#connection?.send(pack([muteCode, 0, this.#isMuted]));
+  }
+
   /** Fails all pending calls with ConnectionLostError. */
   abandon(): void {
     this.#failPending(`${this.#endpoint} no longer leads and has not answered`);
@@ -175,6 +197,7 @@ export class Link {
     if (connection === null) return;
     this.#connection = null;
     this.#leaderHint = null;
+    this.#canMute = this.#isMuted = false;
     this.#sweep?.cancel();
     connection.close();
     this.#failPending(`${this.#endpoint}: ${why}`);
@@ -197,16 +220,21 @@ export class Link {
     for (const each of pending) each.reject(new ConnectionLostError(message));
   }
 
+  #silentAtMs(): number {
+    return this.#isMuted ? Infinity : this.#lastReceivedMs + storeLimits.clientSilenceMs;
+  }
+
   /** Schedules the timeout check for the earliest deadline, so that an idle link does not poll. */
   #scheduleSweep(): void {
-    let dueMs = this.#lastReceivedMs + storeLimits.clientSilenceMs;
+    let dueMs = this.#silentAtMs();
     for (const { deadlineMs } of this.#pending.values()) dueMs = Math.min(dueMs, deadlineMs);
     const nowMs = this.#deps.clock.monotonic();
     this.#sweepAtMs = Math.max(dueMs, nowMs + storeLimits.clientSweepMs);
     this.#sweep?.cancel();
+    if (dueMs === Infinity) return;
     this.#sweep = this.#deps.timers.schedule(this.#sweepAtMs - nowMs, () => {
       const now = this.#deps.clock.monotonic();
-      if (now - this.#lastReceivedMs > storeLimits.clientSilenceMs) return this.#drop("it has been silent too long");
+      if (now > this.#silentAtMs()) return this.#drop("it has been silent too long");
       for (const [id, each] of this.#pending) {
         if (each.deadlineMs > now) continue;
         this.#pending.delete(id);
@@ -254,6 +282,8 @@ export class Link {
           isQuiescent: message[6] === true,
         };
         this.#redials = 0;
+        this.#canMute = message[7] === true;
+        this.#updateMute();
         return this.#changed();
       }
     }

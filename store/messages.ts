@@ -13,6 +13,12 @@ export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 /** The code of `[code, 0]`, which tells a quiescent member that a call is overdue. It has no response. */
 export const overdueCode = 17;
 
+/**
+ * The code of `[code, 0, isMuted]`, which stops or resumes a connection's `leader` messages. It has no response. Only a
+ * member that has announced `canMute` may be sent it, because members up to commit 6a6b0cdc would close the connection.
+ */
+export const muteCode = 18;
+
 /** The kinds of a server's messages, which have the form `[kind, id, ...]`. */
 export const responseKind = {
   ok: 0,
@@ -21,7 +27,10 @@ export const responseKind = {
   watchEvents: 3,
   watchProgress: 4,
   watchClosed: 5,
-  /** `[leader, 0, memberId, leaderId, term, clusterId?, isQuiescent?]`, sent on connect, on change and as a heartbeat. */
+  /**
+   * `[leader, 0, memberId, leaderId, term, clusterId?, isQuiescent?, canMute?]`, sent on connect, on change and as a
+   * heartbeat.
+   */
   leader: 6,
 } as const;
 

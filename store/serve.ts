@@ -8,6 +8,7 @@ import {
   asWatchRequest,
   errorFields,
   MessageReader,
+  muteCode,
   overdueCode,
   responseKind,
   sendMessage,
@@ -70,6 +71,7 @@ export class ClientServer {
       metrics: this.#metrics,
       encode: (events) => this.#encode(events),
       overdue: () => this.#quiescence?.overdue(),
+      leaderMessage: () => this.#leaderMessage(),
       ended: (error) => {
         this.#sessions.delete(session);
         if (error instanceof WireError) this.#log.warn("disconnected a client after a protocol error", { error });
@@ -80,10 +82,10 @@ export class ClientServer {
     session.send(this.#leaderMessage());
   }
 
-  /** Sends every client the current leader, and whether this member is quiescent. */
+  /** Sends the current leader, and whether this member is quiescent, to every client that has not muted that. */
   leaderChanged(): void {
     const message = this.#leaderMessage();
-    for (const session of this.#sessions) session.send(message);
+    for (const session of this.#sessions) if (!session.isMuted) session.send(message);
   }
 
   close(): void {
@@ -95,8 +97,9 @@ export class ClientServer {
   #leaderMessage(): Uint8Array {
     const { memberId, leaderId, term } = this.#front.statusNow();
     const fields = [responseKind.leader, 0, memberId, leaderId, term];
-    if (this.#quiescence?.isQuiescent()) return pack([...fields, this.#clusterId ?? null, true]);
-    return pack(this.#clusterId === undefined ? fields : [...fields, this.#clusterId]);
+    if (this.#clusterId === undefined) return pack(fields);
+    const canMute = true;
+    return pack([...fields, this.#clusterId, this.#quiescence?.isQuiescent() ?? false, canMute]);
   }
 
   #scheduleHeartbeat(): void {
@@ -123,6 +126,7 @@ interface SessionDeps {
   readonly encode: (events: readonly StoreEvent[]) => Uint8Array;
   readonly metrics: CallMetrics;
   readonly overdue: () => void;
+  readonly leaderMessage: () => Uint8Array;
   readonly ended: (error?: unknown) => void;
 }
 
@@ -132,11 +136,16 @@ class Session {
   readonly #watches = new Map<number, Watch>();
   #inFlight = 0;
   #open = true;
+  #isMuted = false;
 
   constructor(parts: SessionDeps) {
     this.#deps = parts;
     parts.connection.onFrame = (frame) => this.#onFrame(frame);
     parts.connection.onClose = () => this.end();
+  }
+
+  get isMuted(): boolean {
+    return this.#isMuted;
   }
 
   send(message: Uint8Array, mayWait = false): void {
@@ -177,6 +186,10 @@ class Session {
         return this.#watches.get(id)?.requestProgress();
       case overdueCode:
         return this.#deps.overdue();
+      case muteCode:
+        this.#isMuted = message[2] === true;
+        if (!this.#isMuted) this.send(this.#deps.leaderMessage());
+        return;
     }
     const counters = this.#deps.metrics.byCode.get(kind);
     counters?.started();

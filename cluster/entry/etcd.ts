@@ -1,6 +1,6 @@
 import { http2, sha256 } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { createGateway, type Gateway, listenWhileUp, openOnDemand } from "../../store/etcd/mod.ts";
+import { type AdmitClient, createGateway, type Gateway, listenWhileUp, openOnDemand } from "../../store/etcd/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { clusterPaths } from "../directory/paths.ts";
 import { etcdServerIdentity } from "../model/addresses.ts";
@@ -39,12 +39,13 @@ function connectGateway(entry: EntryContext): Gateway {
 }
 
 /** Serves clients until it is closed. Each time gets a new gateway, so that nothing of a lost member is remembered. */
-async function serve(entry: EntryContext): Promise<{ close(): Promise<void> }> {
+async function serve(entry: EntryContext, admit: AdmitClient): Promise<{ close(): Promise<void> }> {
   const { spec, instance, platform } = entry;
   const gateway = openOnDemand(() => connectGateway(entry), platform.timers);
   const listener = await http2.serve({
     address: tcpEndpoint(instance).address,
     tls: readIdentity(etcdServerIdentity(spec, instance.number), "etcd-ca"),
+    admit,
     onStream: gateway.handler,
     onRequest: gateway.answer,
   });
@@ -62,7 +63,7 @@ async function serve(entry: EntryContext): Promise<{ close(): Promise<void> }> {
 export async function etcd(entry: EntryContext): Promise<Component> {
   const { spec, instance, platform } = entry;
   const member = numberedInstance(spec, "store", instance.number);
-  const listener = await listenWhileUp(member.address, () => serve(entry), platform);
+  const listener = await listenWhileUp(member.address, (admit) => serve(entry, admit), platform);
   return await withMetrics(entry, { ready: Promise.resolve(), stop: () => listener.close() });
 }
 

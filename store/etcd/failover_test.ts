@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { sha256 } from "../../platform/deno/mod.ts";
 import { settle } from "../../platform/http2/testing.ts";
+import type { Timers } from "../../platform/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { type Member, startMember } from "../member.ts";
 import { connectStore } from "../remote.ts";
+import { pack, unpack } from "../wire.ts";
 import { createGateway } from "./gateway.ts";
 import { etcdLimits } from "./limits.ts";
-import { listenWhileUp } from "./listen_while_up.ts";
+import { type AdmitClient, listenWhileUp } from "./listen_while_up.ts";
 import type { MessageInput } from "./messages.ts";
 import { clientOf, errorTextOf } from "./testing.ts";
 
@@ -235,9 +237,10 @@ Deno.test("listenWhileUp() listens only while the member responds, and tries aga
   const { world, platform, own, startOne, wait, complete } = await start();
   let listeners = 0;
   let failures = 0;
-  async function listen() {
+  async function listen(admit: AdmitClient) {
     if (failures-- > 0) throw new Error("the address is in use");
     listeners++;
+    void admit(new Promise(() => {}));
     return { close: async () => void listeners-- };
   }
   const after = (delayMs: number) => wait(delayMs).then(() => listeners);
@@ -256,6 +259,86 @@ Deno.test("listenWhileUp() listens only while the member responds, and tries aga
   assert.equal(await after(1_000 + etcdLimits.listenRetryMs), 1);
   await complete(listener.close());
   assert.equal(await after(1_000), 0);
+});
+
+/**
+ * Starts `listenWhileUp()` on a host of its own, and counts the timers and messages that wake that host.
+ * @param rewrite changes each message from the member
+ */
+async function startListening(rewrite = (frame: Uint8Array) => frame) {
+  const cluster = await start();
+  const { platform } = cluster.world.host("listener");
+  const state = { wakeUps: 0, isListening: false, admit: (() => assert.fail("it has never listened")) as AdmitClient };
+  const { frames } = platform.network;
+  const dial: typeof frames.dial = async (...args) => {
+    const connection = await frames.dial(...args);
+    return new Proxy(connection, {
+      get(target, name) {
+        const value: unknown = Reflect.get(target, name);
+        return typeof value === "function" ? value.bind(target) : value;
+      },
+      set(target, name, value) {
+        const counted = (frame: Uint8Array) => (state.wakeUps++, value(rewrite(frame)));
+        return Reflect.set(target, name, name === "onFrame" ? counted : value);
+      },
+    });
+  };
+  const schedule: Timers["schedule"] = (delayMs, fn) =>
+    platform.timers.schedule(delayMs, () => (state.wakeUps++, fn()));
+  async function listen(admit: AdmitClient) {
+    state.admit = admit;
+    state.isListening = true;
+    return { close: async () => void (state.isListening = false) };
+  }
+  const deps = { ...platform, timers: { ...platform.timers, schedule }, network: { frames: { ...frames, dial } } };
+  await cluster.complete(listenWhileUp(addressOf(cluster.own), listen, deps));
+  return { ...cluster, state };
+}
+
+Deno.test("a gateway without clients is never woken, and still stops listening as soon as its member dies", async () => {
+  const { world, own, startOne, wait, complete, state } = await startListening();
+  async function wakeUpsInTenSeconds(): Promise<number> {
+    await wait(1_000);
+    state.wakeUps = 0;
+    await wait(10_000);
+    return state.wakeUps;
+  }
+  assert.equal(await wakeUpsInTenSeconds(), 0);
+  const connections = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  for (const { promise } of connections) await complete(state.admit(promise));
+  for (const { resolve } of connections) {
+    assert.ok(await wakeUpsInTenSeconds() >= 10, "a gateway with a client gets no heartbeats");
+    resolve();
+    await settle();
+  }
+  assert.equal(await wakeUpsInTenSeconds(), 0);
+  assert.ok(state.isListening);
+  world.host(own).crash({ keepDisk: true });
+  await wait(100);
+  assert.ok(!state.isListening);
+  await startOne(own);
+  assert.equal(await wakeUpsInTenSeconds(), 0);
+  assert.ok(state.isListening);
+});
+
+Deno.test("a gateway does not mute a member of a release that cannot be muted", async () => {
+  const { wait, state } = await startListening((frame) => pack(unpack(frame).slice(0, 7)));
+  await wait(10_000);
+  assert.ok(state.wakeUps >= 10 && state.isListening);
+});
+
+Deno.test("the first client of a gateway whose member hangs is not admitted, and the next ones are refused", async () => {
+  const { world, own, wait, complete, state } = await startListening();
+  await wait(1_000);
+  world.host(own).stall(20_000);
+  await wait(10_000);
+  const startMs = world.nowMs;
+  await assert.rejects(complete(state.admit(new Promise(() => {}))), /silent too long/);
+  assert.ok(world.nowMs - startMs < 4_500);
+  assert.ok(!state.isListening);
+  await wait(8_000);
+  assert.ok(state.isListening);
+  await complete(state.admit(new Promise(() => {})));
 });
 
 Deno.test("a busy etcd Watch answers progress requests again after one that its cut-off member could not answer", async () => {

@@ -2,5 +2,5 @@
 export { compactRevKey, startCompactor } from "./compactor.ts";
 export { connectEtcd, type EtcdStoreConfig, type EtcdStoreDeps } from "./etcd_store.ts";
 export { createGateway, type Gateway, type GatewayConfig } from "./gateway.ts";
-export { listenWhileUp } from "./listen_while_up.ts";
+export { type AdmitClient, listenWhileUp } from "./listen_while_up.ts";
 export { openOnDemand } from "./on_demand.ts";
