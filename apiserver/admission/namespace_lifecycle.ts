@@ -1,3 +1,4 @@
+import type { KubeObject } from "../../api/meta.ts";
 import { namespaces, type ResourceInfo } from "../../api/resources.ts";
 import { forbidden, notFound } from "../../api/status.ts";
 import { getPath } from "../../api/json_value.ts";
@@ -54,6 +55,12 @@ export async function requireActiveNamespace(
 ): Promise<void> {
   const object = await findObject(objects, namespaces, "", namespace);
   if (object === null) throw notFound(namespaces, namespace);
+  refuseIfTerminating(object, info, name);
+}
+
+/** @param object a Namespace @param name that of the new object in it @throws ApiError 403 */
+export function refuseIfTerminating(object: Readonly<KubeObject>, info: ResourceInfo, name: string): void {
+  const namespace = object.metadata?.name;
   if (
     getPath(object, "status", "phase") !== "Terminating" &&
     getPath(object, "metadata", "deletionTimestamp") === undefined

@@ -1,6 +1,6 @@
 /** Plug-ins that restrict where a namespace's pods run, by annotations of the namespace. */
 import { decodeTyped, TypeMismatchError } from "../../api/codec/typed.ts";
-import type { Pod, PodSpec, Toleration } from "../../api/gen/types.ts";
+import type { Pod, Toleration } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { podQosClass } from "../../api/qos.ts";
 import { namespaces, pods } from "../../api/resources.ts";
@@ -26,33 +26,37 @@ export const podNodeSelector: AdmissionPluginDefinition = {
   name: "PodNodeSelector",
   takesPart: "when enabled",
   make(objects) {
-    async function requiredLabels(write: AdmissionAttributes, spec: PodSpec): Promise<[string, string][]> {
-      const text = await annotationOf(objects, write, "node-selector") ?? "";
-      const labels = (text === "" ? [] : text.split(",")).map((term): [string, string] => {
-        const [key = "", value, surplus] = term.split("=");
-        if (value === undefined || surplus !== undefined) {
-          throw errorWithoutReason(`invalid selector: [${term.replaceAll("=", " ")}]`);
-        }
-        return [key.trim(), value.trim()];
-      });
-      if (labels.every(([key, value]) => (spec.nodeSelector?.[key] ?? value) === value)) return labels;
-      const why = "pod node label selector conflicts with its namespace node label selector";
-      throw forbidden(pods, displayName(write.object ?? {}), why);
-    }
+    const selectorOf = async (write: AdmissionAttributes) => await annotationOf(objects, write, "node-selector") ?? "";
+    const isNewPod = (write: AdmissionAttributes) => podSpecOf(write) !== undefined && write.operation === "CREATE";
     return {
       async mutate(write) {
-        const spec = podSpecOf(write);
-        if (spec === undefined || write.operation !== "CREATE") return;
-        const labels = await requiredLabels(write, spec);
-        if (labels.length > 0) spec.nodeSelector = { ...Object.fromEntries(labels), ...spec.nodeSelector };
+        if (isNewPod(write)) addNodeSelector(write.object ?? {}, await selectorOf(write));
       },
       async validate(write) {
-        const spec = podSpecOf(write);
-        if (spec !== undefined && write.operation === "CREATE") await requiredLabels(write, spec);
+        if (isNewPod(write)) requiredLabels(write.object ?? {}, await selectorOf(write));
       },
     };
   },
 };
+
+/** @param selector a namespace's, such as `a=1,b=2` @throws ApiError if the pod selects another value */
+export function addNodeSelector(pod: Pod, selector: string): void {
+  const labels = requiredLabels(pod, selector);
+  if (pod.spec === undefined || labels.length === 0) return;
+  pod.spec.nodeSelector = { ...Object.fromEntries(labels), ...pod.spec.nodeSelector };
+}
+
+function requiredLabels(pod: Readonly<Pod>, selector: string): [string, string][] {
+  const labels = (selector === "" ? [] : selector.split(",")).map((term): [string, string] => {
+    const [key = "", value, surplus] = term.split("=");
+    if (value === undefined || surplus !== undefined) {
+      throw errorWithoutReason(`invalid selector: [${term.replaceAll("=", " ")}]`);
+    }
+    return [key.trim(), value.trim()];
+  });
+  if (labels.every(([key, value]) => (pod.spec?.nodeSelector?.[key] ?? value) === value)) return labels;
+  throw forbidden(pods, displayName(pod), "pod node label selector conflicts with its namespace node label selector");
+}
 
 /** Adds the namespace's default tolerations to a new pod, and refuses those that the namespace does not allow. */
 export const podTolerationRestriction: AdmissionPluginDefinition = {

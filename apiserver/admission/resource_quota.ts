@@ -59,7 +59,7 @@ async function chargeQuotas(
 }
 
 /** Returns the usage that an update adds. The quota controller accounts for any decrease. */
-function usageIncrease(now: Amounts, before: Amounts): Amounts {
+export function usageIncrease(now: Amounts, before: Amounts): Amounts {
   return new Map([...now].flatMap(([name, amount]) => {
     const oldAmount = before.get(name);
     const increase = oldAmount === undefined ? amount : subtractQuantities(amount, oldAmount);

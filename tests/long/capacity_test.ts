@@ -10,7 +10,8 @@ import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts
 import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import * as generated from "./capacity/random_cluster.ts";
-import { diskDriver, RealCluster } from "./capacity/real_cluster.ts";
+import { RealCluster } from "./capacity/real_cluster.ts";
+import { diskDriver } from "./capacity/real_storage.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
 /**

@@ -6,7 +6,8 @@ import type { CapacityAnswer } from "../../experiments/bench/report/capacity_typ
 import { Scratch } from "../../experiments/engine/input/dumps/test_layouts.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import * as generated from "./capacity/random_cluster.ts";
-import { diskDriver, RealCluster } from "./capacity/real_cluster.ts";
+import { RealCluster } from "./capacity/real_cluster.ts";
+import { diskDriver } from "./capacity/real_storage.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
 async function answersOf(source: BenchOptions, questions: readonly BenchOptions[]): Promise<CapacityAnswer[]> {

@@ -45,6 +45,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:kube-scheduler": onlyLoaded,
   // tests/long runs two of its seeds.
   "soak:capacity": onlyLoaded,
+  // tests/long runs twenty of its seeds.
+  "soak:installation": onlyLoaded,
   "soak:node-monitor": { args: ["--virtual", "most-of-a-small-zone"], prints: passed },
   "soak:kubeconfig": { args: ["--only", "provideClusterInfo without"], prints: passed, programs: ["kubectl", "node"] },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },

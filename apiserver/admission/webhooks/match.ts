@@ -10,6 +10,8 @@ export type Matcher = Pick<MutatingWebhook, "matchPolicy" | "namespaceSelector" 
   readonly rules?: readonly Rule[];
 };
 
+type MatchedFields = Pick<AdmissionAttributes, "operation" | "info" | "subresource" | "namespace" | "object" | "old">;
+
 /** Returns whether the resource configures admission. Those are exempt so that a broken one can be repaired. */
 export function isAdmissionConfigResource({ group, resource }: ResourceInfo): boolean {
   return group === "admissionregistration.k8s.io" &&
@@ -17,7 +19,7 @@ export function isAdmissionConfigResource({ group, resource }: ResourceInfo): bo
 }
 
 /** Returns whether the rules and selectors match the write. `labelsOf` returns a namespace's labels. */
-export function isMatched(matcher: Matcher, it: AdmissionAttributes, labelsOf: (namespace: string) => Labels): boolean {
+export function isMatched(matcher: Matcher, it: MatchedFields, labelsOf: (namespace: string) => Labels): boolean {
   return (matcher.rules ?? []).some((rule) => ruleMatches(rule, it)) && namespaceMatches(matcher, it, labelsOf) &&
     objectMatches(matcher, it);
 }
@@ -41,7 +43,7 @@ function has(list: readonly string[] | undefined, value: string): boolean {
   return list?.some((each) => each === "*" || each === value) === true;
 }
 
-export function ruleMatches(rule: Rule, it: AdmissionAttributes): boolean {
+export function ruleMatches(rule: Rule, it: MatchedFields): boolean {
   const { info, subresource } = it;
   const scope = rule.scope ?? "*";
   const ownScope = info.namespaced ? "Namespaced" : "Cluster";
@@ -56,14 +58,14 @@ function resourceMatches(pattern: string, resource: string, subresource: string)
   return (name === "*" || name === resource) && (sub === "*" || sub === subresource);
 }
 
-function namespaceMatches(matcher: Matcher, it: AdmissionAttributes, labelsOf: (namespace: string) => Labels): boolean {
+function namespaceMatches(matcher: Matcher, it: MatchedFields, labelsOf: (namespace: string) => Labels): boolean {
   const selector = trySelectorFromObject(matcher.namespaceSelector ?? {});
   if (selector === undefined || selector.length === 0) return true;
   if (it.info === namespaces) return matchesSelector(selector, (it.object ?? it.old)?.metadata?.labels ?? {});
   return it.namespace === "" || matchesSelector(selector, labelsOf(it.namespace));
 }
 
-function objectMatches(matcher: Matcher, it: AdmissionAttributes): boolean {
+function objectMatches(matcher: Matcher, it: MatchedFields): boolean {
   const selector = trySelectorFromObject(matcher.objectSelector ?? {});
   if (selector === undefined || selector.length === 0) return true;
   return [it.object, it.old].some((object) =>

@@ -1,22 +1,25 @@
-/** Runs the admission plug-ins that change what a new pod requests or where it may run, or that refuse it. */
-import type { LimitRange, Pod, PriorityClass, ResourceQuota, RuntimeClass } from "../../../api/gen/types.ts";
+/** Runs the admission plug-ins that refuse a new object, or that change what a new pod requests or where it may run. */
+import type { LimitRange, Namespace, Pod, PriorityClass, RuntimeClass } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import { systemPriorities } from "../../../api/kinds/priority_class.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { formatQuantity, type Quantity } from "../../../api/quantity.ts";
-import { addAmounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
-import { pods } from "../../../api/resources.ts";
+import { persistentVolumeClaims, pods, type ResourceInfo } from "../../../api/resources.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
 import { ApiError, forbidden } from "../../../api/status.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { checkLimits, setDefaultLimits } from "../../../apiserver/admission/limit_ranger.ts";
+import { refuseIfTerminating } from "../../../apiserver/admission/namespace_lifecycle.ts";
+import { addNodeSelector } from "../../../apiserver/admission/namespace_placement.ts";
 import { displayName } from "../../../apiserver/admission/plugin.ts";
 import { enforce } from "../../../apiserver/admission/pod_security/admit.ts";
-import { type Policy, policyOf } from "../../../apiserver/admission/pod_security/policy.ts";
-import { charged } from "../../../apiserver/admission/resource_quota.ts";
+import { policyOf } from "../../../apiserver/admission/pod_security/policy.ts";
 import { applyRuntimeClass } from "../../../apiserver/admission/runtime_class.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { namespaceOf } from "../../engine/input/mod.ts";
-import { ofKind } from "../../engine/input/objects.ts";
+import { infoOfObject, ofKind } from "../../engine/input/objects.ts";
+import type { Quotas } from "./quotas.ts";
+import { byKey } from "./volumes.ts";
 
 export interface AdmittedPod {
   readonly pod: Pod;
@@ -28,58 +31,103 @@ export interface AdmissionSettings {
   readonly features: Features;
   /** The kinds of which all the cluster's objects are known. */
   readonly listedKinds: ReadonlySet<string>;
+  readonly quotas: Quotas;
+  /** Returns whether all the ServiceAccounts of a namespace are known. */
+  readonly knowsAccountsOf: (namespace: string) => boolean;
+  /** With these, each pod is validated. The templates of a dump are not, because they may be older than the rules. */
+  readonly rules?: ApiRules | undefined;
+}
+
+/** PodNodeSelector reads the first of these annotations, and OpenShift the second. */
+const selectorAnnotations = ["scheduler.alpha.kubernetes.io/node-selector", "openshift.io/node-selector"];
+
+/** Returns the node selectors that a namespace gives to its pods. */
+export function nodeSelectorsOf({ metadata }: Readonly<Namespace> = {}): string[] {
+  return selectorAnnotations.flatMap((name) => metadata?.annotations?.[name] || []);
 }
 
 export class Admission {
   readonly #settings: AdmissionSettings;
-  readonly #policies: ReadonlyMap<string, Policy>;
+  readonly #namespaces: ReadonlyMap<string, Namespace>;
+  readonly #accounts: ReadonlyMap<string, KubeObject>;
   readonly #ranges: ReadonlyMap<string, readonly LimitRange[]>;
-  readonly #quotas: Map<string, readonly ResourceQuota[]>;
   readonly #priorityClasses: readonly PriorityClass[];
   readonly #runtimeClasses: readonly RuntimeClass[];
+  /** The pods of one workload are all valid or all invalid. */
+  readonly #validOwners = new Set<object>();
 
-  /** @param existing the pods that already count towards the quotas */
-  constructor(objects: readonly KubeObject[], existing: readonly Readonly<Pod>[], settings: AdmissionSettings) {
+  constructor(objects: readonly KubeObject[], settings: AdmissionSettings) {
     this.#settings = settings;
-    this.#policies = new Map(
-      ofKind(objects, "Namespace").map((
-        { metadata },
-      ) => [metadata?.name ?? "", policyOf(metadata?.labels ?? {}).policy]),
-    );
-    const byNamespace = Map.groupBy(existing, namespaceOf);
-    const quotas = ofKind<ResourceQuota>(objects, "ResourceQuota")
-      .map((quota) => recounted(quota, byNamespace.get(namespaceOf(quota)) ?? []));
-    this.#quotas = Map.groupBy(quotas, namespaceOf);
+    this.#namespaces = byKey(ofKind(objects, "Namespace"));
+    this.#accounts = byKey(ofKind(objects, "ServiceAccount"));
     this.#ranges = Map.groupBy(ofKind<LimitRange>(objects, "LimitRange"), namespaceOf);
     this.#priorityClasses = ofKind(objects, "PriorityClass");
     this.#runtimeClasses = ofKind(objects, "RuntimeClass");
   }
 
-  /** Returns a copy of the pod as the API would store it, and charges it to the quotas. */
-  admit(given: Readonly<Pod>): AdmittedPod {
+  /**
+   * Charges an object other than a pod to the quotas, or returns the API's message if that refuses it.
+   * @param before the object that it updates
+   */
+  refusalOf(object: KubeObject, before?: KubeObject): string | undefined {
+    const info = infoOfObject(object);
+    if (!info?.namespaced) return undefined;
+    return messageOf(() => {
+      if (before === undefined) this.#requireActiveNamespace(info, object);
+      if (info === persistentVolumeClaims) checkLimits(this.#ranges.get(namespaceOf(object)) ?? [], info, object);
+      this.#settings.quotas.charge(info, object, before);
+    });
+  }
+
+  /** Returns a copy of the pod as the API would store it. */
+  prepare(given: Readonly<Pod>, owner: object): AdmittedPod {
     const pod: Pod = { ...clone(given), apiVersion: "v1", kind: "Pod" };
-    const namespace = namespaceOf(pod);
-    const ranges = this.#ranges.get(namespace) ?? [];
-    try {
+    const namespace = this.#namespaces.get(namespaceOf(pod));
+    const ranges = this.#ranges.get(namespaceOf(pod)) ?? [];
+    const refusal = messageOf(() => {
+      this.#requireActiveNamespace(pods, pod);
       setPodDefaults(pod);
       setDefaultLimits(ranges, pod);
+      this.#requireAccount(pod);
+      for (const selector of nodeSelectorsOf(namespace)) addNodeSelector(pod, selector);
+      this.#validate(pod, owner);
       this.#setPriority(pod);
       const runtimeClass = this.#runtimeClasses.find(({ metadata }) => metadata?.name === pod.spec?.runtimeClassName);
       applyRuntimeClass(pod, runtimeClass ?? null);
       checkLimits(ranges, pods, pod);
-      const policy = this.#policies.get(namespace);
-      if (policy !== undefined && pod.spec !== undefined) {
+      if (namespace !== undefined && pod.spec !== undefined) {
+        const { policy } = policyOf(namespace.metadata?.labels ?? {});
         enforce(this.#settings, policy, { metadata: pod.metadata ?? {}, spec: pod.spec }, displayName(pod));
       }
-      const quotas = this.#quotas.get(namespace)?.map((quota) =>
-        charged(quota, pods, pod, usageOf(pods, pod, 0)) ?? quota
-      );
-      this.#quotas.set(namespace, quotas ?? []);
-      return { pod };
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      return { pod, refusal: error.message };
-    }
+    });
+    return refusal === undefined ? { pod } : { pod, refusal };
+  }
+
+  /** Charges a prepared pod to the quotas, or returns the API's message if one has no room. */
+  charge(pod: Readonly<Pod>): string | undefined {
+    return messageOf(() => this.#settings.quotas.charge(pods, pod));
+  }
+
+  #requireActiveNamespace(info: ResourceInfo, object: KubeObject): void {
+    const namespace = this.#namespaces.get(namespaceOf(object));
+    if (namespace !== undefined) refuseIfTerminating(namespace, info, displayName(object));
+  }
+
+  #requireAccount(pod: Pod): void {
+    const name = pod.spec?.serviceAccountName || "default";
+    const key = `${namespaceOf(pod)}/${name}`;
+    if (name === "default" || this.#accounts.has(key) || !this.#settings.knowsAccountsOf(namespaceOf(pod))) return;
+    const why = `error looking up service account ${key}: serviceaccount "${name}" not found`;
+    throw forbidden(pods, displayName(pod), why);
+  }
+
+  /** A valid template may give an invalid pod, as when a default limit is below its request. @throws ValueError */
+  #validate({ metadata, ...pod }: Pod, owner: object): void {
+    const { rules } = this.#settings;
+    if (rules === undefined || this.#validOwners.has(owner)) return;
+    const { namespace = "default", labels = {}, annotations = {} } = metadata ?? {};
+    rules.validate(rules.decode({ ...pod, metadata: { name: "pod", namespace, labels, annotations } }).object);
+    this.#validOwners.add(owner);
   }
 
   #setPriority(pod: Pod): void {
@@ -90,19 +138,21 @@ export class Admission {
     if (name && !found && !Object.hasOwn(systemPriorities, name) && this.#settings.listedKinds.has("PriorityClass")) {
       throw forbidden(pods, displayName(pod), `no PriorityClass with name ${name} was found`);
     }
+    // A quota of a class also counts the pods that have it by default.
+    if (found?.metadata?.name !== undefined) spec.priorityClassName = found.metadata.name;
     spec.priority = found?.value ?? systemPriorities[name ?? ""] ?? spec.priority ?? 0;
     if (found?.preemptionPolicy !== undefined) spec.preemptionPolicy = found.preemptionPolicy;
   }
 }
 
-/** The status is computed anew, because a quota of `--add` has none, and `--add` may replace pods. */
-function recounted(quota: ResourceQuota, existing: readonly Readonly<Pod>[]): ResourceQuota {
-  const hard = quota.spec?.hard ?? {};
-  const sum = new Map<string, Quantity>();
-  for (const pod of existing) if (matchesQuotaScopes(quota, pods, pod)) addAmounts(sum, usageOf(pods, pod, 0));
-  const used = Object.keys(hard).map((name) => {
-    const amount = sum.get(name);
-    return [name, amount === undefined ? "0" : formatQuantity(amount)];
-  });
-  return { ...quota, status: { hard, used: Object.fromEntries(used) } };
+/** Returns the message with which a check fails, or undefined if it passes. */
+function messageOf(check: () => void): string | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    if (error instanceof ValueError) return `the pod is invalid: ${error.message}`;
+    if (error instanceof ApiError) return error.message;
+    throw error;
+  }
 }

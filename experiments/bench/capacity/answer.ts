@@ -11,6 +11,7 @@ import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
 import { budgetsOf } from "./budgets.ts";
 import { judgeControlPlane } from "./control_plane.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
+import type { Remark } from "./remark.ts";
 import type { Scenario, ScenarioResult } from "./scenario.ts";
 import type { PodState } from "./simulation.ts";
 import { unreadKindsOf } from "./unread_kinds.ts";
@@ -78,8 +79,9 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const controlPlane = judgeControlPlane(scenario);
-  const isUnfit = counts.unfit + counts.lost > 0 || controlPlane?.verdict === "does not fit";
+  const remarks = [judgeControlPlane(scenario) ?? [], scenario.remarks, simulation.provisioner.remarks].flat();
+  const textsOf = (verdict: Remark["verdict"]) => remarks.flatMap((each) => each.verdict === verdict ? each.text : []);
+  const isUnfit = counts.unfit + counts.lost + textsOf("does not fit").length > 0;
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
   const isEmpty = pods.length + contents.finishedCount === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
@@ -90,20 +92,20 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     ...unreadKindsOf(scenario, scheduled.map(({ source }) => source), preemptors),
     ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
   ];
-  const isUnknown = counts.unchecked + unread.length > 0 || controlPlane?.verdict === "unknown";
+  const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
   // The summary begins with what decides the verdict.
   const sentences = [
-    ...controlPlane?.verdict === "does not fit" ? [controlPlane.text] : [],
+    ...textsOf("does not fit"),
     ...reasonsOf(scenario, counts),
-    ...controlPlane?.verdict === "unknown" ? [controlPlane.text] : [],
+    ...textsOf("unknown"),
     ...unread,
     summaryOf(scenario, pods, details),
     ...warningsOf(scenario, result, pods),
-    ...controlPlane?.verdict === "fits" ? [controlPlane.text] : [],
+    ...textsOf("fits"),
   ];
   return {
     verdict: isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
-    summary: sentences.join(" "),
+    summary: [...new Set(sentences)].join(" "),
     ...details,
   };
 }
@@ -175,7 +177,7 @@ function reasonsOf({ hasQuestion }: Scenario, { unfit, lost, unchecked }: Outcom
 
 /** Says what was done and what came of it. */
 function summaryOf(
-  { added, customResources, removedNodes, hasQuestion }: Scenario,
+  { added, removedNodes, hasQuestion }: Scenario,
   pods: readonly JudgedPod[],
   { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary">,
 ): string {
@@ -193,11 +195,10 @@ function summaryOf(
       `and the lower bound by arithmetic is ${fewestNodes.lowerBound.nodes}.`,
     isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
     isScenario && hasQuestion && added.size + removedNodes.size === 0 &&
-    "The manifests add no pod to those of the cluster. Whether their rollout has room is not checked.",
+    "The manifests add no pod to those of the cluster.",
     isScenario && (added.size > 0 || preemptions.length > 0) && preemptedText(preemptions.length),
     isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,
-    customResources > 0 && `Added custom resources, whose pods are not counted: ${customResources}.`,
     counts.pending > 0 && `Pods that were pending before, and still are: ${counts.pending}.`,
   ];
   return sentences.filter((each) => each !== false).join(" ");

@@ -4,10 +4,13 @@ import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { storageClassNameOf } from "../../../api/volume_binding.ts";
+import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
-import { type Assumption, nameOf, namespaceOf } from "../../engine/input/mod.ts";
+import type { ApiRules } from "../../engine/input/api_rules.ts";
+import { systemNamespaces } from "../../engine/input/dumps/gaps.ts";
+import { type Assumption, nameOf, namespaceOf, objectText } from "../../engine/input/mod.ts";
 import { assumption, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { replicasOf } from "../input/manifests.ts";
@@ -16,8 +19,10 @@ import * as limits from "../limits.ts";
 import { Admission } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
-import { newPodsOf } from "./new_pods.ts";
+import { ephemeralClaimsOf, newPodsOf } from "./new_pods.ts";
+import { Quotas } from "./quotas.ts";
 import { byKey, createClaims } from "./volumes.ts";
+import { type WorkloadChange, Writes } from "./writes.ts";
 
 /** The fields of a pod, besides its requests and labels, by which a scheduler chooses its node. */
 const placementFields = [
@@ -32,7 +37,19 @@ const placementFields = [
   "hostNetwork",
 ] as const;
 
-const replicatedKinds: readonly string[] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
+/** Manifests that are applied to a cluster, whereas other objects only stand for what the cluster has. */
+export interface Manifests {
+  readonly names: ReadonlySet<string>;
+  readonly rules: ApiRules;
+}
+
+export interface WithObjects {
+  readonly contents: ClusterContents;
+  /** The API's message for each of the manifests that it refuses. */
+  readonly refusals: readonly string[];
+  /** The names of those that it refuses only if they are new, which the input does not show. */
+  readonly unsure: readonly string[];
+}
 
 /**
  * Returns the contents with the given objects and the pods of their workloads, which have no nodes yet. An object
@@ -42,12 +59,14 @@ export function withObjects(
   contents: ClusterContents,
   given: readonly KubeObject[],
   features: Features,
-): ClusterContents {
-  const byName = new Map(contents.objects.map((each) => [nameOf(each), each]));
+  manifests?: Manifests,
+): WithObjects {
+  const present = new Map(contents.objects.map((each) => [nameOf(each), each]));
+  const byName = new Map(present);
   const podsByOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
   const assumptions: Assumption[] = [];
-  const claims = ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim");
-  const made: { readonly pod: Pod; readonly owner: PodOwner }[] = [];
+  const changes: WorkloadChange[] = [];
+  let podCount = 0;
   const replaced = new Set<ClusterPod>();
   for (const object of given) {
     const before = byName.get(nameOf(object));
@@ -55,48 +74,82 @@ export function withObjects(
       const isKept = object.kind === "PersistentVolumeClaim" ||
         object.kind === "PersistentVolume" && before !== undefined;
       if (isKept) continue;
-      byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : withLabelsOf(before, object));
+      byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : updated(before, object));
       continue;
     }
     const existing = podsByOwner.get(nameOf(object)) ?? [];
-    const workload = withReplicas(object, presentReplicasOf(before, existing));
-    if (workload.kind !== "DaemonSet" && made.length + replicasOf(workload) > limits.maxClusterPods) {
-      throw usageError(`Too many pods with ${nameOf(workload)}: the limit is ${limits.maxClusterPods}`);
+    if (object.kind !== "DaemonSet" && podCount + replicasOf(object) > limits.maxClusterPods) {
+      throw usageError(`Too many pods with ${nameOf(object)}: the limit is ${limits.maxClusterPods}`);
     }
-    const candidates = before !== undefined && placesAlike(before, workload) ? existing : [];
-    const fresh = newPodsOf(workload, contents.nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    const { kept, missing } = matchPods(workload, candidates, fresh.pods);
+    const candidates = before !== undefined && placesAlike(before, object) ? existing : [];
+    const fresh = newPodsOf(object, contents.nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
+    const { kept, missing } = matchPods(object, candidates, fresh.pods);
     for (const each of existing) if (!kept.has(each)) replaced.add(each);
-    const owner = existing[0]?.owner ?? ownerFor(workload);
-    for (const pod of missing) made.push({ pod, owner });
-    for (const claim of fresh.claims) claims.push(claim);
+    const owner = existing[0]?.owner ?? ownerFor(object);
+    podCount += missing.length;
+    // The pods of a Job stay as they are.
+    const renewed = object.kind?.endsWith("Job") ? new Map() : kept;
+    changes.push({ owner, missing, renewed, dependents: [...fresh.owners, ...fresh.claims] });
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
-    if (workload.kind !== "Pod") byName.set(nameOf(workload), workload);
-    assumptions.push(...assumptionsOn(workload, existing.length, kept.size));
+    if (object.kind !== "Pod") byName.set(nameOf(object), object);
   }
   const objects = [...byName.values()];
-  const storage = createClaims(
-    [
-      ...claims.filter((each) => !byName.has(nameOf({ ...each, kind: "PersistentVolumeClaim" }))),
-      // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
-      ...claimsWithoutClass(contents.objects),
-    ],
-    objects,
-    contents.listedKinds,
-  );
-  const staying = contents.pods.filter((each) => !replaced.has(each));
-  const admission = new Admission(objects, staying.map(({ pod }) => pod), {
-    features,
-    listedKinds: contents.listedKinds,
+  const { listedKinds } = contents;
+  const unclaimed = [...replaced].filter(({ owner }) => owner.kind !== "StatefulSet")
+    .flatMap(({ pod }) => ephemeralClaimsOf(pod).flatMap((each) => present.get(nameOf(each)) ?? []));
+  const ended = new Set<KubeObject>([
+    ...[...replaced, ...changes.flatMap(({ renewed }) => [...renewed.keys()])].map(({ pod }) => pod),
+    ...unclaimed,
+  ]);
+  const quotas = new Quotas(objects, {
+    present: [...present.values(), ...contents.pods.map(({ pod }) => pod)].filter((each) => !ended.has(each)),
+    reported: manifests === undefined ? [] : ofKind(contents.objects, "ResourceQuota"),
+    ended: [...ended],
   });
-  const added = made.map(({ pod, owner }) => ({ ...admission.admit(pod), owner, from: null, isNew: true }));
+  const knowsAccountsOf = accountKnowledgeOf(present);
+  const admission = new Admission(objects, { features, listedKinds, quotas, knowsAccountsOf, rules: manifests?.rules });
+  const writes = new Writes(admission, present, objects);
+  const refusals: string[] = [];
+  const unsure: string[] = [];
+  const isUpgrade = given.some((each) => podsByOwner.has(nameOf(each)));
+  for (const object of given.filter(({ kind }) => kind !== "Pod")) {
+    const name = nameOf(object);
+    const refusal = writes.write(object, !manifests?.names.has(name) || podsByOwner.has(name));
+    if (refusal === undefined) continue;
+    if (isUpgrade && !listedKinds.has(object.kind ?? "")) unsure.push(name);
+    else refusals.push(refusal);
+  }
+  const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change) }));
+  const added = outdated.flatMap(({ change, pods }) =>
+    writes.createPods(change, [...pods.values(), ...change.missing])
+  );
+  for (const { change: { owner }, pods } of outdated) {
+    for (const each of pods.keys()) replaced.add(each);
+    const existing = podsByOwner.get(ownerText(owner)) ?? [];
+    assumptions.push(...assumptionsOn(owner, existing.length, existing.filter((each) => !replaced.has(each)).length));
+  }
+  const staying = contents.pods.filter((each) => !replaced.has(each));
+  // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
+  const storage = createClaims([...writes.claims, ...claimsWithoutClass(contents.objects)], { objects, listedKinds });
   return {
-    ...contents,
-    pods: [...staying, ...added],
-    replaced: [...contents.replaced, ...replaced],
-    objects: [...objects, ...storage.objects],
-    assumptions: [...contents.assumptions, ...assumptions, ...storage.assumptions],
+    refusals,
+    unsure,
+    contents: {
+      ...contents,
+      pods: [...staying, ...added],
+      replaced: [...contents.replaced, ...replaced],
+      objects: [...objects, ...storage.objects],
+      assumptions: [...contents.assumptions, ...assumptions, ...storage.assumptions],
+    },
   };
+}
+
+/** Every namespace has the account `default`, and every cluster `kube-system`, so these show that a list is whole. */
+function accountKnowledgeOf(present: ReadonlyMap<string, KubeObject>): (namespace: string) => boolean {
+  const hasNamespace = (name: string) => present.has(objectText("namespace", { name }));
+  return (namespace) =>
+    present.has(objectText("serviceaccount", { namespace, name: "default" })) ||
+    systemNamespaces.every(hasNamespace) && !hasNamespace(namespace);
 }
 
 /** Returns the contents with the pods of the workloads of which the input has only the templates. */
@@ -119,7 +172,7 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
       .map((each) => assumption(each, "", "The input has none of its pods, so it takes no room.")),
   ];
   const listed = { ...contents, assumptions: [...contents.assumptions, ...assumptions] };
-  return workloads.length === 0 ? listed : withObjects(listed, workloads, features);
+  return workloads.length === 0 ? listed : withObjects(listed, workloads, features).contents;
 }
 
 /** Returns the cluster's claims that wait because their class is absent. A new class or volume may serve them. */
@@ -141,27 +194,17 @@ function ownerFor(workload: KubeObject): PodOwner {
   return { kind, namespace: namespaceOf(workload), name, managedBy, object: workload };
 }
 
-/** `kubectl apply` keeps the labels that others have set, such as a Namespace's Pod Security level. */
-function withLabelsOf(before: KubeObject | undefined, object: KubeObject): KubeObject {
-  const labels = before?.metadata?.labels;
-  if (labels === undefined) return object;
-  return { ...object, metadata: { ...object.metadata, labels: { ...labels, ...object.metadata?.labels } } };
-}
-
-/** If the input lacks the workload, its pods show the number. A stand-in for it has no replicas. */
-function presentReplicasOf(before: KubeObject | undefined, existing: readonly ClusterPod[]): unknown {
-  const owner = existing[0]?.owner;
-  const isUnread = owner !== undefined && owner.object === undefined && replicatedKinds.includes(owner.kind);
-  if (!isUnread) return getPath(before, "spec", "replicas");
-  return existing.filter(({ pod }) => owner.kind === "StatefulSet" || pod.metadata?.deletionTimestamp === undefined)
-    .length;
-}
-
-/** A manifest without `replicas` leaves the number that the cluster has. */
-function withReplicas(workload: KubeObject, replicas: unknown): KubeObject {
-  if (replicas === undefined || getPath(workload, "spec", "replicas") !== undefined) return workload;
-  const scaled = { ...workload, spec: { ...getPath(workload, "spec") ?? {}, replicas } };
-  return scaled;
+/** `kubectl apply` keeps the metadata that others have set, such as a Namespace's Pod Security level or its deletion. */
+function updated(before: KubeObject | undefined, object: KubeObject): KubeObject {
+  if (before === undefined) return object;
+  const merged = (field: "labels" | "annotations") => ({ ...before.metadata?.[field], ...object.metadata?.[field] });
+  const metadata = {
+    ...before.metadata,
+    ...object.metadata,
+    labels: merged("labels"),
+    annotations: merged("annotations"),
+  };
+  return { ...object, metadata };
 }
 
 /** Returns whether a scheduler treats the pods of two templates alike. A new image or variable does not matter to it. */
@@ -170,7 +213,10 @@ function placesAlike(a: KubeObject, b: KubeObject): boolean {
     const { metadata, spec = { containers: [] } } = podPartOf(workload)?.pod ?? {};
     const limitsOnly = spec.containers.map(({ resources }) => resources?.limits ?? {});
     const hostPorts = spec.containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort ?? []));
-    const claims = spec.volumes?.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []) ?? [];
+    const claims =
+      spec.volumes?.flatMap<unknown>(({ persistentVolumeClaim, ephemeral }) =>
+        persistentVolumeClaim?.claimName ?? ephemeral?.volumeClaimTemplate?.spec ?? []
+      ) ?? [];
     const fields = placementFields.map((field) => spec[field] ?? null);
     return [metadata?.labels ?? {}, requestsOf({ spec }), limitsOnly, hostPorts, claims, fields];
   };
@@ -182,23 +228,27 @@ function matchPods(
   { kind }: KubeObject,
   existing: readonly ClusterPod[],
   wanted: readonly Pod[],
-): { readonly kept: ReadonlySet<ClusterPod>; readonly missing: readonly Pod[] } {
+): { readonly kept: ReadonlyMap<ClusterPod, Pod>; readonly missing: readonly Pod[] } {
   const identify = kind === "DaemonSet" ? targetNode : kind === "StatefulSet" ? keyOf : undefined;
   if (identify === undefined) {
     // A controller that scales down removes pending pods first.
     const ranked = existing.filter(({ pod }) => pod.metadata?.deletionTimestamp === undefined)
       .sort((a, b) => Number(a.from === null) - Number(b.from === null));
-    return { kept: new Set(ranked.slice(0, wanted.length)), missing: wanted.slice(ranked.length) };
+    const pairs = ranked.slice(0, wanted.length).map((each, i) => [each, must(wanted[i], "it is wanted")] as const);
+    return { kept: new Map(pairs), missing: wanted.slice(ranked.length) };
   }
   const have = new Set(existing.map(({ pod }) => identify(pod)));
-  const want = new Set(wanted.map(identify));
+  const want = new Map(wanted.map((pod) => [identify(pod), pod]));
   return {
-    kept: new Set(existing.filter(({ pod }) => want.has(identify(pod)))),
+    kept: new Map(existing.flatMap((each) => {
+      const successor = want.get(identify(each.pod));
+      return successor === undefined ? [] : [[each, successor] as const];
+    })),
     missing: wanted.filter((pod) => !have.has(identify(pod))),
   };
 }
 
-function assumptionsOn(workload: KubeObject, existing: number, kept: number): Assumption[] {
+function assumptionsOn(workload: PodOwner, existing: number, kept: number): Assumption[] {
   const rollout = "The extra pods of a rollout are not checked.";
   const texts = [
     existing > 0 &&
@@ -207,5 +257,5 @@ function assumptionsOn(workload: KubeObject, existing: number, kept: number): As
     }, ${kept} stay, and the others end first. ${rollout}`,
     workload.kind === "CronJob" && "One of its Jobs is taken to run.",
   ];
-  return texts.filter((text) => text !== false).map((text) => assumption(workload, "", text));
+  return texts.filter((text) => text !== false).map((assumed) => ({ object: ownerText(workload), field: "", assumed }));
 }

@@ -4,7 +4,7 @@ import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
-import { priorityClasses, runtimeClasses, storageClasses } from "../../../api/resources.ts";
+import * as resources from "../../../api/resources.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
 import { type Assumption, type Gap, type Input, nameOf, placeOf } from "../../engine/input/mod.ts";
@@ -62,7 +62,7 @@ export function contentsOf(input: Input): ClusterContents {
   const classes = classesOfPods(allPods).filter((each) =>
     !owners.get("PriorityClass", "default", each.metadata?.name ?? "")
   );
-  const listedKinds = new Set([...all.map(({ kind = "" }) => kind), ...listedClassKindsOf(input)]);
+  const listedKinds = new Set([...all.map(({ kind = "" }) => kind), ...listedKindsOf(input)]);
   const storage = standInsForStorage(active, nodes, given, listedKinds);
   assumptions.push(...suspensionsOf(given), ...assumptionsOnPods(pods, nodes), ...storage.assumptions);
   return {
@@ -77,10 +77,18 @@ export function contentsOf(input: Input): ClusterContents {
   };
 }
 
-/** Returns the kinds of classes that were listed from a cluster. If the input has none of a kind, the cluster has none. */
-function listedClassKindsOf({ isListed = false, gaps = [] }: Input): string[] {
-  return [priorityClasses, runtimeClasses, storageClasses]
-    .filter(({ resource }) => isListed && !gaps.some((gap) => gap.resource === resource)).map(({ kind }) => kind);
+/** Returns the kinds that pods refer to and that were listed from a cluster, so that none of its objects is missing. */
+function listedKindsOf({ isListed = false, gaps = [] }: Input): string[] {
+  return [
+    resources.priorityClasses,
+    resources.runtimeClasses,
+    resources.storageClasses,
+    resources.persistentVolumeClaims,
+    resources.persistentVolumes,
+    resources.csiDrivers,
+    resources.csiStorageCapacities,
+    resources.services,
+  ].filter(({ resource }) => isListed && !gaps.some((gap) => gap.resource === resource)).map(({ kind }) => kind);
 }
 
 /** A dump is not validated, so its quantities and selectors are checked here. The casts follow a check of the kind. */

@@ -1,15 +1,9 @@
 /** Judges whether the control plane survives the removal of nodes. Without it, no evicted pod is replaced. */
 import type { Node } from "../../../api/gen/types.ts";
 import { isControlPlane, zoneOf } from "../input/nodes.ts";
-import type { CapacityAnswer } from "../report/capacity_types.ts";
 import type { ClusterPod } from "./contents.ts";
+import type { Remark } from "./remark.ts";
 import type { Scenario } from "./scenario.ts";
-
-export interface ControlPlaneResult {
-  readonly verdict: CapacityAnswer["verdict"];
-  /** The sentences for the summary. */
-  readonly text: string;
-}
 
 /** k3s and RKE run etcd without a pod, on the nodes that have this label. */
 const etcdRole = "node-role.kubernetes.io/etcd";
@@ -17,7 +11,7 @@ const componentAnnotation = "sauropod.dev/component";
 const condition = "The other figures assume a working control plane.";
 
 /** Returns null if there is nothing to say, as for a managed cluster, whose dump shows no control plane. */
-export function judgeControlPlane({ contents: { nodes, pods }, removedNodes }: Scenario): ControlPlaneResult | null {
+export function judgeControlPlane({ contents: { nodes, pods }, removedNodes }: Scenario): Remark | null {
   const removedOf = (names: readonly string[]) => names.filter((name) => removedNodes.has(name)).length;
   const losesQuorum = (names: readonly string[]) => names.length > 0 && 2 * removedOf(names) >= names.length;
   const shareOf = (names: readonly string[]) => `${removedOf(names)} of ${names.length}`;

@@ -45,7 +45,7 @@ export async function findFewestNodes(
 ): Promise<FewestNodesResult> {
   const nodes = contents.nodes.filter((node) => !removedNodes.has(keyOf(node)));
   const names = new Set(nodes.map(keyOf));
-  const probe = await Simulation.create([], deps);
+  const probe = await Simulation.create({ objects: [], listedKinds: new Set() }, deps);
   const staysPut = (each: ClusterPod) =>
     belongsToNode(each) || names.has(each.from ?? "") && (
         reasonUnchecked(each.pod, (name) => probe.hasProfile(name)) !== null ||
@@ -56,12 +56,12 @@ export async function findFewestNodes(
   );
   const residents = pods.filter(staysPut);
   const movable = pods.filter((each) => !staysPut(each));
-  const ephemeral = createClaims(movable.flatMap(({ pod }) => ephemeralClaimsOf(pod)), contents.objects);
+  const ephemeral = createClaims(movable.flatMap(({ pod }) => ephemeralClaimsOf(pod)), contents);
   const objects = [...contents.objects, ...ephemeral.objects];
   const groups = nodeGroupsOf({ nodes, residents, movable, objects, shape });
   const tieBreaks = Math.max(1, Math.min(maxTieBreaks, Math.floor(podsForTieBreaks / movable.length)));
   const newSimulation = (tieBreak: number) =>
-    Simulation.create(objects, { ...deps, seed: deps.seed * maxTieBreaks + tieBreak });
+    Simulation.create({ ...contents, objects }, { ...deps, seed: deps.seed * maxTieBreaks + tieBreak });
   const search = new Search(groups, largestFirst(movable, groups), newSimulation);
 
   const enough = await search.grow();

@@ -1,26 +1,24 @@
 /** Answers questions about a cluster as it is: whether an application fits, what a loss of nodes leaves, how few will do. */
-import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
+import { featuresOf } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
-import { type Assumption, complete, type Input, nameOf, readObjects } from "../../engine/input/mod.ts";
-import { isBuiltIn, podPartOf } from "../../engine/input/objects.ts";
+import type { Assumption, Input } from "../../engine/input/mod.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
-import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import type { Workload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { VirtualDeps } from "../virtual/run.ts";
 import { answerOf } from "./answer.ts";
-import { withObjects, withPodsOfTemplates } from "./application.ts";
-import { type ClusterContents, contentsOf } from "./contents.ts";
+import { withPodsOfTemplates } from "./application.ts";
+import { contentsOf } from "./contents.ts";
 import { findFewestNodes } from "./fewest_nodes.ts";
+import { install, type QuestionSetup } from "./installation.ts";
 import { selectNodes } from "./node_selection.ts";
 import { playScenario, type Scenario } from "./scenario.ts";
 import type { Simulation, SimulationDeps } from "./simulation.ts";
-import { standInClass } from "./volumes.ts";
 
 export interface Question {
   readonly assumptions: readonly Assumption[];
@@ -28,12 +26,6 @@ export interface Question {
   readonly workload: Workload;
   /** @returns null if the run is interrupted @throws RangeError if a plug-in does not load */
   answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<RunRecording | null>;
-}
-
-export interface QuestionSetup {
-  readonly version: VersionSettings;
-  /** The profiles of the schedulers that are asked. */
-  readonly schedulerNames: readonly string[];
 }
 
 /** @throws CliError for bad input */
@@ -47,13 +39,13 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const { contents, applied, customResources } = add.length === 0
-    ? { contents: present, applied: new Set<string>(), customResources: 0 }
-    : await withApplication(present, options, setup);
+  const { contents, applied, remarks } = add.length === 0
+    ? { contents: present, applied: new Set<string>(), remarks: [] }
+    : await install(cluster, present, options, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
   const scenario = {
     contents,
-    customResources,
+    remarks,
     added,
     applied,
     removedNodes,
@@ -66,44 +58,6 @@ export async function readQuestion(
     assumptions: contents.assumptions,
     workload,
     answer: (contender, seed, deps) => answerQuestion({ scenario, options, workload }, contender, seed, deps),
-  };
-}
-
-async function withApplication(
-  contents: ClusterContents,
-  options: QuestionOptions,
-  { version, schedulerNames }: QuestionSetup,
-): Promise<Pick<Scenario, "contents" | "applied" | "customResources">> {
-  const { add: paths = [] } = options;
-  const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
-  const read = await readObjects(paths.map((path) => ({ path })), version, { ...options, existing });
-  const given = read.objects.map(({ object }) => object);
-  if (!given.some((object) => podPartOf(object) !== undefined)) {
-    const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
-    throw usageError(`Cannot use ${paths.join(", ")}: it has no pod and no workload of a built-in kind`, {
-      hint: `it has ${kinds}`,
-    });
-  }
-  if (given.some(({ kind }) => kind === "Node")) {
-    throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
-  }
-  const completed = complete(read, [...contents.objects, ...contents.nodes], {
-    schedulerNames,
-    listedKinds: contents.listedKinds,
-    sharedClassName: standInClass.metadata?.name ?? "",
-  });
-  const objects = completed.objects.map(({ object }) => object).filter(({ kind }) => kind !== "Node");
-  // These kinds decide whether a container starts, which is not asked here, and a dump seldom has them.
-  const assumptions = [...suspensionsOf(given), ...completed.assumptions].filter(({ object }) =>
-    !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
-  );
-  const whole = withObjects({ ...contents, assumptions }, objects, featuresOf(version));
-  // The assumptions about the application come first, since the text shows only some.
-  const customResources = given.filter((object) => !isBuiltIn(object)).length;
-  return {
-    contents: { ...whole, assumptions: [...whole.assumptions, ...contents.assumptions] },
-    applied: new Set(objects.map(nameOf)),
-    customResources,
   };
 }
 

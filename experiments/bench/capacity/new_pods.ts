@@ -27,6 +27,8 @@ export interface NewPods {
   readonly owners: readonly KubeObject[];
 }
 
+const claimType = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
+
 /** @param knownHash the hash of a Deployment's pods that stay, whose ReplicaSet the new ones join */
 export function newPodsOf(workload: KubeObject, nodes: readonly Node[], knownHash?: string): NewPods {
   const template: PodTemplateSpec = podPartOf(workload)?.pod ?? {};
@@ -48,7 +50,7 @@ export function newPodsOf(workload: KubeObject, nodes: readonly Node[], knownHas
       const set = workload as StatefulSet;
       const ordinals = indexes().map((i) => firstOrdinal(set) + i);
       const claims = ordinals.flatMap((i) =>
-        set.spec?.volumeClaimTemplates?.map((each) => newClaim(set, each, i)) ?? []
+        set.spec?.volumeClaimTemplates?.map((each) => ({ ...newClaim(set, each, i), ...claimType })) ?? []
       );
       return withClaims(ordinals.map((i) => statefulPod(set, i, template, `${set.metadata?.name}-${hash}`)), {
         claims,
@@ -81,6 +83,6 @@ export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
     const spec = volume.ephemeral?.volumeClaimTemplate?.spec;
     return spec === undefined
       ? []
-      : { metadata: { namespace: namespaceOf(pod), name: claimNameOf(pod, volume) ?? "" }, spec };
+      : { ...claimType, metadata: { namespace: namespaceOf(pod), name: claimNameOf(pod, volume) ?? "" }, spec };
   });
 }

@@ -21,6 +21,10 @@ export function selectNodes(texts: readonly string[], nodes: readonly Node[]): S
   return new Set(texts.flatMap((text) => {
     const names = text.split(",").map((each) => each.trim().replace(/^node\//, ""));
     if (names.every((name) => known.has(name))) return names;
+    const absent = names.filter((name) => !known.has(name));
+    if (absent.length < names.length) {
+      throw usageError(`--without-nodes ${text}: there is no node ${absent.join(", ")}`);
+    }
     const selector = parse(text);
     const selected = nodes.filter((node) => matchesSelector(selector, labelsOf(node))).map(keyOf);
     if (selected.length > 0) return selected;

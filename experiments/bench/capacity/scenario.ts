@@ -3,6 +3,7 @@ import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { ownerText } from "../input/owners.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
+import type { Remark } from "./remark.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
 export interface Scenario {
@@ -11,8 +12,8 @@ export interface Scenario {
   readonly added: ReadonlySet<ClusterPod>;
   /** The names of the objects of `--add`. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  /** The number of objects of `--add` from which an operator may make further pods. */
-  readonly customResources: number;
+  /** The summary says these about the application, besides the fate of its pods. */
+  readonly remarks: readonly Remark[];
   readonly removedNodes: ReadonlySet<string>;
   /** Whether anything but the replay is asked for. */
   readonly hasQuestion: boolean;
@@ -55,7 +56,7 @@ async function play(
   fate: "deleted" | "unreachable",
 ): Promise<ScenarioResult> {
   const { contents, added, removedNodes, hasQuestion } = scenario;
-  const simulation = await Simulation.create(contents.objects, deps);
+  const simulation = await Simulation.create(contents, deps);
   for (const node of contents.nodes) simulation.addNode(node);
   const load = (pod: ClusterPod) => pod.from === null ? simulation.addWaiting(pod) : simulation.addBound(pod, pod.from);
   const present = contents.pods.filter((pod) => !added.has(pod)).map(load);

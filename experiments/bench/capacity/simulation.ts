@@ -1,7 +1,6 @@
 /** Places a cluster's pods with the scheduler's core, and replaces those that are evicted, as their controllers would. */
 import type { CSINode, Node, Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
-import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { isAccessibleFromNode } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
@@ -14,9 +13,10 @@ import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { pinnedTo } from "../input/node_pods.ts";
 import { tieBreakKey } from "../pod_log.ts";
 import { type StaticListers, staticListers } from "../static_listers.ts";
-import { belongsToNode, type ClusterPod } from "./contents.ts";
+import { belongsToNode, type ClusterContents, type ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
-import { bindClaims, createClaims } from "./volumes.ts";
+import { Provisioner } from "./provisioner.ts";
+import { createClaims } from "./volumes.ts";
 
 export interface SimulationDeps {
   readonly features: Features;
@@ -46,6 +46,8 @@ export interface Victim {
   readonly by: PodState;
 }
 
+type Objects = Pick<ClusterContents, "objects" | "listedKinds">;
+
 const cyclesPerPause = 500;
 /** The pods that a simulation places have started after all pods of the input, which matters to preemption. */
 const afterAllStarts = Number.MAX_SAFE_INTEGER;
@@ -65,9 +67,10 @@ export class Simulation {
   readonly pods: PodState[] = [];
   readonly victims: Victim[] = [];
   readonly nodes = new Map<string, Readonly<Node>>();
+  readonly provisioner: Provisioner;
   readonly #deps: SimulationDeps;
   readonly #random: Prng;
-  readonly #objects: readonly KubeObject[];
+  readonly #objects: Objects;
   readonly #store: StaticListers;
   readonly #scheduler: InstantScheduler;
   readonly #profiles: ReadonlySet<string>;
@@ -77,15 +80,16 @@ export class Simulation {
   #unannounced: PodState[] = [];
   #lastTried: PodInfo | undefined;
 
-  static async create(objects: readonly KubeObject[], deps: SimulationDeps): Promise<Simulation> {
+  static async create(objects: Objects, deps: SimulationDeps): Promise<Simulation> {
     return new Simulation(objects, await deps.evaluators(), deps);
   }
 
-  private constructor(objects: readonly KubeObject[], evaluators: readonly Evaluator[], deps: SimulationDeps) {
+  private constructor(objects: Objects, evaluators: readonly Evaluator[], deps: SimulationDeps) {
     this.#deps = deps;
     this.#random = prng(deps.seed);
     this.#objects = objects;
-    this.#store = staticListers(objects, deps.features);
+    this.#store = staticListers(objects.objects, deps.features);
+    this.provisioner = new Provisioner(this.#store, objects.listedKinds);
     this.#profiles = new Set(["default-scheduler", ...evaluators.map(({ profile }) => profile.name)]);
     this.#scheduler = new InstantScheduler(evaluators, {
       attempted: (pod, failure) => {
@@ -256,7 +260,7 @@ export class Simulation {
     state.state = "bound";
     state.node = node;
     // Only the pod of the attempt has its claims looked up.
-    bindClaims(this.#lastTried ?? pod, must(this.nodes.get(node), "the scheduler chose it"), this.#store);
+    this.provisioner.bindClaims(this.#lastTried ?? pod, must(this.nodes.get(node), "the scheduler chose it"));
   }
 
   #onPreempted(victim: PodState, by: PodState): void {

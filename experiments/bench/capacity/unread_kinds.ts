@@ -2,13 +2,18 @@
 import type { PersistentVolume, PersistentVolumeClaim, Pod, PriorityClass } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { systemPriorities } from "../../../api/kinds/priority_class.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
-import { ofKind } from "../../engine/input/objects.ts";
-import type { ClusterPod } from "./contents.ts";
+import { infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { ownerText } from "../input/owners.ts";
+import { nodePortsOf } from "./conflicts.ts";
+import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Scenario } from "./scenario.ts";
 import { byKey } from "./volumes.ts";
+
+const onCreation = ["resourcequotas", "limitranges", "namespaces"];
 
 /** A node takes any number of volumes of these types, so its CSINode does not matter to them. */
 const unlimitedVolumeTypes = ["nfs", "local", "hostPath"] as const;
@@ -34,7 +39,7 @@ export function unreadKindsOf(
 
   function* decidingOnAdmission(source: ClusterPod): Generator<string> {
     const { runtimeClassName, priorityClassName: name } = source.pod.spec ?? {};
-    yield* ["resourcequotas", "limitranges", "namespaces"];
+    yield* onCreation;
     if (runtimeClassName) yield "runtimeclasses";
     // A pod without a class gets the priority of the default class, which matters only if it preempts.
     if (name ? !knownClasses.has(name) : preemptors.has(source)) yield "priorityclasses";
@@ -45,6 +50,8 @@ export function unreadKindsOf(
       const volume = volumes.get(claims.get(key)?.spec?.volumeName ?? "");
       yield* ["persistentvolumeclaims", "persistentvolumes"];
       if (volume === undefined || added.has(source)) yield "storageclasses";
+      // If only the drivers or only their capacities are known, those show whether the capacity matters.
+      if (volume === undefined && !contents.listedKinds.has("CSIDriver")) yield "csistoragecapacities";
       if (!unlimitedVolumeTypes.some((type) => getPath(volume, "spec", type))) yield "csinodes";
     }
   }
@@ -56,6 +63,24 @@ export function unreadKindsOf(
   // The anti-affinity of a pod that stays keeps other pods away too.
   if (contents.pods.some(({ pod }) => selectsNamespaces(pod))) deciding.add("namespaces");
   return contents.gaps.filter(({ resource = "" }) => deciding.has(resource)).map(({ text }) => text);
+}
+
+/** Returns a sentence for each such kind that decides whether the API takes the manifests, or how many pods they get. */
+export function unreadKindsOfManifests({ gaps, pods }: ClusterContents, given: readonly KubeObject[]): string[] {
+  const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
+  const accounts = byKey(ofKind(given, "ServiceAccount"));
+  function* decidingOn(object: KubeObject): Generator<string | undefined> {
+    const account = podPartOf(object)?.pod.spec.serviceAccountName || "default";
+    if (account !== "default" && !accounts.has(`${namespaceOf(object)}/${account}`)) yield "serviceaccounts";
+    if (object.metadata?.namespace !== undefined) yield* onCreation;
+    // An update may change an immutable field.
+    if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource, "horizontalpodautoscalers"];
+    if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];
+    if (object.kind === "Service" && nodePortsOf(object).length > 0) yield "services";
+  }
+  const deciding = new Set(given.flatMap((each) => [...decidingOn(each)]));
+  return gaps.filter(({ resource }) => resource !== undefined && resource !== "pods" && deciding.has(resource))
+    .map(({ text }) => text);
 }
 
 /** Returns whether a required affinity or anti-affinity of the pod depends on the labels of namespaces. */

@@ -1,4 +1,4 @@
-/** Stands in for the storage drivers: it provisions volumes, and supplies those that a dump lacks. */
+/** Supplies the claims and volumes that a dump lacks, and leaves new claims as the volume controller does. */
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../api/gen/types.ts";
 import type { Labels } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -6,19 +6,16 @@ import {
   bestVolume,
   claimKeysOf,
   defaultClassAnnotations,
-  localProvisioner,
   storageClassNameOf,
   waitsForConsumer,
-  zonalParameter,
 } from "../../../api/volume_binding.ts";
 import { keyOf, splitKey } from "../../../client/cache.ts";
 import { nodeAffinityFor } from "../../../controllers/core/storage/topology.ts";
-import { labelOf, type PodInfo } from "../../../scheduler/core/node_info.ts";
-import { matchVolumes, type VolumeSources } from "../../../scheduler/core/volumes.ts";
+import { labelOf } from "../../../scheduler/core/node_info.ts";
 import type { Assumption } from "../../engine/input/mod.ts";
 import { assumption, ofKind } from "../../engine/input/objects.ts";
 import { zoneLabel } from "../input/shapes.ts";
-import type { StaticListers } from "../static_listers.ts";
+import type { ClusterContents } from "./contents.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
 
@@ -41,16 +38,20 @@ export function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, 
   return new Map(objects.map((each) => [keyOf(each), each]));
 }
 
-function isShared({ spec }: Claim): boolean {
+/** A class that binds at once is replaced by one that waits for the first pod, whose name has this suffix. */
+const waitingSuffix = ".stand-in";
+
+export function originalClassName(storageClass: Readonly<StorageClass>): string {
+  const name = keyOf(storageClass);
+  return name.endsWith(waitingSuffix) ? name.slice(0, -waitingSuffix.length) : name;
+}
+
+export function isShared({ spec }: Claim | Readonly<PersistentVolume>): boolean {
   return spec?.accessModes?.some((mode) => mode.endsWith("Many")) ?? false;
 }
 
-function labelsNamed(node: Readonly<Node>, keys: readonly string[]): Labels {
-  return Object.fromEntries(Object.entries(node.metadata?.labels ?? {}).filter(([key]) => keys.includes(key)));
-}
-
 /** Returns a claim and a volume, bound to each other. */
-function bound(claim: Claim, volume: Readonly<PersistentVolume>): KubeObject[] {
+export function bound(claim: Claim, volume: Readonly<PersistentVolume>): KubeObject[] {
   const claimRef = { kind: "PersistentVolumeClaim", ...splitKey(keyOf(claim)) };
   const status = { phase: "Bound" };
   const boundClaim = { ...claim, spec: { ...claim.spec, volumeName: volume.metadata?.name ?? "" }, status };
@@ -58,7 +59,7 @@ function bound(claim: Claim, volume: Readonly<PersistentVolume>): KubeObject[] {
   return [boundClaim, boundVolume];
 }
 
-function newVolume(claim: Claim, topology: Labels, driver: string): PersistentVolume {
+export function newVolume(claim: Claim, topology: Labels, driver: string): PersistentVolume {
   const name = claim.spec?.volumeName || `pv-${keyOf(claim).replace("/", ".")}`;
   const spec = { csi: { driver, volumeHandle: name }, ...nodeAffinityFor([topology]) };
   return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec };
@@ -90,7 +91,7 @@ export function standInsForStorage(
   for (const [key, [node, ...others]] of users) {
     const known = claims.get(key);
     // If the dump has claims, one that a pending pod lacks is the reason why it is pending.
-    if (known === undefined && node === undefined && claims.size > 0) continue;
+    if (known === undefined && node === undefined && listedKinds.has("PersistentVolumeClaim")) continue;
     const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
     const volume = volumes.get(claim.spec?.volumeName ?? "");
     if (volume !== undefined) {
@@ -118,44 +119,53 @@ export function standInsForStorage(
   return { objects, assumptions };
 }
 
+/** Returns a function that gives a claim without a class the one that it has in the cluster, or else the default one. */
+export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim, present?: string) => Claim {
+  const [defaultClass] = ofKind<StorageClass>(objects, "StorageClass")
+    .filter(({ metadata }) => defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true"))
+    // The newest wins, and a class of the manifests has no time yet.
+    .sort((a, b) => (b.metadata?.creationTimestamp ?? "9").localeCompare(a.metadata?.creationTimestamp ?? "9"));
+  return (claim, present) => {
+    const storageClassName = storageClassNameOf(claim) ?? present ?? defaultClass?.metadata?.name ?? "";
+    return { ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim", spec: { ...claim.spec, storageClassName } };
+  };
+}
+
 /** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
 export function createClaims(
   claims: readonly Claim[],
-  objects: readonly KubeObject[],
-  listedKinds: ReadonlySet<string> = new Set(),
+  { objects, listedKinds }: Pick<ClusterContents, "objects" | "listedKinds">,
 ): StandIns {
   const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
-  const defaultClass = classes
-    .filter(({ metadata }) => defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true"))
-    .sort((a, b) => (b.metadata?.creationTimestamp ?? "").localeCompare(a.metadata?.creationTimestamp ?? ""))[0];
+  const withClass = classDefaulterOf(objects);
   const free = new Set(
-    ofKind<PersistentVolume>(objects, "PersistentVolume").filter(({ status }) => status?.phase !== "Bound")
+    byKey(ofKind<PersistentVolume>(objects, "PersistentVolume")).values().filter(({ status }) =>
+      status?.phase !== "Bound"
+    )
       .map((volume) => ({ ...volume, status: { phase: "Available", ...volume.status } })),
   );
   const created: KubeObject[] = [];
   const assumptions: Assumption[] = [];
   for (const given of claims) {
-    const name = storageClassNameOf(given) ?? defaultClass?.metadata?.name;
+    // The controller offers the volumes without a class to a waiting claim before it gives it a new default class.
+    const isServed = given.status?.phase === "Pending" && bestVolume(given, free, null) !== undefined;
+    const claim = isServed && storageClassNameOf(given) === undefined ? given : withClass(given);
+    const name = storageClassNameOf(claim);
     const storageClass = classes.find(({ metadata }) => metadata?.name === name);
-    const claim = {
-      ...given,
-      apiVersion: "v1",
-      kind: "PersistentVolumeClaim",
-      spec: { ...given.spec, storageClassName: name ?? "" },
-    };
-    const volume = claim.spec.volumeName
-      ? free.values().find((each) => keyOf(each) === claim.spec.volumeName)
+    const volumeName = claim.spec?.volumeName;
+    const volume = volumeName
+      ? free.values().find((each) => keyOf(each) === volumeName)
       : bestVolume(claim, free, waitsForConsumer(storageClass) ? "later" : null);
     const isProvisioned = storageClass?.provisioner.startsWith("kubernetes.io/no-provisioner") === false;
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));
-    } else if (claim.spec.volumeName) {
+    } else if (volumeName) {
       created.push(claim);
     } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
       const waiting = {
         ...storageClass,
-        metadata: { name: `${name}.stand-in` },
+        metadata: { name: `${name}${waitingSuffix}` },
         volumeBindingMode: "WaitForFirstConsumer",
       };
       created.push(waiting, ofClass(claim, waiting));
@@ -169,28 +179,4 @@ export function createClaims(
     } else created.push(claim);
   }
   return { objects: created, assumptions };
-}
-
-/** Binds the claims that waited for a pod which the scheduler has just placed. */
-export function bindClaims({ volumes }: PodInfo, node: Readonly<Node>, { listers, set }: StaticListers): void {
-  if (volumes === null) return;
-  for (const [{ claim, storageClass }, free] of matchVolumes(volumes, node)) {
-    const topology = () => labelsNamed(node, topologyKeysOf(claim, storageClass, node, listers.storage));
-    bound(claim, free ?? newVolume(claim, topology(), storageClass.provisioner)).forEach(set);
-  }
-}
-
-/** Returns the labels in which a node must equal this one to use a new volume. */
-function topologyKeysOf(
-  claim: Claim,
-  { metadata, provisioner, parameters }: Readonly<StorageClass>,
-  node: Readonly<Node>,
-  { csiNodes, volumes }: VolumeSources,
-): readonly string[] {
-  if (provisioner === localProvisioner) return parameters?.[zonalParameter] === "true" ? [zoneLabel] : [];
-  const driver = csiNodes.get(keyOf(node))?.spec?.drivers?.find(({ name }) => name === provisioner);
-  if (driver !== undefined) return driver.topologyKeys ?? [];
-  const sibling = volumes.list().find((each) => storageClassNameOf(each) === metadata?.name);
-  if (sibling === undefined) return isShared(claim) ? [] : [zoneLabel];
-  return sibling.spec?.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.map(({ key }) => key) ?? [];
 }

@@ -68,7 +68,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   }));
   const objects = inKubectlOrder([...byName.values()]);
   const file = "file" in source ? source.file : kubeconfigNameOf(source);
-  const found = [...finished?.gaps ?? [], ...("file" in source ? gapsOfObjects(objects) : [])];
+  const found = [...finished?.gaps ?? [], ...("file" in source ? gapsOfObjects(objects, finished) : [])];
   // A dump that Sauropod has written also states the gaps that its objects show.
   const gaps = [...new Map(found.map((gap) => [gap.text, gap])).values()];
   const lacks = gaps.map(({ text, resource = file, isForbidden }) => ({

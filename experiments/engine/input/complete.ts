@@ -3,7 +3,7 @@ import type { Deployment, HorizontalPodAutoscaler } from "../../../api/gen/types
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { Draft, type Target } from "./draft.ts";
-import { namespaceOf, objectText } from "./objects.ts";
+import { nameOf, namespaceOf, objectText, ofKind } from "./objects.ts";
 import { omitWhatCannotRun } from "./omissions.ts";
 import { addReferencedObjects } from "./stand_ins.ts";
 import { completeStorage } from "./storage.ts";
@@ -17,6 +17,7 @@ export function complete(input: Input, cluster: readonly KubeObject[] = [], targ
   const objects = input.objects.map((each) => ({ ...each, object: clone(each.object) }));
   const draft = new Draft({ ...input, objects }, cluster, target);
   omitWhatCannotRun(draft);
+  keepPresentReplicas(draft);
   startAtAutoscalersMinimum(draft);
   addReferencedObjects(draft);
   completeStorage(draft);
@@ -31,21 +32,39 @@ export function withoutWhatCannotRun(input: Input, cluster: readonly KubeObject[
   return draft.finish();
 }
 
+/** A manifest without `replicas` leaves the number that the cluster has, unless an autoscaler's maximum is lower. */
+function keepPresentReplicas(draft: Draft): void {
+  const maximums = new Map(
+    autoscalersOf(draft).map(({ workload, autoscaler }) => [workload, autoscaler.spec?.maxReplicas]),
+  );
+  for (const { object } of draft.pods) {
+    const { kind = "", metadata: { name = "" } = {}, spec }: Deployment = object;
+    const present = draft.inCluster<Deployment>(kind, name, namespaceOf(object))?.spec?.replicas;
+    if (spec !== undefined && present !== undefined) {
+      spec.replicas ??= Math.min(present, maximums.get(object) ?? Infinity);
+    }
+  }
+}
+
 /** The autoscaler would scale the workload at its first period, in the middle of the run. */
 function startAtAutoscalersMinimum(draft: Draft): void {
-  for (const autoscaler of draft.ownOfKind<HorizontalPodAutoscaler>("HorizontalPodAutoscaler")) {
-    const { scaleTargetRef: target, minReplicas = 1, maxReplicas = Infinity } = autoscaler.spec ?? {};
-    if (target?.kind !== "Deployment" && target?.kind !== "StatefulSet") continue;
-    const workload = draft.own<Deployment>(target.kind, target.name, namespaceOf(autoscaler));
-    const present = draft.inCluster<Deployment>(target.kind, target.name, namespaceOf(autoscaler))?.spec?.replicas;
-    // A manifest without replicas leaves the number to which the autoscaler has scaled.
-    if (workload?.spec !== undefined && present !== undefined && present >= minReplicas) {
-      workload.spec.replicas ??= Math.min(present, maxReplicas);
-    }
-    const { replicas = 1 } = workload?.spec ?? {};
-    if (workload?.spec === undefined || replicas === 0 || replicas >= minReplicas) continue;
+  for (const { workload, autoscaler } of autoscalersOf(draft)) {
+    const { minReplicas = 1 } = autoscaler.spec ?? {};
+    const { replicas = 1 } = workload.spec ?? {};
+    if (workload.spec === undefined || replicas === 0 || replicas >= minReplicas) continue;
     workload.spec.replicas = minReplicas;
     const name = objectText("horizontalpodautoscaler", autoscaler.metadata);
     draft.assume(workload, "spec.replicas", `It starts with ${minReplicas} replicas, the minimum of ${name}.`);
   }
+}
+
+/** Returns the autoscalers of the given workloads. Those of the cluster stay, unless the manifests replace them. */
+function autoscalersOf(draft: Draft): { workload: Deployment; autoscaler: HorizontalPodAutoscaler }[] {
+  const all = ofKind<HorizontalPodAutoscaler>([...draft.cluster, ...draft.objects], "HorizontalPodAutoscaler");
+  return [...new Map(all.map((each) => [nameOf(each), each])).values()].flatMap((autoscaler) => {
+    const { kind, name = "" } = autoscaler.spec?.scaleTargetRef ?? {};
+    const isScalable = kind === "Deployment" || kind === "StatefulSet";
+    const workload = isScalable ? draft.own<Deployment>(kind, name, namespaceOf(autoscaler)) : undefined;
+    return workload === undefined ? [] : { workload, autoscaler };
+  });
 }

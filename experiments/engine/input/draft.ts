@@ -12,6 +12,8 @@ export interface Target {
   readonly schedulerNames: readonly string[];
   /** The pods are those of a dump, so one that waits for another scheduler or for a gate goes on waiting. */
   readonly keepsPodFields: boolean;
+  /** The caller stands in for any storage driver itself, so the classes and claims stay as they are written. */
+  readonly keepsStorage: boolean;
   /** The kinds of which all the cluster's objects are known, so that a class or a claim that is absent gets no stand-in. */
   readonly listedKinds: ReadonlySet<string>;
   /** The name of one of the cluster's StorageClasses whose volumes every node can use. */
@@ -37,6 +39,7 @@ export class Draft {
       runsContainers: false,
       schedulerNames: [],
       keepsPodFields: false,
+      keepsStorage: false,
       listedKinds: new Set(),
       sharedClassName: defaultStorageClass.metadata?.name ?? "",
       ...target,

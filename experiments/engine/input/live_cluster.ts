@@ -20,6 +20,7 @@ const listedResources: readonly resources.ResourceInfo[] = [
   resources.resourceSlices,
   resources.resourceClaims,
   resources.resourceClaimTemplates,
+  resources.serviceAccounts,
   resources.limitRanges,
   resources.resourceQuotas,
   resources.services,

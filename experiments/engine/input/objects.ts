@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim, PodTemplateSpec, StatefulSet } from "../../
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
-import { resources } from "../../../api/resources.ts";
+import { type ResourceInfo, resources } from "../../../api/resources.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { Assumption } from "./types.ts";
 
@@ -46,6 +46,15 @@ const builtInGroups: ReadonlySet<string> = new Set(resources.map(({ group }) => 
 
 export function isBuiltIn(object: KubeObject): boolean {
   return builtInGroups.has(groupOf(object));
+}
+
+const infosByKind: ReadonlyMap<string, ResourceInfo> = new Map(
+  resources.toReversed().map((info) => [`${info.group} ${info.kind}`, info]),
+);
+
+/** Returns the resource of a built-in object, in any of its versions. */
+export function infoOfObject(object: KubeObject): ResourceInfo | undefined {
+  return infosByKind.get(`${groupOf(object)} ${object.kind}`);
 }
 
 /** Returns the objects of a built-in kind. A custom resource may have the same name, as Knative's Service has. */

@@ -19,6 +19,7 @@ const readAnnotations: readonly string[] = [
   "container.seccomp.security.alpha.kubernetes.io/*",
   "kubernetes.io/enforce-mountable-secrets",
   "kubernetes.io/service-account.*",
+  "openshift.io/node-selector",
   "rbac.authorization.kubernetes.io/autoupdate",
   "scheduler.alpha.kubernetes.io/*",
   "seccomp.security.alpha.kubernetes.io/pod",

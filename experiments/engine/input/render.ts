@@ -6,15 +6,18 @@ import { shownWord } from "../../../base/shell.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
 import { objectsIn } from "../../../cluster/operations/lifecycle/mod.ts";
 import { type Command, findOnPath, hostEnvironment, runCommand, usageError } from "../../../cluster/system/mod.ts";
-import type { ManifestOptions, SourceObjects } from "./types.ts";
+import type { RenderOptions, SourceObjects } from "./types.ts";
 import { helmValuesOf } from "./values_files.ts";
 
 /** A hint leaves out the `details` of a command, which are too long to type or may hold a password. */
 type Renderer = Command & { readonly details?: readonly string[] };
 
+/** Kubernetes 1.26 removed the last beta version of a workload or an autoscaler. */
+const firstMinorWithoutBetas = 26;
+
 /** @throws CliError */
-export async function renderChart(path: string, options: ManifestOptions): Promise<SourceObjects> {
-  const { namespace = "default", values = [], set = [] } = options;
+export async function renderChart(path: string, options: RenderOptions): Promise<SourceObjects> {
+  const { namespace = "default", values = [], set = [], clusterVersion } = options;
   const { files, input } = await helmValuesOf(values);
   // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
   const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
@@ -22,11 +25,19 @@ export async function renderChart(path: string, options: ManifestOptions): Promi
     ...["template", "release", asOperand(path), "--include-crds", `--namespace=${namespace}`],
     ...files.map((file) => `--values=${file === "-" ? file : asCsvField(asOperand(file))}`),
   ];
-  const details = [
-    ...set.map((assignments) => `--set=${assignments}`),
-    ...["--kube-version", defaultKubernetesVersion, "--api-versions", kinds.join(",")],
-  ];
-  const text = await render(`${path} is a Helm chart`, [{ program: "helm", args, details, input }]);
+  function renderFor(version: string): Promise<string> {
+    const details = [
+      ...set.map((assignments) => `--set=${assignments}`),
+      ...["--kube-version", version, "--api-versions", kinds.join(",")],
+    ];
+    const what = `${path} is a Helm chart${
+      version === clusterVersion ? ` for a cluster whose kubelets run ${version}` : ""
+    }`;
+    return render(what, [{ program: "helm", args, details, input }]);
+  }
+  let text = await renderFor(clusterVersion ?? defaultKubernetesVersion);
+  // An old cluster must still meet the chart's `kubeVersion`, but it would get versions of kinds that cannot be read.
+  if (Number(clusterVersion?.split(".")[1]) < firstMinorWithoutBetas) text = await renderFor(defaultKubernetesVersion);
   // Helm names each document's template in a comment. The lines of its output are not those of the templates.
   const objects = text.split(/^(?=---\r?\n# Source: )/m).values().flatMap((part) => {
     const template = /^# Source: [^/\n]+\/(.+)$/m.exec(part)?.[1]?.trim();

@@ -17,7 +17,7 @@ import { isManifestName, type Listing, listTree, mentionsObjects } from "./listi
 import { type AcceptOptions, acceptSources, readText } from "./manifests.ts";
 import { someOf, standardInput } from "./objects.ts";
 import { renderChart, renderKustomization } from "./render.ts";
-import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
+import type { Assumption, Input, ManifestOptions, RenderOptions, SourceObjects } from "./types.ts";
 
 const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const chartName = "Chart.yaml";
@@ -29,7 +29,7 @@ export type FileReader = (file: string, bytes: Uint8Array) => SourceObjects;
 export async function readObjects(
   sources: readonly ManifestSource[],
   version: VersionSettings = {},
-  options: ManifestOptions & AcceptOptions = {},
+  options: RenderOptions & AcceptOptions = {},
 ): Promise<Input> {
   return await acceptSources(sources, (source) => readSource(source, options), version, options);
 }
@@ -68,7 +68,7 @@ function readManifestFile(file: string, bytes: Uint8Array): SourceObjects {
 /** @throws CliError if the source cannot be read or rendered */
 export async function readSource(
   source: ManifestSource,
-  options: ManifestOptions,
+  options: RenderOptions,
   readFile: FileReader = readManifestFile,
 ): Promise<SourceObjects> {
   if ("text" in source) return await readText(source);

@@ -53,6 +53,20 @@ Deno.test("a chart's objects come from helm, and name their templates", () => {
   });
 });
 
+Deno.test("a chart is rendered for the cluster's version, and an old one must only meet its kubeVersion", () => {
+  const helm = `#!/bin/sh
+while [ "$1" != --kube-version ]; do shift; done
+[ "$2" = v1.19.0 ] && echo "chart requires kubeVersion" >&2 && exit 1
+echo "{ apiVersion: v1, kind: ConfigMap, metadata: { name: '$2' } }"`;
+  return withFiles({ "chart/Chart.yaml": "", "bin/helm": helm }, async (root) => {
+    const nameFor = async (clusterVersion?: string) =>
+      (await readObjects([{ path: `${root}/chart` }], {}, { clusterVersion })).objects[0]?.object.metadata?.name;
+    assert.equal(await nameFor("v1.29.3-eks-1"), "v1.29.3-eks-1");
+    assert.equal(await nameFor("v1.22.0"), await nameFor());
+    await assert.rejects(nameFor("v1.19.0"), /kubelets run v1\.19\.0.*requires kubeVersion/);
+  });
+});
+
 Deno.test("a directory's subdirectories are listed as unread", () =>
   withFiles({ "app/web.yaml": web, "app/jobs/a.yaml": web }, async (root) => {
     const { objects, assumptions } = await readObjects([{ path: `${root}/app` }]);

@@ -49,7 +49,7 @@ interface Selector {
 }
 
 /** Returns the Secrets and ConfigMaps without which the pod does not start. */
-function referencesOf(spec: PodSpec): Reference[] {
+export function referencesOf(spec: PodSpec): Reference[] {
   const pairs: (readonly [secret: Selector | undefined, configMap: Selector | undefined])[] = [];
   for (const { secret, configMap, projected } of spec.volumes ?? []) {
     pairs.push([secret && { ...secret, name: secret.secretName }, configMap]);

@@ -20,7 +20,8 @@ const noProvisioner = "kubernetes.io/no-provisioner";
 export const sharedProvisioners = /efs|nfs|file|cephfs|smb|gluster|lustre/i;
 
 export function completeStorage(draft: Draft): void {
-  if (!draft.target.runsContainers) renameDefaultClass(draft);
+  const adaptsStorage = !draft.target.runsContainers && !draft.target.keepsStorage;
+  if (adaptsStorage) renameDefaultClass(draft);
   addClaims(draft);
   const volumes = ofKind<PersistentVolume>([...draft.objects, ...draft.cluster], "PersistentVolume");
   const classesWithVolumes = new Set(volumes.map((each) => storageClassNameOf(each) ?? ""));
@@ -32,7 +33,7 @@ export function completeStorage(draft: Draft): void {
   for (const { object, claim } of claims) {
     const { volumeName } = claim.spec ?? {};
     if (volumeName && draft.has("PersistentVolume", volumeName)) continue;
-    if (!draft.target.runsContainers) omitClaimFields(draft, object, claim);
+    if (adaptsStorage) omitClaimFields(draft, object, claim);
     const name = storageClassNameOf(claim);
     if (classesWithVolumes.has(name ?? "") && !volumeName && !hasDrivers(volumes, name)) continue;
     if (!draft.target.listedKinds.has("PersistentVolume")) provisionInstead(draft, object, claim);
@@ -46,7 +47,7 @@ export function completeStorage(draft: Draft): void {
     const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", ...disks.fields, metadata: { name } };
     draft.addStandIn(storageClass, object, `A stand-in is created. ${disks.text}`);
   }
-  if (draft.target.runsContainers) return;
+  if (!adaptsStorage) return;
   for (const each of draft.ownOfKind<StorageClass>("StorageClass")) {
     const { provisioner, metadata: { name = "" } = {} } = each;
     if (provisioner === localProvisioner || provisioner === noProvisioner && classesWithVolumes.has(name)) continue;

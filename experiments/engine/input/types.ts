@@ -43,6 +43,11 @@ export interface ManifestOptions {
   readonly recursive?: boolean | undefined;
 }
 
+export interface RenderOptions extends ManifestOptions {
+  /** The version of the cluster into which a chart would be installed, such as `v1.29.3-eks-1`. */
+  readonly clusterVersion?: string | undefined;
+}
+
 export interface SourceObject extends ManifestObject {
   /** The chart that Helm's `# Source:` comment names. For a subchart's object, it is the outermost one. */
   readonly chart?: string;

@@ -3,13 +3,13 @@ import type { Node, PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import type { Prng } from "../../../base/prng.ts";
-import { zoneLabel } from "./real_cluster.ts";
+import { zoneLabel } from "./real_storage.ts";
 
 export const poolLabel = "eks.amazonaws.com/nodegroup";
 export const namespaces = ["shop", "staging"] as const;
 export const priorities = { low: -10, high: 1_000 } as const;
 
-const hostLabel = "kubernetes.io/hostname";
+export const hostLabel = "kubernetes.io/hostname";
 const zones = ["zone-a", "zone-b", "zone-c"];
 const pools: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   general: { cpu: "3920m", memory: "15000Mi" },
@@ -29,7 +29,7 @@ export function nodeOf(name: string, pool: string, zone: string): Node {
   };
 }
 
-function pick<T>(random: Prng, choices: readonly T[]): T {
+export function pick<T>(random: Prng, choices: readonly T[]): T {
   return must(choices[random.int(choices.length)], "there is a choice");
 }
 

@@ -1,14 +1,12 @@
-/** Kubernetes's own control plane with nodes and zonal disks, in which this process plays the kubelets and the CSI driver. */
-import type { Deployment, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+/** Kubernetes's own control plane with nodes, in which this process plays the kubelets and the storage drivers. */
+import type { Deployment, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import * as resources from "../../../api/resources.ts";
-import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import {
   createInformer,
   type Informer,
-  isAlreadyExists,
   isConflict,
   keyOf,
   nullIfNotFound,
@@ -18,13 +16,11 @@ import { cliPlatform } from "../../../cluster/mod.ts";
 import { resourceOfKind } from "../../../experiments/bench/input/workload.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import { startUpstream, type Upstream } from "../upstream.ts";
-
-export const zoneLabel = "topology.kubernetes.io/zone";
-export const diskDriver = "disks.example.com";
+import { RealStorage } from "./real_storage.ts";
 
 /** These are the kinds that the manual tells users to dump. */
 const dumpedKinds =
-  "nodes,ns,pods,deploy,rs,sts,ds,jobs,svc,pdb,pvc,pv,sc,csinodes,csidrivers,csistoragecapacities,pc,runtimeclasses,limits,quota";
+  "nodes,ns,pods,deploy,rs,sts,ds,jobs,hpa,svc,sa,pdb,pvc,pv,sc,csinodes,csidrivers,csistoragecapacities,pc,runtimeclasses,limits,quota";
 
 /** The kinds that `clear` deletes. Owners come first, so that they make nothing again. */
 const clearedResources = [
@@ -46,6 +42,7 @@ const graceMs = 300;
 export class RealCluster implements AsyncDisposable {
   readonly client: RestClient;
   readonly #upstream: Upstream;
+  readonly #storage: RealStorage;
   readonly #pods: Informer<Pod>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #deployments: Informer<Deployment>;
@@ -53,6 +50,7 @@ export class RealCluster implements AsyncDisposable {
   private constructor(upstream: Upstream) {
     this.#upstream = upstream;
     this.client = upstream.client;
+    this.#storage = new RealStorage(this.client);
     this.#pods = this.#watch(resources.pods);
     this.#claims = this.#watch(resources.persistentVolumeClaims);
     this.#deployments = this.#watch(resources.deployments);
@@ -64,11 +62,17 @@ export class RealCluster implements AsyncDisposable {
     return informer;
   }
 
-  static async start(): Promise<RealCluster> {
-    const disabled = "--disable-admission-plugins=TaintNodesByCondition,ServiceAccount";
-    const upstream = await startUpstream({ apiServerFlags: [disabled, "--enable-priority-and-fairness=false"] });
-    const controllers = "deployment,replicaset,statefulset,daemonset,disruption,persistentvolume-binder";
-    upstream.startControllerManager([`--controllers=${controllers},pvc-protection,pv-protection`]);
+  /** @param admits whether ServiceAccounts, quotas, namespaces' node selectors and autoscalers are in force */
+  static async start({ admits = false } = {}): Promise<RealCluster> {
+    const plugins = admits
+      ? ["--disable-admission-plugins=TaintNodesByCondition", "--enable-admission-plugins=PodNodeSelector"]
+      : ["--disable-admission-plugins=TaintNodesByCondition,ServiceAccount"];
+    const upstream = await startUpstream({ apiServerFlags: [...plugins, "--enable-priority-and-fairness=false"] });
+    const controllers = [
+      "deployment,replicaset,statefulset,daemonset,disruption,persistentvolume-binder,pvc-protection,pv-protection",
+      ...admits ? ["job,serviceaccount,resourcequota,ephemeral-volume,horizontalpodautoscaling,garbagecollector"] : [],
+    ];
+    upstream.startControllerManager([`--controllers=${controllers}`, "--horizontal-pod-autoscaler-sync-period=500ms"]);
     await upstream.startScheduler({ podMaxBackoffSeconds: 1 });
     return new RealCluster(upstream);
   }
@@ -91,8 +95,8 @@ export class RealCluster implements AsyncDisposable {
     );
   }
 
-  dump(): Promise<string> {
-    return this.kubectl("get", dumpedKinds, "-A", "-o", "yaml");
+  dump(format = "yaml"): Promise<string> {
+    return this.kubectl("get", dumpedKinds, "-A", "-o", format);
   }
 
   async pods(): Promise<readonly Pod[]> {
@@ -143,7 +147,7 @@ export class RealCluster implements AsyncDisposable {
       const next = [...pods, ...claims].map(({ metadata }) => metadata?.resourceVersion).join();
       if (next !== state) {
         lastWriteAtMs = performance.now();
-        await Promise.all([...pods.map((pod) => this.#runPod(pod)), ...claims.map((claim) => this.#provision(claim))]);
+        await Promise.all([...pods.map((pod) => this.#runPod(pod)), this.#storage.provision(claims)]);
       }
       if (next !== state || pods.some(isUndecided) || this.#deployments.list().some(isScaling)) {
         changedAtMs = performance.now();
@@ -179,28 +183,6 @@ export class RealCluster implements AsyncDisposable {
     );
   }
 
-  async #provision({ metadata, spec }: PersistentVolumeClaim): Promise<void> {
-    const { name = "", namespace = "", uid = "", annotations } = metadata ?? {};
-    const selected = annotations?.[bindingAnnotations.selectedNode];
-    if (selected === undefined || spec?.volumeName) return;
-    const node = await this.client.get<Node>(resources.nodes, selected).catch(nullIfNotFound);
-    if (node === null) return;
-    const matchExpressions = [{ key: zoneLabel, operator: "In", values: [node.metadata?.labels?.[zoneLabel] ?? ""] }];
-    await this.client.create<PersistentVolume>(resources.persistentVolumes, {
-      metadata: { name: `pvc-${uid}` },
-      spec: {
-        accessModes: spec?.accessModes ?? [],
-        capacity: spec?.resources?.requests ?? {},
-        storageClassName: spec?.storageClassName ?? "",
-        claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid },
-        csi: { driver: diskDriver, volumeHandle: uid },
-        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-      },
-    }).catch((error) => {
-      if (!isAlreadyExists(error)) throw error;
-    });
-  }
-
   [Symbol.asyncDispose](): PromiseLike<void> {
     for (const informer of [this.#pods, this.#claims, this.#deployments]) informer.stop();
     return this.#upstream[Symbol.asyncDispose]();
@@ -208,6 +190,9 @@ export class RealCluster implements AsyncDisposable {
 }
 
 function isScaling({ metadata, spec, status }: Deployment): boolean {
+  if (status?.conditions?.some(({ type, reason }) => type === "ReplicaFailure" || reason === "ReplicaSetCreateError")) {
+    return false;
+  }
   return status?.observedGeneration !== metadata?.generation || (status?.replicas ?? 0) !== spec?.replicas;
 }
 

@@ -1,8 +1,9 @@
 /** Says what a dump lacks. A gap in its pods keeps every answer from passing. */
-import { getPath } from "../../../../api/json_value.ts";
+import { getPath, items, text } from "../../../../api/json_value.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
 import type { ManifestObject } from "../../../../cluster/model/mod.ts";
 import { isBuiltIn, namespaceOf, podPartOf, someOf } from "../objects.ts";
-import type { Gap, Input } from "../types.ts";
+import type { Completeness, Gap, Input } from "../types.ts";
 
 /**
  * Every cluster has these namespaces, and nobody asks for the two in the middle by name. So a dump that covers all four
@@ -55,7 +56,7 @@ export function someNamespacesGap(what: string, covered: readonly string[], advi
 }
 
 /** Returns the gaps that the objects of a dump show by themselves, whatever its layout is. */
-export function gapsOfObjects(read: readonly ManifestObject[]): Gap[] {
+export function gapsOfObjects(read: readonly ManifestObject[], known: Completeness = {}): Gap[] {
   const objects = read.map(({ object }) => object).filter(isBuiltIn);
   const nodes = objects.filter(({ kind }) => kind === "Node");
   const withPods = new Set(objects.filter(({ kind }) => kind === "Pod").map(namespaceOf));
@@ -74,5 +75,25 @@ export function gapsOfObjects(read: readonly ManifestObject[]): Gap[] {
   );
   const lacking = [...new Set(running.map(namespaceOf)).difference(withPods)].sort();
   const text = `The dump has no pods in ${someOf(lacking)}, although the status of workloads there shows ready ones.`;
-  return lacking.length === 0 ? [] : [podGap(text)];
+  if (lacking.length > 0) return [podGap(text)];
+  return known.isListed || missingPodsOf(known).length > 0 ? [] : gapsOfOneNamespace(objects, nodes);
+}
+
+/** Notices a `kubectl get` without `-A`, by the absence of objects that every such cluster has in other namespaces. */
+function gapsOfOneNamespace(objects: readonly KubeObject[], nodes: readonly KubeObject[]): Gap[] {
+  const [only = "", ...others] = new Set(objects.flatMap(({ metadata }) => metadata?.namespace ?? []));
+  // Only an apiserver gives an object a resourceVersion.
+  if (others.length > 0 || nodes.every(({ metadata }) => metadata?.resourceVersion === undefined)) return [];
+  const has = (kind: string) => objects.some((each) => each.kind === kind);
+  const hasSystemPods = nodes.some((node) =>
+    /^(containerd|cri-o|docker):/.test(text(getPath(node, "status", "nodeInfo", "containerRuntimeVersion"))) &&
+    items(getPath(node, "status", "images")).length > 0
+  );
+  const hasOtherClaims = has("PersistentVolumeClaim") &&
+    objects.some((each) =>
+      getPath(each, "status", "phase") === "Bound" && (getPath(each, "spec", "claimRef", "namespace") ?? only) !== only
+    );
+  const isPart = has("ServiceAccount") || has("Service") && only !== "default" || hasOtherClaims ||
+    hasSystemPods && only !== "kube-system";
+  return isPart ? [someNamespacesGap("The dump", [only], "kubectl get -A covers all.")] : [];
 }

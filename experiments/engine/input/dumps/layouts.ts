@@ -37,6 +37,7 @@ export interface Layout {
 const aliases: ReadonlyMap<string, string> = new Map([
   ["pvs", "persistentvolumes"],
   ["pvcs", "persistentvolumeclaims"],
+  ["storage", "storageclasses"],
   ["ingress", "ingresses"],
   ["networkpolicy", "networkpolicies"],
   ["resourcequota", "resourcequotas"],

@@ -1,0 +1,107 @@
+/** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
+import type { Job, Pod, Service, StorageClass } from "../../../api/gen/types.ts";
+import { asRecord, getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
+import type { ApiRules } from "../../engine/input/api_rules.ts";
+import { nameOf } from "../../engine/input/mod.ts";
+import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
+import { Redactor } from "../../engine/input/redact.ts";
+import { requestsOf } from "./amounts.ts";
+import { type Remark, remarkOn } from "./remark.ts";
+import { byKey } from "./volumes.ts";
+
+/** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
+const completedKinds: readonly string[] = ["Service", "PersistentVolumeClaim", "PersistentVolume"];
+
+export interface Conflicts {
+  /** Each has the name of an object, and the API's reason. */
+  readonly refusals: readonly string[];
+  readonly remarks: readonly Remark[];
+}
+
+/** @param cluster the input's objects, without stand-ins */
+export function conflictsOf(given: readonly KubeObject[], cluster: readonly KubeObject[], rules: ApiRules): Conflicts {
+  const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
+  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
+  const refusals = takenPortsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
+  const recreated: string[] = [];
+  for (const object of given) {
+    const before = byName.get(nameOf(object));
+    // Helm deletes a hook before it creates it again.
+    const isHook = object.metadata?.annotations?.["helm.sh/hook"] !== undefined;
+    if (before === undefined || before.apiVersion !== object.apiVersion || isHook) continue;
+    const reason = object.kind === "Pod"
+      ? changedRequestsOf(object as Pod, before as Pod)
+      : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
+        growthErrorOf(object, before, classes);
+    if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
+    else if (object.kind === "Pod" || object.kind === "Job") recreated.push(nameOf(object));
+  }
+  const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
+  return { refusals, remarks: remarkOn("fits", lead, recreated) };
+}
+
+/** Returns the object that applying a manifest leads to, as far as a check of the update can tell the difference. */
+function applied(object: KubeObject, before: KubeObject): KubeObject {
+  const fields = { ...object, metadata: before.metadata ?? {} };
+  const spec = asRecord(getPath(object, "spec"));
+  if (object.kind === "Job") {
+    const { selector, template } = (before as Job).spec ?? {};
+    const own = (object as Job).spec?.template;
+    const metadata = { ...own?.metadata, labels: { ...template?.metadata?.labels, ...own?.metadata?.labels } };
+    return Object.assign(fields, { spec: { selector, ...spec, template: { ...own, metadata } } });
+  }
+  const isCompleted = completedKinds.includes(object.kind ?? "");
+  return isCompleted ? Object.assign(fields, { spec: { ...asRecord(getPath(before, "spec")), ...spec } }) : fields;
+}
+
+/** A dump has placeholders for its free text and lacks most annotations, so those are made equal on both sides. */
+function comparable(object: KubeObject): KubeObject {
+  const text = JSON.stringify(
+    new Redactor().published(object),
+    (key, value) => key === "annotations" ? undefined : value,
+  );
+  return JSON.parse(text.replace(/redacted-\d+/g, "redacted"));
+}
+
+/** Admission has added to a running pod, so only the requests that the manifest states are compared. */
+function changedRequestsOf(pod: Pod, before: Pod): string | undefined {
+  const present = requestsOf(before);
+  const isChanged = Object.entries(requestsOf(pod)).some(([name, amount]) => amount > 0 && amount !== present[name]);
+  return isChanged && before.spec?.overhead === undefined ? "an update cannot change a pod's requests" : undefined;
+}
+
+function growthErrorOf(
+  object: KubeObject,
+  before: KubeObject,
+  classes: ReadonlyMap<string, StorageClass>,
+): string | undefined {
+  if (object.kind !== "PersistentVolumeClaim") return undefined;
+  if (requestedSize(object) <= requestedSize(before)) return undefined;
+  const name = storageClassNameOf(before) ?? "";
+  const mayGrow = classes.size === 0 && name !== "" || classes.get(name)?.allowVolumeExpansion;
+  return mayGrow ? undefined : "it grows, and its StorageClass does not allow expansion";
+}
+
+export function nodePortsOf({ spec }: Readonly<Service>): number[] {
+  return [...spec?.ports?.map(({ nodePort }) => nodePort) ?? [], spec?.healthCheckNodePort].flatMap((port) =>
+    port || []
+  );
+}
+
+function takenPortsOf(given: readonly Service[], present: readonly Service[]): string[] {
+  const names = new Set(given.map(nameOf));
+  const holders = new Map<number, string>();
+  const refusals: string[] = [];
+  for (const service of [...present.filter((each) => !names.has(nameOf(each))), ...given]) {
+    const name = nameOf(service);
+    for (const port of nodePortsOf(service)) {
+      const holder = holders.getOrInsert(port, name);
+      if (holder !== name && names.has(name)) {
+        refusals.push(`${name} asks for the node port ${port}, which ${holder} has`);
+      }
+    }
+  }
+  return refusals;
+}

@@ -1,0 +1,176 @@
+/** Reads the application of `--add`, installs it into a cluster's contents, and says what that takes for granted. */
+import type { Namespace, Node, Pod, ValidatingWebhookConfiguration } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { pods } from "../../../api/resources.ts";
+import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
+import { isMatched } from "../../../apiserver/admission/webhooks/match.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
+import { ApiRules } from "../../engine/input/api_rules.ts";
+import { complete, type Input, nameOf, namespaceOf, objectText, readObjects } from "../../engine/input/mod.ts";
+import { isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { referencesOf } from "../../engine/input/stand_ins.ts";
+import { counted } from "../../engine/report/tables.ts";
+import { suspensionsOf } from "../input/manifests.ts";
+import type { QuestionOptions } from "../input/options.ts";
+import { ownerText } from "../input/owners.ts";
+import { nodeSelectorsOf } from "./admission.ts";
+import { withObjects } from "./application.ts";
+import { conflictsOf } from "./conflicts.ts";
+import type { ClusterContents } from "./contents.ts";
+import { type Remark, remarkOn } from "./remark.ts";
+import { unreadKindsOfManifests } from "./unread_kinds.ts";
+import { byKey, standInClass } from "./volumes.ts";
+
+export interface QuestionSetup {
+  readonly version: VersionSettings;
+  /** The profiles of the schedulers that are asked. */
+  readonly schedulerNames: readonly string[];
+}
+
+export interface Installation {
+  readonly contents: ClusterContents;
+  /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
+  readonly applied: ReadonlySet<string>;
+  readonly remarks: readonly Remark[];
+}
+
+const replicatedKinds: readonly string[] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
+
+/** @param cluster the input from which the contents were made @throws CliError for bad input */
+export async function install(
+  cluster: Input,
+  contents: ClusterContents,
+  options: QuestionOptions,
+  { version, schedulerNames }: QuestionSetup,
+): Promise<Installation> {
+  const read = await readApplication(contents, options, version);
+  const given = read.objects.map(({ object }) => object);
+  const completed = complete(read, [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)], {
+    schedulerNames,
+    listedKinds: contents.listedKinds,
+    sharedClassName: standInClass.metadata?.name ?? "",
+    keepsStorage: true,
+  });
+  const names = new Set(given.map(nameOf));
+  const all = completed.objects.map(({ object }) => object);
+  const standIns = all.filter((each) => !names.has(nameOf(each)));
+  // These kinds decide whether a container starts, and a dump seldom has them. The summary names the missing ones.
+  const assumptions = [...suspensionsOf(given), ...completed.assumptions].filter(({ object }) =>
+    !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
+  );
+  const rules = new ApiRules(featuresOf(version));
+  const objects = all.filter((each) => each.kind !== "ServiceAccount" || names.has(nameOf(each)));
+  const whole = withObjects({ ...contents, assumptions }, objects, rules.features, { names, rules });
+  const conflicts = conflictsOf(given, cluster.objects.map(({ object }) => object), rules);
+  const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
+  const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
+  const customResources = given.filter((object) => !isBuiltIn(object)).length;
+  const rolling = contents.pods.filter(({ owner }) => /^(Deployment|StatefulSet|DaemonSet)$/.test(owner.kind));
+  const upgraded = new Set(rolling.map(({ owner }) => ownerText(owner))).intersection(names);
+  const isRefused = added.some(({ refusal }) => refusal !== undefined);
+  return {
+    // The assumptions about the application come first, since the text shows only some.
+    contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
+    applied: names,
+    remarks: [
+      ...refusalRemarks([...conflicts.refusals, ...whole.refusals]),
+      ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
+      ...unreadKindsOfManifests(contents, given).map((text) => ({ verdict: "unknown", text } as const)),
+      ...conflicts.remarks,
+      ...isRefused
+        ? []
+        : remarkOn("fits", "Taken to exist, although the input does not show them", unseen(standIns, contents)),
+      ...remarkOn("fits", "Whether a rollout has room for its extra pods is not checked", upgraded),
+      ...admissionRemarks(whole.contents.objects, contents.objects, newPods),
+      ...customResources === 0 ? [] : [
+        { verdict: "fits", text: `Added custom resources, whose pods are not counted: ${customResources}.` } as const,
+      ],
+    ],
+  };
+}
+
+/** @throws CliError */
+async function readApplication(
+  contents: ClusterContents,
+  options: QuestionOptions,
+  version: VersionSettings,
+): Promise<Input> {
+  const { add: paths = [] } = options;
+  const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
+  const clusterVersion = newestKubeletOf(contents.nodes);
+  const read = await readObjects(paths.map((path) => ({ path })), version, { ...options, existing, clusterVersion });
+  const given = read.objects.map(({ object }) => object);
+  if (!given.some((object) => podPartOf(object) !== undefined)) {
+    const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
+    throw usageError(`Cannot use ${paths.join(", ")}: it has no pod and no workload of a built-in kind`, {
+      hint: `it has ${kinds}`,
+    });
+  }
+  if (given.some(({ kind }) => kind === "Node")) {
+    throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
+  }
+  return read;
+}
+
+/** A dump does not have the apiserver's version, and no kubelet may be newer than that. */
+function newestKubeletOf(nodes: readonly Node[]): string | undefined {
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  return nodes.flatMap(({ status }) =>
+    /^v1\.\d+\.\d+(?:[-+][\w.+-]+)?$/.exec(status?.nodeInfo?.kubeletVersion ?? "") ?? []
+  )
+    .sort(compare).at(-1);
+}
+
+/** Returns each workload of which the input has only the pods, with their number as its replicas. */
+function unreadWorkloadsOf({ pods }: ClusterContents): KubeObject[] {
+  const unread = pods.filter(({ owner, pod }) =>
+    owner.object === undefined && owner.managedBy === "controller" && replicatedKinds.includes(owner.kind) &&
+    (owner.kind === "StatefulSet" || pod.metadata?.deletionTimestamp === undefined)
+  );
+  return [...Map.groupBy(unread, ({ owner }) => owner)].map(([{ kind, namespace, name }, { length }]) => (
+    { apiVersion: "apps/v1", kind, metadata: { namespace, name }, spec: { replicas: length } }
+  ));
+}
+
+function refusalRemarks([first, ...others]: readonly string[]): Remark[] {
+  const subject = others.length === 0 ? "an object" : `${counted(others.length + 1, "object")}, such as this`;
+  return first === undefined ? [] : [{ verdict: "does not fit", text: `The API would refuse ${subject}: ${first}.` }];
+}
+
+/** Returns the names of the stand-ins, except those whose originals a running pod proves to exist. */
+function unseen(standIns: readonly KubeObject[], { pods }: ClusterContents): string[] {
+  const used = new Set(pods.filter(({ from }) => from !== null).flatMap(({ pod }) => namesUsedBy(pod)));
+  return standIns.map(nameOf).filter((name) => !used.has(name));
+}
+
+function namesUsedBy(pod: Readonly<Pod>): string[] {
+  const { spec = { containers: [] } } = pod;
+  const namespace = namespaceOf(pod);
+  return [
+    objectText("namespace", { name: namespace }),
+    objectText("runtimeclass", { name: spec.runtimeClassName ?? "" }),
+    objectText("serviceaccount", { namespace, name: spec.serviceAccountName ?? "" }),
+    ...referencesOf(spec).map(({ kind, name }) => objectText(kind.toLowerCase(), { namespace, name })),
+  ];
+}
+
+/** Names what a real cluster's admission may do differently. @param newPods one pod of each workload */
+function admissionRemarks(objects: readonly KubeObject[], cluster: readonly KubeObject[], newPods: readonly Pod[]) {
+  const namespaces = byKey(ofKind<Namespace>(objects, "Namespace"));
+  const labelsOf = (name: string) => ({
+    "kubernetes.io/metadata.name": name,
+    ...namespaces.get(name)?.metadata?.labels,
+  });
+  const creations = newPods.map((object) => (
+    { operation: "CREATE", info: pods, subresource: "", namespace: namespaceOf(object), object, old: null } as const
+  ));
+  const webhooks = ["Mutating", "Validating"]
+    .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(cluster, `${type}WebhookConfiguration`))
+    .filter(({ webhooks = [] }) => webhooks.some((hook) => creations.some((it) => isMatched(hook, it, labelsOf))));
+  const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
+  return [
+    ...remarkOn("fits", "Webhooks that may change or refuse the added pods, and are not run", webhooks.map(keyOf)),
+    ...remarkOn("fits", "Namespaces whose node selector annotation is taken to be in force", selecting),
+  ];
+}

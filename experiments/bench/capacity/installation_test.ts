@@ -1,0 +1,168 @@
+/** `tests/long/installation_test.ts` compares generated applications with Kubernetes. These cases need no such program. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { hostLabel } from "../input/shapes.ts";
+import { answerIn, apart, benchOn, node, podsOf, requesting, workload, zonedNodes } from "../test_cluster.ts";
+
+/** Returns the verdict, the summary and the reasons. */
+async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
+  const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": application });
+  const { verdict, summary, workloads } = answerIn(outcome);
+  return `${verdict}: ${summary} ${workloads.flatMap(({ reason }) => reason ?? [])}`;
+}
+
+function objectOf(type: string, name: string, fields: object = {}): KubeObject {
+  const [apiVersion = "", kind = ""] = type.split(" ");
+  return { apiVersion, kind, metadata: { name }, ...fields };
+}
+
+function classOf(provisioner: string, volumeBindingMode = "WaitForFirstConsumer"): KubeObject {
+  return objectOf("storage.k8s.io/v1 StorageClass", "standard", { provisioner, volumeBindingMode });
+}
+
+function claimSpec(storage: string, mode = "ReadWriteOnce") {
+  return { accessModes: [mode], storageClassName: "standard", resources: { requests: { storage } } };
+}
+
+const claimOf = (storage: string, mode?: string) =>
+  objectOf("v1 PersistentVolumeClaim", "data", { spec: claimSpec(storage, mode) });
+const mounting = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+const quota = (hard: object, used: object = {}) =>
+  objectOf("v1 ResourceQuota", "q", { spec: { hard }, status: { used } });
+const range = (limit: object) => objectOf("v1 LimitRange", "l", { spec: { limits: [limit] } });
+const web = workload("Deployment", "web", 1, requesting(1));
+const nodes = [node("n0"), node("n1")];
+
+function database(replicas: number, ...sizes: string[]): KubeObject {
+  const volumeClaimTemplates = sizes.map((size, i) => ({ metadata: { name: `data${i}` }, spec: claimSpec(size) }));
+  return workload("StatefulSet", "db", replicas, requesting(1), { volumeClaimTemplates });
+}
+
+Deno.test("quotas and LimitRanges apply to claims and other objects, with what only a quota's status counts", async () => {
+  const cluster = [...nodes, classOf("disks.example.com")];
+  assert.match(await add([...cluster, quota({ "requests.storage": "8Gi" })], [database(2, "4Gi")]), /^fits/);
+  assert.match(await add([...cluster, quota({ "requests.storage": "7Gi" })], [database(2, "4Gi")]), /^does.*exceeded/);
+  const small = range({ type: "PersistentVolumeClaim", max: { storage: "3Gi" } });
+  assert.match(await add([...cluster, small], [database(1, "4Gi")]), /^does not fit.*maximum storage/);
+  const secret = objectOf("v1 Secret", "a");
+  assert.match(await add([...nodes, quota({ secrets: "2" }, { secrets: "1" })], [web, secret]), /^fits/);
+  assert.match(
+    await add([...nodes, quota({ secrets: "2" }, { secrets: "2" })], [web, secret]),
+    /^does.*refuse an object/,
+  );
+});
+
+Deno.test("a pod does not fit if its defaults make it invalid, or its account or namespace is going or gone", async () => {
+  assert.match(
+    await add([...nodes, range({ type: "Container", default: { cpu: "500m" } })], [web]),
+    /^does.*cpu limit/,
+  );
+  const named = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "a" }));
+  assert.match(await add([...nodes, objectOf("v1 ServiceAccount", "default")], [named]), /^does.*"a" not found/);
+  assert.match(await add(nodes, [named]), /^fits.*Taken to exist.*serviceaccount\/a/);
+  const terminating = objectOf("v1 Namespace", "default", { status: { phase: "Terminating" } });
+  assert.match(await add([...nodes, terminating], [web]), /^does not fit.*being terminated/);
+});
+
+Deno.test("a namespace's node selector confines the added pods", async () => {
+  for (const name of ["scheduler.alpha.kubernetes.io/node-selector", "openshift.io/node-selector"]) {
+    const namespace = {
+      ...objectOf("v1 Namespace", ""),
+      metadata: { name: "default", annotations: { [name]: `${hostLabel}=n0` } },
+    };
+    assert.match(await add([...nodes, namespace], [workload("Deployment", "web", 2, requesting(5))]), /^does.*1 of 2/);
+  }
+});
+
+Deno.test("an upgrade does not fit if it changes an immutable field, or its new pods are refused", async () => {
+  const cluster = [
+    ...nodes,
+    classOf("disks.example.com"),
+    database(1, "1Gi"),
+    ...podsOf("StatefulSet", "db", ["n0"], requesting(1)),
+  ];
+  assert.match(await add(cluster, [database(1, "1Gi")]), /^fits.*add no pod.*rollout.*statefulset\/db/);
+  assert.match(await add(cluster, [database(1, "2Gi")]), /^does not fit.*statefulset\/db is invalid/);
+  const lower = range({ type: "Container", max: { cpu: "500m" } });
+  assert.match(await add([...cluster, lower], [database(1, "1Gi")]), /^does not fit/);
+  const larger = range({ type: "Container", defaultRequest: { memory: "33Gi" } });
+  assert.match(await add([...cluster, larger], [database(1, "1Gi")]), /^does not fit.*Insufficient memory/);
+});
+
+Deno.test("an upgrade without replicas keeps the number of the pods, also under an autoscaler", async () => {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const autoscaler = (minReplicas: number) =>
+    objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
+  const cluster = [...nodes, ...podsOf("Deployment", "web", ["n0", "n0", "n1"], requesting(1))];
+  const larger = workload("Deployment", "web", 0, requesting(5), { replicas: undefined });
+  assert.match(await add(cluster, [larger, autoscaler(2)]), /^does not fit.*2 of 3 added/);
+  assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
+});
+
+Deno.test("a node port that another Service has keeps an application out", async () => {
+  const service = (name: string) =>
+    objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30_080 }] } });
+  assert.match(await add([...nodes, service("a")], [web, service("a")]), /^fits/);
+  assert.match(await add([...nodes, service("a")], [web, service("b")]), /^does not fit.*30080, which service\/a has/);
+});
+
+Deno.test("a new volume of a node's own disk keeps its pods on that node, also if the chart brings the class", async () => {
+  const application = [
+    claimOf("1Gi"),
+    workload("Deployment", "web", 2, requesting(1, { ...mounting, ...apart("web", hostLabel) })),
+  ];
+  assert.match(await add([...nodes, classOf("rancher.io/local-path")], application), /^does not fit/);
+  assert.match(await add(nodes, [classOf("rancher.io/local-path"), ...application]), /^does not fit/);
+});
+
+Deno.test("new volumes use up their driver's capacity", async () => {
+  const driver = objectOf("storage.k8s.io/v1 CSIDriver", "a.example.com", { spec: { storageCapacity: true } });
+  const capacity = objectOf("storage.k8s.io/v1 CSIStorageCapacity", "a", {
+    storageClassName: "standard",
+    capacity: "7Gi",
+    nodeTopology: {},
+  });
+  for (const mode of ["WaitForFirstConsumer", "Immediate"]) {
+    const cluster = [...nodes, classOf("a.example.com", mode)];
+    assert.match(await add([...cluster, driver, capacity], [database(2, "3Gi")]), /^fits/);
+    assert.match(await add([...cluster, driver, capacity], [database(2, "4Gi")]), /^does not fit.*free storage/);
+    assert.match(await add([...cluster, capacity], [database(2, "4Gi")]), /^does not fit/);
+    assert.match(await add([...cluster, driver, capacity], [database(1, "4Gi", "4Gi")]), /^unknown.*not together/);
+    assert.match(await add([...cluster, driver], [database(1, "4Gi")]), /^unknown.*which the input lacks/);
+  }
+});
+
+Deno.test("a claim is doubted if its driver is on no node, or makes volumes for one node only", async () => {
+  const csiNode = (...names: string[]) =>
+    objectOf("storage.k8s.io/v1 CSINode", "n0", { spec: { drivers: names.map((name) => ({ name, nodeID: "a" })) } });
+  const cluster = [...zonedNodes(1), classOf("kubernetes.io/aws-ebs")];
+  const user = workload("Deployment", "web", 1, requesting(1, mounting));
+  assert.match(await add([...cluster, csiNode("ebs.csi.aws.com")], [user, claimOf("1Gi")]), /^fits/);
+  assert.match(await add([...cluster, csiNode()], [user, claimOf("1Gi")]), /^unknown.*on no node: default\/data/);
+  assert.match(await add(cluster, [user, claimOf("1Gi", "ReadWriteMany")]), /^unknown.*volumes for one/);
+});
+
+Deno.test("the summary names the webhooks that would see an added pod", async () => {
+  const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] }];
+  const webhook = (name: string, matchLabels: object) =>
+    objectOf("admissionregistration.k8s.io/v1 MutatingWebhookConfiguration", name, {
+      webhooks: [{ name: "a.example.com", rules, objectSelector: { matchLabels } }],
+    });
+  const text = await add([...nodes, webhook("mesh", { app: "web" }), webhook("other", { app: "db" })], [web]);
+  assert.match(text, /^fits.*Webhooks .* are not run: mesh\./);
+});
+
+Deno.test("a kubectl get without -A never fits, if its objects show that", async () => {
+  const real = (status: object = {}) => {
+    const made = node("n0");
+    return { ...made, metadata: { ...made.metadata, resourceVersion: "1" }, status: { ...made.status, ...status } };
+  };
+  const pods = podsOf("Deployment", "old", ["n0"], requesting(1));
+  const kubelet = { nodeInfo: { containerRuntimeVersion: "containerd://2.0.0" }, images: [{ names: ["a"] }] };
+  assert.match(await add([real(), ...pods], [web]), /^fits/);
+  assert.match(
+    await add([real(kubelet), ...pods], [web]),
+    /^unknown: The dump covers only some namespaces \(default\)/,
+  );
+  assert.match(await add([real(), ...pods, objectOf("v1 ServiceAccount", "default")], [web]), /^unknown/);
+});

@@ -1,0 +1,14 @@
+import { someOf } from "../../engine/input/objects.ts";
+import type { CapacityAnswer } from "../report/capacity_types.ts";
+
+/** Sentences for an answer's summary, with the best verdict that the answer can have in their light. */
+export interface Remark {
+  readonly verdict: CapacityAnswer["verdict"];
+  readonly text: string;
+}
+
+/** Returns one remark that names some things, or none if there are none. @param lead the text before the names */
+export function remarkOn(verdict: Remark["verdict"], lead: string, names: Iterable<string>): Remark[] {
+  const distinct = [...new Set(names)].sort();
+  return distinct.length === 0 ? [] : [{ verdict, text: `${lead}: ${someOf(distinct, 3)}.` }];
+}

@@ -1,0 +1,97 @@
+/** Sends objects and the pods of their workloads through admission, in the order in which a cluster would. */
+import type { PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { splitKey } from "../../../client/cache.ts";
+import { nameOf, objectText } from "../../engine/input/mod.ts";
+import { ofKind } from "../../engine/input/objects.ts";
+import { ownerText, type PodOwner } from "../input/owners.ts";
+import type { Admission } from "./admission.ts";
+import { requestsOf } from "./amounts.ts";
+import type { ClusterPod } from "./contents.ts";
+import { classDefaulterOf } from "./volumes.ts";
+
+export interface WorkloadChange {
+  readonly owner: PodOwner;
+  /** The pods that it lacks. */
+  readonly missing: readonly Pod[];
+  /** The pods that a rollout would replace by alike ones, each with its successor. */
+  readonly renewed: ReadonlyMap<ClusterPod, Pod>;
+  /** The ReplicaSet and the claims that its controllers need. */
+  readonly dependents: readonly KubeObject[];
+}
+
+export class Writes {
+  /** The claims that were created. */
+  readonly claims: PersistentVolumeClaim[] = [];
+  readonly #admission: Admission;
+  readonly #present: ReadonlyMap<string, KubeObject>;
+  readonly #withClass: ReturnType<typeof classDefaulterOf>;
+  readonly #refusals = new Map<string, string | undefined>();
+
+  /** @param present the cluster's objects by name @param objects those of the cluster and the manifests */
+  constructor(admission: Admission, present: ReadonlyMap<string, KubeObject>, objects: readonly KubeObject[]) {
+    this.#admission = admission;
+    this.#present = present;
+    this.#withClass = classDefaulterOf(objects);
+  }
+
+  /**
+   * Creates or updates an object other than a pod, and returns the API's message if that refuses it.
+   * @param exists whether the cluster is taken to have it, although the input does not
+   */
+  write(object: KubeObject, exists = false): string | undefined {
+    const before = this.#present.get(nameOf(object));
+    const isClaim = object.kind === "PersistentVolumeClaim";
+    return this.#refusals.getOrInsertComputed(nameOf(object), () => {
+      const sent = isClaim ? this.#withClass(object, before && storageClassNameOf(before)) : object;
+      const refusal = exists ? undefined : this.#admission.refusalOf(sent, before);
+      if (isClaim && before === undefined && refusal === undefined) this.claims.push(object);
+      return refusal;
+    });
+  }
+
+  /**
+   * Charges the renewed pods to the quotas, and returns those whose successors are not alike after all. The namespace's
+   * rules may have changed since they were admitted.
+   */
+  outdatedPodsOf({ owner, renewed }: WorkloadChange): Map<ClusterPod, Pod> {
+    const isOutdated = ([{ pod }, successor]: [ClusterPod, Pod]) => {
+      const next = this.#admission.prepare(successor, owner);
+      return next.refusal !== undefined || needsMore(next.pod, pod) ||
+        this.#admission.charge(withResourcesOf(next.pod, pod)) !== undefined;
+    };
+    return new Map(renewed.entries().filter(isOutdated));
+  }
+
+  /** Creates pods of a workload, after the ReplicaSet and the claims that each needs. */
+  createPods({ owner, dependents }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
+    const absent = dependents.filter((each) => !this.#present.has(nameOf(each)));
+    const byName = new Map(absent.map((each) => [nameOf(each), each]));
+    const sets = ofKind(absent, "ReplicaSet");
+    const ownerRefusal = this.#refusals.get(ownerText(owner));
+    return pods.map((given) => {
+      const claims = claimKeysOf(given).flatMap((key) =>
+        byName.get(objectText("persistentvolumeclaim", splitKey(key))) ?? []
+      );
+      const prepared = this.#admission.prepare(given, owner);
+      const refusal = ownerRefusal ?? [...sets, ...claims].values().map((each) => this.write(each)).find(Boolean) ??
+        prepared.refusal ?? this.#admission.charge(prepared.pod);
+      return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
+    });
+  }
+}
+
+/** A running pod may have more than its template says, such as a sidecar that a webhook has added. */
+function needsMore(next: Readonly<Pod>, running: Readonly<Pod>): boolean {
+  const present = requestsOf(running);
+  return Object.entries(requestsOf(next)).some(([name, amount]) => amount > (present[name] ?? 0)) ||
+    Object.entries(next.spec?.nodeSelector ?? {}).some(([key, value]) => running.spec?.nodeSelector?.[key] !== value);
+}
+
+/** Returns the successor with the containers that were added to the running pod, which it will get too. */
+function withResourcesOf(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
+  const { containers = [] } = next.spec ?? {};
+  const added = running.spec?.containers.filter(({ name }) => !containers.some((each) => each.name === name)) ?? [];
+  return { ...next, spec: { ...next.spec, containers: [...containers, ...added] } };
+}

@@ -1,0 +1,261 @@
+/** Generates an application, and a namespace with its own nodes, storage and rules, into which it may or may not go. */
+import type { Node, PersistentVolumeClaimSpec, PodSpec, StorageClass } from "../../../api/gen/types.ts";
+import { clone } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { type Prng, prng } from "../../../base/prng.ts";
+import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
+import { diskDriver, hostDrivers, zoneLabel } from "./real_storage.ts";
+
+export interface Installation {
+  readonly namespace: string;
+  readonly nodes: readonly Node[];
+  /** The objects that the cluster has before, in an order in which they can be created. */
+  readonly present: readonly KubeObject[];
+  /** The objects of an earlier version of the application, which is installed before the rules come. */
+  readonly earlier: readonly KubeObject[];
+  readonly rules: readonly KubeObject[];
+  readonly isNamespaceDeleted: boolean;
+  readonly application: readonly KubeObject[];
+}
+
+/** The pod templates of the application have this annotation, and those of its earlier version do not. */
+export const newVersion = "example.com/new";
+
+const kinds = ["Deployment", "Deployment", "StatefulSet", "StatefulSet", "DaemonSet", "Job", "Pod"];
+const tenantLabel = "example.com/tenant";
+
+/** The settings of a workload that may differ between two versions. */
+interface Shape {
+  readonly cpu: string;
+  readonly replicas: number | undefined;
+  readonly size: string;
+  readonly app: string;
+}
+
+class Draft {
+  readonly present: KubeObject[] = [];
+  readonly rules: KubeObject[] = [];
+  /** The objects of the application besides its workload and its claim. */
+  readonly others: KubeObject[] = [];
+  readonly random: Prng;
+  readonly namespace: string;
+  readonly kind: string;
+  readonly nodes: Node[];
+  readonly annotations: Record<string, string> = {};
+  readonly pod: Partial<PodSpec> = {};
+  name = "app";
+  claim: "own" | "template" | "ephemeral" | "named" | undefined;
+  shape: Shape;
+  earlierShape: Shape | undefined;
+  isNamespaceDeleted = false;
+
+  constructor(seed: number) {
+    const random = this.random = prng(seed);
+    this.namespace = `case-${seed}`;
+    this.kind = pick(random, kinds);
+    this.nodes = ["zone-a", "zone-a", "zone-b"].map((zone, i) => {
+      const node = nodeOf(`${this.namespace}-${i}`, "general", zone);
+      const labels = { ...node.metadata?.labels, [tenantLabel]: this.namespace };
+      return { ...node, metadata: { ...node.metadata, labels } };
+    });
+    const cpu = pick(random, ["500m", "1", "1500m"]);
+    this.shape = { cpu, replicas: 1 + random.int(5), size: pick(random, ["2Gi", "4Gi", "6Gi"]), app: "a" };
+  }
+
+  /** @param type such as `v1 Service` */
+  object(type: string, name: string, fields: object = {}): KubeObject {
+    const [apiVersion = "", kind = ""] = type.split(" ");
+    return { apiVersion, kind, metadata: { namespace: this.namespace, name }, ...fields };
+  }
+
+  claimSpec(size: string): PersistentVolumeClaimSpec {
+    return {
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: size } },
+      storageClassName: this.namespace,
+    };
+  }
+
+  objectsOf({ cpu, replicas, size, app }: Shape, annotations: object): KubeObject[] {
+    const spec = this.claimSpec(size);
+    const source = this.claim === "ephemeral"
+      ? { ephemeral: { volumeClaimTemplate: { spec } } }
+      : { persistentVolumeClaim: { claimName: "data" } };
+    const pod = {
+      containers: [{ name: "c", image: "app", resources: { requests: { cpu } } }],
+      nodeSelector: { [tenantLabel]: this.namespace },
+      ...this.claim && this.claim !== "template" && { volumes: [{ name: "data", ...source }] },
+      ...this.kind === "Job" && { restartPolicy: "Never" },
+      ...this.pod,
+    };
+    const template = { metadata: { labels: { app }, annotations }, spec: pod };
+    const selector = { matchLabels: { app } };
+    const volumeClaimTemplates = this.claim === "template" ? [{ metadata: { name: "data" }, spec }] : undefined;
+    // The pods of a rollout are not asked about, so the old ones end first.
+    const specs: Record<string, object> = {
+      Deployment: { replicas, selector, template, strategy: { type: "Recreate" } },
+      StatefulSet: { replicas, selector, template, volumeClaimTemplates, podManagementPolicy: "Parallel" },
+      DaemonSet: { selector, template },
+      Job: { parallelism: replicas, template },
+      Pod: pod,
+    };
+    const group = this.kind === "Pod" ? "" : this.kind === "Job" ? "batch/" : "apps/";
+    const workload = this.object(`${group}v1 ${this.kind}`, this.name, { spec: specs[this.kind] });
+    if (this.kind === "Pod") Object.assign(workload.metadata ?? {}, template.metadata);
+    const claims = this.claim === "own" ? [this.object("v1 PersistentVolumeClaim", "data", { spec })] : [];
+    return clone([...this.others, ...claims, workload]);
+  }
+}
+
+function storage(draft: Draft): void {
+  const { random, namespace: name, nodes } = draft;
+  const provisioner = pick(random, [diskDriver, hostDrivers.unlimited, hostDrivers.limited, "static", "absent"]);
+  const storageClass: StorageClass = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name },
+    provisioner: provisioner === "static" ? "kubernetes.io/no-provisioner" : provisioner,
+    volumeBindingMode: "WaitForFirstConsumer",
+    allowVolumeExpansion: random.int(2) === 0,
+  };
+  const isInChart = provisioner !== hostDrivers.limited && random.int(4) === 0;
+  if (provisioner !== "absent") (isInChart ? draft.others : draft.present).push(storageClass);
+  for (const { metadata: { name: node = "" } = {} } of nodes) {
+    const matchExpressions = [{ key: hostLabel, operator: "In", values: [node] }];
+    if (provisioner === hostDrivers.limited) {
+      const spec = { drivers: [{ name: provisioner, nodeID: node, topologyKeys: [hostLabel] }] };
+      const capacity = { storageClassName: name, capacity: "7Gi", nodeTopology: { matchExpressions } };
+      draft.present.push(
+        Object.assign({ apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name: node } }, { spec }),
+        draft.object("storage.k8s.io/v1 CSIStorageCapacity", node, capacity),
+      );
+    } else if (provisioner === "static") {
+      const spec = {
+        accessModes: ["ReadWriteOnce"],
+        capacity: { storage: "4Gi" },
+        storageClassName: name,
+        local: { path: "/disk" },
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+      };
+      draft.present.push(
+        Object.assign({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: node } }, { spec }),
+      );
+    }
+  }
+  draft.claim = draft.kind === "StatefulSet" ? "template" : pick(random, ["own", "own", "ephemeral", "named"] as const);
+  if (draft.claim === "named" && random.int(3) > 0) {
+    draft.present.push(draft.object("v1 PersistentVolumeClaim", "data", { spec: draft.claimSpec("1Gi") }));
+  }
+  // A zone with one node and a zone with two would make the outcome a matter of ties.
+  if (provisioner === diskDriver) Object.assign(nodes[2]?.metadata?.labels ?? {}, { [zoneLabel]: "zone-a" });
+}
+
+function quota(draft: Draft): void {
+  const { random } = draft;
+  const few = `${random.int(4)}`;
+  const onClaims = [
+    { persistentvolumeclaims: few },
+    { "requests.storage": pick(random, ["3Gi", "8Gi", "20Gi"]) },
+    { [`${draft.namespace}.storageclass.storage.k8s.io/requests.storage`]: pick(random, ["3Gi", "12Gi"]) },
+  ];
+  const hard = pick<object>(
+    random,
+    draft.claim !== undefined && random.int(3) > 0 ? onClaims : [
+      { pods: `${1 + random.int(5)}` },
+      { "requests.cpu": `${1 + random.int(5)}` },
+      { "limits.memory": "1Gi" },
+      { secrets: few },
+      { services: few, "services.nodeports": `${random.int(2)}` },
+      { "count/deployments.apps": few, "count/statefulsets.apps": few, "count/jobs.batch": few },
+      { "count/replicasets.apps": `${random.int(2)}` },
+    ],
+  );
+  draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
+  if (random.int(2) === 0) draft.present.push(draft.object("v1 Secret", "other"));
+  draft.others.push(draft.object("v1 Secret", "own"));
+  if ("services" in hard && !draft.others.some(({ kind }) => kind === "Service")) service(draft);
+}
+
+function limitRange(draft: Draft): void {
+  const cpu = pick(draft.random, ["750m", "1", "2"]);
+  const onClaims = { type: "PersistentVolumeClaim", [pick(draft.random, ["min", "max"])]: { storage: "4Gi" } };
+  const limit = pick<object>(draft.random, [
+    ...draft.claim === undefined ? [] : [onClaims, onClaims, onClaims],
+    { type: "Container", default: { cpu } },
+    { type: "Container", max: { cpu } },
+    { type: "Container", defaultRequest: { memory: "6Gi" } },
+  ]);
+  draft.rules.push(draft.object("v1 LimitRange", "range", { spec: { limits: [limit] } }));
+}
+
+function service(draft: Draft): void {
+  // Each case has ports of its own.
+  const first = 30_100 + Number(/\d+$/.exec(draft.namespace)?.[0]) % 1_000 * 2;
+  const on = (nodePort: number) => ({ spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
+  draft.present.push(draft.object("v1 Service", "other", on(first)));
+  draft.others.push(draft.object("v1 Service", "own", on(first + Math.min(1, draft.random.int(3)))));
+}
+
+function serviceAccount(draft: Draft): void {
+  draft.pod.serviceAccountName = "account";
+  pick(draft.random, [draft.present, draft.others, []]).push(draft.object("v1 ServiceAccount", "account"));
+}
+
+function namespaceSelector(draft: Draft): void {
+  const { random, namespace } = draft;
+  const selectors = [`${hostLabel}=${namespace}-0`, `${tenantLabel}=other`, "kubernetes.io/os=linux"];
+  draft.annotations["scheduler.alpha.kubernetes.io/node-selector"] = pick(random, selectors);
+}
+
+function upgrade(draft: Draft): void {
+  const { random, shape } = draft;
+  const changes = [{}, { cpu: "250m" }, { replicas: 1 }, { size: "1Gi" }, { size: "4Gi" }, { app: "b" }];
+  draft.earlierShape = { ...shape, ...pick<Partial<Shape>>(random, changes) };
+  if (random.int(3) > 0) return;
+  // A chart leaves the number out for an autoscaler.
+  draft.shape = { ...shape, replicas: undefined };
+  draft.earlierShape = { ...draft.earlierShape, replicas: undefined };
+}
+
+function autoscaler(draft: Draft): void {
+  const { random, kind, name } = draft;
+  if (kind !== "Deployment" && kind !== "StatefulSet") return;
+  const minReplicas = pick(random, [2, 4, 7]);
+  const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, minReplicas, maxReplicas: 9 };
+  const isInCluster = draft.earlierShape !== undefined && random.int(2) === 0;
+  (isInCluster ? draft.rules : draft.others).push(
+    draft.object("autoscaling/v2 HorizontalPodAutoscaler", name, { spec }),
+  );
+}
+
+/** Each feature has the percentage of the cases that have it. */
+const features: readonly (readonly [number, (draft: Draft) => void])[] = [
+  // A StatefulSet's pods have labels that are longer than its name.
+  [5, (draft) => draft.name = "a".repeat(58)],
+  [55, storage],
+  [10, service],
+  [35, quota],
+  [20, limitRange],
+  [15, serviceAccount],
+  [12, namespaceSelector],
+  [35, upgrade],
+  [25, autoscaler],
+  [4, (draft) => draft.isNamespaceDeleted = draft.earlierShape === undefined],
+];
+
+export function randomInstallation(seed: number): Installation {
+  const draft = new Draft(seed);
+  for (const [percent, feature] of features) if (draft.random.int(100) < percent) feature(draft);
+  const { namespace, nodes, annotations, present, rules, earlierShape, isNamespaceDeleted } = draft;
+  // A dump does not keep every annotation, so only the other fields of a Job change.
+  const annotated = { [newVersion]: "true" };
+  return {
+    namespace,
+    nodes,
+    present: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations } }, ...present],
+    earlier: earlierShape === undefined ? [] : draft.objectsOf(earlierShape, draft.kind === "Job" ? annotated : {}),
+    rules,
+    isNamespaceDeleted,
+    application: draft.objectsOf(draft.shape, annotated),
+  };
+}

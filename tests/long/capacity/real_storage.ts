@@ -1,0 +1,81 @@
+/** Plays the storage drivers of a real control plane: zonal disks, and directories on a node with and without a limit. */
+import type {
+  CSIStorageCapacity,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  StorageClass,
+} from "../../../api/gen/types.ts";
+import { parseInteger } from "../../../api/quantity.ts";
+import * as resources from "../../../api/resources.ts";
+import { bindingAnnotations } from "../../../api/volume_binding.ts";
+import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+
+export const zoneLabel = "topology.kubernetes.io/zone";
+export const diskDriver = "disks.example.com";
+/** The limited driver has a CSIStorageCapacity for each node, with that node's name, in the namespace of its claims. */
+export const hostDrivers = { unlimited: "rancher.io/local-path", limited: "volumes.example.com" } as const;
+
+const topologyKeys: Readonly<Record<string, string>> = {
+  [diskDriver]: zoneLabel,
+  [hostDrivers.unlimited]: "kubernetes.io/hostname",
+  [hostDrivers.limited]: "kubernetes.io/hostname",
+};
+
+export class RealStorage {
+  readonly #client: RestClient;
+  /** The UIDs of the claims that have a volume. */
+  readonly #provisioned = new Set<string>();
+
+  constructor(client: RestClient) {
+    this.#client = client;
+  }
+
+  /** Makes a volume for each claim whose node the scheduler has selected, one after another. */
+  async provision(claims: readonly PersistentVolumeClaim[]): Promise<void> {
+    for (const claim of claims) await this.#provision(claim);
+  }
+
+  async #provision(claim: PersistentVolumeClaim): Promise<void> {
+    const { metadata: { name = "", namespace = "", uid = "", annotations } = {}, spec } = claim;
+    const selected = annotations?.[bindingAnnotations.selectedNode];
+    if (selected === undefined || spec?.volumeName || this.#provisioned.has(uid)) return;
+    const node = await this.#client.get<Node>(resources.nodes, selected).catch(nullIfNotFound);
+    const storageClassName = spec?.storageClassName ?? "";
+    const { provisioner } = await this.#client.get<StorageClass>(resources.storageClasses, storageClassName);
+    const key = topologyKeys[provisioner];
+    if (node === null || key === undefined) return;
+    if (provisioner === hostDrivers.limited && !await this.#reserve(claim, selected)) {
+      // A provisioner without room removes the annotation, so that the scheduler tries another node.
+      const metadata = { annotations: { [bindingAnnotations.selectedNode]: null } };
+      await this.#client.patch(resources.persistentVolumeClaims, { name, namespace }, "merge", { metadata })
+        .catch(nullIfNotFound);
+      return;
+    }
+    this.#provisioned.add(uid);
+    const matchExpressions = [{ key, operator: "In", values: [node.metadata?.labels?.[key] ?? ""] }];
+    await this.#client.create<PersistentVolume>(resources.persistentVolumes, {
+      metadata: { name: `pvc-${uid}` },
+      spec: {
+        accessModes: spec?.accessModes ?? [],
+        capacity: spec?.resources?.requests ?? {},
+        storageClassName,
+        claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid },
+        ...provisioner === hostDrivers.unlimited
+          ? { hostPath: { path: `/volumes/${uid}` } }
+          : { csi: { driver: provisioner, volumeHandle: uid } },
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+      },
+    });
+  }
+
+  /** Takes the claim's size from the node's capacity, if that has room. */
+  async #reserve({ metadata, spec }: PersistentVolumeClaim, node: string): Promise<boolean> {
+    const info = resources.csiStorageCapacities;
+    const namespace = metadata?.namespace ?? "";
+    const { capacity = "0" } = await this.#client.get<CSIStorageCapacity>(info, node, namespace);
+    const left = Number(parseInteger(capacity)) - Number(parseInteger(spec?.resources?.requests?.["storage"] ?? "0"));
+    if (left >= 0) await this.#client.patch(info, { name: node, namespace }, "merge", { capacity: `${left}` });
+    return left >= 0;
+  }
+}

@@ -1,0 +1,175 @@
+import assert from "node:assert/strict";
+import type { DaemonSet, Pod } from "../../api/gen/types.ts";
+import { getPath } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { resources } from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import { nullIfNotFound } from "../../client/mod.ts";
+import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts";
+import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
+import { dumpText } from "../../experiments/engine/input/mod.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
+import { type Installation, newVersion, randomInstallation } from "./capacity/random_installation.ts";
+import { RealCluster } from "./capacity/real_cluster.ts";
+import { hostDrivers } from "./capacity/real_storage.ts";
+import { upstreamPrograms } from "./upstream.ts";
+
+/**
+ * Each seed draws an application and a namespace with quotas, limits, storage and perhaps an earlier version. `bench
+ * --add` answers from kubectl's dump, and then `kubectl apply` installs the application in real Kubernetes. It fits if
+ * kubectl succeeds and every pod gets a node. If it does not, no user may be told that it does, whichever kind that
+ * user may not list.
+ */
+
+const seeds = Number(Deno.env.get("INSTALLATION_SEEDS") ?? 20);
+const firstSeed = Number(Deno.env.get("INSTALLATION_SEED") ?? 1);
+/** The cases of one batch share a control plane. */
+const batchSize = 40;
+/** Quotas and refused pods are retried with a back-off, so a case that differs gets this long to catch up. */
+const retryMs = 6_000;
+
+function listOf(items: readonly KubeObject[]): string {
+  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
+}
+
+function infoOf({ kind }: KubeObject) {
+  return must(resources.find((each) => each.kind === kind), "it is built in");
+}
+
+class Batch {
+  readonly #cluster: RealCluster;
+  readonly #directory: string;
+
+  constructor(cluster: RealCluster, directory: string) {
+    this.#cluster = cluster;
+    this.#directory = directory;
+  }
+
+  async #write(name: string, text: string): Promise<string> {
+    await Deno.writeTextFile(`${this.#directory}/${name}`, text);
+    return `${this.#directory}/${name}`;
+  }
+
+  /** Returns kubectl's error, or null. */
+  async #apply(objects: readonly KubeObject[]): Promise<string | null> {
+    const file = await this.#write("applied.json", listOf(objects));
+    return await this.#cluster.kubectl("apply", "--validate=false", "-f", file).then(() => null, String);
+  }
+
+  async prepare(cases: readonly Installation[]): Promise<void> {
+    const cluster = this.#cluster;
+    const driver = { metadata: { name: hostDrivers.limited }, spec: { storageCapacity: true } };
+    const present = [
+      { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", ...driver },
+      ...cases.flatMap(({ nodes, present }) => [...nodes, ...present]),
+    ];
+    for (const each of present) await cluster.client.create(infoOf(each), each);
+    await cluster.settle();
+    // An earlier version may be refused too, and then the cluster has a part of it.
+    if (cases.some(({ earlier }) => earlier.length > 0)) await this.#apply(cases.flatMap(({ earlier }) => earlier));
+    await cluster.settle();
+    for (const each of cases.flatMap(({ rules }) => rules)) await cluster.client.create(infoOf(each), each);
+    for (const { namespace } of cases.filter((each) => each.isNamespaceDeleted)) {
+      await cluster.client.delete(infoOf({ kind: "Namespace" }), namespace);
+    }
+    await cluster.settle();
+  }
+
+  /** Returns why the application does not run, or null if it does. */
+  async #failureOf({ namespace, application }: Installation, pods: readonly Pod[]): Promise<string | null> {
+    const given = must(application.at(-1), "the workload comes last");
+    const workload = await this.#cluster.client.get<DaemonSet>(infoOf(given), given.metadata?.name ?? "", namespace)
+      .catch(nullIfNotFound);
+    const wanted = getPath(workload, "spec", "replicas") ?? getPath(workload, "spec", "parallelism") ??
+      workload?.status?.desiredNumberScheduled ?? 1;
+    const running = pods.filter(({ metadata, spec }) =>
+      metadata?.namespace === namespace && metadata.annotations?.[newVersion] && spec?.nodeName
+    );
+    return running.length === wanted ? null : `${running.length} of ${wanted} pods have a node`;
+  }
+
+  /** Returns a text for each wrong answer, and the number of the cases that fit. */
+  async judge(cases: readonly Installation[]): Promise<{ wrong: string[]; fitting: number }> {
+    const dump = await this.#cluster.dump("json");
+    const errors: (string | null)[] = [];
+    for (const { application } of cases) errors.push(await this.#apply(application));
+    let pods = await this.#cluster.settle();
+    let hasWaited = false;
+    const wrong: string[] = [];
+    let fitting = 0;
+    for (const [i, each] of cases.entries()) {
+      const objects = objectsAbout(each, JSON.parse(dump).items);
+      const add = [await this.#write("application.json", listOf(each.application))];
+      const answerFor = async (text: string) => await ask({ input: await this.#write("dump.yaml", text), add });
+      const answer = await answerFor(listOf(objects));
+      let failure = errors[i] ?? await this.#failureOf(each, pods);
+      if (answer.verdict !== verdictFor(failure) && !hasWaited) {
+        pods = await this.#cluster.settle({ quietMs: retryMs });
+        hasWaited = true;
+        failure = errors[i] ?? await this.#failureOf(each, pods);
+      }
+      const report = (what: string, { verdict, summary, workloads }: CapacityAnswer) =>
+        wrong.push(
+          `${each.namespace}${what}\n  bench: ${verdict}. ${summary} ${workloads.map(({ reason }) => reason ?? "")}` +
+            `\n  Kubernetes: ${failure ?? "it fits"}`,
+        );
+      // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
+      const mayBeUnknown = each.earlier.length > 0 &&
+        each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets"));
+      if (answer.verdict !== verdictFor(failure) && !(mayBeUnknown && answer.verdict === "unknown")) report("", answer);
+      if (failure === null) fitting++;
+      for (
+        const { kind, resource } of failure === null || answer.verdict === "fits" ? [] : hiddenResourcesOf(objects)
+      ) {
+        const gaps = [{ text: `No ${resource}.`, resource, isForbidden: true }];
+        const partial = await answerFor(dumpText(objects.filter((one) => one.kind !== kind), { gaps, isListed: true }));
+        if (partial.verdict === "fits") report(`, for a user who may not list ${resource}`, partial);
+      }
+    }
+    return { wrong, fitting };
+  }
+}
+
+function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
+  return failure === null ? "fits" : "does not fit";
+}
+
+/** Leaves out the objects of the other cases, each of which has its namespace in its name. One of each kind stays. */
+function objectsAbout({ namespace }: Installation, all: readonly KubeObject[]): KubeObject[] {
+  const isOwn = (each: KubeObject) => [namespace, undefined].includes(/case-\d+/.exec(JSON.stringify(each))?.[0]);
+  const others = ["StorageClass", "PersistentVolumeClaim"].flatMap((kind) =>
+    all.find((each) => each.kind === kind && !isOwn(each)) ?? []
+  );
+  return [...all.filter(isOwn), ...others];
+}
+
+/** Returns the resources of the objects that a user can do without. */
+function hiddenResourcesOf(objects: readonly KubeObject[]) {
+  return [...new Set(objects.map(infoOf))].filter(({ kind }) => kind !== "Node" && kind !== "Pod");
+}
+
+async function ask(options: BenchOptions): Promise<CapacityAnswer> {
+  const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
+  const { capacity } = await runBench({ virtual: true, kubernetesVersion: "1.34", ...options }, hooks);
+  return must(capacity[0], "there is an answer");
+}
+
+testWith([...upstreamPrograms(), "kubectl"], "an application fits if and only if Kubernetes runs it", async () => {
+  const wrong: string[] = [];
+  let fitting = 0;
+  for (let first = firstSeed; first < firstSeed + seeds; first += batchSize) {
+    await using stack = new AsyncDisposableStack();
+    const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
+    const batch = new Batch(stack.use(await RealCluster.start({ admits: true })), directory);
+    const length = Math.min(batchSize, firstSeed + seeds - first);
+    const cases = Array.from({ length }, (_, i) => randomInstallation(first + i));
+    await batch.prepare(cases);
+    const result = await batch.judge(cases);
+    for (const text of result.wrong) console.log(text);
+    wrong.push(...result.wrong);
+    fitting += result.fitting;
+  }
+  console.log(`${seeds} applications, of which ${fitting} fit. Wrong answers: ${wrong.length}`);
+  assert.equal(wrong.length, 0, "INSTALLATION_SEED=N INSTALLATION_SEEDS=1 repeats case-N");
+  assert.ok(seeds < 10 || fitting > 0 && fitting < seeds, "both answers occur");
+});
