@@ -95,12 +95,11 @@ export function withObjects(
   }
   const objects = [...byName.values()];
   const { listedKinds } = contents;
-  const unclaimed = [...replaced].filter(({ owner }) => owner.kind !== "StatefulSet")
+  const renewed = changes.flatMap((change) => [...change.renewed.keys()]);
+  // The new pod of a StatefulSet takes over the name of an ephemeral claim, and so counts as having it.
+  const unclaimed = [...renewed, ...replaced.values().filter(({ owner }) => owner.kind !== "StatefulSet")]
     .flatMap(({ pod }) => ephemeralClaimsOf(pod).flatMap((each) => present.get(nameOf(each)) ?? []));
-  const ended = new Set<KubeObject>([
-    ...[...replaced, ...changes.flatMap(({ renewed }) => [...renewed.keys()])].map(({ pod }) => pod),
-    ...unclaimed,
-  ]);
+  const ended = new Set<KubeObject>([...[...replaced, ...renewed].map(({ pod }) => pod), ...unclaimed]);
   const quotas = new Quotas(objects, {
     present: [...present.values(), ...contents.pods.map(({ pod }) => pod)].filter((each) => !ended.has(each)),
     reported: manifests === undefined ? [] : ofKind(contents.objects, "ResourceQuota"),

@@ -89,6 +89,16 @@ Deno.test("an upgrade does not fit if it changes an immutable field, or its new 
   assert.match(await add([...cluster, larger], [database(1, "1Gi")]), /^does not fit.*Insufficient memory/);
 });
 
+Deno.test("an upgrade does not fit if a quota refuses the ephemeral claims of its new pods", async () => {
+  const pod = requesting(1, {
+    volumes: [{ name: "a", ephemeral: { volumeClaimTemplate: { spec: claimSpec("4Gi") } } }],
+  });
+  const upgrade = workload("Deployment", "web", 1, pod);
+  const cluster = [...nodes, classOf("disks.example.com"), upgrade, ...podsOf("Deployment", "web", ["n0"], pod)];
+  assert.match(await add([...cluster, quota({ "requests.storage": "4Gi" })], [upgrade]), /^fits/);
+  assert.match(await add([...cluster, quota({ "requests.storage": "3Gi" })], [upgrade]), /^does not fit/);
+});
+
 Deno.test("an upgrade without replicas keeps the number of the pods, also under an autoscaler", async () => {
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   const autoscaler = (minReplicas: number) =>

@@ -9,6 +9,7 @@ import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterPod } from "./contents.ts";
+import { ephemeralClaimsOf } from "./new_pods.ts";
 import { classDefaulterOf } from "./volumes.ts";
 
 export interface WorkloadChange {
@@ -59,6 +60,7 @@ export class Writes {
     const isOutdated = ([{ pod }, successor]: [ClusterPod, Pod]) => {
       const next = this.#admission.prepare(successor, owner);
       return next.refusal !== undefined || needsMore(next.pod, pod) ||
+        ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
         this.#admission.charge(withResourcesOf(next.pod, pod)) !== undefined;
     };
     return new Map(renewed.entries().filter(isOutdated));
