@@ -1,7 +1,8 @@
 /** Runs the admission plug-ins that refuse a new object, or that change what a new pod requests or where it may run. */
-import type { LimitRange, Namespace, Pod, PriorityClass, RuntimeClass } from "../../../api/gen/types.ts";
+import type { LimitRange, Namespace, Node, Pod, PriorityClass, RuntimeClass } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import { systemPriorities } from "../../../api/kinds/priority_class.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { persistentVolumeClaims, pods, type ResourceInfo } from "../../../api/resources.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
@@ -38,12 +39,27 @@ export interface AdmissionSettings {
   readonly rules?: ApiRules | undefined;
 }
 
-/** PodNodeSelector reads the first of these annotations, and OpenShift the second. */
-const selectorAnnotations = ["scheduler.alpha.kubernetes.io/node-selector", "openshift.io/node-selector"];
+const openShiftSelector = "openshift.io/node-selector";
+/** PodNodeSelector reads the first of these annotations. */
+const selectorAnnotations = ["scheduler.alpha.kubernetes.io/node-selector", openShiftSelector];
 
 /** Returns the node selectors that a namespace gives to its pods. */
 export function nodeSelectorsOf({ metadata }: Readonly<Namespace> = {}): string[] {
   return selectorAnnotations.flatMap((name) => metadata?.annotations?.[name] || []);
+}
+
+/**
+ * Returns the nodes for which a namespace's DaemonSets make pods. Only OpenShift's controller heeds its selectors.
+ * @see openshift/kubernetes pkg/controller/daemon/patch_nodeselector.go
+ */
+export function daemonNodesOf(namespace: Readonly<Namespace> | undefined, nodes: readonly Node[]): readonly Node[] {
+  if (namespace?.metadata?.annotations?.[openShiftSelector] === undefined) return nodes;
+  const pod: Pod = { spec: { containers: [] } };
+  const refusal = messageOf(() => nodeSelectorsOf(namespace).forEach((each) => addNodeSelector(pod, each)));
+  // The pods are made if the selectors are unusable, so that the answer shows admission's reason.
+  if (refusal !== undefined) return nodes;
+  const matchLabels = pod.spec?.nodeSelector ?? {};
+  return nodes.filter(({ metadata }) => matchesLabelSelector({ matchLabels }, metadata?.labels));
 }
 
 export class Admission {
@@ -88,7 +104,7 @@ export class Admission {
       this.#requireActiveNamespace(pods, pod);
       setPodDefaults(pod);
       setDefaultLimits(ranges, pod);
-      this.#requireAccount(pod);
+      this.#setAccount(pod);
       for (const selector of nodeSelectorsOf(namespace)) addNodeSelector(pod, selector);
       this.#validate(pod, owner);
       this.#setPriority(pod);
@@ -113,8 +129,9 @@ export class Admission {
     if (namespace !== undefined) refuseIfTerminating(namespace, info, displayName(object));
   }
 
-  #requireAccount(pod: Pod): void {
-    const name = pod.spec?.serviceAccountName || "default";
+  #setAccount(pod: Pod): void {
+    if (pod.spec === undefined) return;
+    const name = pod.spec.serviceAccountName ||= "default";
     const key = `${namespaceOf(pod)}/${name}`;
     if (name === "default" || this.#accounts.has(key) || !this.#settings.knowsAccountsOf(namespaceOf(pod))) return;
     const why = `error looking up service account ${key}: serviceaccount "${name}" not found`;

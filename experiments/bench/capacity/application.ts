@@ -16,7 +16,7 @@ import { counted } from "../../engine/report/tables.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../input/owners.ts";
 import * as limits from "../limits.ts";
-import { Admission } from "./admission.ts";
+import { Admission, daemonNodesOf } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf, newPodsOf } from "./new_pods.ts";
@@ -68,7 +68,8 @@ export function withObjects(
   const changes: WorkloadChange[] = [];
   let podCount = 0;
   const replaced = new Set<ClusterPod>();
-  for (const object of given) {
+  // A DaemonSet may stand before its namespace in the manifests.
+  for (const object of [...ofKind(given, "Namespace"), ...given.filter(({ kind }) => kind !== "Namespace")]) {
     const before = byName.get(nameOf(object));
     if (podPartOf(object) === undefined) {
       const isKept = object.kind === "PersistentVolumeClaim" ||
@@ -82,14 +83,16 @@ export function withObjects(
       throw usageError(`Too many pods with ${nameOf(object)}: the limit is ${limits.maxClusterPods}`);
     }
     const candidates = before !== undefined && placesAlike(before, object) ? existing : [];
-    const fresh = newPodsOf(object, contents.nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
+    const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
+    const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
+    const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
     const { kept, missing } = matchPods(object, candidates, fresh.pods);
     for (const each of existing) if (!kept.has(each)) replaced.add(each);
     const owner = existing[0]?.owner ?? ownerFor(object);
     podCount += missing.length;
     // The pods of a Job stay as they are.
     const renewed = object.kind?.endsWith("Job") ? new Map() : kept;
-    changes.push({ owner, missing, renewed, dependents: [...fresh.owners, ...fresh.claims] });
+    changes.push({ owner, missing, renewed, dependents: [...fresh.owners, ...jobsOf(object), ...fresh.claims] });
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
   }
@@ -181,6 +184,12 @@ function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeCla
   return [...claims.values()].filter((each) =>
     !each.spec?.volumeName && each.metadata?.deletionTimestamp === undefined && !classes.has(storageClassNameOf(each))
   );
+}
+
+/** Returns the Job that a CronJob must create before it has pods, as far as a quota looks at it. */
+function jobsOf(workload: KubeObject): KubeObject[] {
+  const metadata = { namespace: namespaceOf(workload), name: `${workload.metadata?.name}-new` };
+  return workload.kind === "CronJob" ? [{ apiVersion: "batch/v1", kind: "Job", metadata }] : [];
 }
 
 function available(volume: KubeObject): PersistentVolume {

@@ -3,6 +3,7 @@ import type { Job, Pod, Service, StorageClass } from "../../../api/gen/types.ts"
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { nameOf } from "../../engine/input/mod.ts";
 import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
@@ -24,8 +25,9 @@ export interface Conflicts {
 export function conflictsOf(given: readonly KubeObject[], cluster: readonly KubeObject[], rules: ApiRules): Conflicts {
   const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
-  const refusals = takenPortsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
+  const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
+  const sketched: string[] = [];
   for (const object of given) {
     const before = byName.get(nameOf(object));
     // Helm deletes a hook before it creates it again.
@@ -35,11 +37,28 @@ export function conflictsOf(given: readonly KubeObject[], cluster: readonly Kube
       ? changedRequestsOf(object as Pod, before as Pod)
       : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
         growthErrorOf(object, before, classes);
-    if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
+    if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
+    else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
     else if (object.kind === "Pod" || object.kind === "Job") recreated.push(nameOf(object));
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
-  return { refusals, remarks: remarkOn("fits", lead, recreated) };
+  const remarks = [
+    ...remarkOn("fits", lead, recreated),
+    ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
+  ];
+  return { refusals, remarks };
+}
+
+/** Returns whether an object was written by hand, and so briefly that no cluster can hold it as it is. */
+function isSketch(object: KubeObject, rules: ApiRules): boolean {
+  if (object.metadata?.uid !== undefined) return false;
+  try {
+    rules.validate(object);
+    return false;
+  } catch (error) {
+    if (error instanceof ValueError) return true;
+    throw error;
+  }
 }
 
 /** Returns the object that applying a manifest leads to, as far as a check of the update can tell the difference. */
@@ -90,16 +109,26 @@ export function nodePortsOf({ spec }: Readonly<Service>): number[] {
   );
 }
 
-function takenPortsOf(given: readonly Service[], present: readonly Service[]): string[] {
+/** Names what only one Service of a cluster can have. */
+function allocationsOf(service: Readonly<Service>): string[] {
+  const { clusterIP, clusterIPs = [] } = service.spec ?? {};
+  const addresses = [...new Set([clusterIP, ...clusterIPs])].filter((each) => each && each !== "None");
+  return [
+    ...nodePortsOf(service).map((port) => `the node port ${port}`),
+    ...addresses.map((address) => `the cluster IP ${address}`),
+  ];
+}
+
+function takenAllocationsOf(given: readonly Service[], present: readonly Service[]): string[] {
   const names = new Set(given.map(nameOf));
-  const holders = new Map<number, string>();
+  const holders = new Map<string, string>();
   const refusals: string[] = [];
   for (const service of [...present.filter((each) => !names.has(nameOf(each))), ...given]) {
     const name = nameOf(service);
-    for (const port of nodePortsOf(service)) {
-      const holder = holders.getOrInsert(port, name);
+    for (const allocation of allocationsOf(service)) {
+      const holder = holders.getOrInsert(allocation, name);
       if (holder !== name && names.has(name)) {
-        refusals.push(`${name} asks for the node port ${port}, which ${holder} has`);
+        refusals.push(`${name} asks for ${allocation}, which ${holder} has`);
       }
     }
   }

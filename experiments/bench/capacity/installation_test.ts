@@ -2,7 +2,17 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { hostLabel } from "../input/shapes.ts";
-import { answerIn, apart, benchOn, node, podsOf, requesting, workload, zonedNodes } from "../test_cluster.ts";
+import {
+  answerIn,
+  apart,
+  benchOn,
+  node,
+  podsOf,
+  requesting,
+  workload,
+  zonalClaim,
+  zonedNodes,
+} from "../test_cluster.ts";
 
 /** Returns the verdict, the summary and the reasons. */
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
@@ -175,4 +185,53 @@ Deno.test("a kubectl get without -A never fits, if its objects show that", async
     /^unknown: The dump covers only some namespaces \(default\)/,
   );
   assert.match(await add([real(), ...pods, objectOf("v1 ServiceAccount", "default")], [web]), /^unknown/);
+});
+
+Deno.test("a pod that names no ServiceAccount may project a token, because admission gives it the default one", async () => {
+  const volumes = [{ name: "token", projected: { sources: [{ serviceAccountToken: { path: "token" } }] } }];
+  assert.match(await add(nodes, [workload("Deployment", "web", 1, requesting(1, { volumes }))]), /^fits/);
+});
+
+Deno.test("only on OpenShift does a DaemonSet skip the nodes that its namespace does not select", async () => {
+  const selecting = (name: string) =>
+    objectOf("v1 Namespace", "", { metadata: { name: "default", annotations: { [name]: `${hostLabel}=n0` } } });
+  const agent = workload("DaemonSet", "agent", 0, requesting(1));
+  const project = selecting("openshift.io/node-selector");
+  assert.match(await add([...nodes, project], [agent]), /^fits: 1 of 1/);
+  assert.match(await add(nodes, [agent, project]), /^fits: 1 of 1/);
+  assert.match(await add([...nodes, selecting("scheduler.alpha.kubernetes.io/node-selector")], [agent]), /^does/);
+});
+
+Deno.test("an object that a hand-written dump only sketches has no immutable fields", async () => {
+  const user = workload("Deployment", "web", 1, requesting(1, mounting));
+  assert.match(
+    await add([...nodes, ...zonalClaim("data", "a")], [user, claimOf("1Gi")]),
+    /^fits.*Not compared.*persistentvolumeclaim\/data/,
+  );
+});
+
+Deno.test("an upgrade's pods count against a quota with the init containers that a webhook has added", async () => {
+  const initContainers = requesting(1).containers.map((each) => ({ ...each, name: "proxy", restartPolicy: "Always" }));
+  const cluster = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1, { initContainers }))];
+  const application = [web, workload("Deployment", "other", 1, requesting(1))];
+  assert.match(await add([...cluster, quota({ cpu: "3" })], application), /^fits/);
+  assert.match(await add([...cluster, quota({ cpu: "2" })], application), /^does not fit.*exceeded/);
+});
+
+Deno.test("a CronJob does not fit if a quota refuses its Job", async () => {
+  const jobTemplate = { spec: { template: { spec: requesting(1, { restartPolicy: "Never" }) } } };
+  const nightly = objectOf("batch/v1 CronJob", "nightly", { spec: { schedule: "0 0 * * *", jobTemplate } });
+  assert.match(await add([...nodes, quota({ "count/jobs.batch": "1" })], [nightly]), /^fits/);
+  assert.match(await add([...nodes, quota({ "count/jobs.batch": "0" })], [nightly]), /^does not fit.*exceeded/);
+});
+
+Deno.test("a cluster IP that another Service has keeps an application out", async () => {
+  const service = (name: string, clusterIP: string) =>
+    objectOf("v1 Service", name, { spec: { clusterIP, ports: [{ port: 80 }] } });
+  assert.match(await add([...nodes, service("a", "None")], [web, service("b", "None")]), /^fits/);
+  assert.match(await add([...nodes, service("a", "10.96.0.9")], [web, service("a", "10.96.0.9")]), /^fits/);
+  assert.match(
+    await add([...nodes, service("a", "10.96.0.9")], [web, service("b", "10.96.0.9")]),
+    /^does not fit.*10\.96\.0\.9, which service\/a has/,
+  );
 });

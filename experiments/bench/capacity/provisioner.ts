@@ -51,13 +51,16 @@ export class Provisioner {
   /** The drivers that report their capacity, although the input has no report. */
   readonly #unreported = new Set<string>();
   readonly #topologyKeysByDriver = new Map<string, readonly string[]>();
+  /** The input's volumes, which show what the driver of their class makes. */
+  readonly #volumesByClass: ReadonlyMap<string | undefined, readonly PersistentVolume[]>;
   readonly #knowsDrivers: boolean;
   readonly #doubts = new Map<keyof typeof doubts, string[]>();
 
   /** Adapts the store's classes and drivers to what the input shows. */
   constructor(store: StaticListers, listedKinds: ReadonlySet<string>) {
     this.#store = store;
-    const { classes, drivers, capacities, csiNodes } = store.listers.storage;
+    const { classes, drivers, capacities, csiNodes, volumes } = store.listers.storage;
+    this.#volumesByClass = Map.groupBy(volumes.list(), storageClassNameOf);
     for (const { name, topologyKeys = [] } of csiNodes.list().flatMap(({ spec }) => spec?.drivers ?? [])) {
       this.#topologyKeysByDriver.set(name, topologyKeys);
     }
@@ -93,8 +96,7 @@ export class Provisioner {
 
   #provision(claim: Claim, storageClass: Readonly<StorageClass>, node: Readonly<Node>) {
     const { provisioner } = storageClass;
-    const siblings = this.#store.listers.storage.volumes.list()
-      .filter((each) => storageClassNameOf(each) === originalClassName(storageClass));
+    const siblings = this.#volumesByClass.get(originalClassName(storageClass)) ?? [];
     const keys = this.#topologyKeysOf(claim, storageClass, siblings[0]);
     const needsSharing = isShared(claim) && claim.spec?.volumeMode !== "Block" && provisioner !== localProvisioner &&
       provisioner !== standInClass.provisioner && !sharedProvisioners.test(provisioner) && !siblings.some(isShared);

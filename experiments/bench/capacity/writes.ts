@@ -4,7 +4,6 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { nameOf, objectText } from "../../engine/input/mod.ts";
-import { ofKind } from "../../engine/input/objects.ts";
 import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
@@ -18,7 +17,7 @@ export interface WorkloadChange {
   readonly missing: readonly Pod[];
   /** The pods that a rollout would replace by alike ones, each with its successor. */
   readonly renewed: ReadonlyMap<ClusterPod, Pod>;
-  /** The ReplicaSet and the claims that its controllers need. */
+  /** The ReplicaSet or Job, and the claims, that its controllers need. */
   readonly dependents: readonly KubeObject[];
 }
 
@@ -66,18 +65,20 @@ export class Writes {
     return new Map(renewed.entries().filter(isOutdated));
   }
 
-  /** Creates pods of a workload, after the ReplicaSet and the claims that each needs. */
+  /** Creates pods of a workload, after the ReplicaSet or Job and the claims that each needs. */
   createPods({ owner, dependents }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
     const absent = dependents.filter((each) => !this.#present.has(nameOf(each)));
     const byName = new Map(absent.map((each) => [nameOf(each), each]));
-    const sets = ofKind(absent, "ReplicaSet");
+    const controllers = absent.filter(({ kind }) => kind !== "PersistentVolumeClaim");
     const ownerRefusal = this.#refusals.get(ownerText(owner));
     return pods.map((given) => {
       const claims = claimKeysOf(given).flatMap((key) =>
         byName.get(objectText("persistentvolumeclaim", splitKey(key))) ?? []
       );
       const prepared = this.#admission.prepare(given, owner);
-      const refusal = ownerRefusal ?? [...sets, ...claims].values().map((each) => this.write(each)).find(Boolean) ??
+      const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
+        this.write(each)
+      ).find(Boolean) ??
         prepared.refusal ?? this.#admission.charge(prepared.pod);
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
@@ -93,7 +94,12 @@ function needsMore(next: Readonly<Pod>, running: Readonly<Pod>): boolean {
 
 /** Returns the successor with the containers that were added to the running pod, which it will get too. */
 function withResourcesOf(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
-  const { containers = [] } = next.spec ?? {};
-  const added = running.spec?.containers.filter(({ name }) => !containers.some((each) => each.name === name)) ?? [];
-  return { ...next, spec: { ...next.spec, containers: [...containers, ...added] } };
+  function merged(field: "containers" | "initContainers") {
+    const own = next.spec?.[field] ?? [];
+    return [...own, ...running.spec?.[field]?.filter(({ name }) => !own.some((each) => each.name === name)) ?? []];
+  }
+  return {
+    ...next,
+    spec: { ...next.spec, containers: merged("containers"), initContainers: merged("initContainers") },
+  };
 }

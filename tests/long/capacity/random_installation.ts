@@ -201,6 +201,12 @@ function serviceAccount(draft: Draft): void {
   pick(draft.random, [draft.present, draft.others, []]).push(draft.object("v1 ServiceAccount", "account"));
 }
 
+/** The API accepts a projected token only in a pod with a ServiceAccount, which admission may have to give it. */
+function projectedToken(draft: Draft): void {
+  if (draft.claim !== undefined) return;
+  draft.pod.volumes = [{ name: "token", projected: { sources: [{ serviceAccountToken: { path: "token" } }] } }];
+}
+
 function namespaceSelector(draft: Draft): void {
   const { random, namespace } = draft;
   const selectors = [`${hostLabel}=${namespace}-0`, `${tenantLabel}=other`, "kubernetes.io/os=linux"];
@@ -241,6 +247,7 @@ const features: readonly (readonly [number, (draft: Draft) => void])[] = [
   [35, upgrade],
   [25, autoscaler],
   [4, (draft) => draft.isNamespaceDeleted = draft.earlierShape === undefined],
+  [40, projectedToken],
 ];
 
 export function randomInstallation(seed: number): Installation {
