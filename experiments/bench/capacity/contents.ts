@@ -14,7 +14,7 @@ import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
 import { Owners, ownerText, type PodOwner } from "../input/owners.ts";
 import { hostLabel } from "../input/shapes.ts";
 import { requestsOf, resourcesOf } from "./amounts.ts";
-import { standInsForStorage } from "./volumes.ts";
+import { type KnownObjects, standInsForStorage } from "./volumes.ts";
 
 export interface ClusterPod {
   readonly pod: Readonly<Pod>;
@@ -27,17 +27,13 @@ export interface ClusterPod {
   readonly refusal?: string;
 }
 
-export interface ClusterContents {
+export interface ClusterContents extends KnownObjects {
   readonly nodes: readonly Node[];
   /** The pods that have not finished. */
   readonly pods: readonly ClusterPod[];
   /** The pods of the input that the new ones replace. */
   readonly replaced: readonly ClusterPod[];
   readonly finishedCount: number;
-  /** All other objects, with the stand-ins for those that the input lacks. */
-  readonly objects: readonly KubeObject[];
-  /** The kinds of which the input has an object, or which were listed and have none. */
-  readonly listedKinds: ReadonlySet<string>;
   /** The gaps of the input include the kinds that its reader was not allowed to list. */
   readonly gaps: readonly Gap[];
   readonly assumptions: readonly Assumption[];

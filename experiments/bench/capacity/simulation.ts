@@ -13,10 +13,10 @@ import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { pinnedTo } from "../input/node_pods.ts";
 import { tieBreakKey } from "../pod_log.ts";
 import { type StaticListers, staticListers } from "../static_listers.ts";
-import { belongsToNode, type ClusterContents, type ClusterPod } from "./contents.ts";
+import { belongsToNode, type ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import { Provisioner } from "./provisioner.ts";
-import { createClaims } from "./volumes.ts";
+import { createClaims, type KnownObjects } from "./volumes.ts";
 
 export interface SimulationDeps {
   readonly features: Features;
@@ -46,8 +46,6 @@ export interface Victim {
   readonly by: PodState;
 }
 
-type Objects = Pick<ClusterContents, "objects" | "listedKinds">;
-
 const cyclesPerPause = 500;
 /** The pods that a simulation places have started after all pods of the input, which matters to preemption. */
 const afterAllStarts = Number.MAX_SAFE_INTEGER;
@@ -70,7 +68,7 @@ export class Simulation {
   readonly provisioner: Provisioner;
   readonly #deps: SimulationDeps;
   readonly #random: Prng;
-  readonly #objects: Objects;
+  readonly #objects: KnownObjects;
   readonly #store: StaticListers;
   readonly #scheduler: InstantScheduler;
   readonly #profiles: ReadonlySet<string>;
@@ -80,11 +78,11 @@ export class Simulation {
   #unannounced: PodState[] = [];
   #lastTried: PodInfo | undefined;
 
-  static async create(objects: Objects, deps: SimulationDeps): Promise<Simulation> {
+  static async create(objects: KnownObjects, deps: SimulationDeps): Promise<Simulation> {
     return new Simulation(objects, await deps.evaluators(), deps);
   }
 
-  private constructor(objects: Objects, evaluators: readonly Evaluator[], deps: SimulationDeps) {
+  private constructor(objects: KnownObjects, evaluators: readonly Evaluator[], deps: SimulationDeps) {
     this.#deps = deps;
     this.#random = prng(deps.seed);
     this.#objects = objects;

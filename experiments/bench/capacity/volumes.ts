@@ -15,9 +15,15 @@ import { labelOf } from "../../../scheduler/core/node_info.ts";
 import type { Assumption } from "../../engine/input/mod.ts";
 import { assumption, ofKind } from "../../engine/input/objects.ts";
 import { zoneLabel } from "../input/shapes.ts";
-import type { ClusterContents } from "./contents.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
+
+export interface KnownObjects {
+  /** The objects other than nodes and pods, with the stand-ins for those that the input lacks. */
+  readonly objects: readonly KubeObject[];
+  /** The kinds of which the input has an object, or which were listed and have none. */
+  readonly listedKinds: ReadonlySet<string>;
+}
 
 export interface StandIns {
   readonly objects: readonly KubeObject[];
@@ -134,7 +140,7 @@ export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim,
 /** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
 export function createClaims(
   claims: readonly Claim[],
-  { objects, listedKinds }: Pick<ClusterContents, "objects" | "listedKinds">,
+  { objects, listedKinds }: KnownObjects,
 ): StandIns {
   const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
   const withClass = classDefaulterOf(objects);
