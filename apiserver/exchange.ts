@@ -24,6 +24,8 @@ export interface Exchange {
   flow?: { readonly schemaUid: string; readonly levelUid: string };
   /** The time spent in a flow-control queue and in admission webhooks, which the latency SLI leaves out. */
   waitedMs?: number;
+  /** Whether the request has changed an object. An eviction or the deletion of a pod takes several writes. */
+  hasWritten?: true;
   /** Whether flow control turned the request away. */
   isTerminated?: true;
   /** Set if the request was for a deprecated API. */

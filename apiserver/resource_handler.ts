@@ -132,6 +132,7 @@ export function writeContext(exchange: Exchange): WriteContext {
     warnings: exchange.warnings,
     manager,
     timing: exchange,
+    progress: exchange,
     ...auditAnnotator(exchange),
   };
 }
@@ -284,7 +285,7 @@ async function handleDelete(registry: ResourceDeps, exchange: Exchange, request:
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query, registry.features);
   const { user, warnings } = exchange;
-  const context = { user, dryRun: options.dryRun, warnings, ...auditAnnotator(exchange) };
+  const context = { user, dryRun: options.dryRun, warnings, progress: exchange, ...auditAnnotator(exchange) };
   const deleted = await remove(registry, context, strategy, namespaceOf(request), request.name, options);
   if (deleted.kind === "status") return respondStatus(deleted.status, negotiated.encoding);
   const code = options.cascades === true && !deleted.isGone ? 202 : 200;
@@ -301,7 +302,7 @@ async function handleDeleteAll(
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query, registry.features);
   const { user, warnings } = exchange;
-  const context = { user, dryRun: options.dryRun, warnings, ...auditAnnotator(exchange) };
+  const context = { user, dryRun: options.dryRun, warnings, progress: exchange, ...auditAnnotator(exchange) };
   const page = await removeCollection(registry, context, strategy, {
     namespace: namespaceOf(request),
     selection: selectionOf(strategy.cache.resource, request.query, registry.features),

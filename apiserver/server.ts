@@ -28,6 +28,7 @@ import { chain } from "./chain/chain.ts";
 import { compress } from "./chain/compress.ts";
 import { measureChecks } from "../platform/health_metrics.ts";
 import { recordRequestMetrics } from "./chain/metrics.ts";
+import { reportInterruption } from "./chain/interrupted.ts";
 import { recoverFromErrors } from "./chain/recover.ts";
 import { impersonate } from "./chain/impersonate.ts";
 import { refuseCrossSite } from "./chain/same_origin.ts";
@@ -284,6 +285,7 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
     forEachWrite(authorize(parts.authorizer)),
     readBody(deps.timers),
     ...deps.filter === undefined ? [] : [forEachWrite(deps.filter)],
+    reportInterruption,
   ];
 }
 

@@ -37,6 +37,8 @@ export interface WriteContext {
   readonly manager?: string;
   /** Admission adds the time that it waits for webhooks. */
   readonly timing?: { waitedMs?: number };
+  /** Notes that the request has changed an object, after which it can no longer be refused as a whole. */
+  readonly progress?: { hasWritten?: true };
 }
 
 /** The status code and response body of a write. The bytes include the new resourceVersion. */

@@ -197,10 +197,13 @@ export async function removeCollection(
         return cached;
       }),
     );
+    const errors: unknown[] = [];
     for (const outcome of outcomes) {
       if (outcome.status === "fulfilled") objects.push(outcome.value);
-      else if (!isNotFound(outcome.reason)) throw outcome.reason;
+      else if (!isNotFound(outcome.reason)) errors.push(outcome.reason);
     }
+    // The refusal of one deletion must not hide that the outcome of another is unknown.
+    if (errors.length > 0) throw errors.find((error) => error instanceof ApiError && error.code === 504) ?? errors[0];
   }
   return { ...page, objects };
 }

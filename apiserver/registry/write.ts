@@ -213,6 +213,7 @@ async function tryWrite(
   });
   switch (outcome.kind) {
     case "written": {
+      if (context.progress !== undefined) context.progress.hasWritten = true;
       if (stored === null) return { kind: "written", written: writtenResult(strategy, object, outcome.revision, code) };
       const bytes = await convertedBytes(strategy.cache.resource, stored, outcome.revision);
       return { kind: "written", written: { code, bytes } };
