@@ -64,11 +64,11 @@ export interface LeaderElection extends Component {
 }
 
 /**
- * Runs Lease-based leader election until stopped, rejoining after losing leadership or a restore. As in client-go, a candidate takes
- * over once it has seen the Lease unchanged for its duration, by its own monotonic clock; the Lease's timestamps are
- * informational. Candidates also watch the Lease, so they take it as soon as it is released or expires. There is no
- * fencing: a paused leader may write for up to `leaseDurationMs - renewDeadlineMs` minus its pause, so leaders must
- * write with preconditions. `stop` releases the Lease if it is held.
+ * Runs Lease-based leader election until stopped, rejoining after each term. A term also ends if its Lease is deleted,
+ * or set back by a restore. As in client-go, a candidate takes over once it has seen the Lease unchanged for its
+ * duration, by its own monotonic clock; the Lease's timestamps are informational. Candidates also watch the Lease, so
+ * they take it as soon as it is released or expires. There is no fencing: a paused leader may write for up to
+ * `leaseDurationMs - renewDeadlineMs` minus its pause, so leaders must write with preconditions. `stop` releases the Lease if it is held.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";
@@ -129,8 +129,10 @@ class Election implements LeaderElection {
   #observedAt = 0;
   /** The monotonic time at which the last successful write of the Lease was sent. */
   #renewedAt = 0;
-  /** Whether a read during this term has shown that the store was restored. */
-  #wasRestored = false;
+  /** The Lease as this candidate last wrote it. */
+  #written: LeaseObject | null = null;
+  /** Whether this term's Lease has turned out to be deleted, or set back by a restore. */
+  #wasLeaseLost = false;
   #announcedLeader = "";
   readonly #status: Pick<Gauge, "set">;
   #leadership: AbortController | null = null;
@@ -219,7 +221,7 @@ class Election implements LeaderElection {
     const { renewDeadlineMs, retryPeriodMs, identity, name } = this.#config;
     const leadership = new AbortController();
     this.#leadership = leadership;
-    this.#wasRestored = false;
+    this.#wasLeaseLost = false;
     this.#status.set(1);
     log.info("became leader", { lease: name, identity });
     this.#config.onStartedLeading(leadership.signal);
@@ -233,8 +235,8 @@ class Election implements LeaderElection {
       const remainingMs = this.#untilDeadlineMs();
       if (remainingMs <= 0 || this.#heldByOtherForMs() > 0) break;
       failed = !(await withTimeout(this.#deps.timers, this.#tryAcquireOrRenew(), remainingMs) ?? false);
-      // A restore ends the term, because what the leader remembers of it is no longer true.
-      if (this.#wasRestored || this.#untilDeadlineMs() <= 0) break;
+      // After a restore, or a time without a Lease in which another may have led, the leader's memory is no longer true.
+      if (this.#wasLeaseLost || this.#untilDeadlineMs() <= 0) break;
     }
     this.#leadership = null;
     this.#status.set(0);
@@ -255,16 +257,23 @@ class Election implements LeaderElection {
     try {
       // Use the cached Lease first. If it is stale, the update fails with a conflict.
       const currentLease = this.#observed ?? await this.#read();
+      if (this.isLeader && !continues(currentLease, this.#written)) {
+        this.#wasLeaseLost = true;
+        return false;
+      }
       if (this.#heldByOtherForMs() > 0) return false;
       this.#ownsIdentity = true;
       const sentAt = clock.monotonic();
       const spec = this.#spec(currentLease, clock.now());
-      this.#observeUnlessOlder(
-        currentLease === null
-          ? await client.create<LeaseObject>(leases, { metadata: { name, namespace }, spec })
-          : await client.update<LeaseObject>(leases, { ...currentLease, spec }),
-      );
-      this.#renewedAt = Math.max(this.#renewedAt, sentAt);
+      const written = currentLease === null
+        ? await client.create<LeaseObject>(leases, { metadata: { name, namespace }, spec })
+        : await client.update<LeaseObject>(leases, { ...currentLease, spec });
+      this.#observeUnlessOlder(written);
+      // The response to an attempt that an earlier term gave up may arrive late.
+      if (sentAt >= this.#renewedAt) {
+        this.#renewedAt = sentAt;
+        this.#written = written;
+      }
       return this.#observed?.spec?.holderIdentity === identity;
     } catch (error) {
       log.debug("cannot acquire the Lease", { lease: name, error: String(error) });
@@ -281,7 +290,7 @@ class Election implements LeaderElection {
       const lease = await this.#deps.client.get<LeaseObject>(leases, name, namespace);
       // A read is at least as new as all that was known when it was sent, unless a restore has set the Lease back.
       if (known !== null && isOlder(lease, known)) {
-        this.#wasRestored = true;
+        this.#wasLeaseLost = true;
         this.#observe(lease);
       } else this.#observeUnlessOlder(lease);
       return lease;
@@ -373,6 +382,12 @@ function released(lease: LeaseObject, now: number): LeaseObject {
       renewTime: formatMicroTime(now),
     },
   };
+}
+
+/** Returns whether `lease` is the `written` one, or a later version of it. */
+function continues(lease: LeaseObject | null, written: LeaseObject | null): boolean {
+  if (lease === null || written === null) return false;
+  return lease.metadata?.uid === written.metadata?.uid && !isOlder(lease, written);
 }
 
 function isOlder(a: LeaseObject, b: LeaseObject): boolean {

@@ -205,3 +205,16 @@ Deno.test("a candidate does not lead on a response that arrives after its Lease 
   assert.deepEqual(log.map((line) => line.slice(line.indexOf(" ") + 1)), ["b leads"]);
   await stop(late, b);
 });
+
+for (const waitsForExpiry of [false, true]) {
+  Deno.test(`a ${waitsForExpiry ? "polling" : "watching"} leader whose Lease is gone begins a new term`, async () => {
+    const { time, api, candidate, log, stop } = setUp({ waitsForExpiry });
+    const a = candidate("a", 1);
+    await time.advance(1_000);
+    // A restore of a backup from before the first election looks the same.
+    await api.client.delete(leases, "test", "kube-system");
+    await time.advance(3 * timing.leaseDurationMs);
+    assert.deepEqual(log.map((line) => line.slice(line.indexOf(" ") + 1)), ["a leads", "a stops", "a leads"]);
+    await stop(a);
+  });
+}
