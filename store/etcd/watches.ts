@@ -101,7 +101,9 @@ export class EtcdWatches {
   #onResponse(answer: Message<"WatchResponse">): void {
     const revision = (answer.header?.revision ?? 0) as Revision;
     if (answer.watch_id < 0) {
-      for (const entry of [...this.#entries.values()]) if (entry.wantsProgress) this.#progress(entry, revision);
+      // The notification does not speak for a watch that etcd has yet to create, and that may begin in the past.
+      const asking = [...this.#entries.values()].filter(({ created, wantsProgress }) => created && wantsProgress);
+      for (const entry of asking) this.#progress(entry, revision);
       return;
     }
     const entry = this.#entries.get(answer.watch_id);
