@@ -35,8 +35,8 @@ export function createMembership(
     return member;
   };
   return {
-    list: async () => {
-      await replica.readIndex();
+    list: async ({ serializable = false } = {}) => {
+      if (!serializable) await replica.readIndex();
       return replica.members();
     },
     add: async (request) => {

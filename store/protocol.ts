@@ -82,6 +82,8 @@ const integer = identityCodec(asInteger);
 const revision = identityCodec((field) => asInteger(field) as Revision);
 const text = identityCodec(asText);
 const flag = identityCodec((field) => field === true);
+/** The field is absent if the flag is false, as in the requests of earlier releases. */
+const appendedFlag: Codec<boolean> = { ...flag, encode: (value) => value || undefined };
 const bytes: Codec<Uint8Array> = {
   encode: (value) => value,
   decode: (field, copy) => copy ? asBytes(field).slice() : asBytes(field),
@@ -270,12 +272,12 @@ export const methods = {
     repeatable: true,
   }),
 
-  memberList: method<[], readonly ClusterMember[]>({
+  memberList: method<[serializable: boolean], readonly ClusterMember[]>({
     code: 15,
     verb: "list",
-    takes: [],
+    takes: [appendedFlag],
     answers: list(member),
-    askedOf: "preferLeader",
+    askedOf: (serializable) => serializable ? "any" : "preferLeader",
     repeatable: true,
   }),
   memberAdd: method<[member: ClusterMember], ClusterMember>({

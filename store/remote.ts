@@ -100,7 +100,7 @@ class RemoteStore implements Store {
   }
 
   readonly membership: Membership = {
-    list: () => this.#request(methods.memberList),
+    list: ({ serializable = false } = {}) => this.#request(methods.memberList, serializable),
     add: ({ id = "", peerAddress, clientAddress = "", isLearner = false }) =>
       this.#request(methods.memberAdd, { id, peerAddress, clientAddress, isLearner }),
     remove: (id) => this.#request(methods.memberRemove, id),
@@ -359,7 +359,7 @@ class RemoteStore implements Store {
   async #discoverMembers(): Promise<void> {
     try {
       if (!this.#closed) { for (const endpoint of this.#currentEndpoints?.() ?? []) this.#connect(endpoint); }
-      for (const { clientAddress } of await this.#requestVia("any", methods.memberList)) {
+      for (const { clientAddress } of await this.#requestVia("any", methods.memberList, false)) {
         if (this.#closed || this.#links.length >= storeLimits.clientEndpointsMax) break;
         this.#connect(clientAddress);
       }

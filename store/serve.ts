@@ -265,7 +265,7 @@ function handlersOf(front: StoreFront): Handlers {
     alarmList: () => front.alarm({ action: "list" }),
     alarmActivate: (memberId, kind) => front.alarm({ action: "activate", memberId, kind }),
     alarmDisarm: (memberId, kind) => front.alarm({ action: "disarm", memberId, kind }),
-    memberList: () => membership.list(),
+    memberList: (serializable) => membership.list({ serializable }),
     memberAdd: (member) => membership.add(member),
     memberRemove: (id) => membership.remove(id),
     memberPromote: (id) => membership.promote(id),

@@ -188,7 +188,8 @@ export interface MemberAddRequest {
 
 /** Membership changes, made one at a time through the log (etcd's Cluster service). */
 export interface Membership {
-  list(): Promise<readonly ClusterMember[]>;
+  /** With `serializable`, it returns what one member knows, without a quorum. Members of earlier releases need one. */
+  list(options?: { readonly serializable?: boolean }): Promise<readonly ClusterMember[]>;
   /** @throws StoreError MemberExists, PeerAddressExists, TooManyLearners, NotEnoughStarted */
   add(request: MemberAddRequest): Promise<ClusterMember>;
   /** @throws StoreError MemberNotFound, NotEnoughStarted */

@@ -25,51 +25,68 @@ export function clusterService(
       isLearner: member.isLearner,
     };
   }
-  async function members(): Promise<MessageInput<"Member">[]> {
-    return (await membership.list()).map(memberMessage);
-  }
-  async function nameOf(id: bigint): Promise<string> {
-    const member = (await membership.list()).find((each) => etcdIdOf(each.id) === id);
+
+  /**
+   * Changes one member, and returns the response's fields. They come from the list before the change, because a read
+   * after it could fail, and the client would take the change for refused. A second voter even takes the quorum away.
+   * @param change returns the member as it is afterwards, or null if it was removed
+   */
+  async function changeMember(id: bigint, change: (member: ClusterMember) => Promise<ClusterMember | null>) {
+    const before = await membership.list();
+    const member = before.find((each) => etcdIdOf(each.id) === id);
     if (member === undefined) throw etcdError("memberNotFound");
-    return member.id;
+    const changed = await change(member);
+    return listed(before.flatMap((each) => each === member ? changed ?? [] : each));
+  }
+
+  function listed(members: readonly ClusterMember[]) {
+    return { header: headers.at(), members: members.map(memberMessage) };
   }
 
   return [
     [
       path("MemberList"),
-      unaryMethod(
-        "MemberListRequest",
-        "MemberListResponse",
-        async () => ({ header: headers.at(), members: await members() }),
-      ),
+      unaryMethod("MemberListRequest", "MemberListResponse", async ({ linearizable }) => {
+        return listed(await membership.list({ serializable: !linearizable }));
+      }),
     ],
     [
       path("MemberAdd"),
       unaryMethod("MemberAddRequest", "MemberAddResponse", async ({ peerURLs, isLearner }) => {
-        const member = await membership.add({ peerAddress: peerAddress(peerURLs), isLearner });
-        return { header: headers.at(), member: memberMessage(member), members: await members() };
+        const request = { peerAddress: peerAddress(peerURLs), isLearner };
+        const before = await membership.list();
+        const member = await membership.add(request);
+        return { ...listed([...before, member]), member: memberMessage(member) };
       }),
     ],
     [
       path("MemberRemove"),
-      unaryMethod("MemberRemoveRequest", "MemberRemoveResponse", async ({ ID }) => {
-        await membership.remove(await nameOf(ID));
-        return { header: headers.at(), members: await members() };
-      }),
+      unaryMethod("MemberRemoveRequest", "MemberRemoveResponse", ({ ID }) =>
+        changeMember(ID, async ({ id }) => {
+          await membership.remove(id);
+          return null;
+        })),
     ],
     [
       path("MemberUpdate"),
-      unaryMethod("MemberUpdateRequest", "MemberUpdateResponse", async ({ ID, peerURLs }) => {
-        await membership.update(await nameOf(ID), { peerAddress: peerAddress(peerURLs) });
-        return { header: headers.at(), members: await members() };
-      }),
+      unaryMethod(
+        "MemberUpdateRequest",
+        "MemberUpdateResponse",
+        ({ ID, peerURLs }) =>
+          changeMember(ID, async (member) => {
+            const addresses = { peerAddress: peerAddress(peerURLs) };
+            await membership.update(member.id, addresses);
+            return { ...member, ...addresses };
+          }),
+      ),
     ],
     [
       path("MemberPromote"),
-      unaryMethod("MemberPromoteRequest", "MemberPromoteResponse", async ({ ID }) => {
-        await membership.promote(await nameOf(ID));
-        return { header: headers.at(), members: await members() };
-      }),
+      unaryMethod("MemberPromoteRequest", "MemberPromoteResponse", ({ ID }) =>
+        changeMember(ID, async (member) => {
+          await membership.promote(member.id);
+          return { ...member, isLearner: false };
+        })),
     ],
   ];
 }

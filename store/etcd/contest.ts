@@ -33,14 +33,14 @@ export async function joinQueue(store: Store, name: Uint8Array, lease: LeaseId, 
 
 /** Resolves with the revision at which no older key is left. Rejects with the signal's reason. */
 export async function waitForTurn(
-  store: Store,
+  gateway: GatewayContext,
   name: Uint8Array,
   place: Candidate,
   signal: AbortSignal,
 ): Promise<number> {
   const key = queuePrefix(name);
   for (;;) {
-    const older = await store.range({
+    const older = await gateway.store.range({
       key,
       rangeEnd: prefixEnd(key),
       maxCreateRevision: place.revision - 1,
@@ -50,7 +50,7 @@ export async function waitForTurn(
     const [last] = older.kvs;
     if (place.revision <= 1 || last === undefined) return older.revision;
     await watchUntil(
-      store,
+      gateway,
       { key: last.key, startRevision: older.revision + 1 },
       signal,
       (event) => event.type === "delete",
@@ -92,7 +92,7 @@ export async function leaveQueue(store: Store, key: Uint8Array, revision: number
  * @throws StoreError, or the signal's reason
  */
 export async function watchUntil(
-  store: Store,
+  { store, timers }: GatewayContext,
   request: WatchRequest & { readonly startRevision: number },
   signal: AbortSignal,
   isDone: (event: StoreEvent) => boolean,
@@ -119,5 +119,7 @@ export async function watchUntil(
     watch.cancel();
     if (outcome === "seen" || outcome?.code === "Compacted") return;
     if (outcome !== null && outcome.code !== "Unavailable") throw outcome;
+    // A store client that is closed or overloaded refuses at once, so without a pause no timer or I/O would run again.
+    await timers.sleep(etcdLimits.watchRetryMs, signal);
   }
 }

@@ -34,7 +34,7 @@ export function electionService(facade: GatewayContext): [path: string, method: 
           if (candidate.existing !== null && !equalBytes(candidate.existing.value, value)) {
             await proclaim(leader, value);
           }
-          return { header: headers.at(await waitForTurn(store, name, candidate, signal)), leader };
+          return { header: headers.at(await waitForTurn(facade, name, candidate, signal)), leader };
         } catch (error) {
           await giveUp(facade, candidate);
           throw error;
@@ -75,7 +75,8 @@ function requireLeaderKey(leader: Message<"LeaderKey"> | undefined): Message<"Le
  * Streams each value of each successive leader, starting with the current one. A client that stops reading misses the
  * values in between, and gets the current one when it reads again.
  */
-function observe(call: GrpcStream, { store, headers, log }: GatewayContext): void {
+function observe(call: GrpcStream, facade: GatewayContext): void {
+  const { store, headers, log } = facade;
   const isCongested = () => call.bufferedBytes > etcdLimits.streamCongestedBytes;
   let last: KeyValue | undefined;
   function send(kv: KeyValue): void {
@@ -91,7 +92,7 @@ function observe(call: GrpcStream, { store, headers, log }: GatewayContext): voi
       let { kv, revision } = await currentHolder(store, name);
       if (kv === null) {
         const watchRequest = { key, rangeEnd: prefixEnd(key), startRevision: revision + 1 };
-        await watchUntil(store, watchRequest, call.signal, (event) => {
+        await watchUntil(facade, watchRequest, call.signal, (event) => {
           if (event.type !== "put") return false;
           kv = event.kv;
           revision = event.kv.modRevision;
@@ -100,7 +101,7 @@ function observe(call: GrpcStream, { store, headers, log }: GatewayContext): voi
       }
       if (kv === null) continue;
       send(kv);
-      await watchUntil(store, { key: kv.key, startRevision: revision + 1 }, call.signal, (event) => {
+      await watchUntil(facade, { key: kv.key, startRevision: revision + 1 }, call.signal, (event) => {
         if (event.type === "put") send(event.kv);
         return event.type === "delete" || isCongested();
       });

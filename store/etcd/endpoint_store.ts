@@ -1,6 +1,6 @@
-import { Semaphore } from "../../platform/async/mod.ts";
-import type { Clock } from "../../platform/mod.ts";
-import { type RangeRequest, type RangeResponse, type Store, StoreError } from "../types.ts";
+import { raceTimeout, Semaphore } from "../../platform/async/mod.ts";
+import type { Clock, Timers } from "../../platform/mod.ts";
+import { type ClusterMember, type RangeRequest, type RangeResponse, type Store, StoreError } from "../types.ts";
 import type { ResponseHeaders } from "./headers.ts";
 import { etcdLimits } from "./limits.ts";
 import type { OwnMember } from "./own_member.ts";
@@ -12,13 +12,14 @@ interface EndpointParts {
   readonly member: OwnMember;
   readonly headers: ResponseHeaders;
   readonly clock: Clock;
+  readonly timers: Timers;
 }
 
 /**
  * Returns the store as one etcd endpoint shows it. Watches and serializable reads are served by the gateway's member.
  * Every other call waits until that member has a leader, and for its turn, since the store refuses too many at once.
  */
-export function endpointStore({ store, own, member, headers, clock }: EndpointParts): Store {
+export function endpointStore({ store, own, member, headers, clock, timers }: EndpointParts): Store {
   const turns = new Semaphore(etcdLimits.storeCallsMax);
   function inTurn<T>(call: () => Promise<T>): Promise<T> {
     const deadlineMs = clock.monotonic() + etcdLimits.admissionWaitMs;
@@ -44,6 +45,14 @@ export function endpointStore({ store, own, member, headers, clock }: EndpointPa
     return await own.range({ ...request, serializable: false }).catch((error) => local ?? Promise.reject(error));
   }
 
+  /** A change of members has no revision to compare, so the member catches up whenever a quorum responds in time. */
+  async function listLocally(): Promise<readonly ClusterMember[]> {
+    const current = member.hasLeader
+      ? await raceTimeout(timers, etcdLimits.statusIntervalMs, own.membership.list().catch(() => null), () => null)
+      : null;
+    return current ?? await own.membership.list({ serializable: true });
+  }
+
   const { membership } = store;
   return {
     range: (request) =>
@@ -61,7 +70,7 @@ export function endpointStore({ store, own, member, headers, clock }: EndpointPa
     defragment: () => own.defragment(),
     hashKv: (revision) => own.hashKv(revision),
     membership: {
-      list: () => withLeader(() => membership.list()),
+      list: (options) => options?.serializable ? inTurn(listLocally) : withLeader(() => membership.list()),
       add: (request) => withLeader(() => membership.add(request)),
       remove: (id) => withLeader(() => membership.remove(id)),
       promote: (id) => withLeader(() => membership.promote(id)),

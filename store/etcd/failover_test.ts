@@ -8,6 +8,7 @@ import { createWorld } from "../../platform/sim/mod.ts";
 import { type Member, startMember } from "../member.ts";
 import { connectStore } from "../remote.ts";
 import { pack, unpack } from "../wire.ts";
+import { StoreError } from "../types.ts";
 import { createGateway } from "./gateway.ts";
 import { etcdLimits } from "./limits.ts";
 import { type AdmitClient, listenWhileUp } from "./listen_while_up.ts";
@@ -42,9 +43,10 @@ async function start() {
   const [own = "", other = ""] = ids.filter((id) => id !== leader);
   const { platform } = world.host("gateway");
   const store = connectStore({ endpoints: ids.map(addressOf) }, platform);
+  const ownStore = connectStore({ endpoints: [addressOf(own)], only: true }, platform);
   const gateway = createGateway(
     { clusterId: "test", memberId: own, clientUrl: () => null, scratchDirectory: "/" },
-    { store, own: connectStore({ endpoints: [addressOf(own)], only: true }, platform) },
+    { store, own: ownStore },
     { ...platform, sha256 },
   );
   await wait(100);
@@ -83,6 +85,7 @@ async function start() {
     world,
     platform,
     store,
+    ownStore,
     gateway,
     client,
     leader,
@@ -356,4 +359,61 @@ Deno.test("a busy etcd Watch answers progress requests again after one that its 
   }
   assert.equal(busy.seen().length, 13);
   assert.ok(busy.answers.some(({ watch_id }) => watch_id === -1), "no progress request was answered");
+});
+
+Deno.test("etcd MemberList needs a quorum only if it is linearizable, and otherwise still shows the last change", async () => {
+  const { world, store, client, leader, own, other, wait, complete } = await start();
+  async function names(linearizable: boolean): Promise<string> {
+    const types = ["MemberListRequest", "MemberListResponse"] as const;
+    const { members } = await complete(client.call("/etcdserverpb.Cluster/MemberList", types, { linearizable }));
+    return members.map(({ name }) => name).join();
+  }
+  world.network.clog(leader, own, 100);
+  await complete(store.membership.add({ id: "d", peerAddress: "tcp:d:1", clientAddress: "tcp:d:2", isLearner: true }));
+  assert.equal(await names(false), "a,b,c,d");
+  for (const id of [leader, other]) world.host(id).crash({ keepDisk: true });
+  assert.equal(await names(false), "a,b,c,d");
+  await wait(3_000);
+  assert.equal(await names(false), "a,b,c,d");
+  assert.equal(await errorTextOf(names(true)), "14 etcdserver: no leader");
+});
+
+Deno.test("etcd MemberAdd reports its success although the second voter takes the quorum away", async () => {
+  const { store, client, leader, own, other, complete } = await start();
+  for (const id of [other, leader]) await complete(store.membership.remove(id));
+  const types = ["MemberAddRequest", "MemberAddResponse"] as const;
+  const { members } = await complete(
+    client.call("/etcdserverpb.Cluster/MemberAdd", types, { peerURLs: ["https://d:1"] }),
+  );
+  assert.deepEqual(members.flatMap(({ peerURLs }) => peerURLs), [`https://${own}:1`, "https://d:1"]);
+});
+
+Deno.test("a waiting etcd Lock pauses before it opens a refused watch again, and so lets timers run", async () => {
+  const { ownStore, client, wait, complete } = await start();
+  const lock = () => client.call("/v3lockpb.Lock/Lock", lockTypes, { name: utf8("l") });
+  const { key } = await complete(lock());
+  const watch = ownStore.watch.bind(ownStore);
+  let refusals = 0;
+  // A client that is closed or overloaded refuses like this, without waiting for anything.
+  ownStore.watch = (request, sink) => {
+    if (refusals >= 10) return watch(request, sink);
+    refusals++;
+    queueMicrotask(() => sink.onClose(new StoreError("Unavailable", "Cannot watch")));
+    return { cancel() {}, requestProgress() {} };
+  };
+  const waiter = lock();
+  while (refusals === 0) await wait(5);
+  assert.equal(refusals, 1);
+  await complete(client.call("/v3lockpb.Lock/Unlock", ["UnlockRequest", "UnlockResponse"], { key }));
+  await complete(waiter);
+});
+
+Deno.test("an etcd Lock whose last read fails does not stay locked for a caller that got an error", async () => {
+  const { store, client, complete, get } = await start();
+  const range = store.range.bind(store);
+  store.range = (request) =>
+    request.rangeEnd === undefined ? Promise.reject(new StoreError("NoLeader", "An election")) : range(request);
+  const locked = complete(client.call("/v3lockpb.Lock/Lock", lockTypes, { name: utf8("l") }));
+  assert.equal(await errorTextOf(locked), "14 etcdserver: no leader");
+  assert.equal((await get({ key: utf8("l/"), range_end: utf8("l0") })).count, 0);
 });

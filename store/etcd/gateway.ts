@@ -65,7 +65,7 @@ export function createGateway(
   let isStopping = false;
   const facade: GatewayContext = {
     ...deps,
-    store: endpointStore({ ...stores, member, headers, clock: deps.clock }),
+    store: endpointStore({ ...stores, member, headers, clock: deps.clock, timers: deps.timers }),
     member,
     headers,
     isStopping: () => isStopping,

@@ -12,14 +12,14 @@ export function lockService(facade: GatewayContext): [path: string, method: Grpc
       unaryMethod("LockRequest", "LockResponse", async ({ name, lease }, { signal }) => {
         const candidate = await joinQueue(store, name, lease, emptyBytes);
         try {
-          await waitForTurn(store, name, candidate, signal);
+          await waitForTurn(facade, name, candidate, signal);
+          const { kvs, revision } = await store.range({ key: candidate.key });
+          if (kvs.length > 0) return { header: headers.at(revision), key: candidate.key };
         } catch (error) {
           await giveUp(facade, candidate);
           throw error;
         }
-        const { kvs, revision } = await store.range({ key: candidate.key });
-        if (kvs.length === 0) throw new GrpcError(grpcCode.unknown, "mutex: session is expired");
-        return { header: headers.at(revision), key: candidate.key };
+        throw new GrpcError(grpcCode.unknown, "mutex: session is expired");
       }),
     ],
     [

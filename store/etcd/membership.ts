@@ -6,9 +6,10 @@ import type { EtcdCall, Message } from "./messages.ts";
 export function etcdMembership(call: EtcdCall): Membership {
   const write = { repeatable: false };
   return {
-    async list() {
+    async list({ serializable = false } = {}) {
       const types = ["MemberListRequest", "MemberListResponse"] as const;
-      const { answer } = await call("Cluster/MemberList", types, { linearizable: true }, { repeatable: true });
+      const request = { linearizable: !serializable };
+      const { answer } = await call("Cluster/MemberList", types, request, { repeatable: true });
       return answer.members.map(memberOf);
     },
     async add({ peerAddress, isLearner }) {
