@@ -26,16 +26,18 @@ const thinkMsMax = 400;
 /** These responses promise that nothing was changed. */
 const refusals = [409, 429, 503];
 
-/** Reads the counter and writes the next count, as the other clients of that counter do with equal bytes. */
-async function increment(client: RestClient, tally: Tally): Promise<void> {
+/** Reads the counter and writes the next count, as its other clients do with equal bytes. Returns whether it got 200. */
+async function increment(client: RestClient, tally: Tally): Promise<boolean> {
   const read = await client.get<ConfigMap>(configMaps, tally.name, "default").catch(() => null);
-  if (read === null) return;
+  if (read === null) return false;
   try {
     await client.update<ConfigMap>(configMaps, { ...read, data: { count: String(Number(read.data?.["count"]) + 1) } });
     tally.acknowledged++;
+    return true;
   } catch (error) {
     if (wasNotSent(error) || (error instanceof ApiError && refusals.includes(error.code))) tally.refused++;
     else tally.unknown++;
+    return false;
   }
 }
 
@@ -66,11 +68,13 @@ async function soak(faults: number): Promise<number> {
   }
 
   let isDone = false;
+  /** The clients that have not got a 200 since this set was last filled. */
+  const waiting = new Set<RestClient>();
   const working = Promise.all(
     tallies.flatMap((tally, i) =>
       clients.slice(i * clientsPerCounter, (i + 1) * clientsPerCounter).map(async (client) => {
         while (!isDone) {
-          await increment(client, tally);
+          if (await increment(client, tally)) waiting.delete(client);
           await delay(platform.random.next() * thinkMsMax);
         }
       })
@@ -82,9 +86,16 @@ async function soak(faults: number): Promise<number> {
       const args = ["chaos", ...faultArguments(number)];
       // The command is refused while its target has not come back from an earlier fault.
       await test.until(args.join(" "), async () => (await test.cluster(args)).code === 0);
-      const wanted = acknowledged() + clients.length;
-      await until(() => acknowledged() >= wanted, { description: "increments after a fault", timeoutMs: 60_000 });
-      if ((number + 1) % 20 === 0) console.log(`${number + 1} faults, ${acknowledged()} increments`);
+      const goals = tallies.map((tally) => ({ tally, wanted: tally.acknowledged + clientsPerCounter }));
+      for (const { tally, wanted } of goals) {
+        const description = `increments of ${tally.name} after ${args.join(" ")}`;
+        await until(() => tally.acknowledged >= wanted, { description, timeoutMs: 60_000 });
+      }
+      // Waiting for the slowest client after every fault would keep the faults from overlapping.
+      if ((number + 1) % 20 !== 0 && number + 1 < faults) continue;
+      for (const client of clients) waiting.add(client);
+      await until(() => waiting.size === 0, { description: "an increment by every client", timeoutMs: 60_000 });
+      console.log(`${number + 1} faults, ${acknowledged()} increments`);
     }
   } finally {
     isDone = true;
