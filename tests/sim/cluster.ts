@@ -191,8 +191,8 @@ export class SimCluster {
   }
 
   /**
-   * Prepares the data of a new store on `operator`'s disk. The function that it returns kills the first members and
-   * gives them that data, all in one instant.
+   * Prepares the data of a new store on `operator`'s disk. The function that it returns kills all members, and
+   * gives the first ones that data, all in one instant. Those that were added never start again.
    */
   async prepareRestore(state: SeedState, operator: SimHost): Promise<() => void> {
     const clusterId = `restored-${state.revision}`;
@@ -203,8 +203,11 @@ export class SimCluster {
     }
     return () => {
       this.#clusterId = clusterId;
-      for (const id of memberIds) {
+      for (const [id, place] of this.#places) {
         this.crash(id, { silent: false, keepDisk: false });
+        place.gone = !memberIds.some((first) => first === id);
+      }
+      for (const id of memberIds) {
         this.host(id).disk.replaceFiles(directory, operator.disk.copyFiles(`/${clusterId}/${id}`));
       }
     };

@@ -8,6 +8,7 @@
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
 import { FailoverFailure, runFailoverSeed } from "./failover/run.ts";
+import { summarize } from "./failover/summary.ts";
 import { runFederationSeed } from "./federation/run.ts";
 import { runUsersSeed } from "./federation/users_run.ts";
 import { runMachinesSeed } from "./machines_run.ts";
@@ -72,26 +73,37 @@ async function runOne({ run }: Arguments, seed: number): Promise<number> {
   }
 }
 
-async function runMany({ run, seeds, from }: Arguments): Promise<number> {
-  let failed = 0;
+/** @param summaryOf returns lines to print, and the checks that had nothing to judge, which fail the run */
+async function runMany<Report>(
+  run: (seed: number) => Promise<Report>,
+  { seeds, from }: Arguments,
+  summaryOf?: (reports: Report[]) => { readonly lines: readonly string[]; readonly unjudged: readonly string[] },
+): Promise<number> {
+  const reports: Report[] = [];
   for (let seed = from; seed < from + seeds; seed++) {
     try {
-      console.log(JSON.stringify(await run(seed)));
+      reports.push(await run(seed));
+      console.log(JSON.stringify(reports.at(-1)));
     } catch (error) {
       if (!isFailure(error)) throw error;
-      failed++;
       console.error(error.message);
     }
   }
-  console.log(`${seeds - failed} passed, ${failed} failed`);
-  return failed === 0 ? 0 : 1;
+  const { lines = [], unjudged = [] } = summaryOf?.(reports) ?? {};
+  for (const line of lines) console.log(line);
+  for (const line of unjudged) console.error(line);
+  const unproven = unjudged.length === 0 ? "" : `, ${unjudged.length} checks judged nothing`;
+  console.log(`${reports.length} passed, ${seeds - reports.length} failed${unproven}`);
+  return reports.length === seeds && unjudged.length === 0 ? 0 : 1;
 }
 
 /** The exit code. */
 export async function runClusterSimulator(args: readonly string[]): Promise<number> {
   try {
     const parsed = parse(args);
-    return parsed.single === null ? await runMany(parsed) : await runOne(parsed, parsed.single);
+    if (parsed.single !== null) return await runOne(parsed, parsed.single);
+    if (parsed.run === runFailoverSeed) return await runMany(runFailoverSeed, parsed, summarize);
+    return await runMany(parsed.run, parsed);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     console.error(error.message);

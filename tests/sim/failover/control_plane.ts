@@ -32,6 +32,8 @@ export class ControlPlane {
   readonly apiServers: string[] = [];
   /** The machines of clients that faults may hit. The machine `operator` is not among them. */
   readonly clientHosts: string[] = [];
+  /** The members that some client cannot do without. The first is where a new client learns of the others. */
+  readonly neededMembers = new Set<string>([memberIds[0]]);
   readonly operatorStore: Store;
   readonly log: (line: string) => void;
   #violation: string | null = null;
@@ -48,7 +50,7 @@ export class ControlPlane {
     this.log = (line) => log(`${world.nowMs.toFixed(1)} ${line}`);
     this.history = new StoreHistory(() => world.nowMs, this.log);
     this.repeatedMessages = new RepeatedMessages(world.random.fork(), () => world.nowMs);
-    this.watchFaults = new WatchFaults(world.random.fork());
+    this.watchFaults = new WatchFaults(world.random.fork(), () => world.nowMs);
     this.cluster = new SimCluster(world, swarm, this.repeatedMessages, null, {
       config: { timers, hashCheckIntervalMs: 0, segmentBytes: 64 * 1024, ...config },
       onStarted: (member) => this.history.follow(member),
@@ -104,9 +106,10 @@ export class ControlPlane {
 
   /** @param only the one member to use; by default the client follows the leader */
   connectStore(platform: Platform, only?: string): Store {
+    if (only !== undefined) this.neededMembers.add(only);
     return connectStore({
       endpoints: (only === undefined ? memberIds : [only]).map((id) => placeOf(id).clientAddress),
-      only: true,
+      only: only !== undefined,
       requestTimeoutMs: 1_500,
       watchAt: this.random.int(2) === 0 ? "leader" : "first",
     }, platform);

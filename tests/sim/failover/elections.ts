@@ -1,9 +1,11 @@
 /** Candidates compete for a Lease, which is also taken from them and set back by restores. */
 import { leases } from "../../../api/resources.ts";
 import { type LeaderElection, type RestClient, runLeaderElection } from "../../../client/mod.ts";
+import type { LeaseObject } from "../../../client/leader_election.ts";
 import { ControlPlane } from "./control_plane.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { Nemesis, pick } from "./nemesis.ts";
+import { pick } from "./helpers.ts";
+import { Nemesis } from "./nemesis.ts";
 
 export const electionTimers = { leaseDurationMs: 2_000, renewDeadlineMs: 1_600, retryPeriodMs: 600 };
 
@@ -22,6 +24,7 @@ export const judgeElections: FailoverJudge = async (world, log) => {
   const waitsForExpiry = random.int(3) === 0;
   const leaseKey = "/registry/leases/kube-system/judged";
   let terms = 0;
+  let renewals = 0;
 
   function leaders(): string[] {
     return [...candidates].filter(([host, { isLeader }]) => isLeader && !nemesis.isPaused(host)).map(([host]) => host);
@@ -33,10 +36,33 @@ export const judgeElections: FailoverJudge = async (world, log) => {
       history.changes.some(({ key, after, atMs }) => key === leaseKey && after === null && atMs >= fromMs);
   }
 
+  /** A leader must begin a new term if its Lease was deleted or set back, since it may remember what is not true. */
+  function judgeRenewal(identity: string, previous: number, revision: number): void {
+    renewals++;
+    const before = history.changes.find((change) => change.revision === revision && change.key === leaseKey)?.before;
+    if (before && before.createRevision <= previous && previous <= before.modRevision) return;
+    plane.violated(
+      `${identity} kept its term at ${revision}, although the Lease that it wrote at ${previous} was lost`,
+    );
+  }
+
   for (const identity of ["c1", "c2", "c3"]) {
     const platform = plane.addClientHost(identity);
-    const client = plane.restClient(plane.transport(platform, pick(random, [500, 10_000])));
-    const onStartedLeading = () => {
+    const transport = plane.transport(platform, pick(random, [500, 10_000]));
+    let term: AbortSignal | undefined;
+    let writtenRevision = 0;
+    const client = plane.restClient(async (path, init) => {
+      const sentIn = term;
+      const response = await transport(path, init);
+      if (init.method === "GET" || !response.ok) return response;
+      const lease: LeaseObject = await response.json();
+      const revision = Number(lease.metadata?.resourceVersion);
+      if (sentIn?.aborted === false && revision > writtenRevision) judgeRenewal(identity, writtenRevision, revision);
+      writtenRevision = Math.max(writtenRevision, revision);
+      return Response.json(lease);
+    });
+    const onStartedLeading = (leadership: AbortSignal) => {
+      term = leadership;
       terms++;
       plane.log(`${identity} leads`);
       if (leaders().length > 1 && !wasLeaseLostSince(world.nowMs - electionTimers.renewDeadlineMs)) {
@@ -52,7 +78,7 @@ export const judgeElections: FailoverJudge = async (world, log) => {
     ...random.int(3) === 0 &&
       { "deleted Lease": () => operator.delete(leases, "judged", "kube-system").catch(() => {}) },
   };
-  await nemesis.run({ durationMs: 12_000, faultMsMax: pick(random, [1_500, 5_000]), ownFaults });
+  await nemesis.run({ durationMs: 12_000, faultMsMax: pick(random, [1_500, 5_000]), restoreShare: 0.7, ownFaults });
   // A leader that cannot renew is gone within the Lease's duration.
   let since = { leader: "", terms, atMs: 0 };
   await plane.eventually(() => {
@@ -61,5 +87,5 @@ export const judgeElections: FailoverJudge = async (world, log) => {
     const isSettled = leaders().length === 1 && world.nowMs - since.atMs > electionTimers.leaseDurationMs;
     return isSettled ? null : `no one candidate keeps the Lease: [${leader}] lead`;
   });
-  return { judged: terms, faults: nemesis.counts };
+  return { judged: { terms, renewals }, faults: nemesis.counts };
 };

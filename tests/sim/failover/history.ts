@@ -26,6 +26,7 @@ export class StoreHistory {
   readonly changes: StoreChange[] = [];
   readonly restoreTimesMs: number[] = [];
   readonly #current = new Map<string, StoredValue>();
+  readonly #members: Member[] = [];
   readonly #now: () => number;
   readonly #log: (line: string) => void;
   #revision = 1;
@@ -39,8 +40,14 @@ export class StoreHistory {
     return this.#revision;
   }
 
+  /** The highest compact revision that any member has had. A restore compacts everything before it. */
+  get compactRevision(): number {
+    return Math.max(0, ...this.#members.map((member) => member.status().compactRevision));
+  }
+
   /** Watches the member from the time that it leads. A watch on a follower would change how it learns of commits. */
   follow(member: Member): void {
+    this.#members.push(member);
     let isWatching = false;
     member.onLeaderChange(() => {
       const { memberId, leaderId } = member.status();

@@ -1,8 +1,8 @@
 import type { World } from "../../../platform/sim/mod.ts";
 
 export interface JudgeReport {
-  /** How many responses, events or actions were judged. */
-  readonly judged: number;
+  /** How many responses, events or actions were judged, for each kind that this judge checks. */
+  readonly judged: Readonly<Record<string, number>>;
   /** How often each kind of fault has struck. */
   readonly faults: Readonly<Record<string, number>>;
 }

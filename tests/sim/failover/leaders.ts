@@ -14,7 +14,8 @@ import { startScheduler } from "../../../scheduler/mod.ts";
 import { ControlPlane, Violation } from "./control_plane.ts";
 import { electionTimers, takeLease } from "./elections.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { Nemesis, pick } from "./nemesis.ts";
+import { pick } from "./helpers.ts";
+import { Nemesis } from "./nemesis.ts";
 import { findUnfinished, mayBind, mayDelete, stateAt, statesBetween } from "./workload_state.ts";
 
 /** A deletion of a pod, or its binding to `node`, that the API has accepted. */
@@ -65,14 +66,8 @@ export const judgeLeaders: FailoverJudge = async (world, log) => {
   await nemesis.run({ durationMs: 12_000, faultMsMax: pick(random, [3_000, 8_000]), ownFaults });
   isHealed = true;
   await plane.finish(editing, "the user's last request");
-  await plane.eventually(() => {
-    const state = stateAt(history, Infinity);
-    // A request of unknown outcome may bring a taint back, so they are removed for as long as there are any.
-    for (const { metadata, spec } of state.nodes) {
-      if (spec?.taints?.some(({ key }) => key === "user")) setTaint(user, metadata?.name ?? "", null).catch(() => {});
-    }
-    return findUnfinished(state);
-  });
+  await removeTaintsUntilFinished(plane, user);
+  if (random.int(2) === 0) await removeTaintsBetweenTerms(plane, user);
   for (const action of actions) {
     const { pod, node, termRevision, revision } = action;
     const states = statesBetween(history, termRevision, revision);
@@ -80,8 +75,38 @@ export const judgeLeaders: FailoverJudge = async (world, log) => {
     const what = node === undefined ? "deletion" : "binding";
     throw new Violation(`no state of the store during the term allows this ${what}: ${JSON.stringify(action)}`);
   }
-  return { judged: actions.length, faults: nemesis.counts };
+  const bindings = actions.filter(({ node }) => node !== undefined).length;
+  return { judged: { bindings, deletions: actions.length - bindings }, faults: nemesis.counts };
 };
+
+/** @throws Violation */
+function removeTaintsUntilFinished(plane: ControlPlane, user: RestClient): Promise<void> {
+  return plane.eventually(() => {
+    const state = stateAt(plane.history, Infinity);
+    // A request of unknown outcome may bring a taint back, so they are removed for as long as there are any.
+    for (const { metadata, spec } of state.nodes) {
+      if (spec?.taints?.some(({ key }) => key === "user")) setTaint(user, metadata?.name ?? "", null).catch(() => {});
+    }
+    return findUnfinished(state);
+  });
+}
+
+/**
+ * The manager sees taints, loses its Lease, and leads again after their removal, which its hanging watches do not show.
+ * Random faults seldom bring that about while a pod still runs. @throws Violation
+ */
+async function removeTaintsBetweenTerms(plane: ControlPlane, user: RestClient): Promise<void> {
+  const setTaints = (effect: string | null) =>
+    plane.finish(Promise.allSettled(nodeNames.map((name) => setTaint(user, name, effect))), "a change of taints");
+  const gapMs = electionTimers.leaseDurationMs + 3 * electionTimers.retryPeriodMs;
+  await setTaints("NoExecute");
+  await plane.pass(200);
+  plane.watchFaults.holdOpenWatches(gapMs);
+  await plane.finish(takeLease(user, controllerManagerLease.name), "a change of the Lease");
+  await setTaints(null);
+  await plane.pass(gapMs);
+  await removeTaintsUntilFinished(plane, user);
+}
 
 function setTaint(user: RestClient, name: string, effect: string | null): Promise<unknown> {
   return user.patch(nodes, { name }, "merge", { spec: { taints: effect && [{ key: "user", effect }] } });

@@ -7,7 +7,8 @@ import { ControlPlane, Violation } from "./control_plane.ts";
 import { addEtcdClient, type EtcdClient } from "./etcd_client.ts";
 import type { StoreHistory } from "./history.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { ignoreStoreError, Nemesis, pick } from "./nemesis.ts";
+import { ignoreStoreError, pick } from "./helpers.ts";
+import { Nemesis } from "./nemesis.ts";
 
 /** A session is what one client knows of one lease. All times are virtual. */
 interface Session {
@@ -19,6 +20,7 @@ interface Session {
   /** When the client began to revoke the lease. */
   releasedAtMs: number;
   lockedAtMs: number;
+  renewals: number;
 }
 
 const keyPrefix = "/held/";
@@ -30,7 +32,6 @@ export const judgeLeases: FailoverJudge = async (world, log) => {
   await plane.start(0);
   const { random, history } = plane;
   const sessions: Session[] = [];
-  let renewals = 0;
   let isHealed = false;
 
   /** Holds one lease for a while. Returns whether it got the lock. */
@@ -45,6 +46,7 @@ export const judgeLeases: FailoverJudge = async (world, log) => {
       promisedUntilMs: beganAtMs + ttlSeconds * 1000,
       releasedAtMs: Infinity,
       lockedAtMs: Infinity,
+      renewals: 0,
     };
     sessions.push(session);
     let isGone = false;
@@ -52,7 +54,7 @@ export const judgeLeases: FailoverJudge = async (world, log) => {
       const sentAtMs = world.nowMs;
       try {
         const seconds = await store.leaseKeepAlive(id);
-        renewals++;
+        session.renewals++;
         session.promisedUntilMs = Math.max(session.promisedUntilMs, sentAtMs + seconds * 1000);
         plane.log(`lease ${id} is renewed from ${sentAtMs.toFixed(1)} for ${seconds} s`);
       } catch (error) {
@@ -105,7 +107,13 @@ export const judgeLeases: FailoverJudge = async (world, log) => {
   const judged = sessions.filter((each) => !history.wasRestoredBetween(each.beganAtMs, each.promisedUntilMs));
   const violation = findEarlyExpiry(judged, history) ?? findSharedLock(judged);
   if (violation !== null) throw new Violation(violation);
-  return { judged: renewals + judged.length, faults: nemesis.counts };
+  const stored = judged.filter((each) => history.changes.some(({ key }) => key === each.key));
+  const counts = {
+    renewals: stored.reduce((sum, { renewals }) => sum + renewals, 0),
+    expiries: stored.filter(({ releasedAtMs }) => releasedAtMs === Infinity).length,
+    "handovers of the lock": Math.max(0, holdersOf(judged).length - 1),
+  };
+  return { judged: counts, faults: nemesis.counts };
 };
 
 async function lock({ grpc }: EtcdClient, lease: LeaseId): Promise<boolean> {
@@ -133,10 +141,13 @@ function findEarlyExpiry(sessions: readonly Session[], { changes }: StoreHistory
   return null;
 }
 
+/** A grant that arrives after the lease's promised end gives its client no right to act. */
+function holdersOf(sessions: readonly Session[]): Session[] {
+  return sessions.filter((each) => each.lockedAtMs < heldUntilMs(each)).sort((a, b) => a.lockedAtMs - b.lockedAtMs);
+}
+
 function findSharedLock(sessions: readonly Session[]): string | null {
-  // A grant that arrives after the lease's promised end gives its client no right to act.
-  const holders = sessions.filter((each) => each.lockedAtMs < heldUntilMs(each))
-    .sort((a, b) => a.lockedAtMs - b.lockedAtMs);
+  const holders = holdersOf(sessions);
   for (const [index, next] of holders.entries()) {
     const earlier = holders[index - 1];
     if (earlier === undefined || heldUntilMs(earlier) <= next.lockedAtMs) continue;

@@ -1,8 +1,9 @@
-import { must } from "../../../base/assert.ts";
 import type { Prng } from "../../../base/prng.ts";
-import { bumpRevision, readBackupState, saveBackup, StoreError } from "../../../store/mod.ts";
+import { bumpRevision, readBackupState, saveBackup } from "../../../store/mod.ts";
 import { memberIds } from "../cluster.ts";
 import type { ControlPlane } from "./control_plane.ts";
+import { ignoreStoreError, pick } from "./helpers.ts";
+import { changeMembers } from "./member_changes.ts";
 
 type Role = "member" | "apiserver" | "client";
 
@@ -16,12 +17,10 @@ export interface NemesisOptions {
   readonly durationMs: number;
   /** The longest fault. It must exceed the timeouts that the judge's promises rest on. */
   readonly faultMsMax: number;
+  /** The share of seeds that have restores. Default 0.3. */
+  readonly restoreShare?: number;
   /** Faults that only this judge knows. */
   readonly ownFaults?: Readonly<Record<string, () => Promise<unknown>>>;
-}
-
-export function pick<T>(random: Prng, choices: readonly T[]): T {
-  return must(choices[random.int(choices.length)], "there is a choice");
 }
 
 /** Brings faults over a control plane and its clients. Each seed uses some kinds only, so that seeds differ in kind. */
@@ -47,7 +46,7 @@ export class Nemesis {
   }
 
   /** Runs the world under faults, and then heals them all. @throws Violation */
-  async run({ durationMs, faultMsMax, ownFaults = {} }: NemesisOptions): Promise<void> {
+  async run({ durationMs, faultMsMax, restoreShare = 0.3, ownFaults = {} }: NemesisOptions): Promise<void> {
     const plane = this.#plane;
     const random = this.#random;
     const { world: { network }, watchFaults, repeatedMessages } = plane;
@@ -58,15 +57,21 @@ export class Nemesis {
     watchFaults.stallMsMax = faultMsMax;
     watchFaults.cutRate = sometimes(0.5, 0.2);
     const kinds = Object.entries(this.#machineFaults()).filter(() => random.next() < 0.7);
+    const isolates = random.int(4) === 0;
     // The simulator has no TCP keepalive, so a reset that a partition swallows would leave a watch open for ever.
-    const resetRate = kinds.some(([name]) => name.startsWith("partition")) ? 0 : sometimes(0.7, 0.02);
+    const hasPartitions = isolates || kinds.some(([name]) => name.startsWith("partition"));
+    const resetRate = hasPartitions ? 0 : sometimes(0.7, 0.02);
     network.setDefaultLink({ lossRate: sometimes(0.2, 0.02), resetRate });
     if (random.int(2) === 0) this.#spoilDisk(plane.cluster.leaderId() ?? memberIds[0], durationMs);
-    this.#repeat(durationMs / (3 + random.int(8)), () => this.#strike(kinds, faultMsMax));
+    if (isolates) plane.background(this.#isolateInTurn());
+    else this.#repeat(durationMs / (3 + random.int(8)), () => this.#strike(kinds, faultMsMax));
     for (const [name, fault] of Object.entries({ compaction: () => this.#compact(), ...ownFaults })) {
       if (random.next() < 0.7) this.#repeat(durationMs / (2 + random.int(8)), () => this.#attempt(name, fault));
     }
-    if (random.next() < 0.3) plane.background(this.#restoreNowAndThen(durationMs / 4));
+    if (random.next() < restoreShare) plane.background(this.#restoreNowAndThen(durationMs / 4));
+    if (random.next() < 0.3) {
+      plane.background(changeMembers(plane, () => this.#isActive, (name, detail) => this.#count(name, detail)));
+    }
     await plane.pass(durationMs);
 
     plane.log("all faults end");
@@ -82,11 +87,6 @@ export class Nemesis {
     const { world, cluster } = this.#plane;
     const random = this.#random;
     const everyRole: readonly Role[] = ["member", "apiserver", "client"];
-    const slowSyncs = (victim: string, syncSpikeMs: number) => {
-      const { diskFaults } = world.host(victim);
-      Object.assign(diskFaults, { syncSpikeRate: 1, syncSpikeMs });
-      return () => void (diskFaults.syncSpikeRate = 0);
-    };
     const crash = (victim: string) => {
       const options = { silent: random.int(3) === 0, keepDisk: random.int(2) === 0 };
       if (this.#roleOf(victim) === "member") cluster.crash(victim, options);
@@ -117,7 +117,7 @@ export class Nemesis {
       "partition with its disk": {
         hits: ["member"],
         begin: (victim, durationMs) => {
-          const healers = [this.#partition(victim), slowSyncs(victim, 3 * durationMs)];
+          const healers = [this.#partition(victim), this.#slowSyncs(victim, 3 * durationMs)];
           return () => healers.forEach((heal) => heal());
         },
       },
@@ -131,8 +131,8 @@ export class Nemesis {
           return () => {};
         },
       },
-      "slow disk": { hits: ["member"], begin: (victim) => slowSyncs(victim, 20 + random.int(600)) },
-      "hung disk": { hits: ["member"], begin: (victim, durationMs) => slowSyncs(victim, 3 * durationMs) },
+      "slow disk": { hits: ["member"], begin: (victim) => this.#slowSyncs(victim, 20 + random.int(600)) },
+      "hung disk": { hits: ["member"], begin: (victim, durationMs) => this.#slowSyncs(victim, 3 * durationMs) },
     };
   }
 
@@ -149,7 +149,7 @@ export class Nemesis {
     const { world, cluster, apiServers, clientHosts } = this.#plane;
     const random = this.#random;
     const leader = [cluster.leaderId() ?? memberIds[0]];
-    const groups = [leader, leader, memberIds, apiServers, clientHosts].filter((group) => group.length > 0);
+    const groups = [leader, leader, cluster.ids(), apiServers, clientHosts].filter((group) => group.length > 0);
     const victim = pick(random, pick<readonly string[]>(random, groups));
     const possible = kinds.filter(([, { hits }]) => hits.includes(this.#roleOf(victim)));
     for (let left = possible.length === 0 ? 0 : 1 + random.int(3); left > 0; left--) {
@@ -163,19 +163,46 @@ export class Nemesis {
     }
   }
 
-  /** Cuts the victim off, with some of the machines that are not members, in one direction or both. */
-  #partition(victim: string): () => void {
-    const { network } = this.#plane.world;
+  /**
+   * Cuts off one member after another, with no other fault of a machine. The majority then goes on without it for
+   * longer than leases and requests last, which overlapping faults seldom allow.
+   */
+  async #isolateInTurn(): Promise<void> {
+    const { world, cluster } = this.#plane;
     const random = this.#random;
-    const share = pick(random, [0, 0.5, 0.5]);
+    const { timers } = world.host("operator").platform;
+    for (await timers.sleep(500); this.#isActive; await timers.sleep(random.next() * 1_000)) {
+      const victim = random.int(3) > 0 && cluster.leaderId() || pick(random, cluster.ids());
+      const durationMs = 3_500 + random.next() * 1_000;
+      // A leader whose disk hangs does not notice that it is cut off.
+      if (random.int(3) > 0) this.#healAfter(durationMs, this.#slowSyncs(victim, 3 * durationMs));
+      await timers.sleep(random.next() * 300);
+      if (!this.#isActive) return;
+      this.#count("long isolation", `of ${victim} for ${Math.round(durationMs)} ms`);
+      this.#healAfter(durationMs, this.#partition(victim, { isComplete: true }));
+      await timers.sleep(durationMs);
+    }
+  }
+
+  #slowSyncs(victim: string, syncSpikeMs: number): () => void {
+    const { diskFaults } = this.#plane.world.host(victim);
+    Object.assign(diskFaults, { syncSpikeRate: 1, syncSpikeMs });
+    return () => void (diskFaults.syncSpikeRate = 0);
+  }
+
+  /** Cuts the victim off, with some of the machines that are not members, in one direction or both. */
+  #partition(victim: string, { isComplete = false } = {}): () => void {
+    const { world: { network }, cluster } = this.#plane;
+    const random = this.#random;
+    const share = isComplete ? 0.5 : pick(random, [0, 0.5, 0.5]);
     const inside = this.#hosts().filter((host) =>
       host === victim || (this.#roleOf(host) !== "member" && random.next() < share)
     );
     // Sometimes the clients reach both sides, and so talk to a leader that no longer is one.
     const isAmongMembers = this.#roleOf(victim) === "member" && random.int(3) === 0;
-    const outside = (isAmongMembers ? memberIds : this.#hosts()).filter((host) => !inside.includes(host));
+    const outside = (isAmongMembers ? cluster.ids() : this.#hosts()).filter((host) => !inside.includes(host));
     const directions = [{ from: inside, to: outside }, { from: outside, to: inside }];
-    const cuts = random.int(4) === 0 ? [pick(random, directions)] : directions;
+    const cuts = !isComplete && random.int(4) === 0 ? [pick(random, directions)] : directions;
     for (const cut of cuts) {
       this.#plane.log(`${cut.from} cannot reach ${cut.to}`);
       this.#cuts.add(cut);
@@ -246,16 +273,11 @@ export class Nemesis {
   }
 
   #hosts(): string[] {
-    return [...memberIds, ...this.#plane.apiServers, ...this.#plane.clientHosts];
+    return [...this.#plane.cluster.ids(), ...this.#plane.apiServers, ...this.#plane.clientHosts];
   }
 
   #roleOf(host: string): Role {
     if (this.#plane.apiServers.includes(host)) return "apiserver";
     return this.#plane.clientHosts.includes(host) ? "client" : "member";
   }
-}
-
-/** For requests that may fail while there are faults. Any other exception is a bug. */
-export function ignoreStoreError(error: unknown): undefined {
-  if (!(error instanceof StoreError)) throw error;
 }

@@ -4,7 +4,7 @@ import type { Message } from "../../../store/raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../../../store/raft/mod.ts";
 import type { CoreObserver } from "../cluster.ts";
 
-/** The number of messages of one kind that are kept for a member. */
+/** The number of messages of one kind that are kept for a member. The older half stays: a new process counts anew. */
 const keptMax = 48;
 /** Responses to repeated messages cause steps too, so without a pause the repeats would multiply. */
 const pauseMs = 10;
@@ -32,9 +32,17 @@ export class RepeatedMessages implements CoreObserver {
       ...delegateTo(core),
       step: (message) => {
         const kept = keptByKind.getOrInsertComputed(message.kind, () => []);
-        const slot = kept.length < keptMax ? kept.length : this.#random.int(keptMax);
+        const slot = kept.length < keptMax ? kept.length : keptMax - 1 - this.#random.int(keptMax / 2);
         kept[slot] = message;
         core.step(message);
+      },
+      // An old response does most harm while a request waits for its own.
+      readIndex: (context) => {
+        const isSent = core.readIndex(context);
+        if (this.#random.next() < this.rate) {
+          keptByKind.get("readIndexAnswer")?.forEach((message) => core.step(message));
+        }
+        return isSent;
       },
       ready: () => {
         if (this.#now() >= pausedUntilMs && this.#random.next() < this.rate) {

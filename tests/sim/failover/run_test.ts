@@ -1,16 +1,23 @@
 import assert from "node:assert/strict";
-import { runFailoverSeed, turns } from "./run.ts";
+import { type FailoverReport, runFailoverSeed, turns } from "./run.ts";
+import { summarize } from "./summary.ts";
 
 Deno.test("the store and the API keep their promises to clients through two rounds of the failover judges", async () => {
-  const judged = new Map<string, number>();
-  const faults = new Set<string>();
-  for (let seed = 1; seed <= 2 * turns.length; seed++) {
-    const report = await runFailoverSeed(seed);
-    judged.set(report.judge, (judged.get(report.judge) ?? 0) + report.judged);
-    for (const kind of Object.keys(report.faults)) faults.add(kind);
-  }
-  assert.deepEqual(turns.filter((judge) => !judged.get(judge)), [], "every judge has had something to judge");
-  const expected = ["crash", "pause", "partition", "slow disk", "hung disk", "compaction", "restore", "taken Lease"];
+  const reports: FailoverReport[] = [];
+  for (let seed = 1; seed <= 2 * turns.length; seed++) reports.push(await runFailoverSeed(seed));
+  assert.deepEqual(summarize(reports).unjudged, []);
+  const faults = new Set(reports.flatMap((report) => Object.keys(report.faults)));
+  const expected = [
+    "crash",
+    "pause",
+    "partition",
+    "slow disk",
+    "hung disk",
+    "compaction",
+    "restore",
+    "taken Lease",
+    "removed member",
+  ];
   assert.deepEqual(expected.filter((kind) => !faults.has(kind)), [], "every kind of fault has struck");
 });
 
@@ -19,4 +26,12 @@ Deno.test("a seed of the failover judges gives the same run twice", async () => 
     const seed = turns.indexOf(judge);
     assert.deepEqual(await runFailoverSeed(seed), await runFailoverSeed(seed));
   }
+});
+
+Deno.test("summarize() names a check that had nothing to judge in any seed", () => {
+  const report = (bindings: number) => ({ judge: "leaders", judged: { bindings, deletions: 0 }, faults: { crash: 1 } });
+  assert.deepEqual(summarize([report(3), report(0)]), {
+    lines: ["leaders: 2 seeds, 1 with nothing to judge: 3 bindings, 0 deletions", "faults: 2 crash"],
+    unjudged: ["leaders: no deletions were judged"],
+  });
 });

@@ -2,18 +2,17 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { configMaps } from "../../../api/resources.ts";
 import { limits } from "../../../apiserver/limits.ts";
-import { prefixEnd, utf8 } from "../../../base/bytes.ts";
 import type { Prng } from "../../../base/prng.ts";
 import { createInformer, type InformerOptions, isExpired, type RestClient } from "../../../client/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import type { Operation } from "../../../store/mod.ts";
+import { storeLimits } from "../../../store/limits.ts";
 import { ControlPlane, Violation } from "./control_plane.ts";
-import { configMapPrefix } from "./counter_clients.ts";
 import { describeObjects, describeStored, ExpectedEvents, type Group } from "./expected_events.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { ignoreStoreError, Nemesis, pick } from "./nemesis.ts";
-
-const objectsMax = 24;
+import { pick } from "./helpers.ts";
+import { tryInformer } from "./informer_trials.ts";
+import { Nemesis } from "./nemesis.ts";
+import { writeUntil } from "./object_writes.ts";
 
 export const judgeWatches: FailoverJudge = async (world, log) => {
   using _limits = shrinkLimits(world.random);
@@ -60,10 +59,11 @@ export const judgeWatches: FailoverJudge = async (world, log) => {
     const resumed = readers.watchUntilCaughtUp(client, platform, readers.drawOldRevision(), undefined);
     await plane.finish(resumed, `a watch of ${apiServer} from an old revision`);
   }
+  await tryInformer(plane);
   return { judged: readers.judged, faults: nemesis.counts };
 };
 
-/** Lowers the apiserver's bounds, so that a transaction of twenty keys is as huge for it as one of 20,000 is live. */
+/** Lowers the servers' bounds, so that a transaction of twenty keys is as huge for them as one of 20,000 is live. */
 function shrinkLimits(random: Prng): Disposable {
   const before = { ...limits };
   const small = {
@@ -76,36 +76,14 @@ function shrinkLimits(random: Prng): Disposable {
     chunkBytes: 500,
   };
   Object.assign(limits, Object.fromEntries(Object.entries(small).filter(() => random.int(4) > 0)));
-  return { [Symbol.dispose]: () => void Object.assign(limits, before) };
-}
-
-/** Writes to the store itself, as `etcdctl` does, since a request to the API changes only one object. */
-async function writeUntil({ world, random, operatorStore }: ControlPlane, isDone: () => boolean): Promise<void> {
-  const { timers } = world.host("operator").platform;
-  const keyOf = (number: number) => utf8(`${configMapPrefix}o${number}`);
-  function put(number: number): Operation {
-    const labels = { group: pick(random, ["a", "b"]) };
-    const metadata = { name: `o${number}`, namespace: "default", uid: `u${number}`, labels };
-    const value = utf8(JSON.stringify({ kind: "ConfigMap", apiVersion: "v1", metadata }));
-    return { kind: "put", key: keyOf(number), value };
-  }
-  const prefix = utf8(configMapPrefix);
-  const single: (() => Operation[])[] = [
-    () => [put(random.int(objectsMax))],
-    () => [{ kind: "delete", key: keyOf(random.int(objectsMax)) }],
-  ];
-  const huge: (() => Operation[])[] = [
-    () => Array.from({ length: 1 + random.int(objectsMax) }, (_, number) => put(number)),
-    () => [{ kind: "delete", key: prefix, rangeEnd: prefixEnd(prefix) }],
-  ];
-  // The last write begins after the faults. Once it is acknowledged, the earlier ones are settled.
-  for (let isSettled = false; !isSettled;) {
-    const isLast = isDone();
-    const success = pick(random, random.int(4) === 0 ? huge : single)();
-    const response = await operatorStore.txn({ compare: [], success, failure: [] }).catch(ignoreStoreError);
-    isSettled = isLast && response !== undefined;
-    await timers.sleep(random.next() * 200);
-  }
+  const { watchDeliveryEventsMax } = storeLimits;
+  if (random.int(4) > 0) Object.assign(storeLimits, { watchDeliveryEventsMax: 1 + random.int(20) });
+  return {
+    [Symbol.dispose]() {
+      Object.assign(limits, before);
+      Object.assign(storeLimits, { watchDeliveryEventsMax });
+    },
+  };
 }
 
 function drawGroup(random: Prng): Group {
@@ -119,7 +97,7 @@ function selectionOf(group: Group): { namespace: string; labelSelector?: string 
 /** Clients that list and watch by hand, and compare each response with the store's history. */
 class Readers {
   isHealed = false;
-  judged = 0;
+  readonly judged = { lists: 0, events: 0, "410s": 0 };
   active = 0;
   readonly #plane: ControlPlane;
 
@@ -141,8 +119,8 @@ class Readers {
 
   /** Returns any earlier revision, but often one next to the compact revision. */
   drawOldRevision(): number {
-    const { random, history, cluster } = this.#plane;
-    const compacted = Math.max(0, ...cluster.members().map((member) => member.status().compactRevision));
+    const { random, history } = this.#plane;
+    const compacted = history.compactRevision;
     const revisions = [...new Set(history.changes.map(({ revision }) => revision))];
     const nearCompaction = revisions[revisions.indexOf(compacted) - 2 + random.int(3)];
     return compacted > 0 && random.int(2) === 0 && nearCompaction || pick(random, revisions);
@@ -158,7 +136,11 @@ class Readers {
       let page = await client.list(configMaps, options).catch(() => null);
       while (page?.metadata.continue) {
         objects.push(...page.items);
-        page = await client.list(configMaps, { ...options, continue: page.metadata.continue }).catch(() => null);
+        const pageRevision = Number(page.metadata.resourceVersion);
+        page = await client.list(configMaps, { ...options, continue: page.metadata.continue }).catch((error) => {
+          if (isExpired(error)) this.#judgeExpiry("the next page of a list", pageRevision);
+          return null;
+        });
       }
       if (page === null) continue;
       const revision = Number(page.metadata.resourceVersion);
@@ -166,9 +148,17 @@ class Readers {
       const stored = describeStored(history, revision, group);
       if (revision < revisionBefore) throw new Violation(`a list that began at ${revisionBefore} is at ${revision}`);
       if (listed !== stored) throw new Violation(`a list at ${revision} has [${listed}], and the store [${stored}]`);
-      this.judged++;
+      this.judged.lists++;
       return revision;
     }
+  }
+
+  /** The store has the state at its compact revision and every change after it, so only older revisions are gone. */
+  #judgeExpiry(what: string, revision: number): void {
+    const { compactRevision } = this.#plane.history;
+    this.judged["410s"]++;
+    if (revision < compactRevision) return;
+    this.#plane.violated(`${what} got 410 at ${revision}, although the compact revision is ${compactRevision}`);
   }
 
   /** Watches and resumes until a 410, or until `minMs` have passed and nothing is owed. @throws Violation */
@@ -184,15 +174,15 @@ class Readers {
       const require = (problem: string | null) => problem === null || this.#plane.violated(`${name} ${problem}`);
       try {
         for await (const change of client.watch(configMaps, { ...selectionOf(group), ...options })) {
-          this.judged++;
-          if (change.type === "ERROR" && change.object.code === 410) return;
+          if (change.type === "ERROR" && change.object.code === 410) return this.#judgeExpiry(name, revision);
           if (change.type === "ERROR") return void require(`got ${JSON.stringify(change.object)}`);
           require(expected.received(change.type, change.object));
+          this.judged.events++;
           revision = Number(change.object.metadata?.resourceVersion);
         }
         require(expected.ended());
       } catch (error) {
-        if (isExpired(error)) return;
+        if (isExpired(error)) return this.#judgeExpiry(name, revision);
         this.#plane.log(`${name} broke: ${error}`);
       }
     }

@@ -19,9 +19,11 @@ import {
   type CounterResponse,
 } from "./counter_history.ts";
 import { addEtcdClient } from "./etcd_client.ts";
+import { EtcdWatchers } from "./etcd_watches.ts";
 import type { StoredValue } from "./history.ts";
 import type { FailoverJudge, JudgeReport } from "./judge.ts";
-import { Nemesis, pick } from "./nemesis.ts";
+import { pick } from "./helpers.ts";
+import { Nemesis } from "./nemesis.ts";
 
 interface Caller {
   readonly client: CounterClient;
@@ -43,16 +45,25 @@ export const judgeKubernetesWrites: FailoverJudge = async (world, log) => {
 export const judgeEtcdWrites: FailoverJudge = async (world, log) => {
   const plane = new ControlPlane(world, log, { tickMs: 40 });
   await plane.start(0);
-  const callers: Caller[] = ["c1", "c2", "c3"].map((host) => {
-    const { store, platform } = addEtcdClient(plane, host);
-    return { client: etcdCounters(store), timers: platform.timers };
+  const watchers = new EtcdWatchers(plane);
+  const callers: Caller[] = ["c1", "c2", "c3"].map((host, index) => {
+    const client = addEtcdClient(plane, host);
+    watchers.follow(client);
+    if (index === 0) watchers.replay(client);
+    return { client: etcdCounters(client.store), timers: client.platform.timers };
   });
   // A client that reaches only one member reads there, also if that is a follower.
   const { platform } = world.host("operator");
   for (const id of memberIds) {
     callers.push({ client: etcdCounters(plane.connectStore(platform, id)), timers: platform.timers, onlyReads: true });
   }
-  return await judgeWrites(plane, callers, etcdCounterPrefix, counterOfValue);
+  const { judged, faults } = await judgeWrites(plane, callers, etcdCounterPrefix, counterOfValue);
+  await watchers.requireProgress();
+  if (plane.random.int(4) === 0) {
+    await watchers.isolateMember();
+    await watchers.requireProgress();
+  }
+  return { judged: { ...judged, ...watchers.judged }, faults };
 };
 
 export async function judgeWrites(
@@ -115,7 +126,10 @@ export async function judgeWrites(
   }));
   const violation = checkCounters(calls, changes, history.restoreTimesMs);
   if (violation !== null) throw new Violation(violation);
-  return { judged: calls.filter(({ response }) => isDefinite(response)).length, faults: nemesis.counts };
+  const responses = calls.filter(({ response, calledAtMs, returnedAtMs }) =>
+    isDefinite(response) && !history.wasRestoredBetween(calledAtMs, returnedAtMs)
+  );
+  return { judged: { responses: responses.length, changes: changes.length }, faults: nemesis.counts };
 }
 
 function isDefinite({ kind }: CounterResponse): boolean {
