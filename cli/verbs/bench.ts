@@ -54,6 +54,12 @@ export const bench = defineVerb({
       parse: pathList,
     },
     ...manifestFlags,
+    releaseName: {
+      value: "<name>",
+      help: "the name of the chart's release, which makes --add an upgrade if the cluster has it",
+      parse: parseObjectName,
+      defaultText: "release",
+    },
     withoutNodes: {
       value: "<selector>",
       help:
@@ -214,7 +220,7 @@ export const bench = defineVerb({
   flagGroups: {
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
-    "Charts and manifests": manifestFlagNames,
+    "Charts and manifests": [...manifestFlagNames, "releaseName"],
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
     "A trace or another file as input": [
       "nodesFile",

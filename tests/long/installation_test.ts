@@ -18,7 +18,7 @@ import { upstreamPrograms } from "./upstream.ts";
  * Each seed draws an application and a namespace with quotas, limits, storage and perhaps an earlier version. `bench
  * --add` answers from kubectl's dump, and then `kubectl apply` installs the application in real Kubernetes. It fits if
  * kubectl succeeds and every pod gets a node. If it does not, no user may be told that it does, whichever kind that
- * user may not list.
+ * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
  */
 
 const seeds = Number(Deno.env.get("INSTALLATION_SEEDS") ?? 20);
@@ -39,6 +39,7 @@ function infoOf({ kind }: KubeObject) {
 class Batch {
   readonly #cluster: RealCluster;
   readonly #directory: string;
+  #podsBefore: readonly Pod[] = [];
 
   constructor(cluster: RealCluster, directory: string) {
     this.#cluster = cluster;
@@ -68,7 +69,13 @@ class Batch {
     // An earlier version may be refused too, and then the cluster has a part of it.
     if (cases.some(({ earlier }) => earlier.length > 0)) await this.#apply(cases.flatMap(({ earlier }) => earlier));
     await cluster.settle();
-    for (const each of cases.flatMap(({ rules }) => rules)) await cluster.client.create(infoOf(each), each);
+    const rules = cases.flatMap((each) => each.rules);
+    if (rules.length > 0) assert.equal(await this.#apply(rules), null);
+    const upgrades = cases.flatMap(({ loss }) => loss?.applied ?? []);
+    if (upgrades.length > 0) await this.#apply(upgrades);
+    for (const each of cases.flatMap(({ loss }) => loss?.deleted ?? [])) {
+      await cluster.client.delete(infoOf(each), each.metadata?.name ?? "", each.metadata?.namespace);
+    }
     for (const { namespace } of cases.filter((each) => each.isNamespaceDeleted)) {
       await cluster.client.delete(infoOf({ kind: "Namespace" }), namespace);
     }
@@ -76,7 +83,13 @@ class Batch {
   }
 
   /** Returns why the application does not run, or null if it does. */
-  async #failureOf({ namespace, application }: Installation, pods: readonly Pod[]): Promise<string | null> {
+  async #failureOf({ namespace, application, loss }: Installation, pods: readonly Pod[]): Promise<string | null> {
+    if (loss !== undefined) {
+      const countIn = (all: readonly Pod[]) =>
+        all.filter(({ metadata, spec }) => metadata?.namespace === namespace && spec?.nodeName).length;
+      const before = countIn(this.#podsBefore);
+      return countIn(pods) >= before ? null : `${countIn(pods)} of ${before} pods have a node again`;
+    }
     const given = must(application.at(-1), "the workload comes last");
     const workload = await this.#cluster.client.get<DaemonSet>(infoOf(given), given.metadata?.name ?? "", namespace)
       .catch(nullIfNotFound);
@@ -92,15 +105,21 @@ class Batch {
   async judge(cases: readonly Installation[]): Promise<{ wrong: string[]; fitting: number }> {
     const dump = await this.#cluster.dump("json");
     const errors: (string | null)[] = [];
-    for (const { application } of cases) errors.push(await this.#apply(application));
+    this.#podsBefore = await this.#cluster.pods();
+    for (const { application, loss } of cases) {
+      if (loss !== undefined) await this.#cluster.removeNodes(loss.selector);
+      errors.push(loss === undefined ? await this.#apply(application) : null);
+    }
     let pods = await this.#cluster.settle();
     let hasWaited = false;
     const wrong: string[] = [];
     let fitting = 0;
     for (const [i, each] of cases.entries()) {
       const objects = objectsAbout(each, JSON.parse(dump).items);
-      const add = [await this.#write("application.json", listOf(each.application))];
-      const answerFor = async (text: string) => await ask({ input: await this.#write("dump.yaml", text), add });
+      const question = each.loss === undefined
+        ? { add: [await this.#write("application.json", listOf(each.application))] }
+        : { withoutNodes: [each.loss.selector] };
+      const answerFor = async (text: string) => await ask({ input: await this.#write("dump.yaml", text), ...question });
       const answer = await answerFor(listOf(objects));
       let failure = errors[i] ?? await this.#failureOf(each, pods);
       if (answer.verdict !== verdictFor(failure) && !hasWaited) {
@@ -118,9 +137,8 @@ class Batch {
         each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets"));
       if (answer.verdict !== verdictFor(failure) && !(mayBeUnknown && answer.verdict === "unknown")) report("", answer);
       if (failure === null) fitting++;
-      for (
-        const { kind, resource } of failure === null || answer.verdict === "fits" ? [] : hiddenResourcesOf(objects)
-      ) {
+      if (failure === null || answer.verdict === "fits" || each.loss !== undefined) continue;
+      for (const { kind, resource } of hiddenResourcesOf(objects)) {
         const gaps = [{ text: `No ${resource}.`, resource, isForbidden: true }];
         const partial = await answerFor(dumpText(objects.filter((one) => one.kind !== kind), { gaps, isListed: true }));
         if (partial.verdict === "fits") report(`, for a user who may not list ${resource}`, partial);
@@ -134,11 +152,12 @@ function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
   return failure === null ? "fits" : "does not fit";
 }
 
-/** Leaves out the objects of the other cases, each of which has its namespace in its name. One of each kind stays. */
+/** Leaves out the objects of the other cases, each of which has its namespace in its name. Some stay, to show that their kinds were listed. */
 function objectsAbout({ namespace }: Installation, all: readonly KubeObject[]): KubeObject[] {
   const isOwn = (each: KubeObject) => [namespace, undefined].includes(/case-\d+/.exec(JSON.stringify(each))?.[0]);
-  const others = ["StorageClass", "PersistentVolumeClaim"].flatMap((kind) =>
-    all.find((each) => each.kind === kind && !isOwn(each)) ?? []
+  const others = ["StorageClass", "PersistentVolumeClaim", "Pod"].flatMap((kind) =>
+    all.find((each) => each.kind === kind && !isOwn(each) && (kind !== "Pod" || getPath(each, "spec", "nodeName"))) ??
+      []
   );
   return [...all.filter(isOwn), ...others];
 }

@@ -17,7 +17,8 @@ import { policyOf } from "../../../apiserver/admission/pod_security/policy.ts";
 import { applyRuntimeClass } from "../../../apiserver/admission/runtime_class.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
-import { namespaceOf } from "../../engine/input/mod.ts";
+import { systemNamespaces } from "../../engine/input/dumps/gaps.ts";
+import { namespaceOf, objectText } from "../../engine/input/mod.ts";
 import { infoOfObject, ofKind } from "../../engine/input/objects.ts";
 import type { Quotas } from "./quotas.ts";
 import { byKey } from "./volumes.ts";
@@ -60,6 +61,14 @@ export function daemonNodesOf(namespace: Readonly<Namespace> | undefined, nodes:
   if (refusal !== undefined) return nodes;
   const matchLabels = pod.spec?.nodeSelector ?? {};
   return nodes.filter(({ metadata }) => matchesLabelSelector({ matchLabels }, metadata?.labels));
+}
+
+/** Every namespace has the account `default`, and every cluster `kube-system`, so these show that a list is whole. */
+export function accountKnowledgeOf(present: ReadonlyMap<string, KubeObject>): (namespace: string) => boolean {
+  const hasNamespace = (name: string) => present.has(objectText("namespace", { name }));
+  return (namespace) =>
+    present.has(objectText("serviceaccount", { namespace, name: "default" })) ||
+    systemNamespaces.every(hasNamespace) && !hasNamespace(namespace);
 }
 
 export class Admission {
@@ -109,7 +118,7 @@ export class Admission {
       this.#validate(pod, owner);
       this.#setPriority(pod);
       const runtimeClass = this.#runtimeClasses.find(({ metadata }) => metadata?.name === pod.spec?.runtimeClassName);
-      applyRuntimeClass(pod, runtimeClass ?? null);
+      if (this.#settings.listedKinds.has("RuntimeClass") || runtimeClass) applyRuntimeClass(pod, runtimeClass ?? null);
       checkLimits(ranges, pods, pod);
       if (namespace !== undefined && pod.spec !== undefined) {
         const { policy } = policyOf(namespace.metadata?.labels ?? {});

@@ -105,7 +105,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   ];
   return {
     verdict: isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
-    summary: [...new Set(sentences)].join(" "),
+    summary: sentences.join(" "),
     ...details,
   };
 }
@@ -144,7 +144,7 @@ function nodeResultsOf({ contents }: Scenario, { simulation, nodeBefore, poolsBy
     pool: poolsByNode?.get(name) ?? poolOf(node),
     zone: zoneOf(node),
     allocatable: resourcesOf(node),
-    requested: sumOf(after.get(name)?.map(({ source }) => requestsOf(source.pod)) ?? []),
+    requested: sumOf(after.get(name)?.map(({ pod }) => requestsOf(pod)) ?? []),
     requestedBefore: sumOf(before.get(name)?.map(({ pod }) => requestsOf(pod)) ?? []),
   }));
 }

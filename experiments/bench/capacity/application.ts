@@ -9,14 +9,13 @@ import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
-import { systemNamespaces } from "../../engine/input/dumps/gaps.ts";
 import { type Assumption, nameOf, namespaceOf, objectText } from "../../engine/input/mod.ts";
 import { assumption, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../input/owners.ts";
 import * as limits from "../limits.ts";
-import { Admission, daemonNodesOf } from "./admission.ts";
+import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf, newPodsOf } from "./new_pods.ts";
@@ -144,14 +143,6 @@ export function withObjects(
       assumptions: [...contents.assumptions, ...assumptions, ...storage.assumptions],
     },
   };
-}
-
-/** Every namespace has the account `default`, and every cluster `kube-system`, so these show that a list is whole. */
-function accountKnowledgeOf(present: ReadonlyMap<string, KubeObject>): (namespace: string) => boolean {
-  const hasNamespace = (name: string) => present.has(objectText("namespace", { name }));
-  return (namespace) =>
-    present.has(objectText("serviceaccount", { namespace, name: "default" })) ||
-    systemNamespaces.every(hasNamespace) && !hasNamespace(namespace);
 }
 
 /** Returns the contents with the pods of the workloads of which the input has only the templates. */

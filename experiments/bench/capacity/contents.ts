@@ -55,7 +55,9 @@ export function contentsOf(input: Input): ClusterContents {
   const given = all.filter(({ kind }) => kind !== "Node" && kind !== "Pod");
   const owners = new Owners(given);
   const pods = active.map((pod) => ({ pod, owner: owners.of(pod), from: pod.spec?.nodeName || null, isNew: false }));
-  const classes = classesOfPods(allPods).filter((each) =>
+  // A dump with a class that every cluster has lists them all, so one that it lacks was deleted.
+  const hasAllClasses = owners.get("PriorityClass", "default", "system-node-critical") !== undefined;
+  const classes = classesOfPods(hasAllClasses ? [] : allPods).filter((each) =>
     !owners.get("PriorityClass", "default", each.metadata?.name ?? "")
   );
   const listedKinds = new Set([...all.map(({ kind = "" }) => kind), ...listedKindsOf(input)]);

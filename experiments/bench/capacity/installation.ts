@@ -18,8 +18,9 @@ import { nodeSelectorsOf } from "./admission.ts";
 import { withObjects } from "./application.ts";
 import { conflictsOf } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
+import { otherReleasesOf, releaseSecretsOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
-import { unreadKindsOfManifests } from "./unread_kinds.ts";
+import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { byKey, standInClass } from "./volumes.ts";
 
 export interface QuestionSetup {
@@ -33,6 +34,7 @@ export interface Installation {
   /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
   readonly remarks: readonly Remark[];
+  readonly decidingResources: ReadonlySet<string>;
 }
 
 const replicatedKinds: readonly string[] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
@@ -44,7 +46,8 @@ export async function install(
   options: QuestionOptions,
   { version, schedulerNames }: QuestionSetup,
 ): Promise<Installation> {
-  const read = await readApplication(contents, options, version);
+  const application = await readApplication(contents, options, version);
+  const read = { ...application, objects: [...await releaseSecretsOf(options), ...application.objects] };
   const given = read.objects.map(({ object }) => object);
   const completed = complete(read, [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)], {
     schedulerNames,
@@ -73,11 +76,12 @@ export async function install(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
+    decidingResources: resourcesDecidingOn(given, contents),
     remarks: [
       ...refusalRemarks([...conflicts.refusals, ...whole.refusals]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
-      ...unreadKindsOfManifests(contents, given).map((text) => ({ verdict: "unknown", text } as const)),
       ...conflicts.remarks,
+      ...otherReleasesOf(given, contents.objects),
       ...isRefused
         ? []
         : remarkOn("fits", "Taken to exist, although the input does not show them", unseen(standIns, contents)),

@@ -119,6 +119,17 @@ Deno.test("an upgrade without replicas keeps the number of the pods, also under 
   assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
 });
 
+Deno.test("the summary names a release of the same chart that the application does not upgrade", async () => {
+  const release = (name: string, chart: string) => {
+    const made = workload("Deployment", name, 1, requesting(1));
+    const labels = { "helm.sh/chart": chart, "app.kubernetes.io/instance": name };
+    return { ...made, metadata: { ...made.metadata, labels } };
+  };
+  const cluster = [...nodes, release("prod", "shop-1.2.0")];
+  assert.match(await add(cluster, [release("release", "shop-1.3.0")]), /^fits.*second installation.*: prod\./);
+  assert.doesNotMatch(await add(cluster, [release("prod", "shop-1.3.0")]), /second installation/);
+});
+
 Deno.test("a node port that another Service has keeps an application out", async () => {
   const service = (name: string) =>
     objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30_080 }] } });
@@ -190,6 +201,7 @@ Deno.test("a kubectl get without -A never fits, if its objects show that", async
 Deno.test("a pod that names no ServiceAccount may project a token, because admission gives it the default one", async () => {
   const volumes = [{ name: "token", projected: { sources: [{ serviceAccountToken: { path: "token" } }] } }];
   assert.match(await add(nodes, [workload("Deployment", "web", 1, requesting(1, { volumes }))]), /^fits/);
+  assert.match(await add(nodes, [objectOf("v1 Pod", "a", { spec: requesting(1, { volumes }) })]), /^fits/);
 });
 
 Deno.test("only on OpenShift does a DaemonSet skip the nodes that its namespace does not select", async () => {

@@ -39,13 +39,14 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const { contents, applied, remarks } = add.length === 0
-    ? { contents: present, applied: new Set<string>(), remarks: [] }
+  const { contents, applied, remarks, decidingResources } = add.length === 0
+    ? { contents: present, applied: new Set<string>(), remarks: [], decidingResources: new Set<string>() }
     : await install(cluster, present, options, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
   const scenario = {
     contents,
     remarks,
+    decidingResources,
     added,
     applied,
     removedNodes,

@@ -86,3 +86,15 @@ export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
       : { ...claimType, metadata: { namespace: namespaceOf(pod), name: claimNameOf(pod, volume) ?? "" }, spec };
   });
 }
+
+/** Returns a successor with the containers that webhooks have added to the running pod, which it will get too. */
+export function withInjectedContainers(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
+  function merged(field: "containers" | "initContainers") {
+    const own = next.spec?.[field] ?? [];
+    return [...own, ...running.spec?.[field]?.filter(({ name }) => !own.some((each) => each.name === name)) ?? []];
+  }
+  return {
+    ...next,
+    spec: { ...next.spec, containers: merged("containers"), initContainers: merged("initContainers") },
+  };
+}

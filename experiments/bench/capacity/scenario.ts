@@ -4,6 +4,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { ownerText } from "../input/owners.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Remark } from "./remark.ts";
+import { Replacements } from "./replacements.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
 export interface Scenario {
@@ -14,6 +15,8 @@ export interface Scenario {
   readonly applied: ReadonlySet<string>;
   /** The summary says these about the application, besides the fate of its pods. */
   readonly remarks: readonly Remark[];
+  /** The resources that decide whether the API takes the application. */
+  readonly decidingResources: ReadonlySet<string>;
   readonly removedNodes: ReadonlySet<string>;
   /** Whether anything but the replay is asked for. */
   readonly hasQuestion: boolean;
@@ -57,6 +60,7 @@ async function play(
 ): Promise<ScenarioResult> {
   const { contents, added, removedNodes, hasQuestion } = scenario;
   const simulation = await Simulation.create(contents, deps);
+  simulation.replacements = new Replacements(contents, deps.features);
   for (const node of contents.nodes) simulation.addNode(node);
   const load = (pod: ClusterPod) => pod.from === null ? simulation.addWaiting(pod) : simulation.addBound(pod, pod.from);
   const present = contents.pods.filter((pod) => !added.has(pod)).map(load);

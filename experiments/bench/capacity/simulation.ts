@@ -16,6 +16,7 @@ import { type StaticListers, staticListers } from "../static_listers.ts";
 import { belongsToNode, type ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import { Provisioner } from "./provisioner.ts";
+import type { Replacements } from "./replacements.ts";
 import { createClaims, type KnownObjects } from "./volumes.ts";
 
 export interface SimulationDeps {
@@ -32,6 +33,8 @@ export interface SimulationDeps {
 /** The present state of a pod, or of the replacement of one. */
 export interface PodState {
   readonly source: ClusterPod;
+  /** The pod as it is now, which differs from that of its source if a replacement is made from a newer template. */
+  pod: Readonly<Pod>;
   state: "bound" | "waiting" | "lost" | "unchecked" | "gone";
   /** It is null unless the pod is bound. */
   node: string | null;
@@ -66,6 +69,8 @@ export class Simulation {
   readonly victims: Victim[] = [];
   readonly nodes = new Map<string, Readonly<Node>>();
   readonly provisioner: Provisioner;
+  /** Without this, the replacement of a pod equals it, and is always admitted. */
+  replacements: Replacements | undefined;
   readonly #deps: SimulationDeps;
   readonly #random: Prng;
   readonly #objects: KnownObjects;
@@ -113,7 +118,7 @@ export class Simulation {
 
   /** Adds a pod that runs on a node, whether or not it fits there. */
   addBound(source: ClusterPod, node: string): PodState {
-    const state: PodState = { source, state: "bound", node, reason: null, isEvicted: false };
+    const state: PodState = { source, pod: source.pod, state: "bound", node, reason: null, isEvicted: false };
     this.pods.push(state);
     const spec = { containers: [], ...source.pod.spec, nodeName: node };
     // Preemption spares the pods that started first. The API has whole seconds, and the seed breaks the ties.
@@ -129,7 +134,14 @@ export class Simulation {
 
   /** Adds a pod that needs a node. The next `settle` tries it. */
   addWaiting(source: ClusterPod): PodState {
-    const state: PodState = { source, state: "waiting", node: null, reason: source.refusal ?? null, isEvicted: false };
+    const state: PodState = {
+      source,
+      pod: source.pod,
+      state: "waiting",
+      node: null,
+      reason: source.refusal ?? null,
+      isEvicted: false,
+    };
     this.pods.push(state);
     if (source.refusal === undefined) this.#unannounced.push(state);
     return state;
@@ -230,11 +242,11 @@ export class Simulation {
     state.reason = this.#scheduler.add(podInfo(this.#register(state, { ...pod, spec })));
   }
 
-  /** Returns the pod as its controller would create it. A pod of the input keeps what webhooks have added to it. */
-  #unboundPodOf({ source }: PodState): Pod {
-    const { deletionTimestamp: _deletionTimestamp, ...metadata } = source.pod.metadata ?? {};
-    const { nodeName, ...spec } = source.pod.spec ?? { containers: [] };
-    const pod = { ...source.pod, metadata, spec, status: {} };
+  /** Returns the pod as its controller would create it. */
+  #unboundPodOf({ source, pod: present }: PodState): Pod {
+    const { deletionTimestamp: _deletionTimestamp, ...metadata } = present.metadata ?? {};
+    const { nodeName, ...spec } = present.spec ?? { containers: [] };
+    const pod = { ...present, metadata, spec, status: {} };
     const isPinned = belongsToNode(source) || source.isNew ||
       Boolean(getPath(source.owner.object, "spec", "template", "spec", "nodeName"));
     return nodeName && isPinned ? pinnedTo(nodeName, pod) : pod;
@@ -288,8 +300,12 @@ export class Simulation {
       return;
     }
     state.state = "waiting";
+    const next = belongsToNode(state.source) ? undefined : this.replacements?.of(state.source, state.pod);
+    state.pod = next?.pod ?? state.pod;
+    state.reason = next?.refusal ?? null;
+    if (next?.refusal !== undefined) return;
     this.#unannounced.push(state);
-    const claims = ephemeralClaimsOf(pod);
+    const claims = ephemeralClaimsOf(state.pod);
     if (claims.length > 0) createClaims(claims, this.#objects).objects.forEach(this.#store.set);
   }
 }

@@ -19,15 +19,15 @@ const onCreation = ["resourcequotas", "limitranges", "namespaces"];
 const unlimitedVolumeTypes = ["nfs", "local", "hostPath"] as const;
 
 /**
- * Returns a sentence for each such kind.
+ * Returns the sentences that name those kinds.
  * @param scheduled the pods to which the answer gives a new node @param preemptors those that preempt another
  */
 export function unreadKindsOf(
-  { contents, added }: Scenario,
+  { contents, added, decidingResources }: Scenario,
   scheduled: readonly ClusterPod[],
   preemptors: ReadonlySet<ClusterPod>,
 ): string[] {
-  if (contents.gaps.length === 0 || scheduled.length === 0) return [];
+  if (contents.gaps.length === 0) return [];
   // A class that neither the pods nor the manifests show has a stand-in with the value 0.
   const knownClasses = new Set([
     ...Object.keys(systemPriorities),
@@ -56,31 +56,34 @@ export function unreadKindsOf(
     }
   }
 
-  // A pod of the cluster has been admitted, so its spec already holds what admission adds.
-  const deciding = new Set(
-    scheduled.flatMap((each) => [...added.has(each) ? decidingOnAdmission(each) : [], ...decidingOnVolumes(each)]),
-  );
+  // A pod of the cluster has been admitted, so its replacement is taken to be, unless the input shows otherwise.
+  const deciding = new Set([
+    ...decidingResources,
+    ...scheduled.flatMap((each) => [...added.has(each) ? decidingOnAdmission(each) : [], ...decidingOnVolumes(each)]),
+  ]);
   // The anti-affinity of a pod that stays keeps other pods away too.
-  if (contents.pods.some(({ pod }) => selectsNamespaces(pod))) deciding.add("namespaces");
-  return contents.gaps.filter(({ resource = "" }) => deciding.has(resource)).map(({ text }) => text);
+  if (scheduled.length > 0 && contents.pods.some(({ pod }) => selectsNamespaces(pod))) deciding.add("namespaces");
+  const gaps = contents.gaps.filter(({ resource = "" }) => resource !== "pods" && deciding.has(resource));
+  const forbidden = gaps.filter(({ isForbidden }) => isForbidden).map(({ resource }) => resource);
+  if (forbidden.length < 2) return gaps.map(({ text }) => text);
+  const others = gaps.filter(({ isForbidden }) => !isForbidden).map(({ text }) => text);
+  return [`The kubeconfig's user may not list ${forbidden.join(", ")}, so none were read.`, ...others];
 }
 
-/** Returns a sentence for each such kind that decides whether the API takes the manifests, or how many pods they get. */
-export function unreadKindsOfManifests({ gaps, pods }: ClusterContents, given: readonly KubeObject[]): string[] {
+/** Returns the resources that decide whether the API takes the manifests, or how many pods they get. */
+export function resourcesDecidingOn(given: readonly KubeObject[], { pods }: ClusterContents): Set<string> {
   const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
   const accounts = byKey(ofKind(given, "ServiceAccount"));
-  function* decidingOn(object: KubeObject): Generator<string | undefined> {
+  function* decidingOn(object: KubeObject): Generator<string> {
     const account = podPartOf(object)?.pod.spec.serviceAccountName || "default";
     if (account !== "default" && !accounts.has(`${namespaceOf(object)}/${account}`)) yield "serviceaccounts";
     if (object.metadata?.namespace !== undefined) yield* onCreation;
     // An update may change an immutable field.
-    if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource, "horizontalpodautoscalers"];
+    if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];
     if (object.kind === "Service" && nodePortsOf(object).length > 0) yield "services";
   }
-  const deciding = new Set(given.flatMap((each) => [...decidingOn(each)]));
-  return gaps.filter(({ resource }) => resource !== undefined && resource !== "pods" && deciding.has(resource))
-    .map(({ text }) => text);
+  return new Set(given.flatMap((each) => [...decidingOn(each)]));
 }
 
 /** Returns whether a required affinity or anti-affinity of the pod depends on the labels of namespaces. */

@@ -8,7 +8,7 @@ import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterPod } from "./contents.ts";
-import { ephemeralClaimsOf } from "./new_pods.ts";
+import { ephemeralClaimsOf, withInjectedContainers } from "./new_pods.ts";
 import { classDefaulterOf } from "./volumes.ts";
 
 export interface WorkloadChange {
@@ -60,7 +60,7 @@ export class Writes {
       const next = this.#admission.prepare(successor, owner);
       return next.refusal !== undefined || needsMore(next.pod, pod) ||
         ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
-        this.#admission.charge(withResourcesOf(next.pod, pod)) !== undefined;
+        this.#admission.charge(withInjectedContainers(next.pod, pod)) !== undefined;
     };
     return new Map(renewed.entries().filter(isOutdated));
   }
@@ -90,16 +90,4 @@ function needsMore(next: Readonly<Pod>, running: Readonly<Pod>): boolean {
   const present = requestsOf(running);
   return Object.entries(requestsOf(next)).some(([name, amount]) => amount > (present[name] ?? 0)) ||
     Object.entries(next.spec?.nodeSelector ?? {}).some(([key, value]) => running.spec?.nodeSelector?.[key] !== value);
-}
-
-/** Returns the successor with the containers that were added to the running pod, which it will get too. */
-function withResourcesOf(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
-  function merged(field: "containers" | "initContainers") {
-    const own = next.spec?.[field] ?? [];
-    return [...own, ...running.spec?.[field]?.filter(({ name }) => !own.some((each) => each.name === name)) ?? []];
-  }
-  return {
-    ...next,
-    spec: { ...next.spec, containers: merged("containers"), initContainers: merged("initContainers") },
-  };
 }

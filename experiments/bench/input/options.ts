@@ -7,6 +7,8 @@ import type { Amounts } from "./shapes.ts";
 export interface QuestionOptions extends ManifestOptions {
   /** Files, directories, kustomizations or charts, or `-`. */
   readonly add?: readonly string[] | undefined;
+  /** The name of the release of a chart among those. */
+  readonly releaseName?: string | undefined;
   /** Label selectors, or lists of names. */
   readonly withoutNodes?: readonly string[] | undefined;
   readonly fewestNodes?: boolean | undefined;

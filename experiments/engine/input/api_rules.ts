@@ -1,7 +1,7 @@
 /** Decodes, defaults and validates objects with the apiserver's own code, without a cluster. */
 import { kindsOf } from "../../../api/kinds/gated.ts";
 import { joinFieldErrors } from "../../../api/field_errors.ts";
-import { clone } from "../../../api/json_value.ts";
+import { asRecord, clone, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf } from "../../../api/resources.ts";
 import { ApiError } from "../../../api/status.ts";
@@ -71,6 +71,8 @@ export class ApiRules {
     if (rules === undefined) return;
     const object = clone(decoded);
     object.metadata = { ...object.metadata, uid: "00000000-0000-4000-8000-000000000000" };
+    // Admission gives a pod its account before the validation, which requires one for a projected token.
+    if (object.kind === "Pod") asRecord(getPath(object, "spec"))["serviceAccountName"] ||= "default";
     rules.prepareForCreate(object);
     const errors = rules.validateCreate(object);
     if (errors.length > 0) throw new ValueError(joinFieldErrors(errors));

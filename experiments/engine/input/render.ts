@@ -17,12 +17,12 @@ const firstMinorWithoutBetas = 26;
 
 /** @throws CliError */
 export async function renderChart(path: string, options: RenderOptions): Promise<SourceObjects> {
-  const { namespace = "default", values = [], set = [], clusterVersion } = options;
+  const { namespace = "default", values = [], set = [], clusterVersion, releaseName = "release" } = options;
   const { files, input } = await helmValuesOf(values);
   // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
   const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
   const args = [
-    ...["template", "release", asOperand(path), "--include-crds", `--namespace=${namespace}`],
+    ...["template", releaseName, asOperand(path), "--include-crds", `--namespace=${namespace}`],
     ...files.map((file) => `--values=${file === "-" ? file : asCsvField(asOperand(file))}`),
   ];
   function renderFor(version: string): Promise<string> {
@@ -47,8 +47,8 @@ export async function renderChart(path: string, options: RenderOptions): Promise
   });
   const given = [...values, ...set.length > 0 ? ["--set"] : []];
   const assumed = given.length === 0
-    ? 'The chart has its default values and the release name "release". --values and --set give other values.'
-    : `The chart has the values of ${given.join(" and ")}, and the release name "release".`;
+    ? `The chart has its default values and the release name "${releaseName}". --values and --set give other values.`
+    : `The chart has the values of ${given.join(" and ")}, and the release name "${releaseName}".`;
   return { objects, assumptions: [{ object: path, field: "", assumed }], isFromHelm: true };
 }
 
@@ -93,7 +93,7 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
     if (code === 0) return stdout;
     const flags = program === "helm" ? "--values and --set give it values; for other flags" : "to give it flags";
     throw usageError(`${what}, and ${program} ${args[0]} fails: ${withoutQuotedValues(stderr.trim())}`, {
-      hint: `${flags}, pipe it in: ${commandText({ program, args })} | ... -f -`,
+      hint: `${flags}, pipe it in and give - as the file: ${commandText({ program, args })} | ...`,
     });
   }
   const [first] = commands;

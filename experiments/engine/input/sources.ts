@@ -17,7 +17,7 @@ import { isManifestName, type Listing, listTree, mentionsObjects } from "./listi
 import { type AcceptOptions, acceptSources, readText } from "./manifests.ts";
 import { someOf, standardInput } from "./objects.ts";
 import { renderChart, renderKustomization } from "./render.ts";
-import type { Assumption, Input, ManifestOptions, RenderOptions, SourceObjects } from "./types.ts";
+import type { Assumption, Input, RenderOptions, SourceObjects } from "./types.ts";
 
 const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const chartName = "Chart.yaml";
@@ -35,8 +35,11 @@ export async function readObjects(
 }
 
 /** Values that no chart takes would leave the user believing that they were judged. @throws CliError */
-export async function requireChartForValues(paths: readonly string[], { values, set }: ManifestOptions): Promise<void> {
-  const flag = values?.length ? "--values" : set?.length ? "--set" : undefined;
+export async function requireChartForValues(
+  paths: readonly string[],
+  { values, set, releaseName }: RenderOptions,
+): Promise<void> {
+  const flag = values?.length ? "--values" : set?.length ? "--set" : releaseName && "--release-name";
   if (flag === undefined) return;
   for (const path of paths) if ((await renderedAt(path))?.by === "helm") return;
   throw usageError(`${flag} needs a chart${paths.length === 0 ? "" : `, and there is none in ${paths.join(", ")}`}`, {

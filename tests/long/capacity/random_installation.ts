@@ -3,6 +3,7 @@ import type { Node, PersistentVolumeClaimSpec, PodSpec, StorageClass } from "../
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import { ofKind } from "../../../experiments/engine/input/objects.ts";
 import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
 import { diskDriver, hostDrivers, zoneLabel } from "./real_storage.ts";
 
@@ -16,6 +17,15 @@ export interface Installation {
   readonly rules: readonly KubeObject[];
   readonly isNamespaceDeleted: boolean;
   readonly application: readonly KubeObject[];
+  /** If this is set, the question is whether the earlier version survives the loss of those nodes. */
+  readonly loss: Loss | undefined;
+}
+
+export interface Loss {
+  readonly selector: string;
+  /** These objects are applied, and then those are deleted, before the dump is made. */
+  readonly applied: readonly KubeObject[];
+  readonly deleted: readonly KubeObject[];
 }
 
 /** The pod templates of the application have this annotation, and those of its earlier version do not. */
@@ -48,6 +58,7 @@ class Draft {
   shape: Shape;
   earlierShape: Shape | undefined;
   isNamespaceDeleted = false;
+  losesNodes = false;
 
   constructor(seed: number) {
     const random = this.random = prng(seed);
@@ -94,9 +105,17 @@ class Draft {
     // The pods of a rollout are not asked about, so the old ones end first.
     const specs: Record<string, object> = {
       Deployment: { replicas, selector, template, strategy: { type: "Recreate" } },
-      StatefulSet: { replicas, selector, template, volumeClaimTemplates, podManagementPolicy: "Parallel" },
+      StatefulSet: {
+        replicas,
+        selector,
+        template,
+        volumeClaimTemplates,
+        podManagementPolicy: "Parallel",
+        ...this.losesNodes && { updateStrategy: { type: "OnDelete" } },
+      },
       DaemonSet: { selector, template },
-      Job: { parallelism: replicas, template },
+      // A Job with retries would wait ten seconds before it replaces a pod.
+      Job: { parallelism: replicas, template, backoffLimit: 0 },
       Pod: pod,
     };
     const group = this.kind === "Pod" ? "" : this.kind === "Job" ? "batch/" : "apps/";
@@ -234,6 +253,18 @@ function autoscaler(draft: Draft): void {
   );
 }
 
+function podSecurity(draft: Draft): void {
+  const labels = { "pod-security.kubernetes.io/enforce": pick(draft.random, ["baseline", "restricted"]) };
+  draft.rules.push({ apiVersion: "v1", kind: "Namespace", metadata: { name: draft.namespace, labels } });
+}
+
+function loss(draft: Draft): void {
+  const isScaled = [...draft.rules, ...draft.others].some(({ kind }) => kind === "HorizontalPodAutoscaler");
+  if (draft.kind === "DaemonSet" || draft.kind === "Pod" || draft.isNamespaceDeleted || isScaled) return;
+  draft.losesNodes = true;
+  draft.earlierShape = { ...draft.shape, cpu: "500m" };
+}
+
 /** Each feature has the percentage of the cases that have it. */
 const features: readonly (readonly [number, (draft: Draft) => void])[] = [
   // A StatefulSet's pods have labels that are longer than its name.
@@ -247,6 +278,8 @@ const features: readonly (readonly [number, (draft: Draft) => void])[] = [
   [35, upgrade],
   [25, autoscaler],
   [4, (draft) => draft.isNamespaceDeleted = draft.earlierShape === undefined],
+  [12, podSecurity],
+  [35, loss],
   [40, projectedToken],
 ];
 
@@ -256,13 +289,20 @@ export function randomInstallation(seed: number): Installation {
   const { namespace, nodes, annotations, present, rules, earlierShape, isNamespaceDeleted } = draft;
   // A dump does not keep every annotation, so only the other fields of a Job change.
   const annotated = { [newVersion]: "true" };
+  const application = draft.objectsOf(draft.shape, annotated);
+  const loss = {
+    selector: `${hostLabel} in (${namespace}-0,${namespace}-1)`,
+    applied: ofKind(application, "StatefulSet"),
+    deleted: draft.random.int(2) === 0 ? ofKind([...present, ...application], "ServiceAccount") : [],
+  };
   return {
+    loss: draft.losesNodes ? loss : undefined,
     namespace,
     nodes,
     present: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations } }, ...present],
     earlier: earlierShape === undefined ? [] : draft.objectsOf(earlierShape, draft.kind === "Job" ? annotated : {}),
     rules,
     isNamespaceDeleted,
-    application: draft.objectsOf(draft.shape, annotated),
+    application,
   };
 }

@@ -1,0 +1,43 @@
+/** Knows what Helm adds to a chart's objects, and how it marks those of a release. */
+import type { KubeObject } from "../../../api/meta.ts";
+import type { ManifestObject } from "../../../cluster/model/mod.ts";
+import { namespaceOf } from "../../engine/input/mod.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
+import { renderedAt } from "../../engine/input/sources.ts";
+import type { QuestionOptions } from "../input/options.ts";
+import { type Remark, remarkOn } from "./remark.ts";
+
+/** Helm stores each revision of a release in a new Secret, which counts against the namespace's quota. */
+export async function releaseSecretsOf(
+  { add = [], namespace = "default" }: QuestionOptions,
+): Promise<ManifestObject[]> {
+  const secrets: ManifestObject[] = [];
+  for (const file of add) {
+    if ((await renderedAt(file))?.by !== "helm") continue;
+    const metadata = { namespace, name: `sh.helm.release.v1.new-${secrets.length + 1}` };
+    secrets.push({ file, object: { apiVersion: "v1", kind: "Secret", metadata } });
+  }
+  return secrets;
+}
+
+/** Names the releases that the namespace has of an added chart, since the user may have meant to upgrade one. */
+export function otherReleasesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
+  const own = given.flatMap((each) => releaseOf(each) ?? []);
+  const charts = new Set(own.map(({ chart }) => chart));
+  const names = new Set(own.map(({ name }) => name));
+  const others = cluster.flatMap((each) => releaseOf(each) ?? [])
+    .filter(({ chart, name }) => charts.has(chart) && !names.has(name)).map(({ name }) => name);
+  const lead =
+    "This is a second installation, and no upgrade (--release-name) of the namespace's release of that chart";
+  return remarkOn("fits", lead, others);
+}
+
+/** Reads a workload's labels, in Helm's present or earlier convention. A chart is named with its namespace. */
+function releaseOf(object: KubeObject): { readonly chart: string; readonly name: string } | undefined {
+  const { labels = {} } = object.metadata ?? {};
+  const chart = (labels["helm.sh/chart"] ?? labels["chart"])?.replace(/-v?\d+\.\d+.*/, "") ??
+    labels["app.kubernetes.io/name"];
+  const name = labels["app.kubernetes.io/instance"] ?? labels["release"];
+  const isKnown = podPartOf(object) !== undefined && chart !== undefined && name !== undefined;
+  return isKnown ? { chart: `${namespaceOf(object)}/${chart}`, name } : undefined;
+}

@@ -1,0 +1,91 @@
+/** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
+import type { Job, Pod, StatefulSet } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import type { Features } from "../../../api/versions/mod.ts";
+import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../../controllers/core/stateful_pods.ts";
+import { nameOf } from "../../engine/input/mod.ts";
+import { ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
+import { accountKnowledgeOf, Admission, type AdmittedPod } from "./admission.ts";
+import type { ClusterContents, ClusterPod } from "./contents.ts";
+import { withInjectedContainers } from "./new_pods.ts";
+import { Quotas } from "./quotas.ts";
+
+/** This is the API's default. */
+const defaultBackoffLimit = 6;
+
+export class Replacements {
+  readonly #objects: ReadonlyMap<string, KubeObject>;
+  readonly #quotas: Quotas;
+  readonly #admission: Admission;
+  /** The number of evicted pods of each Job. */
+  readonly #failures = new Map<KubeObject, number>();
+
+  constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
+    this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
+    const present = pods.filter(({ refusal }) => refusal === undefined).map(({ pod }) => pod);
+    const reported = ofKind(objects, "ResourceQuota");
+    this.#quotas = new Quotas(objects, { present, reported, ended: replaced.map(({ pod }) => pod) });
+    const knowsAccountsOf = accountKnowledgeOf(this.#objects);
+    this.#admission = new Admission(objects, { features, listedKinds, quotas: this.#quotas, knowsAccountsOf });
+  }
+
+  /**
+   * Returns the replacement, which keeps what webhooks have added to the pod. It is admitted anew, because the rules of
+   * the namespace may have changed. @param pod the one that is evicted, which may be a replacement itself
+   */
+  of({ owner }: ClusterPod, pod: Readonly<Pod>): AdmittedPod {
+    const controller = this.#objects.get(ownerNameOf(pod));
+    const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job) : undefined;
+    this.#quotas.release(pod);
+    if (failure !== undefined) return { pod, refusal: failure };
+    const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
+    const successor = successorOf(pod, controller);
+    const same = successor !== undefined && isOutdated(pod, controller)
+      ? undefined
+      : this.#admission.prepare({ ...pod, spec }, owner);
+    // The template may get other defaults than the pod once did, and be admitted where the pod is not.
+    const next = same !== undefined && (same.refusal === undefined || successor === undefined)
+      ? same
+      : this.#admission.prepare(withInjectedContainers(successor ?? pod, pod), owner);
+    if (pod.spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= pod.spec.overhead;
+    const refusal = next.refusal ?? this.#admission.charge(next.pod);
+    return refusal === undefined ? next : { pod: next.pod, refusal };
+  }
+
+  /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */
+  #failureOf(job: Job): string | undefined {
+    const { podFailurePolicy, backoffLimitPerIndex, backoffLimit = defaultBackoffLimit } = job.spec ?? {};
+    const { action = "Count" } =
+      podFailurePolicy?.rules.find(({ onPodConditions }) =>
+        onPodConditions?.some(({ type, status = "True" }) => type === "DisruptionTarget" && status === "True")
+      ) ?? {};
+    if (action === "Ignore") return undefined;
+    const evicted = (this.#failures.get(job) ?? 0) + 1;
+    this.#failures.set(job, evicted);
+    if (action !== "Count") return `its Job's podFailurePolicy answers a disruption with ${action}`;
+    if (backoffLimitPerIndex === 0) return "its index fails, because the Job's backoffLimitPerIndex is 0";
+    const isOver = (job.status?.failed ?? 0) + evicted > backoffLimit;
+    return isOver ? `its Job fails, because the lost pods exceed its backoffLimit of ${backoffLimit}` : undefined;
+  }
+}
+
+/** Returns whether a StatefulSet would make the pod from a newer template, as during an update. */
+function isOutdated(pod: Readonly<Pod>, controller: KubeObject | undefined): boolean {
+  if (controller?.kind !== "StatefulSet") return false;
+  const set = controller as StatefulSet;
+  const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1;
+  const revision = set.status?.updateRevision;
+  return ordinal >= firstOrdinal(set) + (set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0) &&
+    revision !== undefined && revisionOf(pod) !== "" && revisionOf(pod) !== revision;
+}
+
+/** Returns the pod that the controller's template gives, or undefined if the input lacks the template. */
+function successorOf(pod: Readonly<Pod>, controller: KubeObject | undefined): Pod | undefined {
+  // A stand-in for a controller has no UID, and a template without meaning.
+  const template = controller?.metadata?.uid === undefined ? undefined : podPartOf(controller)?.pod;
+  if (template === undefined || controller?.kind === "DaemonSet") return undefined;
+  if (controller?.kind !== "StatefulSet") return { ...pod, spec: template.spec };
+  const set = controller as StatefulSet;
+  const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "");
+  return ordinal === undefined ? undefined : statefulPod(set, ordinal, template, set.status?.updateRevision ?? "");
+}
