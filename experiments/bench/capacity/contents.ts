@@ -44,6 +44,11 @@ export function belongsToNode({ owner }: ClusterPod): boolean {
   return owner.managedBy === "kubelet" || owner.managedBy === "controller" && owner.kind === "DaemonSet";
 }
 
+/** Most controllers have already replaced a terminating pod. A StatefulSet waits until it is gone. */
+export function isEnding({ pod, owner }: ClusterPod): boolean {
+  return pod.metadata?.deletionTimestamp !== undefined && owner.kind !== "StatefulSet";
+}
+
 /** @throws CliError for a node or a pod that no scheduler could read */
 export function contentsOf(input: Input): ClusterContents {
   for (const each of input.objects) refuseUnreadable(each.object, placeOf(each));

@@ -7,6 +7,7 @@ import type {
   PodTemplateSpec,
   StatefulSet,
 } from "../../../api/gen/types.ts";
+import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podTemplateHash } from "../../../api/pods.ts";
 import { replicaSets } from "../../../api/resources.ts";
@@ -19,6 +20,7 @@ import { podPartOf } from "../../engine/input/objects.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { daemonPodsOf } from "../input/node_pods.ts";
 import { selectorHolder, selectorOf, templateHashLabel } from "../input/owners.ts";
+import { requestsOf } from "./amounts.ts";
 
 export interface NewPods {
   readonly pods: readonly Pod[];
@@ -97,4 +99,25 @@ export function withInjectedContainers(next: Readonly<Pod>, running: Readonly<Po
     ...next,
     spec: { ...next.spec, containers: merged("containers"), initContainers: merged("initContainers") },
   };
+}
+
+/** A running pod may have more than its template says, such as a sidecar that a webhook has added. */
+export function needsMore(next: Readonly<Pod>, running: Readonly<Pod>): boolean {
+  const present = requestsOf(running);
+  return Object.entries(requestsOf(next)).some(([name, amount]) => amount > (present[name] ?? 0)) ||
+    Object.entries(next.spec?.nodeSelector ?? {}).some(([key, value]) => running.spec?.nodeSelector?.[key] !== value);
+}
+
+/** Returns the pod without the requests and limits that LimitRanger's annotation lists, or itself if it has none. */
+export function withoutDefaultResources(pod: Readonly<Pod>): Readonly<Pod> {
+  const text = pod.metadata?.annotations?.["kubernetes.io/limit-ranger"];
+  if (text === undefined) return pod;
+  const copy: Pod = clone(pod);
+  const containers = [...copy.spec?.containers ?? [], ...copy.spec?.initContainers ?? []];
+  for (const entry of text.split(/[:;] /)) {
+    const [, names = "", kind, container] = /^(.+) (request|limit) for (?:init )?container (\S+)$/.exec(entry) ?? [];
+    const { requests, limits } = containers.find(({ name }) => name === container)?.resources ?? {};
+    for (const name of names.split(", ")) delete (kind === "request" ? requests : limits)?.[name];
+  }
+  return copy;
 }

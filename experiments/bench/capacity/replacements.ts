@@ -2,12 +2,13 @@
 import type { Job, Pod, StatefulSet } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
+import { priorIndexFailures } from "../../../controllers/core/job_failures.ts";
 import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../../controllers/core/stateful_pods.ts";
-import { nameOf } from "../../engine/input/mod.ts";
+import { nameOf, objectText } from "../../engine/input/mod.ts";
 import { ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
-import { accountKnowledgeOf, Admission, type AdmittedPod } from "./admission.ts";
-import type { ClusterContents, ClusterPod } from "./contents.ts";
-import { withInjectedContainers } from "./new_pods.ts";
+import { Admission, type AdmittedPod } from "./admission.ts";
+import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
+import { needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
 import { Quotas } from "./quotas.ts";
 
 /** This is the API's default. */
@@ -17,43 +18,67 @@ export class Replacements {
   readonly #objects: ReadonlyMap<string, KubeObject>;
   readonly #quotas: Quotas;
   readonly #admission: Admission;
+  /** The pods that count against the quotas. */
+  readonly #charged: Set<ClusterPod>;
   /** The number of evicted pods of each Job. */
   readonly #failures = new Map<KubeObject, number>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
-    const present = pods.filter(({ refusal }) => refusal === undefined).map(({ pod }) => pod);
+    this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each)));
+    const present = [...this.#charged].map(({ pod }) => pod);
+    const ended = [...replaced, ...pods.filter(isEnding)].map(({ pod }) => pod);
     const reported = ofKind(objects, "ResourceQuota");
-    this.#quotas = new Quotas(objects, { present, reported, ended: replaced.map(({ pod }) => pod) });
-    const knowsAccountsOf = accountKnowledgeOf(this.#objects);
+    this.#quotas = new Quotas(objects, { present, reported, ended });
+    // A pod that ran has had its account, so only the input's own list of them shows that it is gone.
+    const knowsAccountsOf = (namespace: string) =>
+      listedKinds.has("ServiceAccount") &&
+      this.#objects.has(objectText("serviceaccount", { namespace, name: "default" }));
     this.#admission = new Admission(objects, { features, listedKinds, quotas: this.#quotas, knowsAccountsOf });
+  }
+
+  /** Gives back the quota of a pod that ends. @param pod the source's present pod, which may be a replacement */
+  release(source: ClusterPod, pod: Readonly<Pod>): void {
+    if (this.#charged.delete(source)) this.#quotas.release(pod);
   }
 
   /**
    * Returns the replacement, which keeps what webhooks have added to the pod. It is admitted anew, because the rules of
    * the namespace may have changed. @param pod the one that is evicted, which may be a replacement itself
    */
-  of({ owner }: ClusterPod, pod: Readonly<Pod>): AdmittedPod {
+  of(source: ClusterPod, pod: Readonly<Pod>): AdmittedPod {
+    const { owner } = source;
     const controller = this.#objects.get(ownerNameOf(pod));
-    const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job) : undefined;
-    this.#quotas.release(pod);
+    const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
+    this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure };
     const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
     const successor = successorOf(pod, controller);
     const same = successor !== undefined && isOutdated(pod, controller)
       ? undefined
-      : this.#admission.prepare({ ...pod, spec }, owner);
+      : this.#prepareAgain({ ...pod, spec }, owner);
     // The template may get other defaults than the pod once did, and be admitted where the pod is not.
     const next = same !== undefined && (same.refusal === undefined || successor === undefined)
       ? same
       : this.#admission.prepare(withInjectedContainers(successor ?? pod, pod), owner);
     if (pod.spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= pod.spec.overhead;
     const refusal = next.refusal ?? this.#admission.charge(next.pod);
-    return refusal === undefined ? next : { pod: next.pod, refusal };
+    if (refusal !== undefined) return { pod: next.pod, refusal };
+    this.#charged.add(source);
+    return next;
+  }
+
+  /** A LimitRange's present defaults count only if they are larger, because a webhook may have raised the pod's. */
+  #prepareAgain(pod: Readonly<Pod>, owner: object): AdmittedPod {
+    const same = this.#admission.prepare(pod, owner);
+    const bare = withoutDefaultResources(pod);
+    if (bare === pod) return same;
+    const defaulted = this.#admission.prepare(bare, owner);
+    return needsMore(defaulted.pod, same.pod) ? defaulted : same;
   }
 
   /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */
-  #failureOf(job: Job): string | undefined {
+  #failureOf(job: Job, pod: Readonly<Pod>): string | undefined {
     const { podFailurePolicy, backoffLimitPerIndex, backoffLimit = defaultBackoffLimit } = job.spec ?? {};
     const { action = "Count" } =
       podFailurePolicy?.rules.find(({ onPodConditions }) =>
@@ -63,7 +88,9 @@ export class Replacements {
     const evicted = (this.#failures.get(job) ?? 0) + 1;
     this.#failures.set(job, evicted);
     if (action !== "Count") return `its Job's podFailurePolicy answers a disruption with ${action}`;
-    if (backoffLimitPerIndex === 0) return "its index fails, because the Job's backoffLimitPerIndex is 0";
+    if (priorIndexFailures(pod).counted >= (backoffLimitPerIndex ?? Infinity)) {
+      return `its index fails, because it exceeds the Job's backoffLimitPerIndex of ${backoffLimitPerIndex}`;
+    }
     const isOver = (job.status?.failed ?? 0) + evicted > backoffLimit;
     return isOver ? `its Job fails, because the lost pods exceed its backoffLimit of ${backoffLimit}` : undefined;
   }

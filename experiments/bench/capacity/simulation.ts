@@ -13,7 +13,7 @@ import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { pinnedTo } from "../input/node_pods.ts";
 import { tieBreakKey } from "../pod_log.ts";
 import { type StaticListers, staticListers } from "../static_listers.ts";
-import { belongsToNode, type ClusterPod } from "./contents.ts";
+import { belongsToNode, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import { Provisioner } from "./provisioner.ts";
 import type { Replacements } from "./replacements.ts";
@@ -160,7 +160,10 @@ export class Simulation {
       names.has(
         each.node ?? (each.state === "waiting" && belongsToNode(each.source) && targetNode(each.source.pod) || ""),
       );
-    for (const state of order(this.pods.filter(isAffected))) {
+    const affected = order(this.pods.filter(isAffected));
+    // A controller tries again until the quota has room, so all these pods have ended by then.
+    for (const { source, pod } of affected) this.replacements?.release(source, pod);
+    for (const state of affected) {
       if (belongsToNode(state.source)) this.end(state);
       else this.#evict(state);
     }
@@ -289,12 +292,10 @@ export class Simulation {
   }
 
   #evict(state: PodState): void {
-    const { pod, owner } = state.source;
-    // Most controllers have already replaced a terminating pod. A StatefulSet waits until it is gone.
-    if (pod.metadata?.deletionTimestamp !== undefined && owner.kind !== "StatefulSet") return this.end(state);
+    if (isEnding(state.source)) return this.end(state);
     this.#withdraw(state);
     state.isEvicted = true;
-    if (owner.managedBy === "nobody") {
+    if (state.source.owner.managedBy === "nobody") {
       state.state = "lost";
       state.reason = "it has no controller, so nothing replaces it";
       return;

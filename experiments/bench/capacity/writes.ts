@@ -6,9 +6,8 @@ import { splitKey } from "../../../client/cache.ts";
 import { nameOf, objectText } from "../../engine/input/mod.ts";
 import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
-import { requestsOf } from "./amounts.ts";
 import type { ClusterPod } from "./contents.ts";
-import { ephemeralClaimsOf, withInjectedContainers } from "./new_pods.ts";
+import { ephemeralClaimsOf, needsMore, withInjectedContainers } from "./new_pods.ts";
 import { classDefaulterOf } from "./volumes.ts";
 
 export interface WorkloadChange {
@@ -83,11 +82,4 @@ export class Writes {
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
   }
-}
-
-/** A running pod may have more than its template says, such as a sidecar that a webhook has added. */
-function needsMore(next: Readonly<Pod>, running: Readonly<Pod>): boolean {
-  const present = requestsOf(running);
-  return Object.entries(requestsOf(next)).some(([name, amount]) => amount > (present[name] ?? 0)) ||
-    Object.entries(next.spec?.nodeSelector ?? {}).some(([key, value]) => running.spec?.nodeSelector?.[key] !== value);
 }

@@ -18,6 +18,7 @@ const readAnnotations: readonly string[] = [
   "container.apparmor.security.beta.kubernetes.io/*",
   "container.seccomp.security.alpha.kubernetes.io/*",
   "kubernetes.io/enforce-mountable-secrets",
+  "kubernetes.io/limit-ranger",
   "kubernetes.io/service-account.*",
   "openshift.io/node-selector",
   "rbac.authorization.kubernetes.io/autoupdate",
