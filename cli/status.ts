@@ -12,7 +12,14 @@ import {
   withLeaders,
 } from "../cluster/operations/control/mod.ts";
 import type { MachineRow } from "../cluster/operations/machines/mod.ts";
-import { balancerUrl, type ClusterSpec, instancesOf, instancesOfKind, isWorkerOnly } from "../cluster/model/mod.ts";
+import {
+  balancerUrl,
+  type ClusterSpec,
+  instancesOf,
+  instancesOfKind,
+  isRootless,
+  isWorkerOnly,
+} from "../cluster/model/mod.ts";
 import { hostSystem, residentBytes } from "../cluster/system/mod.ts";
 import type { ScheduledBackups } from "./backup_schedule.ts";
 import { formatMegabytes, table } from "./output.ts";
@@ -114,6 +121,9 @@ function etcdTls(spec: ClusterSpec): EtcdTls | null {
 }
 
 export function etcdctlHint(spec: ClusterSpec): string {
+  if (isRootless(spec) && spec.store === undefined) {
+    return "etcd API: not reachable from outside a rootless cluster. A cluster with --runtime hollow serves it on the host.";
+  }
   const tls = etcdTls(spec);
   const files = tls === null ? "" : ` --cacert=${tls.caFile} --cert=${tls.certFile} --key=${tls.keyFile}`;
   return `etcd API: ETCDCTL_API=3 etcdctl --endpoints=${
