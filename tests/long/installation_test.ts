@@ -9,7 +9,7 @@ import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts
 import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
 import { dumpText } from "../../experiments/engine/input/mod.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
-import { type Installation, newVersion, randomInstallation } from "./capacity/random_installation.ts";
+import { type Installation, newVersion, randomInstallation, unusualPort } from "./capacity/random_installation.ts";
 import { RealCluster } from "./capacity/real_cluster.ts";
 import { hostDrivers } from "./capacity/real_storage.ts";
 import { upstreamPrograms } from "./upstream.ts";
@@ -133,8 +133,10 @@ class Batch {
             `\n  Kubernetes: ${failure ?? "it fits"}`,
         );
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
-      const mayBeUnknown = each.earlier.length > 0 &&
-        each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets"));
+      const mayBeUnknown = each.earlier.length > 0 && each.rules.some((rule) =>
+            getPath(rule, "spec", "hard", "secrets")
+          ) ||
+        JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
       if (answer.verdict !== verdictFor(failure) && !(mayBeUnknown && answer.verdict === "unknown")) report("", answer);
       if (failure === null) fitting++;
       if (failure === null || answer.verdict === "fits" || each.loss !== undefined) continue;

@@ -9,6 +9,7 @@ import { nameOf } from "../../engine/input/mod.ts";
 import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import { requestsOf } from "./amounts.ts";
+import { isHook, managingReleaseOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { byKey } from "./volumes.ts";
 
@@ -28,11 +29,15 @@ export function conflictsOf(given: readonly KubeObject[], cluster: readonly Kube
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
   const sketched: string[] = [];
+  const taken: string[] = [];
   for (const object of given) {
     const before = byName.get(nameOf(object));
     // Helm deletes a hook before it creates it again.
-    const isHook = object.metadata?.annotations?.["helm.sh/hook"] !== undefined;
-    if (before === undefined || before.apiVersion !== object.apiVersion || isHook) continue;
+    if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) continue;
+    const holder = managingReleaseOf(before);
+    if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
+      taken.push(`${nameOf(object)} (${holder})`);
+    }
     const reason = object.kind === "Pod"
       ? changedRequestsOf(object as Pod, before as Pod)
       : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
@@ -43,6 +48,12 @@ export function conflictsOf(given: readonly KubeObject[], cluster: readonly Kube
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
   const remarks = [
+    ...remarkOn("unknown", "Labelled as another release's, which Helm would refuse to take over", taken),
+    ...remarkOn(
+      "unknown",
+      "Node ports outside the default range, which the API probably refuses",
+      unusualPortsOf(given, cluster),
+    ),
     ...remarkOn("fits", lead, recreated),
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
@@ -106,6 +117,16 @@ function growthErrorOf(
 export function nodePortsOf({ spec }: Readonly<Service>): number[] {
   return [...spec?.ports?.map(({ nodePort }) => nodePort) ?? [], spec?.healthCheckNodePort].flatMap((port) =>
     port || []
+  );
+}
+
+/** A dump does not show the range of node ports, unless a Service has one beyond the default range. */
+function unusualPortsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
+  const used = ofKind<Service>(cluster, "Service").flatMap(nodePortsOf);
+  const least = used.reduce((a, b) => Math.min(a, b), 30_000);
+  const most = used.reduce((a, b) => Math.max(a, b), 32_767);
+  return ofKind<Service>(given, "Service").flatMap(nodePortsOf).filter((port) => port < least || port > most).map(
+    String,
   );
 }
 

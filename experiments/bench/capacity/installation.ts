@@ -8,7 +8,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import { complete, type Input, nameOf, namespaceOf, objectText, readObjects } from "../../engine/input/mod.ts";
-import { isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { infoOfObject, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { referencesOf } from "../../engine/input/stand_ins.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
@@ -18,7 +18,7 @@ import { nodeSelectorsOf } from "./admission.ts";
 import { withObjects } from "./application.ts";
 import { conflictsOf } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
-import { otherReleasesOf, releaseSecretsOf } from "./releases.ts";
+import { otherReleasesOf, readAsHelmWould, releaseSecretsOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { byKey, standInClass } from "./volumes.ts";
@@ -81,6 +81,9 @@ export async function install(
       ...refusalRemarks([...conflicts.refusals, ...whole.refusals]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
       ...conflicts.remarks,
+      ...upgraded.size > 0
+        ? []
+        : remarkOn("fits", "Cluster-wide objects that are taken to be new", unlistedClusterObjectsOf(given, contents)),
       ...otherReleasesOf(given, contents.objects),
       ...isRefused
         ? []
@@ -103,7 +106,12 @@ async function readApplication(
   const { add: paths = [] } = options;
   const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
   const clusterVersion = newestKubeletOf(contents.nodes);
-  const read = await readObjects(paths.map((path) => ({ path })), version, { ...options, existing, clusterVersion });
+  const sources = paths.map((path) => ({ path }));
+  const read = await readAsHelmWould(
+    paths,
+    contents,
+    (more) => readObjects(sources, version, { ...options, existing, clusterVersion, ...more }),
+  );
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
     const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
@@ -146,6 +154,14 @@ function refusalRemarks([first, ...others]: readonly string[]): Remark[] {
 function unseen(standIns: readonly KubeObject[], { pods }: ClusterContents): string[] {
   const used = new Set(pods.filter(({ from }) => from !== null).flatMap(({ pod }) => namesUsedBy(pod)));
   return standIns.map(nameOf).filter((name) => !used.has(name));
+}
+
+/** Helm refuses to take over an object of another release, such as an IngressClass, and few dumps would show one. */
+function unlistedClusterObjectsOf(given: readonly KubeObject[], { listedKinds }: ClusterContents): string[] {
+  return given.filter((each) =>
+    infoOfObject(each)?.namespaced === false && !listedKinds.has(each.kind ?? "") &&
+    each.metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm"
+  ).map(nameOf);
 }
 
 function namesUsedBy(pod: Readonly<Pod>): string[] {

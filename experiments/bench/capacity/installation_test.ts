@@ -130,6 +130,39 @@ Deno.test("the summary names a release of the same chart that the application do
   assert.doesNotMatch(await add(cluster, [release("prod", "shop-1.3.0")]), /second installation/);
 });
 
+Deno.test("an upgrade has the hooks of helm upgrade, and an installation those of helm install", async () => {
+  const hook = (name: string) =>
+    objectOf("batch/v1 Job", "", {
+      metadata: { name, annotations: { "helm.sh/hook": name } },
+      spec: { template: { spec: requesting(9, { restartPolicy: "Never" }) } },
+    });
+  const installed = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1))];
+  assert.match(await add(nodes, [web, hook("pre-upgrade")]), /^fits/);
+  assert.match(await add(nodes, [web, hook("pre-install")]), /^does not fit/);
+  assert.match(await add(installed, [web, hook("pre-upgrade")]), /^does not fit/);
+  assert.match(await add(installed, [web, hook("pre-install")]), /^fits/);
+});
+
+Deno.test("the summary doubts an unusual node port, and an object that another release may have", async () => {
+  const service = (name: string, nodePort: number) =>
+    objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
+  assert.match(await add(nodes, [web, service("a", 443)]), /^unknown: Node ports outside .*: 443\./);
+  assert.match(await add([...nodes, service("b", 80)], [web, service("a", 443)]), /^fits/);
+  const ingressClass = (release: string) =>
+    objectOf("networking.k8s.io/v1 IngressClass", "", {
+      metadata: {
+        name: "a",
+        labels: { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": release },
+      },
+      spec: { controller: "example.com/a" },
+    });
+  assert.match(await add(nodes, [web, ingressClass("new")]), /^fits.*taken to be new: ingressclass\/a/);
+  assert.match(
+    await add([...nodes, ingressClass("old")], [web, ingressClass("new")]),
+    /^unknown.*ingressclass\/a \(old\)/,
+  );
+});
+
 Deno.test("a node port that another Service has keeps an application out", async () => {
   const service = (name: string) =>
     objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30_080 }] } });

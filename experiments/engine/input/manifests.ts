@@ -21,6 +21,8 @@ const removedKinds = /^(policy\/v1beta1 PodSecurityPolicy|extensions\/v1beta1 (P
 export interface AcceptOptions extends Pick<ManifestOptions, "namespace"> {
   /** The objects that the cluster has, whose names `generateName` must not take. */
   readonly existing?: readonly KubeObject[];
+  /** The commands of Helm whose hooks are kept. By default that is only `install`. */
+  readonly hookedCommands?: readonly ("install" | "upgrade")[];
 }
 
 /**
@@ -32,7 +34,7 @@ export async function acceptSources<Source extends ManifestSource>(
   sources: readonly Source[],
   readSource: (source: Source) => Promise<SourceObjects>,
   version: VersionSettings,
-  { namespace, existing = [] }: AcceptOptions = {},
+  { namespace, existing = [], hookedCommands = ["install"] }: AcceptOptions = {},
 ): Promise<Input> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
@@ -43,7 +45,7 @@ export async function acceptSources<Source extends ManifestSource>(
 
   function add(given: ManifestObject): void {
     try {
-      const object = accept(given.object, rules, assumptions);
+      const object = accept(given.object, rules, assumptions, hookedCommands);
       if (object === null) return;
       const key = `${groupOf(object)} ${nameOf(object)}`;
       const earlier = byName.get(key);
@@ -103,8 +105,13 @@ export function refuseProblems(problems: readonly string[]): void {
 }
 
 /** Returns the object to apply, or null if it is left out. @throws ValueError */
-function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[]): KubeObject | null {
-  const omission = omissionOf(given, rules);
+function accept(
+  given: KubeObject,
+  rules: ApiRules,
+  assumptions: Assumption[],
+  commands: readonly string[],
+): KubeObject | null {
+  const omission = omissionOf(given, rules, commands);
   if (omission !== null) {
     assumptions.push(assumption({ ...given, metadata: asRecord(given.metadata) }, "", omission));
     return null;
@@ -127,13 +134,19 @@ function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[]): 
   return object;
 }
 
-function omissionOf(object: KubeObject, rules: ApiRules): string | null {
+function omissionOf(object: KubeObject, rules: ApiRules, commands: readonly string[]): string | null {
   if (removedKinds.test(`${object.apiVersion} ${object.kind}`)) {
     return `It is left out, because Kubernetes ${rules.features.version} does not serve ${object.apiVersion}.`;
   }
+  return hookOmissionOf(object, commands);
+}
+
+/** Returns why an object is left out if it is a hook that none of these commands of Helm creates, or else null. */
+export function hookOmissionOf(object: KubeObject, commands: readonly string[]): string | null {
   const hooks = text(getPath(object, "metadata", "annotations", "helm.sh/hook")).split(",").map((each) => each.trim());
-  if (hooks.join("") === "" || hooks.some((each) => each.endsWith("-install"))) return null;
-  return `It is left out, because helm install does not create a hook for ${hooks.join(", ")}.`;
+  const isCreated = hooks.some((each) => commands.some((command) => each.endsWith(`-${command}`)));
+  if (hooks.join("") === "" || isCreated) return null;
+  return `It is left out, because helm ${commands[0]} does not create a hook for ${hooks.join(", ")}.`;
 }
 
 /** A custom resource's group has a dot, so any other unknown kind is a mistake. @throws ValueError */

@@ -23,6 +23,7 @@ export async function renderChart(path: string, options: RenderOptions): Promise
   const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
   const args = [
     ...["template", releaseName, asOperand(path), "--include-crds", `--namespace=${namespace}`],
+    ...options.isUpgrade ? ["--is-upgrade"] : [],
     ...files.map((file) => `--values=${file === "-" ? file : asCsvField(asOperand(file))}`),
   ];
   function renderFor(version: string): Promise<string> {

@@ -44,6 +44,8 @@ export interface ManifestOptions {
 }
 
 export interface RenderOptions extends ManifestOptions {
+  /** Whether a chart is rendered as for `helm upgrade`. */
+  readonly isUpgrade?: boolean | undefined;
   /** The name of a chart's release. Default `release`. */
   readonly releaseName?: string | undefined;
   /** The version of the cluster into which a chart would be installed, such as `v1.29.3-eks-1`. */

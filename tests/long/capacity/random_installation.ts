@@ -31,6 +31,9 @@ export interface Loss {
 /** The pod templates of the application have this annotation, and those of its earlier version do not. */
 export const newVersion = "example.com/new";
 
+/** The API refuses this node port, but no dump shows its range. */
+export const unusualPort = 8_080;
+
 const kinds = ["Deployment", "Deployment", "StatefulSet", "StatefulSet", "DaemonSet", "Job", "Pod"];
 const tenantLabel = "example.com/tenant";
 
@@ -212,7 +215,9 @@ function service(draft: Draft): void {
   const first = 30_100 + Number(/\d+$/.exec(draft.namespace)?.[0]) % 1_000 * 2;
   const on = (nodePort: number) => ({ spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
   draft.present.push(draft.object("v1 Service", "other", on(first)));
-  draft.others.push(draft.object("v1 Service", "own", on(first + Math.min(1, draft.random.int(3)))));
+  draft.others.push(
+    draft.object("v1 Service", "own", on(pick(draft.random, [first, first + 1, first + 1, first + 1, unusualPort]))),
+  );
 }
 
 function serviceAccount(draft: Draft): void {
