@@ -3,6 +3,7 @@ import { stringifyWithBigints } from "./codec/json.ts";
 import { findCondition } from "./conditions.ts";
 import type {
   Container,
+  ContainerStatus,
   ObjectMeta,
   OwnerReference,
   Pod,
@@ -13,6 +14,7 @@ import type {
   Taint,
   Toleration,
 } from "./gen/types.ts";
+import { equalJson } from "./json_value.ts";
 import { isFromTheFuture, parseTime } from "./time.ts";
 import { addQuantities, compareQuantities, parseQuantity, type Quantity } from "./quantity.ts";
 
@@ -50,6 +52,47 @@ export function podRequests(pod: Pod): Map<string, Quantity> {
   }
   addList(total, spec.overhead);
   return total;
+}
+
+/**
+ * Returns the pod with the resources that its containers hold during a resize: the larger of the spec's and the
+ * status's, or those of the status alone if the resize is infeasible. It returns the same object if they do not differ.
+ * @see KEP-1287, and UseStatusResources in k8s.io/component-helpers/resource
+ */
+export function withStatusResources(pod: Readonly<Pod>): Readonly<Pod> {
+  const { spec, status } = pod;
+  if (spec === undefined || status?.containerStatuses === undefined) return pod;
+  const isInfeasible = podCondition(pod, "PodResizePending")?.reason === "Infeasible";
+  let differs = false;
+  function held(container: Container, statuses: readonly ContainerStatus[] = []): Container {
+    const { resources: actual, allocatedResources } = statuses.find(({ name }) => name === container.name) ?? {};
+    if (actual === undefined) return container;
+    const { requests = {}, limits = {} } = container.resources ?? {};
+    const isSettled = equalJson(actual.requests ?? {}, requests) &&
+      equalJson(allocatedResources ?? requests, requests) &&
+      equalJson(actual.limits ?? {}, limits);
+    if (isSettled) return container;
+    differs = true;
+    const resources = {
+      ...container.resources,
+      requests: largestOf(isInfeasible ? undefined : requests, actual.requests, allocatedResources),
+      limits: largestOf(isInfeasible ? undefined : limits, actual.limits),
+    };
+    return { ...container, resources };
+  }
+  const containers = spec.containers.map((each) => held(each, status.containerStatuses));
+  const initContainers = spec.initContainers?.map((each) =>
+    isSidecar(each) ? held(each, status.initContainerStatuses) : each
+  );
+  return differs ? { ...pod, spec: { ...spec, containers, ...initContainers && { initContainers } } } : pod;
+}
+
+function largestOf(...lists: readonly (Readonly<Record<string, string>> | undefined)[]): Record<string, string> {
+  const largest: Record<string, string> = {};
+  for (const [name, text] of lists.flatMap((list) => Object.entries(list ?? {}))) {
+    if (compareQuantities(parseQuantity(text), parseQuantity(largest[name] ?? "0")) >= 0) largest[name] = text;
+  }
+  return largest;
 }
 
 /** Sums limits like {@linkcode podRequests}. Quota and LimitRange use the sum even if a container has no limit. */

@@ -139,8 +139,9 @@ export function bestVolume(
   for (const volume of volumes) {
     if (volume.metadata?.deletionTimestamp !== undefined) continue;
     if (isReservedFor(volume, claim)) {
-      if (sizeOf(volume) >= requestedSize(claim) && sameMode(volume, claim)) return volume;
-      continue;
+      if (sizeOf(volume) < requestedSize(claim) || !sameMode(volume, claim)) continue;
+      // The claim will get this volume, so no other can serve it on a node that this one excludes.
+      return node === null || node === "later" || isAccessibleFromNode(volume, node) ? volume : undefined;
     }
     if (node === "later" || volume.spec?.claimRef !== undefined || volume.status?.phase !== "Available") continue;
     if (volumeMismatchReason(volume, claim) !== null) continue;

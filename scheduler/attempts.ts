@@ -97,7 +97,7 @@ export class AttemptRunner {
 
   async #callExtenders(pods: readonly PodInfo[], extenders: Extenders, turn: AttemptContext): Promise<void> {
     const { view: { snapshot }, queue, stop } = this.#deps;
-    const { version } = snapshot;
+    for (const { uid } of pods) queue.hold(uid, []);
     const advised: PodInfo[] = [];
     const extenderMs = new Map<string, number>();
     for (const pod of pods) {
@@ -106,10 +106,7 @@ export class AttemptRunner {
       extenderMs.set(pod.uid, this.#now() - calledAt);
     }
     if (turn.leadership.aborted || stop.aborted) return pods.forEach(({ uid }) => queue.putBack(uid));
-    const mayHaveMissed = snapshot.version !== version;
     this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), { ...turn, extenderMs });
-    // Events during the extender calls did not wake these in-flight pods, so retry them.
-    if (mayHaveMissed) pods.forEach(({ uid }) => queue.retry(uid, this.#now()));
   }
 
   #place(pods: readonly PodInfo[], turn: AttemptContext): void {
@@ -159,13 +156,13 @@ export class AttemptRunner {
         [pod],
         unreserveClaim(remedy.claim, pod.uid, client).then(() => queue.failed(pod.uid, this.#now())),
       );
-    } else queue.unschedulable(pod.uid, plugins, decidedAt);
+    } else queue.unschedulable(pod.uid, plugins, decidedAt, remedy?.obstacles);
     metrics.attempt("unschedulable", (this.#now() - turn.startedAt) / 1000);
     log.debug("Unable to schedule a pod", { pod: pod.key, message });
     this.#reporter.failed(pod, "Unschedulable", message, view.snapshot.nominations.of(pod.uid)?.node);
   }
 
-  /** Evicts the victims. The pod stays in flight meanwhile, so that other deletions do not wake it (KEP-4832). */
+  /** Evicts the victims. The pod stays in flight meanwhile, so that it is not tried again before all are told (KEP-4832). */
   async #preempt(
     pod: PodInfo,
     remedy: PostFilterResult & { kind: "preempt" },
@@ -175,6 +172,7 @@ export class AttemptRunner {
     const { view, queue } = this.#deps;
     const victims = remedy.victims.map(({ uid }) => uid);
     view.nominate({ pod, node: remedy.node, victims }, this.#now());
+    queue.hold(pod.uid, plugins);
     await evictVictims(pod, remedy, { ...this.#deps, recorder });
     queue.unschedulable(pod.uid, plugins, this.#now());
     if (victims.length > 0 && victims.every((uid) => view.snapshot.pod(uid) === undefined)) queue.activate(pod.uid);

@@ -236,7 +236,10 @@ class SchedulerProcess implements Scheduler {
       }
     }
     const next = this.#queue.nextFlushAt();
-    if (next !== null && this.#current) this.#scheduleWake(Math.max(0, next - this.#now()));
+    // Only a run that may pop a pod flushes the queue. Without a free slot, the end of a bind starts the next run.
+    if (next !== null && this.#current && this.#isSynced && this.#attempts.hasFreeSlot) {
+      this.#scheduleWake(Math.max(0, next - this.#now()));
+    }
   }
 
   /** Runs the loop after `delayMs`, replacing any pending timer. */

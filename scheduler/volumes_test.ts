@@ -92,3 +92,17 @@ Deno.test("a pod that waits for its volume has its node in nominatedNodeName", a
   await it.time.advance(2_000);
   assert.equal((await it.getPod("p")).status?.nominatedNodeName, node);
 });
+
+Deno.test("the scheduler provisions for an in-tree class, but not for a claim that names its volume or is another pod's", async () => {
+  await using it = await withClass({ provisioner: "kubernetes.io/aws-ebs" });
+  assert.match(await it.verdict("in-tree"), /^[ab]$/);
+  const spec = { storageClassName: "disk", resources: { requests: { storage: "1Gi" } } };
+  await it.create(resources.persistentVolumeClaims, "named", { spec: { ...spec, volumeName: "absent" } });
+  await it.create(resources.persistentVolumeClaims, "scratch-v", { spec });
+  await it.time.advance(100);
+  await it.addPod("named", { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "named" } }] } });
+  await it.addPod("scratch", { spec: { volumes: [{ name: "v", ephemeral: { volumeClaimTemplate: { spec } } }] } });
+  await it.time.advance(300);
+  assert.match(`${it.eventsOf("named")[0]?.message}`, /unbound immediate/);
+  assert.match(`${it.eventsOf("scratch")[0]?.message}`, /was not created for pod default\/scratch/);
+});

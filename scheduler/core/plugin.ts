@@ -96,7 +96,12 @@ export type PostFilterResult =
   /** Deallocate a claim whose devices restrict the pod to nodes where it does not fit. */
   | { readonly kind: "deallocate"; readonly claim: Claim; readonly message: string }
   /** With `wait` the pod keeps its nomination. With `again` it is retried immediately. */
-  | { readonly kind: "wait" | "again" | "none"; readonly message: string };
+  | {
+    readonly kind: "wait" | "again" | "none";
+    readonly message: string;
+    /** The plugins that reject a node even without its possible victims, so that their events may help too. */
+    readonly obstacles?: readonly string[];
+  };
 
 /** The reason in a victim's DisruptionTarget condition. */
 export const preemptionReason = "PreemptionByScheduler";

@@ -56,6 +56,8 @@ interface Entry extends Mutable<QueuedPod> {
   unschedulableCount: number;
   errorCount: number;
   backoffUntil: number;
+  /** The plugins whose hints decide whether an event wakes the pod. */
+  wakers: readonly string[];
   readonly sequence: number;
   /** Identifies the entry's current heap item. Items with other tickets are stale. */
   ticket: number;
@@ -76,7 +78,7 @@ interface Item {
  * waits out any remaining backoff, unless the active queue is empty (SchedulerPopFromBackoffQ). A pod whose bind failed
  * always waits out its backoff.
  *
- * Unlike upstream, the queue does not replay events that arrive during an attempt, because attempts are synchronous.
+ * Most attempts are synchronous. One that waits for the API or an extender calls `hold`, so that it misses no event.
  * Each pod is in one queue at a time, so the size is bounded by the number of pods in the API.
  */
 export class SchedulingQueue {
@@ -87,6 +89,9 @@ export class SchedulingQueue {
   readonly #backoff = new Heap<Item>(backoffEndsFirst);
   readonly #errorBackoff = new Heap<Item>(backoffEndsFirst);
   readonly #unschedulable = new Set<Entry>();
+  /** The pods in flight that wait for an event, and those for which one has come. */
+  readonly #held = new Set<Entry>();
+  readonly #helped = new WeakMap<Entry, QueueEvent>();
   readonly #counts: Record<QueueName | "inFlight", number> = {
     active: 0,
     backoff: 0,
@@ -138,8 +143,11 @@ export class SchedulingQueue {
       case "active":
         if (old.priority !== info.priority) this.#move(entry, "active", null);
         return;
+      case "inFlight":
+        if (this.#held.has(entry) && changed(old, info)) this.#markHelped(entry, "UnscheduledPodUpdate");
+        return;
       case "unschedulable":
-        if (!changed(old, info) || !this.#profile.helps(entry.plugins, info, { kind: "PodUpdate", old, pod: info })) {
+        if (!changed(old, info) || !this.#profile.helps(entry.wakers, info, { kind: "PodUpdate", old, pod: info })) {
           return;
         }
         return this.#wake(entry, now, "UnscheduledPodUpdate");
@@ -155,6 +163,7 @@ export class SchedulingQueue {
       activatedAt: now,
       attempts: 0,
       plugins: [],
+      wakers: [],
       place: gate === null ? "active" : "gated",
       gate,
       unschedulableCount: 0,
@@ -189,6 +198,7 @@ export class SchedulingQueue {
     this.#entries.delete(uid);
     this.#counts[entry.place]--;
     this.#unschedulable.delete(entry);
+    this.#held.delete(entry);
     entry.ticket++;
     return true;
   }
@@ -219,16 +229,38 @@ export class SchedulingQueue {
     return entry;
   }
 
-  /** Requeues a popped pod that `plugins` rejected on all nodes. */
-  unschedulable(uid: string, plugins: readonly string[], now: number): void {
+  /**
+   * Keeps a popped pod in flight, and notes whether an event comes that would wake it.
+   * @param plugins those that have rejected it, or none if any event may help
+   */
+  hold(uid: string, plugins: readonly string[]): void {
+    const entry = this.#entries.get(uid);
+    if (entry?.place !== "inFlight") return;
+    entry.wakers = plugins;
+    this.#held.add(entry);
+  }
+
+  #markHelped(entry: Entry, event: QueueEvent): void {
+    this.#held.delete(entry);
+    this.#helped.set(entry, event);
+  }
+
+  /**
+   * Requeues a popped pod that `plugins` rejected on all nodes. It is woken at once if an event came while it was held.
+   * @param obstacles further plugins that kept it from preempting. Upstream leaves those to the retry after five minutes.
+   */
+  unschedulable(uid: string, plugins: readonly string[], now: number, obstacles: readonly string[] = []): void {
     const entry = this.#entries.get(uid);
     if (entry?.place !== "inFlight") return;
     entry.plugins = plugins;
+    entry.wakers = obstacles.length === 0 ? plugins : [...new Set([...plugins, ...obstacles])];
     entry.unschedulableCount++;
     entry.errorCount = 0;
     entry.timestamp = now;
     entry.backoffUntil = now + this.#backoffMs(entry.unschedulableCount);
+    const event = this.#helped.get(entry);
     this.#move(entry, "unschedulable", "ScheduleAttemptFailure");
+    if (event !== undefined) this.#wake(entry, now, event);
   }
 
   /** Requeues a popped pod with backoff after an error, such as a failed bind. */
@@ -253,9 +285,12 @@ export class SchedulingQueue {
 
   /** Wakes the pods that `event` may help. @returns how many */
   wakeFor(event: Exclude<ClusterEvent, { kind: "PodUpdate" }>, now: number): number {
+    for (const entry of this.#held) {
+      if (this.#profile.helps(entry.wakers, entry.info, event)) this.#markHelped(entry, event.kind);
+    }
     let woken = 0;
     for (const entry of this.#unschedulable) {
-      if (!this.#profile.helps(entry.plugins, entry.info, event)) continue;
+      if (!this.#profile.helps(entry.wakers, entry.info, event)) continue;
       this.#wake(entry, now, event.kind);
       woken++;
     }
@@ -266,12 +301,7 @@ export class SchedulingQueue {
   activate(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.place === "unschedulable") this.#move(entry, "active", "ForceActivate");
-  }
-
-  /** Like {@linkcode activate}, but the pod first waits out its backoff. */
-  retry(uid: string, now: number): void {
-    const entry = this.#entries.get(uid);
-    if (entry?.place === "unschedulable") this.#wake(entry, now, "ForceActivate");
+    else if (entry !== undefined && this.#held.has(entry)) this.#markHelped(entry, "ForceActivate");
   }
 
   /** Requeues the pods whose backoff or unschedulable timeout has expired. */
@@ -326,6 +356,8 @@ export class SchedulingQueue {
       backoffUntil: entry.backoffUntil,
     };
     this.#unschedulable.delete(entry);
+    this.#held.delete(entry);
+    this.#helped.delete(entry);
     if (place === "unschedulable") this.#unschedulable.add(entry);
     else if (place === "active") this.#push(this.#active, item);
     else if (place === "backoff") this.#push(entry.errorCount > 0 ? this.#errorBackoff : this.#backoff, item);

@@ -1,4 +1,4 @@
-import { podRequests } from "../../api/pods.ts";
+import { podRequests, withStatusResources } from "../../api/pods.ts";
 import type { Container, Pod } from "../../api/gen/types.ts";
 import { integerValue, milliValue, parseInteger, parseMilli, type Quantity } from "../../api/quantity.ts";
 
@@ -50,7 +50,8 @@ export function extendedRequest({ extended }: PodRequest, name: string): number 
 }
 
 /** Sums exactly and rounds up once, as kube-scheduler does. API validation ensures that quantities are valid. */
-export function requestOf(pod: Readonly<Pod>): PodRequest {
+export function requestOf(given: Readonly<Pod>): PodRequest {
+  const pod = withStatusResources(given);
   return plainRequest(pod) ?? exactRequest(pod);
 }
 

@@ -1,5 +1,5 @@
 import { SelectorError } from "../../api/labels.ts";
-import { isPodTerminal } from "../../api/pods.ts";
+import { isPodTerminal, withStatusResources } from "../../api/pods.ts";
 import { QuantityError } from "../../api/quantity.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { podGroupOf, type PodInfo, podInfo } from "./node_info.ts";
@@ -204,7 +204,8 @@ function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): boolean {
 function looksTheSame(old: Readonly<Pod>, pod: Readonly<Pod>): boolean {
   return old.status?.startTime === pod.status?.startTime &&
     old.metadata?.deletionTimestamp === pod.metadata?.deletionTimestamp &&
-    same(old.metadata?.labels, pod.metadata?.labels) && sameSpec(old, pod);
+    same(old.metadata?.labels, pod.metadata?.labels) && sameSpec(old, pod) &&
+    withStatusResources(old) === old && withStatusResources(pod) === pod;
 }
 
 function sameSpec(old: Readonly<Pod>, pod: Readonly<Pod>): boolean {

@@ -10,6 +10,7 @@ import type {
   VolumeAttachment,
 } from "../../api/gen/types.ts";
 import { matchesLabelSelector, validateLabelSelector } from "../../api/labels.ts";
+import { controllerOf } from "../../api/pods.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 import {
   bestVolume,
@@ -69,8 +70,8 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
   for (const key of new Set(pod.claims)) {
     const name = key.slice(pod.namespace.length + 1);
     const claim = claims.get(key);
+    const isEphemeral = pod.pod.spec?.volumes?.some((each) => `${pod.name}-${each.name}` === name && each.ephemeral);
     if (claim === undefined) {
-      const isEphemeral = pod.pod.spec?.volumes?.some((each) => `${pod.name}-${each.name}` === name && each.ephemeral);
       const reason = isEphemeral
         ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
         : `persistentvolumeclaim "${name}" not found`;
@@ -82,6 +83,9 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
     if (claim.status?.phase === "Lost") {
       return { ...noNeeds, reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume` };
     }
+    if (isEphemeral && controllerOf(claim.metadata)?.uid !== pod.uid) {
+      return { ...noNeeds, reason: `PVC ${key} was not created for pod ${pod.key} (pod is not owner)` };
+    }
     const volume = volumes.get(claim.spec?.volumeName ?? "");
     // Require the Bound phase, since the kubelet does not mount a claim before that.
     if (volume !== undefined && claim.status?.phase === "Bound") {
@@ -89,7 +93,8 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
       continue;
     }
     const storageClass = classes.get(storageClassNameOf(claim) ?? "");
-    if (storageClass === undefined || !waitsForConsumer(storageClass)) {
+    // A claim that names its volume is bound by the volume controller, whatever its class says.
+    if (storageClass === undefined || !waitsForConsumer(storageClass) || claim.spec?.volumeName) {
       return { ...noNeeds, reason: "pod has unbound immediate PersistentVolumeClaims" };
     }
     unbound.push(unboundClaim(key, claim, storageClass, sources));
@@ -129,7 +134,7 @@ function unboundClaim(
 }
 
 function canProvision({ provisioner }: Readonly<StorageClass>): boolean {
-  return !provisioner.startsWith("kubernetes.io/");
+  return provisioner !== "kubernetes.io/no-provisioner";
 }
 
 function canProvisionOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>): boolean {

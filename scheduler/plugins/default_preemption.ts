@@ -88,6 +88,7 @@ function search(
   const reasons = new Map<string, number>();
   adjustCount(reasons, notHelpful, snapshot.nodes.length - eligibleCount);
   let best: Candidate | null = null;
+  const obstacles = new Set<string>();
   if (eligibleCount === 0 || !hasVictims) {
     adjustCount(reasons, noVictims, eligibleCount);
   } else {
@@ -106,6 +107,7 @@ function search(
         filterRunner,
         nodeAt(index),
         filterRunner.dependsOnlyOnSums(evaluation.reason(index), nodeAt(index)) ? sums : null,
+        obstacles,
       );
       if (!("victims" in found)) {
         if (found === unexplained) unexplainedNodes.push(index);
@@ -117,12 +119,16 @@ function search(
     }
     // The reasons are only reported if no candidate was found.
     for (const index of best === null ? unexplainedNodes : []) {
-      const found = selectVictims(filterRunner, nodeAt(index), null);
+      const found = selectVictims(filterRunner, nodeAt(index), null, obstacles);
       if (!("victims" in found)) tally(found);
     }
   }
   if (best !== null) return { kind: "preempt", node: best.node.name, victims: best.victims };
-  return { kind: "none", message: `preemption: ${formatFitError(snapshot.nodes.length, reasons)}` };
+  return {
+    kind: "none",
+    message: `preemption: ${formatFitError(snapshot.nodes.length, reasons)}`,
+    obstacles: [...obstacles],
+  };
 }
 
 /** Returns a quick test for nodes that are too small even after preempting all lower-priority pods. */
@@ -185,11 +191,15 @@ class TrialBySums implements Trial {
   }
 }
 
-/** Removes all lower-priority pods, then adds back each that still fits. @returns a candidate, or rejection reasons */
+/**
+ * Removes all lower-priority pods, then adds back each that still fits.
+ * @param obstacles gets the plugin that rejects the node even then @returns a candidate, or rejection reasons
+ */
 function selectVictims(
   filterRunner: PodFilters,
   node: NodeInfo,
   sums: TrialBySums | null,
+  obstacles: Set<string>,
 ): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
   const lowerPriorityPods = podsByImportance(node).filter(({ priority }) => priority < pod.priority);
@@ -198,7 +208,10 @@ function selectVictims(
   for (const other of lowerPriorityPods) trial.suppose(other, -1);
   if (!trial.fits()) {
     if (sums !== null) return unexplained;
-    const texts = filterRunner.texts(filterRunner.code(node), node);
+    const code = filterRunner.code(node);
+    const texts = filterRunner.texts(code, node);
+    const plugin = filterRunner.pluginOf(code);
+    if (plugin !== undefined) obstacles.add(plugin);
     for (const other of lowerPriorityPods) trial.suppose(other, 1);
     return texts;
   }

@@ -242,7 +242,20 @@ export class Simulation {
     const { schedulerName = "default-scheduler" } = pod.spec ?? {};
     const profile = schedulerName === "default-scheduler" ? this.#deps.schedulerName : schedulerName;
     const spec = { containers: [], ...pod.spec, schedulerName: profile };
-    state.reason = this.#scheduler.add(podInfo(this.#register(state, { ...pod, spec })));
+    const registered = this.#register(state, { ...pod, spec });
+    this.#adoptEphemeralClaims(registered);
+    state.reason = this.#scheduler.add(podInfo(registered));
+  }
+
+  /** The scheduler uses an ephemeral claim only for its owner, and the pod has a new UID. */
+  #adoptEphemeralClaims(pod: Readonly<Pod>): void {
+    const { name = "", uid = "" } = pod.metadata ?? {};
+    const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name, uid, controller: true }];
+    for (
+      const claim of ephemeralClaimsOf(pod).flatMap((each) => this.#store.listers.storage.claims.get(keyOf(each)) ?? [])
+    ) {
+      this.#store.set({ ...claim, metadata: { ...claim.metadata, ownerReferences } });
+    }
   }
 
   /** Returns the pod as its controller would create it. */

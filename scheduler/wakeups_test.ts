@@ -1,0 +1,57 @@
+/** `tests/sim/scheduling` looks for missed wake-ups in generated clusters. These cases are too rare or too large for it. */
+import assert from "node:assert/strict";
+import * as resources from "../api/resources.ts";
+import type { RestClient } from "../client/mod.ts";
+import { maxConcurrentBinds } from "./limits.ts";
+import { setUp } from "./test_cluster.ts";
+
+Deno.test("a preemptor is tried again for a victim that ends while the others are being evicted", async () => {
+  const { time, api, start, stop, addNode, addPod, where } = setUp();
+  const withPort = (
+    cpu: string,
+  ) => [{ name: "c", ports: [{ containerPort: 80, hostPort: 80 }], resources: { requests: { cpu } } }];
+  await addNode("n");
+  await addPod("port", { spec: { nodeName: "n", containers: withPort("1") } });
+  await addPod("cpu", { requests: { cpu: "3" }, spec: { nodeName: "n" } });
+  const client: RestClient = {
+    ...api.client,
+    async delete(info, name, namespace) {
+      await api.client.delete(info, name, namespace, { gracePeriodSeconds: name === "port" ? 0 : 30 });
+      await time.sleep(5);
+    },
+  };
+  const scheduler = start("a", {}, { client });
+  await addPod("urgent", { spec: { priority: 100, containers: withPort("4") } });
+  await time.advance(3_000);
+  await api.client.delete(resources.pods, "cpu", "default", { gracePeriodSeconds: 0 });
+  await time.advance(3_000);
+  assert.equal(await where("urgent"), "n");
+  await stop(scheduler);
+});
+
+Deno.test("the loop sleeps while all its binds hang, and goes on when they end", async () => {
+  const { time, api, start, stop, addNode, addPod, where } = setUp();
+  const answered = Promise.withResolvers<void>();
+  const client: RestClient = {
+    ...api.client,
+    bind: (...args) => answered.promise.then(() => api.client.bind(...args)),
+  };
+  let immediate = 0;
+  function schedule(delayMs: number, run: () => void) {
+    if (delayMs <= 0) immediate++;
+    return time.schedule(Math.max(1, delayMs), run);
+  }
+  await addNode("n", { allocatable: { pods: "1000" } });
+  await addPod("too-large", { requests: { cpu: "100" } });
+  const scheduler = start("a", {}, { client, timers: { schedule, sleep: time.sleep } });
+  await time.advance(1_000);
+  for (let i = 0; i <= maxConcurrentBinds; i++) await addPod(`p${i}`);
+  await time.advance(28_000);
+  immediate = 0;
+  await time.advance(4_000);
+  assert.ok(immediate < 10, `${immediate} timers without a delay`);
+  answered.resolve();
+  await time.advance(100);
+  assert.equal(await where(`p${maxConcurrentBinds}`), "n");
+  await stop(scheduler);
+});
