@@ -3,7 +3,8 @@
  * faults, `--bad-objects` of a cluster that holds invalid objects, `--cluster --operations` of one that is scaled, joined and
  * upgraded, `--cluster --machines` of one that loses whole machines, `--cluster --federation` of a hub and three members;
  * `--cluster --federation --users` of one whose users delete, orphan and edit at random; `--pods` of the pods of one
- * node under faults; `--failover` of what clients see of the store and the API; `--seed S` runs one with its log.
+ * node under faults; `--scheduling` of a scheduler whose cluster changes;
+ * `--failover` of what clients see of the store and the API; `--seed S` runs one with its log.
  */
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
@@ -14,6 +15,7 @@ import { runUsersSeed } from "./federation/users_run.ts";
 import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
 import { PodsFailure, runPodsSeed } from "./pods/run.ts";
+import { runSchedulingSeed, SchedulingFailure } from "./scheduling/run.ts";
 import { ControllersFailure, runControllersSeed } from "./controllers/run.ts";
 
 interface Arguments {
@@ -27,6 +29,7 @@ interface Arguments {
 const simulations: Readonly<Record<string, Arguments["run"]>> = {
   "--failover": runFailoverSeed,
   "--controllers": runControllersSeed,
+  "--scheduling": runSchedulingSeed,
   "--pods": runPodsSeed,
   "--bad-objects": runBadObjectsSeed,
   "--operations": runOperationsSeed,
@@ -56,9 +59,9 @@ function parse(args: readonly string[]): Arguments {
 }
 
 function isFailure(error: unknown): error is Error {
-  return [ClusterFailure, ControllersFailure, BadObjectsFailure, PodsFailure, FailoverFailure].some((type) =>
-    error instanceof type
-  );
+  return [ClusterFailure, ControllersFailure, BadObjectsFailure, PodsFailure, FailoverFailure, SchedulingFailure].some((
+    type,
+  ) => error instanceof type);
 }
 
 async function runOne({ run }: Arguments, seed: number): Promise<number> {

@@ -7,6 +7,7 @@ import { type Prng, prng } from "../../base/prng.ts";
 import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster/sim/mod.ts";
 import { checkCaches, checkHistory, historyOf } from "./cluster_checks.ts";
 import { deployment } from "./cluster_story.ts";
+import { checkRestart } from "./restart_check.ts";
 
 export interface ClusterReport {
   readonly seed: number;
@@ -219,9 +220,9 @@ export async function runClusterSeed(
     });
   }
   const convergedMs = Math.round(cluster.clock.nowMs - healedMs);
-  await cluster.clock.advance("2s");
+  const missed = await checkRestart(cluster);
   const history = await historyOf(cluster);
-  const wrong = [...checkHistory(history), ...await checkCaches(cluster)];
+  const wrong = [...missed, ...checkHistory(history), ...await checkCaches(cluster)];
   if (wrong.length > 0) throw new ClusterFailure(seed, wrong.join("\n  "));
   const { kills, partitions, pauses, changes } = chaos;
   return {

@@ -10,6 +10,7 @@ import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster
 import { checkHistory, historyOf } from "./cluster_checks.ts";
 import { ClusterFailure } from "./cluster_run.ts";
 import { deployment } from "./cluster_story.ts";
+import { checkRestart } from "./restart_check.ts";
 
 export interface MachinesReport {
   readonly seed: number;
@@ -152,6 +153,8 @@ export async function runMachinesSeed(
     await cluster.apply(deployment("web", 4));
     await cluster.ready("deploy/web");
     for (let round = 0; round < rounds; round++) await losses.round();
+    const [missed] = await checkRestart(cluster);
+    if (missed !== undefined) throw new Error(missed);
   } catch (cause) {
     throw new ClusterFailure(seed, `${losses.faults.join(", ")}: ${errorMessage(cause)}`, {
       cause,

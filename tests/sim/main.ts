@@ -87,7 +87,9 @@ if (import.meta.main && Deno.args.includes("--mutants")) {
   Deno.exitCode = await printMutants();
 } else if (
   import.meta.main &&
-  ["--cluster", "--controllers", "--bad-objects", "--pods", "--failover"].some((it) => Deno.args.includes(it))
+  ["--cluster", "--controllers", "--bad-objects", "--pods", "--failover", "--scheduling"].some((it) =>
+    Deno.args.includes(it)
+  )
 ) {
   const { runClusterSimulator } = await import("./cluster_main.ts");
   Deno.exitCode = await runClusterSimulator(Deno.args);

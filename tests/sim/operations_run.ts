@@ -9,6 +9,7 @@ import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster
 import { checkCaches } from "./cluster_checks.ts";
 import { ClusterFailure } from "./cluster_run.ts";
 import { deployment, podsOf } from "./cluster_story.ts";
+import { checkRestart } from "./restart_check.ts";
 
 const writePeriodMs = 100;
 
@@ -125,7 +126,7 @@ export async function runOperationsSeed(
     );
     ok(acknowledged.length > 0, "no write was acknowledged");
     deepEqual(acknowledged.filter((name) => !stored.includes(name)), [], "acknowledged writes are kept");
-    await cluster.clock.advance("1s");
+    deepEqual(await checkRestart(cluster), []);
     deepEqual(await checkCaches(cluster), []);
     return { seed, order, writes: acknowledged.length, traceHash: cluster.traceHash() };
   } catch (cause) {

@@ -30,6 +30,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:failover": oneSeed,
   // The shortest run of this task starts a whole cluster, so it is only loaded, and refuses an argument.
   "soak:counters": { args: ["--faults", "0"], prints: /Usage: deno task soak:counters/, exitCodes: [2] },
+  "soak:scheduling": oneSeed,
   "soak:pods": oneSeed,
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,

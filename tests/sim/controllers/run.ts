@@ -16,8 +16,10 @@ const stepMs = 250;
 /** Faults end by then, or when the stories have. */
 const faultyMs = 120_000;
 const deadlineMs = faultyMs + 300_000;
-/** So long without a change is rest. */
-const restMs = 12_000;
+/** So long without a change is rest. It outlasts an autoscaler's period, for which Kubernetes waits too. */
+const restMs = 16_000;
+/** A fresh process has looked at everything by then. */
+const restartMs = 3_000;
 const storiesPerSeed = 3;
 
 export const storyNames: readonly string[] = Object.keys({ ...stories, ...nodeStories });
@@ -82,6 +84,18 @@ export async function runControllersSeed(
     play.wake();
     if (stage.truth.changes !== last.changes) last = { changes: stage.truth.changes, at: time.monotonic() };
     if (time.monotonic() > deadlineMs) play.failures.push(...play.unmet(), "it never comes to rest");
+  }
+  // A fresh process looks at every object, so at rest it must find nothing to do.
+  if (play.failures.length === 0) {
+    const missed = stage.truth.watchChanges();
+    for (const each of processes) each.end();
+    for (let waitedMs = 0; waitedMs < restartMs; waitedMs += stepMs) {
+      await time.advance(stepMs);
+      await setImmediate();
+      await stage.machines.step(stage, random, time.now());
+      for (const each of processes) each.revive();
+    }
+    play.failures.push(...missed.map((change) => `a wake-up was missed, since a restart at rest leads to ${change}`));
   }
   const [failure] = [...play.failures, ...play.unmet()];
   for (const each of processes) each.end();
