@@ -67,6 +67,7 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
   const { claims, volumes, classes } = sources;
   const bound: Readonly<PersistentVolume>[] = [];
   const unbound: UnboundClaim[] = [];
+  let hasImmediate = false;
   for (const key of new Set(pod.claims)) {
     const name = key.slice(pod.namespace.length + 1);
     const claim = claims.get(key);
@@ -95,10 +96,10 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
     const storageClass = classes.get(storageClassNameOf(claim) ?? "");
     // A claim that names its volume is bound by the volume controller, whatever its class says.
     if (storageClass === undefined || !waitsForConsumer(storageClass) || claim.spec?.volumeName) {
-      return { ...noNeeds, reason: "pod has unbound immediate PersistentVolumeClaims" };
-    }
-    unbound.push(unboundClaim(key, claim, storageClass, sources));
+      hasImmediate = true;
+    } else unbound.push(unboundClaim(key, claim, storageClass, sources));
   }
+  if (hasImmediate) return { ...noNeeds, reason: "pod has unbound immediate PersistentVolumeClaims" };
   unbound.sort((a, b) => Number(requestedSize(a.claim) - requestedSize(b.claim)));
   const exclusive = pod.claims.filter((key) => claims.get(key)?.spec?.accessModes?.includes("ReadWriteOncePod"));
   return { reason: null, bound, unbound, exclusive };
@@ -159,9 +160,13 @@ export function matchVolumes({ unbound }: VolumeNeeds, node: Readonly<Node>) {
 }
 
 export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): string[] {
-  if (!needs.bound.every((volume) => isAccessibleFromNode(volume, node))) {
-    return ["node(s) didn't match PersistentVolume's node affinity"];
-  }
+  const conflicts = unboundConflicts(needs, node);
+  return needs.bound.every((volume) => isAccessibleFromNode(volume, node))
+    ? conflicts
+    : ["node(s) didn't match PersistentVolume's node affinity", ...conflicts];
+}
+
+function unboundConflicts(needs: VolumeNeeds, node: Readonly<Node>): string[] {
   const { name, labels } = node.metadata ?? {};
   for (const [{ storageClass, selected = name, capacities }, volume] of matchVolumes(needs, node)) {
     if (selected !== name || (volume === undefined && !canProvisionOn(storageClass, node))) {

@@ -14,7 +14,7 @@ import { runVirtually } from "../../experiments/bench/virtual/run.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
-import { type ProfileSettings, startScheduler } from "../../scheduler/mod.ts";
+import { type ProfileSettings, type Scheduler, startScheduler } from "../../scheduler/mod.ts";
 import { createLocalStore } from "../../store/mod.ts";
 
 export interface Outcome {
@@ -49,7 +49,7 @@ export async function startOurs(
   objects: readonly KubeObject[],
   profile: ProfileSettings,
   features: Features,
-): Promise<AsyncDisposable & { readonly client: RestClient }> {
+): Promise<AsyncDisposable & { readonly client: RestClient; readonly scheduler: Scheduler }> {
   await using stack = new AsyncDisposableStack();
   const { privateKey, publicKey } = await createSigningKey();
   const store = stack.adopt(createLocalStore(platform), (opened) => opened.close());
@@ -80,7 +80,7 @@ export async function startOurs(
   const scheduler = startScheduler({ ...config, timers }, { ...platform, client });
   stack.defer(() => scheduler.stop());
   const running = stack.move();
-  return { client, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return { client, scheduler, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }
 
 /** Creates pods in a cluster without kubelets, and watches what its scheduler does with each. */
