@@ -59,7 +59,7 @@ export function disruptionController(informers: Informers, client: RestClient): 
       const scales = needsControllerScales(budget)
         ? await readOwnerScales(selected, namespace, informers, client)
         : new Map<string, ControllerScale>();
-      await context.execute(reconcileBudget({ budget, pods: selected, scales }, context.now));
+      await context.execute(reconcileBudget({ budget, pods: selected, scales, rebase: context.rebase }, context.now));
     },
   });
 }
@@ -69,7 +69,7 @@ export function staleDisruptionController({ pods }: Informers): Controller {
     name: "stale-pod-disruption",
     queueName: "stale_pod_disruption",
     concerns: (pod) => pendingDisruption(pod) !== undefined,
-    reconcile: (pod, context) => context.execute(expireDisruption(pod, context.now)),
+    reconcile: (pod, context) => context.execute(expireDisruption(pod, context.now, context.rebase)),
   });
 }
 

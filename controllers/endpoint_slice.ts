@@ -1,4 +1,4 @@
-import type { Node, Service } from "../api/gen/types.ts";
+import type { Node, Pod, Service } from "../api/gen/types.ts";
 import { keyOf } from "../client/mod.ts";
 import { trafficWeight, wantsTopologyHints, zoneLabel } from "./core/endpoint_hints.ts";
 import {
@@ -17,6 +17,9 @@ import { podsOfService, watchServicePods } from "./service_pods.ts";
 export function endpointSliceController(informers: Informers): Controller {
   const { endpointSlices, nodes, pods, services } = informers;
   const triggers = new Map<string, TriggerTimeState>();
+  /** As upstream, the pods of a deleted Node are left out without waiting for the pod garbage collector. */
+  const hasLostNode = ({ spec }: Readonly<Pod>) =>
+    Boolean(spec?.nodeName) && nodes.get(spec?.nodeName ?? "") === undefined;
 
   return {
     name: "endpointslice",
@@ -29,7 +32,8 @@ export function endpointSliceController(informers: Informers): Controller {
       const enqueueFor = watchServicePods(informers, enqueue);
       function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): void {
         const zoneChanged = old.metadata?.labels?.[zoneLabel] !== node.metadata?.labels?.[zoneLabel];
-        if (zoneChanged) pods.byIndex(index.node, node.metadata?.name ?? "").forEach(enqueueFor);
+        const name = (node.metadata ?? old.metadata)?.name ?? "";
+        if (zoneChanged || old.metadata?.uid !== node.metadata?.uid) pods.byIndex(index.node, name).forEach(enqueueFor);
         if (!zoneChanged && trafficWeight(old) === trafficWeight(node)) return;
         for (const service of services.list().filter(wantsTopologyHints)) enqueue(keyOf(service), limits.batchDelayMs);
       }
@@ -57,7 +61,7 @@ export function endpointSliceController(informers: Informers): Controller {
       const next = nextTriggerTimeState(triggers.get(key), service, selected);
       await context.execute(reconcileEndpointSlices({
         service,
-        pods: selected,
+        pods: service.spec?.publishNotReadyAddresses === true ? selected : selected.filter((pod) => !hasLostNode(pod)),
         nodes: wantsTopologyHints(service) ? nodes.list() : [],
         slices: endpointSlices.byIndex(index.service, key)
           .filter((slice) => slice.metadata?.labels?.[managedByLabel] === sliceControllerName),

@@ -34,7 +34,10 @@ export class ActionError extends Error {
   }
 }
 
-/** Runs `actions` in order until `signal` aborts or one fails, which throws an {@linkcode ActionError}. */
+/**
+ * Runs `actions` in order until `signal` aborts or one fails, which throws an {@linkcode ActionError}. Neighbouring
+ * independent sequences are all tried first.
+ */
 export async function executeActions(
   key: string,
   actions: readonly Action[],
@@ -42,20 +45,38 @@ export async function executeActions(
   deps: ExecuteDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  let written: KubeObject | void = undefined;
-  for (const planned of actions) {
-    if (signal.aborted) return;
-    const action: Action = planned.kind === "patch" && planned.followsLast && written
-      ? { ...planned, object: written }
-      : planned;
-    try {
-      written = await run(key, action, writes, deps, signal);
-    } catch (error) {
-      if (isNamespaceTerminating(error)) return;
-      if (!isRejection(error)) markOutcomeUnknown(key, action, writes, deps);
-      throw new ActionError(action, error);
+  let isNamespaceGone = false;
+  async function runSequence(sequence: readonly Action[]): Promise<void> {
+    let written: KubeObject | void = undefined;
+    for (const planned of sequence) {
+      if (signal.aborted) return;
+      const action: Action = planned.kind === "patch" && planned.followsLast && written
+        ? { ...planned, object: written }
+        : planned;
+      try {
+        written = await run(key, action, writes, deps, signal);
+      } catch (error) {
+        if (isNamespaceTerminating(error)) return void (isNamespaceGone = true);
+        if (!isRejection(error)) markOutcomeUnknown(key, action, writes, deps);
+        throw new ActionError(action, error);
+      }
     }
   }
+  for (const stage of stagesOf(actions)) {
+    await tryAll([...Map.groupBy(stage, ({ sequence }) => sequence).values()], signal, runSequence);
+    if (isNamespaceGone) return;
+  }
+}
+
+/** Splits the actions wherever plain ones meet independent ones. */
+function stagesOf(actions: readonly Action[]): Action[][] {
+  const stages: Action[][] = [];
+  for (const action of actions) {
+    const last = stages.at(-1);
+    if (last !== undefined && (last[0]?.sequence === undefined) === (action.sequence === undefined)) last.push(action);
+    else stages.push([action]);
+  }
+  return stages;
 }
 
 async function run(
@@ -74,7 +95,7 @@ async function run(
       return recordWrite(created);
     }
     case "createMany":
-      return await slowStart(action.objects, signal, async (object) => {
+      return await slowStart(action, signal, async (object) => {
         recordWrite(await withEvents(action, deps, object, () => client.create(action.info, object)));
       });
     case "update":
@@ -97,7 +118,7 @@ async function run(
       );
     }
     case "delete":
-      return await runInBatches(action.objects, limits.maxConcurrentRequestsPerKey, signal, async (object) => {
+      return await tryAll(action.objects, signal, async (object) => {
         const { uid = "", resourceVersion, name = "", namespace } = object.metadata ?? {};
         const { gracePeriodSeconds, propagationPolicy, sameVersion } = action;
         await withEvents(action, deps, object, async () => {
@@ -139,31 +160,46 @@ function informerOf(action: Action, deps: ExecuteDeps): WatchedResource["informe
     : deps.watched.find(({ info }) => info.type === action.info.type)?.informer;
 }
 
-/** Runs `work` in batches that double in size, so that a common failure, such as a quota, costs few calls. */
-async function slowStart<T>(items: readonly T[], signal: AbortSignal, work: (item: T) => Promise<void>): Promise<void> {
+/** Creates in batches that double in size, so that a common failure, such as a quota, costs few calls. */
+async function slowStart(
+  { objects, areDistinct = false }: Action & { kind: "createMany" },
+  signal: AbortSignal,
+  create: (object: KubeObject) => Promise<void>,
+): Promise<void> {
+  const failures: unknown[] = [];
   let size = limits.slowStartInitialBatch;
-  for (let at = 0; at < items.length && !signal.aborted;) {
-    const batch = items.slice(at, at + size);
-    await allOf(batch, work);
+  for (let at = 0; at < objects.length && !signal.aborted;) {
+    const batch = objects.slice(at, at + size);
+    const failed = await failuresOf(batch, create);
+    failures.push(...failed);
+    if (failed.length >= (areDistinct ? Math.max(2, batch.length) : 1)) break;
     at += batch.length;
     size = Math.min(2 * size, limits.maxConcurrentRequestsPerKey);
   }
+  throwIfAny(failures);
 }
 
-/** Runs `work` in batches, and stops after the first batch that has a failure. */
-export async function runInBatches<T>(
+/** Runs `work` for every item, a bounded number at a time, and only then throws one of the failures. */
+export async function tryAll<T>(
   items: readonly T[],
-  size: number,
   signal: AbortSignal,
   work: (item: T) => Promise<void>,
 ): Promise<void> {
-  for (let at = 0; at < items.length && !signal.aborted; at += size) await allOf(items.slice(at, at + size), work);
+  const failures: unknown[] = [];
+  const size = limits.maxConcurrentRequestsPerKey;
+  for (let at = 0; at < items.length && !signal.aborted; at += size) {
+    failures.push(...await failuresOf(items.slice(at, at + size), work));
+  }
+  throwIfAny(failures);
 }
 
-/** Tries all calls, then throws one of their failures; one with an unknown outcome takes precedence. */
-async function allOf<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+async function failuresOf<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<unknown[]> {
   const outcomes = await Promise.allSettled(items.map(work));
-  const failures: unknown[] = outcomes.flatMap((outcome) => outcome.status === "rejected" ? [outcome.reason] : []);
+  return outcomes.flatMap((outcome) => outcome.status === "rejected" ? [outcome.reason] : []);
+}
+
+/** A failure with an unknown outcome takes precedence. */
+function throwIfAny(failures: readonly unknown[]): void {
   if (failures.length > 0) throw failures.find((error) => !isRejection(error)) ?? failures[0];
 }
 

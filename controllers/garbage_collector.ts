@@ -7,7 +7,7 @@ import { eventsFor } from "./core/action.ts";
 import {
   type Dependent,
   foregroundFinalizer,
-  orphanFinalizer,
+  holdsDependents,
   type OwnerState,
   reconcileGarbage,
 } from "./core/garbage.ts";
@@ -177,9 +177,10 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
             const deletionBegan = before?.deletionTimestamp === undefined && after?.deletionTimestamp !== undefined;
             if (ownersChanged) enqueueOwners(old);
             if (ownersChanged || deletionBegan || holdsDependents(object)) enqueue(key);
-            if (deletionBegan) {
-              enqueueOwners(object);
-              if (holdsDependents(object)) enqueueAll(dependentsOf(after?.uid ?? ""));
+            if (deletionBegan) enqueueOwners(object);
+            // A repeated deletion may change the policy of an object that is already terminating.
+            if (existing(object) === "waiting" && existing(old) !== "waiting") {
+              enqueueAll(dependentsOf(after?.uid ?? ""));
             }
           },
           deleted(object) {
@@ -240,13 +241,6 @@ function existing(owner: Readonly<KubeObject>): OwnerState {
       (owner.metadata.finalizers ?? []).includes(foregroundFinalizer)
     ? "waiting"
     : "solid";
-}
-
-/** Returns whether the object is being deleted with a foreground or orphan finalizer. */
-function holdsDependents(object: Readonly<KubeObject>): boolean {
-  const finalizers = object.metadata?.finalizers ?? [];
-  return object.metadata?.deletionTimestamp !== undefined &&
-    (finalizers.includes(foregroundFinalizer) || finalizers.includes(orphanFinalizer));
 }
 
 function needsProcessing(object: Readonly<KubeObject>): boolean {

@@ -33,6 +33,12 @@ export const maxEndpointAddresses = 1_000;
 export const maxRevisionHistoryChars = 2_000;
 /** The interval between node evictions in a zone, as a fraction of the node grace period (10 s of 50 s). */
 export const evictionIntervalFraction = 0.2;
+/** The grace period of a node that has never posted a status, in grace periods (upstream: 60 s and 50 s). */
+export const startupGraceFactor = 1.2;
+/** The pod garbage collector's period, in node monitor periods (upstream: 20 s and 5 s). */
+export const monitorPeriodsPerPodGc = 4;
+/** How long a Node must be missing before its pods are deleted, as a fraction of the node grace period (40 s of 50 s). */
+export const quarantineFraction = 0.8;
 /** How long an apiserver may batch watch events for the cloud controllers. */
 export const cloudWatchBatchMs = 100;
 /** How often to check that the instance of a not-ready node still exists. */
@@ -60,6 +66,8 @@ export const gcInitialSyncTimeoutMs = 30_000;
 export const maxAbsentOwners = 500;
 /** The delay before recounting a quota after admission charged it, so that the informers have seen the new object. */
 export const quotaRecountDelayMs = 5_000;
+/** How often every quota is recounted, as upstream (--resource-quota-sync-period). */
+export const quotaResyncMs = 300_000;
 /** A Terminating namespace is rechecked after half its age, clamped to this range, and when content is deleted. */
 export const namespaceRetryMs = 500;
 export const namespaceRetryMaxMs = 30_000;

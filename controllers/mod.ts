@@ -20,6 +20,7 @@ import { garbageCollector } from "./garbage_collector.ts";
 import { createInformers, type Informers } from "./informers.ts";
 import { jobController } from "./job.ts";
 import { legacyTokenCleaner } from "./legacy_tokens.ts";
+import * as limits from "./limits.ts";
 import { loadBalancerController } from "./load_balancer.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
@@ -37,6 +38,7 @@ import { ipAddressRepairController, serviceCidrController } from "./service_addr
 import { statefulSetController } from "./stateful_set.ts";
 import { storageMigrator } from "./storage_migration.ts";
 import { type StorageConfig, storageControllers } from "./storage/mod.ts";
+import { taintEvictionController } from "./taint_eviction.ts";
 import { ttlAfterFinishedController } from "./ttl_after_finished.ts";
 import {
   attributesClassProtection,
@@ -74,6 +76,8 @@ export interface ControllerManagerTimers {
   readonly namespaceDelayMs?: number;
   /** The HorizontalPodAutoscaler sync period. Defaults to upstream's 15 s. */
   readonly autoscalerPeriodMs?: number;
+  /** How often every ResourceQuota is recounted. Defaults to upstream's five minutes. */
+  readonly quotaResyncMs?: number;
 }
 
 export interface ControllerManagerConfig extends StorageConfig {
@@ -233,7 +237,6 @@ function controllersBySource(
         {
           periodMs,
           graceMs,
-          podEvictionMs,
           taintsAtOnce: (config.features ?? defaultFeatures).has("lostNodesAreTaintedAtOnce"),
           hollowSlowness,
           isKubeletRunning,
@@ -241,8 +244,12 @@ function controllersBySource(
         },
         platform,
       ),
-      podGarbageCollector(informers, client, { periodMs: 4 * periodMs, quarantineMs: graceMs }, clock),
+      podGarbageCollector(informers, client, {
+        periodMs: limits.monitorPeriodsPerPodGc * periodMs,
+        quarantineMs: limits.quarantineFraction * graceMs,
+      }, clock),
     ],
+    "taint-eviction-controller": [nodeLifecycle && taintEvictionController(informers, podEvictionMs, clock)],
     "service-controller": [loadBalancerCidr !== undefined && loadBalancerController(informers, loadBalancerCidr)],
     "persistentvolume-controller": [
       claimController(informers, storage.drivers),
@@ -272,7 +279,7 @@ function controllersBySource(
       tokenCleaner(informers),
       bootstrapSigner(informers),
       clusterRoleAggregationController(informers),
-      resourceQuotaController(informers, client),
+      resourceQuotaController(informers, client, config.timers.quotaResyncMs),
       claimProtection(informers, client),
       volumeProtection(informers),
       attributesClassProtection(informers, client),

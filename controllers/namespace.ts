@@ -6,12 +6,16 @@ import { customResourceDefinitions, namespaces as namespacesInfo, pods, type Res
 import { parseTime } from "../api/time.ts";
 import { storedResources } from "../api/versions/apis.ts";
 import { ApiError, isNotFound, keyOf, nullIfNotFound, type RestClient } from "../client/mod.ts";
+import { holdsDependents } from "./core/garbage.ts";
 import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { discoverExtensionResources } from "./extension_resources.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
 import type { Controller } from "./runner.ts";
+
+/** The codes with which admission refuses a request. A webhook that cannot be called gives 500. */
+const refusalCodes: readonly number[] = [400, 403, 422, 500];
 
 /** The objects, finalizers and errors that remain after a deletion pass. */
 interface Leftovers {
@@ -51,19 +55,24 @@ export function namespaceController(informers: Informers, client: RestClient, de
     return items.map(preferredVersionInfo).filter((info) => info !== null);
   }
 
-  async function empty(info: ResourceInfo, namespace: string, left: Leftovers): Promise<void> {
+  /** @returns false if it failed for a reason that may pass, as opposed to a refusal by a policy or a webhook */
+  async function empty(info: ResourceInfo, namespace: string, left: Leftovers): Promise<boolean> {
     try {
-      if ((await client.list(info, { namespace, limit: 1 })).items.length === 0) return;
+      if ((await client.list(info, { namespace, limit: 1 })).items.length === 0) return true;
       // Skip the delete if all objects are already terminating, or every pass would cost a write for each of them.
+      // A background deletion still frees an object that waits for its dependents, perhaps in a cycle.
       const known = informers.all.find((each) => each.info === info)?.informer.byIndex(index.namespace, namespace) ??
         [];
-      const areAllTerminating = known.length > 0 && known.every(isBeingDeleted);
+      const areAllTerminating = known.length > 0 &&
+        known.every((each) => isBeingDeleted(each) && !holdsDependents(each));
       if (!areAllTerminating) await deleteAll(info, namespace);
       await count(info, namespace, left);
+      return true;
     } catch (error) {
       // The resource's CRD was deleted in the meantime, together with its objects.
-      if (isNotFound(error)) return;
+      if (isNotFound(error)) return true;
       left.failures.push(errorMessage(error));
+      return error instanceof ApiError && refusalCodes.includes(error.code);
     }
   }
 
@@ -103,10 +112,11 @@ export function namespaceController(informers: Informers, client: RestClient, de
       // A timestamp far in the future comes from a wrong clock, and must not delay the deletion.
       if (Math.abs(ageMs) < delayMs) return await context.execute({ actions: [], requeueAfterMs: delayMs - ageMs });
       const leftovers: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
-      // Delete pods first (KEP-5080), so that the objects that they use outlive them.
-      await empty(pods, key, leftovers);
+      // Delete pods first (KEP-5080), so that the objects that they use outlive them. As upstream, a pod whose deletion
+      // is refused does not keep the other kinds.
+      const isAnswered = await empty(pods, key, leftovers);
       let unavailableGroups: readonly string[] = [];
-      if (leftovers.remaining.size === 0 && leftovers.failures.length === 0) {
+      if (isAnswered && leftovers.remaining.size === 0) {
         const extensions = await discoverExtensionResources(client);
         unavailableGroups = extensions.silent;
         const others = [...storedResources(context.features), ...await customResources(), ...extensions.resources]

@@ -1,5 +1,5 @@
 import { findCondition } from "../api/conditions.ts";
-import type { Lease, Node, Taint } from "../api/gen/types.ts";
+import type { Lease, Node } from "../api/gen/types.ts";
 import { leases as leasesInfo } from "../api/resources.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
 import type { Platform } from "../platform/mod.ts";
@@ -7,13 +7,11 @@ import { keyOf, type RestClient } from "../client/mod.ts";
 import { type Action, makeDecision, minDelay } from "./core/action.ts";
 import {
   addsNoExecuteTaint,
-  evictionCancelledEvents,
   isEvictionTaint,
   isNodeReady as isReady,
+  markPodsNotReady,
   nodeRegistrationEvent,
-  type NodeTimers,
   reconcileNode,
-  taintText,
 } from "./core/node_lifecycle.ts";
 import { MonitorPasses, TaintQueue } from "./core/node_monitor.ts";
 import { computeZoneHealth, evictionIntervalMs, zoneOf } from "./core/node_zones.ts";
@@ -30,8 +28,10 @@ const checkAllKey = "";
 
 /** This process's observations of one node, in its own monotonic time. */
 interface NodeRecord {
-  /** The Lease's renewTime and the latest status heartbeat. It changes on every kubelet heartbeat. */
+  /** The Lease's renewTime and the Ready condition's heartbeat. It changes on every kubelet heartbeat. */
   sign: string;
+  /** The last renewTime in the informer. It is kept, so that the deletion of the Lease is no heartbeat. */
+  renewTime?: string | undefined;
   /** When `sign` last changed. */
   signAt: number;
   /** The start of the grace period: `signAt`, or later if the node was not to blame for missed heartbeats. */
@@ -45,17 +45,20 @@ interface NodeRecord {
   slowness: number;
   /** The node is unhealthy or tainted, and so is checked in every period. */
   isTroubled: boolean;
-  taintedAt: Map<string, number>;
+  /** The grace period has started again for a slow API, which it does once between two heartbeats. */
+  wasExcused: boolean;
 }
 
 /**
- * Marks silent nodes as not ready, taints them and evicts their pods. As upstream, heartbeats, their absence and changes
+ * Marks silent nodes and their pods as not ready, and taints the nodes. As upstream, heartbeats, their absence and changes
  * of the Ready condition are noticed only once in `timers.periodMs`, counted from the start of the leadership.
  */
 export function nodeLifecycleController(
   informers: Informers,
   client: RestClient,
-  timers: NodeTimers & {
+  timers: {
+    /** A node without a heartbeat for longer than this is not ready. */
+    readonly graceMs: number;
     readonly periodMs: number;
     /** Whether a silent node is tainted in the pass that marks it Unknown, and not in the next one. */
     readonly taintsAtOnce: boolean;
@@ -72,8 +75,7 @@ export function nodeLifecycleController(
   const taintQueues = new Map<string, TaintQueue>();
   let passes = new MonitorPasses(clock.monotonic(), timers.periodMs);
   let leadership: AbortSignal | undefined;
-  let lastHeartbeatAt = clock.monotonic();
-  let judged: { readonly pass: number; readonly isFullDisruption: boolean } | undefined;
+  let judged: { readonly pass: number; readonly heldZones: ReadonlySet<string> } | undefined;
   let enqueueNode: Enqueue = () => {};
   /** The events to record in each node's next sync. */
   const pendingEvents = new Map<string, Action[]>();
@@ -87,11 +89,10 @@ export function nodeLifecycleController(
     const node = nodes.get(name);
     if (node === undefined) return;
     const now = clock.monotonic();
-    const heartbeat = heartbeatOf(node, leases.get(`${leaseNamespace}/${name}`));
     const ready = findCondition(node, "Ready")?.status;
     const record = nodeRecords.getOrInsertComputed(
       name,
-      () => ({
+      (): NodeRecord => ({
         sign: "",
         signAt: now,
         seenAt: now,
@@ -99,23 +100,21 @@ export function nodeLifecycleController(
         readyChangedAt: ready === "True" ? -Infinity : now,
         slowness: 1,
         isTroubled: false,
-        taintedAt: new Map<string, number>(),
+        wasExcused: false,
       }),
     );
+    record.renewTime = leases.get(`${leaseNamespace}/${name}`)?.spec?.renewTime ?? record.renewTime;
+    const heartbeat = heartbeatOf(node, record.renewTime);
     if (record.sign !== heartbeat) {
-      // A gap in all heartbeats was probably a control plane fault, so restart every node's grace period.
-      if (now - lastHeartbeatAt > timers.graceMs / 2) restartGrace();
-      lastHeartbeatAt = now;
+      record.wasExcused = false;
       record.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
+      if (ready === undefined) record.slowness *= limits.startupGraceFactor;
       record.sign = heartbeat;
       record.signAt = record.seenAt = now;
     }
     // The monitor itself writes Unknown, and so need not notice it first.
     if (record.ready !== ready) record.readyChangedAt = ready === "Unknown" && timers.taintsAtOnce ? -Infinity : now;
     record.ready = ready;
-    const taints = new Set(evictingTaints(node).map(taintText));
-    for (const taint of taints) if (!record.taintedAt.has(taint)) record.taintedAt.set(taint, now);
-    for (const taint of [...record.taintedAt.keys()]) if (!taints.has(taint)) record.taintedAt.delete(taint);
   }
 
   function restartGrace(): void {
@@ -123,17 +122,22 @@ export function nodeLifecycleController(
     for (const each of nodeRecords.values()) each.seenAt = now;
   }
 
-  /** A new leader counts grace periods, tolerations and eviction rates from its own start, as upstream's does. */
+  /** Restarts each grace period once, because an API that stays slow must not keep a dead node ready. */
+  function excuseSilence(): void {
+    for (const each of nodeRecords.values()) {
+      if (!each.wasExcused) each.seenAt = clock.monotonic();
+      each.wasExcused = true;
+    }
+  }
+
+  /** A new leader counts grace periods and eviction rates from its own start, as upstream's does. */
   function startLeading(signal: AbortSignal): void {
     const now = clock.monotonic();
     leadership = signal;
     passes = new MonitorPasses(now, timers.periodMs);
     judged = undefined;
     taintQueues.clear();
-    for (const record of nodeRecords.values()) {
-      record.seenAt = now;
-      for (const taint of record.taintedAt.keys()) record.taintedAt.set(taint, now);
-    }
+    restartGrace();
   }
 
   /** Returns the time until the pass that finds the node's grace period expired, or 0 from then on. */
@@ -150,7 +154,7 @@ export function nodeLifecycleController(
       restartGrace();
       throw error;
     });
-    if (clock.monotonic() - now > timers.graceMs * limits.slowLeaseReadFraction) restartGrace();
+    if (clock.monotonic() - now > timers.graceMs * limits.slowLeaseReadFraction) excuseSilence();
     const renewTime = lease?.spec?.renewTime;
     const known = [undefined, memory.liveRenewTime, leases.get(`${leaseNamespace}/${name}`)?.spec?.renewTime];
     if (!known.includes(renewTime)) memory.seenAt = clock.monotonic();
@@ -170,19 +174,21 @@ export function nodeLifecycleController(
 
   /**
    * Counts the zones' healthy nodes and sets their eviction rates, once in a pass.
-   * @returns whether no node is healthy, which more likely means that this process is partitioned
+   * @returns the zones that must not evict, because no node is healthy and so this process is more likely partitioned. As
+   * upstream, a zone in which every node is excluded from this count is never among them.
    */
-  function judgeZones(now: number): boolean {
+  function judgeZones(now: number): ReadonlySet<string> {
     const pass = passes.latest(now);
-    if (judged?.pass === pass) return judged.isFullDisruption;
+    if (judged?.pass === pass) return judged.heldZones;
     const zones = computeZoneHealth(nodes.list(), (node) => isLost(node, now));
     const isFullDisruption = zones.values().every(({ ready }) => ready === 0);
+    const heldZones = new Set(isFullDisruption ? zones.keys() : []);
     for (const zone of new Set([...zones.keys(), ...taintQueues.keys()])) {
       const health = zones.get(zone) ?? { ready: 0, lost: 0 };
-      taintQueueOf(zone).setInterval(isFullDisruption ? Infinity : evictionIntervalMs(health, taintIntervalMs), now);
+      taintQueueOf(zone).setInterval(heldZones.has(zone) ? Infinity : evictionIntervalMs(health, taintIntervalMs), now);
     }
-    judged = { pass, isFullDisruption };
-    return isFullDisruption;
+    judged = { pass, heldZones };
+    return heldZones;
   }
 
   function taintQueueOf(zone: string): TaintQueue {
@@ -232,15 +238,9 @@ export function nodeLifecycleController(
           observeNode(keyOf(node));
           queueEvents(node, [nodeRegistrationEvent(node, "RegisteredNode")]);
         },
-        updated(old, node) {
+        updated(_, node) {
           observeNode(keyOf(node));
-          const removedTaints = evictingTaints(node).length === 0 ? evictingTaints(old) : [];
-          queueEvents(
-            node,
-            removedTaints.length === 0
-              ? []
-              : evictionCancelledEvents(pods.byIndex(index.node, keyOf(node)), removedTaints, timers),
-          );
+          enqueue(keyOf(node));
         },
         deleted(node) {
           nodeRecords.delete(keyOf(node));
@@ -268,9 +268,9 @@ export function nodeLifecycleController(
       if (node === undefined) return;
       const lost = isLost(node, now);
       const isChangeUnnoticed = passes.msUntilKnownFor(memory.readyChangedAt, 0, now) > 0;
-      const isUnhealthy = lost || isChangeUnnoticed || memory.taintedAt.size > 0;
+      const isUnhealthy = lost || isChangeUnnoticed || hasEvictionTaint(node);
       // The pass after a node's recovery judges the zones too, because their rates may change with it.
-      const isFullDisruption = (isUnhealthy || memory.isTroubled) && judgeZones(now);
+      const isHeld = (isUnhealthy || memory.isTroubled) && judgeZones(now).has(zoneOf(node));
       memory.isTroubled = isUnhealthy;
       const queue = !isChangeUnnoticed && lacksEvictionTaint(node) ? taintQueueOf(zoneOf(node)) : undefined;
       leaveTaintQueues(key, queue);
@@ -278,14 +278,12 @@ export function nodeLifecycleController(
       const decision = reconcileNode(
         {
           node,
-          pods: isUnhealthy ? pods.byIndex(index.node, key) : [],
           silentForMs: passes.knownForMs(memory.seenAt, now) / memory.slowness,
-          taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
-          evictionHeld: lost && isFullDisruption,
+          evictionHeld: lost && isHeld,
           taintingHeld: turnMs > 0,
           isChangeUnnoticed,
         },
-        timers,
+        timers.graceMs,
         context.now,
       );
       const addsEvictionTaint = decision.actions.some((action) => addsNoExecuteTaint(node, action));
@@ -300,6 +298,10 @@ export function nodeLifecycleController(
       } finally {
         // A node whose write fails goes to the back of the queue, so that it cannot hold up the others.
         if (turnMs === 0) leaveTaintQueues(key);
+        // The pods must stop getting traffic even if the node cannot be tainted.
+        if (lost) {
+          await context.execute(makeDecision(markPodsNotReady(node, pods.byIndex(index.node, key), context.now)));
+        }
       }
       zoneMetrics.updated((clock.monotonic() - now) / 1000);
     },
@@ -308,16 +310,18 @@ export function nodeLifecycleController(
 
 function lacksEvictionTaint(node: Readonly<Node>): boolean {
   const ready = findCondition(node, "Ready")?.status;
-  return (ready === "False" || ready === "Unknown") && node.metadata?.deletionTimestamp === undefined &&
-    !node.spec?.taints?.some(isEvictionTaint);
+  return (ready === "False" || ready === "Unknown") && !hasEvictionTaint(node);
 }
 
-function evictingTaints({ spec }: Readonly<Node>): Taint[] {
-  return (spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
+function hasEvictionTaint({ spec }: Readonly<Node>): boolean {
+  return spec?.taints?.some(isEvictionTaint) === true;
 }
 
-function heartbeatOf(node: Readonly<Node>, lease: Readonly<Lease> | undefined): string {
-  // Use only the heartbeat times, so that this controller's own status writes do not count as heartbeats.
-  const heartbeats = (node.status?.conditions ?? []).map((each) => each.lastHeartbeatTime ?? "").sort();
-  return `${lease?.spec?.renewTime ?? ""} ${heartbeats.at(-1) ?? ""} ${node.metadata?.uid ?? ""}`;
+/**
+ * Only the kubelet's own signs count. This controller's writes leave the heartbeat time alone, and other conditions may
+ * belong to an agent that outlives the kubelet, such as node-problem-detector.
+ */
+function heartbeatOf(node: Readonly<Node>, renewTime = ""): string {
+  const posted = node.status?.conditions?.find(({ type }) => type === "Ready");
+  return `${renewTime} ${posted === undefined ? "none" : posted.lastHeartbeatTime} ${node.metadata?.uid}`;
 }

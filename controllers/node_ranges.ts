@@ -1,9 +1,8 @@
 import type { Node } from "../api/gen/types.ts";
 import { must } from "../base/assert.ts";
 import { parseCidr } from "../base/ip.ts";
-import { makeDecision } from "./core/action.ts";
+import { independent, makeDecision } from "./core/action.ts";
 import { allocatePodCidrs, podCidrsOf } from "./core/node_ranges.ts";
-import { runInBatches } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { onLatestState } from "./owned.ts";
@@ -33,12 +32,7 @@ export function nodeCidrController({ nodes }: Informers, { cidr, exceptAnnotatio
     },
     async sync(_key, context) {
       const actions = allocatePodCidrs(pool, nodes.list(), nodes.list().filter(needsCidr));
-      await runInBatches(
-        actions,
-        limits.maxConcurrentRequestsPerKey,
-        context.signal,
-        (action) => context.execute(makeDecision([action])),
-      );
+      await context.execute(makeDecision(actions.flatMap((action, i) => independent(`${i}`, [action]))));
     },
   };
 }

@@ -125,7 +125,7 @@ function podSigner(
     async sync(key, context) {
       const object = requests.get(key);
       if (object === undefined) return;
-      const remainingMs = (parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) +
+      const remainingMs = context.rebase(parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) +
         limits.podCertRequestRetentionMs -
         context.now;
       if (remainingMs <= 0) return await context.execute(makeDecision([{ kind: "delete", info, objects: [object] }]));

@@ -3,11 +3,11 @@ import { isPodActive } from "../api/pods.ts";
 import { nodes as nodesInfo } from "../api/resources.ts";
 import type { Clock } from "../platform/mod.ts";
 import type { RestClient } from "../client/mod.ts";
-import { garbageCollectPods, isOutOfService } from "./core/pod_gc.ts";
+import { garbageCollectPods, isCollected, isOutOfService } from "./core/pod_gc.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { getLiveObject } from "./look_up.ts";
-import { onAnyChange } from "./owned.ts";
+import { onAnyChange, onLatestState } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 const singletonKey = "all";
@@ -26,12 +26,12 @@ export function podGarbageCollector(
   /** Returns whether a pod may need collecting. Other pods are skipped. */
   function isCandidate(pod: Readonly<Pod>): boolean {
     const node = pod.spec?.nodeName ?? "";
-    return !isPodActive(pod) || (node !== "" && nodes.get(node) === undefined);
+    return !isCollected(pod) && (!isPodActive(pod) || (node !== "" && nodes.get(node) === undefined));
   }
 
-  async function absentNodes(): Promise<Set<string>> {
+  async function absentNodes(candidates: readonly Readonly<Pod>[]): Promise<Set<string>> {
     const now = clock.monotonic();
-    const referencedNodes = new Set(pods.list().map((pod) => pod.spec?.nodeName ?? "").filter((name) => name !== ""));
+    const referencedNodes = new Set(candidates.map((pod) => pod.spec?.nodeName ?? "").filter((name) => name !== ""));
     for (const name of [...missingSince.keys()]) {
       if (!referencedNodes.has(name) || nodes.get(name) !== undefined) missingSince.delete(name);
     }
@@ -39,7 +39,9 @@ export function podGarbageCollector(
     for (const name of referencedNodes) {
       if (nodes.get(name) !== undefined) continue;
       const since = missingSince.getOrInsert(name, now);
-      if (now - since >= timers.quarantineMs && await getLiveObject(client, nodesInfo, name) === undefined) {
+      if (now - since < timers.quarantineMs) continue;
+      // A node whose lookup fails is not known to be gone, and is looked up again in the next period.
+      if (await getLiveObject(client, nodesInfo, name).then((node) => node === undefined, () => false)) {
         absent.add(name);
       }
     }
@@ -52,17 +54,20 @@ export function podGarbageCollector(
     keys: () => [singletonKey],
     subscribe(enqueue) {
       const enqueueAll = () => enqueue(singletonKey, timers.periodMs);
-      nodes.subscribe({ deleted: enqueueAll, updated: (_, node) => isOutOfService(node) && enqueueAll() });
+      onLatestState(nodes, (node) => isOutOfService(node) && enqueueAll(), enqueueAll);
       onAnyChange(pods, (pod) => isCandidate(pod) && enqueueAll());
     },
     async sync(_key, context) {
+      const absent = await absentNodes(pods.list().filter(isCandidate));
       const decision = garbageCollectPods({
         nodes: nodes.list(),
         pods: pods.list().filter(isCandidate),
-        absentNodes: await absentNodes(),
+        absentNodes: absent,
         threshold: limits.terminatedPodThreshold,
       }, context.now);
-      await context.execute(missingSince.size === 0 ? decision : { ...decision, requeueAfterMs: timers.periodMs });
+      // The period also bounds the back-off, which one pod that cannot be deleted would raise for all.
+      const isDone = missingSince.size === 0 && decision.actions.length === 0;
+      await context.execute(isDone ? decision : { ...decision, requeueAfterMs: timers.periodMs });
     },
   };
 }

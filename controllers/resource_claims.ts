@@ -2,7 +2,7 @@ import type { Pod, ResourceV1ResourceClaim } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { pods as podsInfo } from "../api/resources.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { makeDecision } from "./core/action.ts";
+import { independent, makeDecision } from "./core/action.ts";
 import {
   evictForTaints,
   isPodDone,
@@ -84,16 +84,13 @@ export function resourceClaimController(
         if (pod?.metadata?.uid !== uid || isPodDone(pod)) ended.add(uid);
         else users.set(uid, pod);
       }
-      await context.execute(
-        evictForTaints(
-          claim,
-          [...users.values()],
-          { slicesOf: (pool) => resourceSlices.byIndex(index.pool, pool), rules: deviceTaintRules.list() },
-          context.now,
-          context.rebase,
-        ),
-      );
-      await context.execute(makeDecision(releaseClaim(claim, ended)));
+      const sources = {
+        slicesOf: (pool: string) => resourceSlices.byIndex(index.pool, pool),
+        rules: deviceTaintRules.list(),
+      };
+      const eviction = evictForTaints(claim, [...users.values()], sources, context.now, context.rebase);
+      const actions = [...eviction.actions, ...independent("release", releaseClaim(claim, ended))];
+      await context.execute({ ...eviction, actions });
     },
   };
 }

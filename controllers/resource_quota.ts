@@ -13,9 +13,14 @@ import type { Controller } from "./runner.ts";
 /**
  * Maintains ResourceQuota status, recounting when the limits change or a counted object is deleted. Admission may
  * charge an object before the informers see it, so the recount after a charge is delayed. That recount also releases
- * charges for writes that failed.
+ * charges for writes that failed. As upstream, every quota is also recounted periodically, because a pod that stays
+ * Terminating on a lost node stops counting without any event.
  */
-export function resourceQuotaController(informers: Informers, client: RestClient): Controller {
+export function resourceQuotaController(
+  informers: Informers,
+  client: RestClient,
+  resyncMs = limits.quotaResyncMs,
+): Controller {
   const { resourceQuotas } = informers;
   const builtIn = storedResources(informers.features);
   const informerOf = (info: ResourceInfo) => informers.all.find((each) => each.info === info)?.informer;
@@ -79,7 +84,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
         await waitForInformers(client, kinds.flatMap((info) => informerOf(info) ?? []));
         decision = await recount();
       }
-      await context.execute(decision);
+      await context.execute({ ...decision, requeueAfterMs: resyncMs - context.now % resyncMs });
     },
   };
 }

@@ -29,7 +29,9 @@ export function serviceCidrController({ serviceCidrs, services }: Informers, cli
       if (serviceCidr === undefined) return;
       if (serviceCidr.metadata?.deletionTimestamp !== undefined) await waitForInformers(client, [services]);
       const addresses = services.list().flatMap(allocatedClusterIps);
-      await context.execute(reconcileServiceCidr({ serviceCidr, all: serviceCidrs.list(), addresses }, context.now));
+      await context.execute(
+        reconcileServiceCidr({ serviceCidr, all: serviceCidrs.list(), addresses }, context.now, context.rebase),
+      );
     },
   };
 }

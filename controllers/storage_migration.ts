@@ -4,7 +4,7 @@ import { parseTime } from "../api/time.ts";
 import { ApiError, type Informer, isNotFound, keyOf, type RestClient, splitKey } from "../client/mod.ts";
 import { type Decision, makeDecision } from "./core/action.ts";
 import { enterPhase, isInPhase, pruneStoredVersions } from "./core/storage_migration.ts";
-import { runInBatches } from "./execute.ts";
+import { tryAll } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { waitForInformers } from "./look_up.ts";
@@ -30,7 +30,7 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
   /** @returns the error message of a permanent failure @throws on a transient failure */
   async function rewrite(info: ResourceInfo, { left }: Pass, signal: AbortSignal): Promise<string | undefined> {
     let rejection: string | undefined;
-    await runInBatches([...left], limits.maxConcurrentRequestsPerKey, signal, async (key) => {
+    await tryAll([...left], signal, async (key) => {
       if (rejection !== undefined) return;
       try {
         await client.patch(info, splitKey(key), "merge", {});
@@ -45,13 +45,13 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
     return rejection;
   }
 
-  async function advance(migration: Readonly<Migration>, { now, signal }: ReconcileContext): Promise<Decision> {
+  async function advance(migration: Readonly<Migration>, { now, rebase, signal }: ReconcileContext): Promise<Decision> {
     const { uid, creationTimestamp = "" } = migration.metadata ?? {};
     const { group = "", resource } = migration.spec?.resource ?? {};
     await waitForInformers(client, [informers.customResourceDefinitions]);
     const watched = informers.all.find(({ info }) => info.group === group && info.resource === resource);
     if (watched === undefined) {
-      if (now - (parseTime(creationTimestamp) ?? 0) < limits.unknownResourceTimeoutMs) {
+      if (now - rebase(parseTime(creationTimestamp) ?? 0) < limits.unknownResourceTimeoutMs) {
         return makeDecision([], limits.unknownResourcePollMs);
       }
       return makeDecision([enterPhase(migration, "Failed", now, "resource does not exist in discovery")]);

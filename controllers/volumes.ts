@@ -10,6 +10,7 @@ import { reconcileVolume } from "./core/volume.ts";
 import { reconcileClaim } from "./core/volume_claim.ts";
 import {
   attributesClassesOf,
+  holdsClaim,
   protectAttributesClass,
   protectClaim,
   protectVolume,
@@ -45,7 +46,8 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
         enqueuePending(metadata?.name ?? "");
         enqueuePending("");
       };
-      onLatestState(storageClasses, classChanged);
+      // A claim stops waiting for its first consumer when its class is deleted.
+      onLatestState(storageClasses, classChanged, classChanged);
       // Requeue after the pod has had time to be scheduled, to record which pod the claim is waiting for.
       pods.subscribe({
         added: (pod) => !pod.spec?.nodeName && claimKeysOf(pod).forEach((key) => enqueue(key, limits.consumerWaitMs)),
@@ -107,14 +109,12 @@ export function claimProtection(
   client: RestClient,
 ): Controller {
   const reportsUse = features.has("PersistentVolumeClaimUnusedSinceTime");
-  // As upstream, an unscheduled pod does not use a claim, since it cannot start with one that is being deleted.
-  const uses = (key: string) => (pod: Readonly<Pod>) =>
-    (pod.spec?.nodeName ?? "") !== "" && claimKeysOf(pod).includes(key);
   /** Falls back to a live list, because missing a newly started pod could get its data deleted. */
-  async function isUsed(key: string, namespace: string): Promise<boolean> {
-    if (pods.byIndex(index.claim, key).some(uses(key))) return true;
-    const { items } = await client.list<Pod>(podsInfo, { namespace });
-    return items.some(uses(key));
+  async function isUsed(claim: Readonly<PersistentVolumeClaim>): Promise<boolean> {
+    const holds = (pod: Readonly<Pod>) => holdsClaim(pod, claim);
+    if (pods.byIndex(index.claim, keyOf(claim)).some(holds)) return true;
+    const { items } = await client.list<Pod>(podsInfo, { namespace: claim.metadata?.namespace ?? "" });
+    return items.some(holds);
   }
 
   return controllerFor(claims, {
@@ -123,13 +123,10 @@ export function claimProtection(
     subscribe(enqueue) {
       const wakeFor = (pod: Readonly<Pod>) => claimKeysOf(pod).forEach((key) => enqueue(key));
       if (reportsUse) onAnyChange(pods, wakeFor);
-      else pods.subscribe({ deleted: wakeFor });
+      else onLatestState(pods, (pod) => isBeingDeleted(pod) && wakeFor(pod), wakeFor);
     },
     async reconcile(claim, context, key) {
-      const protection = protectClaim(
-        claim,
-        isBeingDeleted(claim) && await isUsed(key, claim.metadata?.namespace ?? ""),
-      );
+      const protection = protectClaim(claim, isBeingDeleted(claim) && await isUsed(claim));
       if (protection.actions.length > 0 || !reportsUse) return await context.execute(protection);
       const isNamed = pods.byIndex(index.claim, key).some((pod) => !isPodTerminal(pod));
       await context.execute(reportClaimUse(claim, isNamed, context.now));

@@ -31,13 +31,21 @@ interface WithEvents {
 }
 
 /**
- * A write requested by a reconciler. The runner performs actions in order and stops at the first failure. Each has a
- * precondition: the resourceVersion or UID of the object that the decision was based on.
+ * A write requested by a reconciler. The runner performs actions in order and stops at the first failure, unless they are
+ * {@linkcode independent}. Each has a precondition: the resourceVersion or UID of the object that the decision was based on.
  */
-export type Action =
+export type Action = Write & { readonly sequence?: string };
+
+type Write =
   | ({ readonly kind: "create"; readonly info: ResourceInfo; readonly object: KubeObject } & WithEvents)
   /** Creates objects in slow-start batches. A failure skips the remaining batches. */
-  | ({ readonly kind: "createMany"; readonly info: ResourceInfo; readonly objects: readonly KubeObject[] } & WithEvents)
+  | ({
+    readonly kind: "createMany";
+    readonly info: ResourceInfo;
+    readonly objects: readonly KubeObject[];
+    /** One object may be refused for its name alone, so only a batch of several that all fail skips the rest. */
+    readonly areDistinct?: boolean;
+  } & WithEvents)
   /** A PUT of the object or its status, conditional on its resourceVersion. */
   | { readonly kind: "update" | "updateStatus"; readonly info: ResourceInfo; readonly object: KubeObject }
   /** JSON merge patch. `object`'s uid and, unless `anyVersion`, its resourceVersion are the preconditions. */
@@ -68,6 +76,20 @@ export interface Decision {
   readonly actions: readonly Action[];
   /** Milliseconds until the key must be reconciled again even if nothing changes. */
   readonly requeueAfterMs?: number;
+}
+
+/**
+ * Makes the actions a sequence whose failure does not hold up the sequences beside it, which run concurrently. A plain
+ * action after them still waits until all have succeeded.
+ * @param sequence a name that is unique within the decision, such as that of the object
+ */
+export function independent(sequence: string, actions: readonly Action[]): Action[] {
+  return actions.map((action) => ({ ...action, sequence }));
+}
+
+/** Names the sequence of the actions on one object. */
+export function sequenceOf({ metadata }: Readonly<KubeObject>): string {
+  return `${metadata?.namespace}/${metadata?.name} ${metadata?.uid}`;
 }
 
 /** Returns the action that adds or removes a finalizer, or none if no change is needed. */

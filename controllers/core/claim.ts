@@ -2,7 +2,7 @@ import type { KubeObject, OwnerReference } from "../../api/meta.ts";
 import type { LabelSelector, PodTemplateSpec } from "../../api/gen/types.ts";
 import { matchesSelector, type Selector, SelectorError, selectorFromObject } from "../../api/labels.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
-import type { Action } from "./action.ts";
+import { type Action, independent, sequenceOf } from "./action.ts";
 
 export function controllerReference(info: ResourceInfo, owner: Readonly<KubeObject>): OwnerReference {
   return {
@@ -57,7 +57,10 @@ export function claimChildren<T extends KubeObject>(
     if (controller !== undefined) {
       if (controller.uid !== uid) continue;
       if (matches) owned.push(object);
-      else if (!deleting) actions.push(setOwners(child, object, references.filter((each) => each.uid !== uid)));
+      else if (!deleting) {
+        const release = setOwners(child, object, references.filter((each) => each.uid !== uid));
+        actions.push(...independent(sequenceOf(object), [release]));
+      }
     } else if (matches && !deleting && object.metadata?.deletionTimestamp === undefined) {
       owned.push(object);
       const adopted = [...references, controllerReference(owner.info, owner.object)];
@@ -66,7 +69,9 @@ export function claimChildren<T extends KubeObject>(
         ? []
         : [owner.finalizer];
       const more = finalizer.length === 0 ? {} : { finalizers: [...currentFinalizers, ...finalizer] };
-      actions.push({ ...setOwners(child, object, adopted, more), adopter: owner });
+      actions.push(
+        ...independent(sequenceOf(object), [{ ...setOwners(child, object, adopted, more), adopter: owner }]),
+      );
     }
   }
   return { owned, actions };

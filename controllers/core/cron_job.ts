@@ -4,7 +4,7 @@ import { isTimeZone, parseSchedule } from "../../api/cron.ts";
 import { cronJobs, jobs as jobsInfo } from "../../api/resources.ts";
 import { formatTime, formatZonedTime, isFromTheFuture, parseTime } from "../../api/time.ts";
 import { maxRequeueMs } from "../limits.ts";
-import { type Action, type Decision, eventsFor, makeDecision } from "./action.ts";
+import { type Action, type Decision, eventsFor, independent, makeDecision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { latestDueRun, msUntilNextRun } from "./cron_time.ts";
 import { jobCondition } from "./job_observation.ts";
@@ -31,7 +31,7 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const start = cronJob.metadata?.deletionTimestamp === undefined
     ? startDue({ ...cronJob, status: known }, view, now)
     : { actions: [] };
-  actions.push(...(start.before ?? []), ...(surplus.length === 0 ? [] : [removal(cronJob, surplus)]));
+  const run = [...start.before ?? []];
   const { active = [], ...rest } = known;
   const remainingActive = start.replaced === undefined
     ? active
@@ -39,9 +39,13 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const status: CronJobStatus = remainingActive.length === 0 ? rest : { ...rest, active: remainingActive };
   // Write the status before creating the Job, so that it is updated even if the creation fails.
   if (!equalJson(status, cronJob.status ?? {})) {
-    actions.push({ kind: "updateStatus", info: cronJobs, object: { ...cronJob, status } as CronJob });
+    run.push({ kind: "updateStatus", info: cronJobs, object: { ...cronJob, status } as CronJob });
   }
-  return makeDecision([...actions, ...start.actions], start.waitMs);
+  return makeDecision([
+    ...actions,
+    ...independent("history", surplus.length === 0 ? [] : [removal(cronJob, surplus)]),
+    ...independent("run", [...run, ...start.actions]),
+  ], start.waitMs);
 }
 
 /** Returns the ms to wait before syncing an updated CronJob, so that a new schedule does not run a missed start. */

@@ -2,7 +2,15 @@ import { equalJson } from "../../api/json_value.ts";
 import type { ControllerRevision, DaemonSet, DaemonSetStatus, Node, Pod } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { controllerRevisions, daemonSets, pods } from "../../api/resources.ts";
-import { type Action, compareByCreation, type Decision, makeDecision, minDelay, omitZeroFields } from "./action.ts";
+import {
+  type Action,
+  compareByCreation,
+  type Decision,
+  independent,
+  makeDecision,
+  minDelay,
+  omitZeroFields,
+} from "./action.ts";
 import { claimChildren, workloadSelector } from "./claim.ts";
 import {
   claimRevisions,
@@ -152,13 +160,13 @@ function scheduledFirst(a: Readonly<Pod>, b: Readonly<Pod>): number {
 
 function podActions({ daemonSet, hash }: DaemonState, { createOn, remove }: DaemonPodChanges, burst: number): Action[] {
   const newPods = createOn.slice(0, burst).map((node) => daemonPod(daemonSet, node, hash));
-  // Delete first, so that a failed creation (for example by quota) does not block deletions.
   return [
     // Require the same resourceVersion, because a pod that looked unavailable may have become ready.
-    ...(remove.length === 0
-      ? []
-      : [{ ...deletePodsAction(daemonSets, daemonSet, remove.slice(0, burst)), sameVersion: true }]),
-    ...(newPods.length === 0 ? [] : [createPodsAction(daemonSets, daemonSet, newPods)]),
+    ...(remove.length === 0 ? [] : independent("deletion", [{
+      ...deletePodsAction(daemonSets, daemonSet, remove.slice(0, burst)),
+      sameVersion: true,
+    }])),
+    ...(newPods.length === 0 ? [] : independent("creation", [createPodsAction(daemonSets, daemonSet, newPods)])),
   ];
 }
 

@@ -225,6 +225,9 @@ function finish(
   now: number,
 ): Decision {
   const { deployment } = view;
+  // The history is pruned last, so that an old ReplicaSet that cannot be deleted does not freeze the status.
+  const changes = actions.filter(({ kind }) => kind !== "delete");
+  const pruning = actions.filter(({ kind }) => kind === "delete");
   const revision = sets.current === null
     ? 0n
     : maxRevision(revisionOf(sets.current.replicaSet), nextRevision(sets.olds));
@@ -233,14 +236,14 @@ function finish(
     // because changing an annotation on the object itself increments the generation.
     const patch = { metadata: { annotations: { [revisionAnnotation]: String(revision) } } };
     const set = { kind: "patch", info: deployments, object: deployment, patch, subresource: "status" } as const;
-    return makeDecision([...actions, set]);
+    return makeDecision([...changes, set, ...pruning]);
   }
   const conditions = foundConditions(deployment, sets, now);
   const { status: next, requeueAfterMs } = status === "rollout"
     ? rolloutStatus(deployment, sets, conditions, now, view.rebase)
     : { status: calculateStatus(deployment, sets, conditions, now), requeueAfterMs: undefined };
   const update = equalJson(next, deployment.status ?? {}) ? [] : [writeStatus(deployment, next)];
-  return makeDecision([...actions, ...update], requeueAfterMs);
+  return makeDecision([...changes, ...update, ...pruning], requeueAfterMs);
 }
 
 /** Adds the Progressing condition if the current ReplicaSet exists without one, which starts the progress deadline. */

@@ -4,7 +4,7 @@ import type { LabelSelector, Pod, PodDisruptionBudget } from "../../api/gen/type
 import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../api/pods.ts";
 import { podDisruptionBudgets, pods as podsInfo } from "../../api/resources.ts";
-import { parseTime } from "../../api/time.ts";
+import { type ClockJumpCorrection, noClockJumpCorrection, parseTime } from "../../api/time.ts";
 import { type Action, type Decision, eventsFor, makeDecision, minDelay } from "./action.ts";
 
 export interface DisruptionView {
@@ -12,6 +12,7 @@ export interface DisruptionView {
   readonly pods: readonly Readonly<Pod>[];
   /** The scale of each pod controller, by its UID. One that is absent is unknown. */
   readonly scales: ReadonlyMap<string, ControllerScale>;
+  readonly rebase?: ClockJumpCorrection;
 }
 
 /** A controller's replica count and its source (a Deployment for its ReplicaSets), or the reason it is unknown. */
@@ -26,10 +27,11 @@ const deletionTimeoutMs = 120_000;
  * @param now ms since the epoch
  * @see kubernetes pkg/controller/disruption
  */
-export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: number): Decision {
+export function reconcileBudget(view: DisruptionView, now: number): Decision {
+  const { budget, pods, scales, rebase = noClockJumpCorrection } = view;
   const expected = expectedCounts(budget, pods, scales);
   if (typeof expected === "string") return failed(budget, expected, now);
-  const { disrupted, notDeleted, requeueAfterMs } = stillDisrupted(budget, pods, now);
+  const { disrupted, notDeleted, requeueAfterMs } = stillDisrupted(budget, pods, now, rebase);
   const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
   const healthy = nonTerminating.filter((pod) => !(nameOf(pod) in disrupted) && isPodReady(pod)).length;
   const allowedDisruptions = expected.pods > 0 ? Math.max(0, healthy - expected.healthy) : 0;
@@ -112,6 +114,7 @@ function stillDisrupted(
   { metadata, status }: Readonly<PodDisruptionBudget>,
   pods: readonly Readonly<Pod>[],
   now: number,
+  rebase: ClockJumpCorrection,
 ) {
   const disrupted: Record<string, string> = {};
   const notDeleted: Action[] = [];
@@ -119,7 +122,7 @@ function stillDisrupted(
   for (const pod of pods) {
     const since = status?.disruptedPods?.[nameOf(pod)];
     if (since === undefined || pod.metadata?.deletionTimestamp !== undefined) continue;
-    const remainingMs = (parseTime(since) ?? 0) + deletionTimeoutMs - now;
+    const remainingMs = rebase(parseTime(since) ?? 0) + deletionTimeoutMs - now;
     if (remainingMs < 0) {
       const message = `Pod was expected by PDB ${metadata?.namespace}/${metadata?.name} to be deleted but it wasn't`;
       notDeleted.push({ kind: "announce", event: eventsFor(podsInfo, pod)("Warning", "NotDeleted", message) });

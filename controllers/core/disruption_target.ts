@@ -1,7 +1,7 @@
 import type { Pod, PodCondition } from "../../api/gen/types.ts";
 import { isPodActive, podCondition } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
-import { formatTime, parseTime } from "../../api/time.ts";
+import { type ClockJumpCorrection, formatTime, noClockJumpCorrection, parseTime } from "../../api/time.ts";
 import { staleDisruptionTimeoutMs } from "../limits.ts";
 import { type Action, type Decision, makeDecision, type PendingEvent } from "./action.ts";
 
@@ -54,10 +54,14 @@ export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined 
 }
 
 /** Resets the DisruptionTarget condition of a pod that was never deleted, or a Job would ignore its next failure. */
-export function expireDisruption(pod: Readonly<Pod>, now: number): Decision {
+export function expireDisruption(
+  pod: Readonly<Pod>,
+  now: number,
+  rebase: ClockJumpCorrection = noClockJumpCorrection,
+): Decision {
   const pending = pendingDisruption(pod);
   if (pending === undefined) return makeDecision([]);
-  const remainingMs = (parseTime(pending.lastTransitionTime ?? "") ?? 0) + staleDisruptionTimeoutMs - now;
+  const remainingMs = rebase(parseTime(pending.lastTransitionTime ?? "") ?? 0) + staleDisruptionTimeoutMs - now;
   if (remainingMs > 0) return makeDecision([], remainingMs);
   const clearedCondition = {
     type,

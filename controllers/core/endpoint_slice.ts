@@ -1,10 +1,10 @@
 import { familyOf } from "../../api/service_addresses.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { DiscoveryV1EndpointPort, Endpoint, EndpointSlice, Node, Pod, Service } from "../../api/gen/types.ts";
-import { isPodReady, isPodTerminal } from "../../api/pods.ts";
+import { isControlledBy, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { endpointsPerSlice } from "../limits.ts";
-import { type Action, compareByCreation, type Decision, eventsFor, makeDecision } from "./action.ts";
+import { type Action, compareByCreation, type Decision, eventsFor, independent, makeDecision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { assignTopologyHints, wantsTopologyHints } from "./endpoint_hints.ts";
 import { triggerTimeAnnotation } from "./trigger_time.ts";
@@ -39,8 +39,8 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   const slicesOf = (isSecond: boolean) =>
     view.slices.filter(({ addressType }) => (addressType === second) === isSecond);
   return makeDecision([
-    ...syncFamily({ ...view, slices: slicesOf(false), family: first }),
-    ...second === undefined ? [] : syncFamily({ ...view, slices: slicesOf(true), family: second }),
+    ...independent(first, syncFamily({ ...view, slices: slicesOf(false), family: first })),
+    ...second === undefined ? [] : independent(second, syncFamily({ ...view, slices: slicesOf(true), family: second })),
   ]);
 }
 
@@ -67,11 +67,16 @@ function syncFamily(view: FamilyView): Action[] {
   );
   const actions: Action[] = [];
   const unused: Readonly<EndpointSlice>[] = [];
+  // The slices of an earlier Service of this name are not reused, since the garbage collector may be deleting them.
+  const foreign: Readonly<EndpointSlice>[] = [];
   const byPorts = new Map<string, Readonly<EndpointSlice>[]>();
   for (const slice of [...slices].sort(compareByCreation)) {
     if (slice.metadata?.deletionTimestamp !== undefined) continue;
     const key = JSON.stringify((slice.ports ?? []).map(orderedPort));
-    if (slice.addressType === family && groups.has(key)) {
+    // As upstream, a lone empty slice serves as the placeholder whoever owns it.
+    const isPlaceholder = groups.size === 0 && slices.length === 1 && !slice.endpoints?.length;
+    if (!isControlledBy(slice.metadata, service.metadata?.uid) && !isPlaceholder) foreign.push(slice);
+    else if (slice.addressType === family && groups.has(key)) {
       byPorts.set(key, [...byPorts.get(key) ?? [], slice]);
     } else unused.push(slice);
   }
@@ -85,7 +90,8 @@ function syncFamily(view: FamilyView): Action[] {
     // Create no slice for a Service that is being deleted, because the garbage collector would remove it.
     else if (service.metadata?.deletionTimestamp === undefined) actions.push(create(view, content));
   }
-  if (unused.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unused });
+  const obsolete = [...unused, ...foreign];
+  if (obsolete.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: obsolete });
   if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintEvents(view, noHintsReason));
   return actions;
 }

@@ -1,6 +1,6 @@
 import type { KubeObject, OwnerReference } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
-import { type Action, type Decision, makeDecision } from "./action.ts";
+import { type Action, type Decision, independent, makeDecision, sequenceOf } from "./action.ts";
 
 export const foregroundFinalizer = "foregroundDeletion";
 export const orphanFinalizer = "orphan";
@@ -23,6 +23,13 @@ export interface GarbageView {
   readonly owners: readonly { readonly reference: OwnerReference; readonly state: OwnerState }[];
   /** The objects that name this one as an owner. */
   readonly dependents: readonly Dependent[];
+}
+
+/** Returns whether the object is being deleted with a foreground or orphan finalizer. */
+export function holdsDependents(object: Readonly<KubeObject>): boolean {
+  const finalizers = object.metadata?.finalizers ?? [];
+  return object.metadata?.deletionTimestamp !== undefined &&
+    (finalizers.includes(foregroundFinalizer) || finalizers.includes(orphanFinalizer));
 }
 
 /** Decides the garbage collection of one object, whose owners and dependents have been looked up. */
@@ -48,10 +55,14 @@ export function reconcileGarbage(view: GarbageView): Decision {
       each.metadata?.deletionTimestamp !== undefined &&
       (each.metadata.finalizers ?? []).includes(foregroundFinalizer)
     );
-    const unblock = circular
-      ? [setOwners(info, object, owners.map(({ reference }) => ({ ...reference, blockOwnerDeletion: false })))]
-      : [];
-    return makeDecision(unblock.length > 0 ? unblock : [remove(info, object, "Foreground")]);
+    if (!circular) return makeDecision([remove(info, object, "Foreground")]);
+    // An owner that is not blocked by this object may go on waiting for others, so the deletion does not wait for it.
+    if (!owners.some(({ reference }) => reference.blockOwnerDeletion)) {
+      return makeDecision([remove(info, object, "Background")]);
+    }
+    return makeDecision([
+      setOwners(info, object, owners.map(({ reference }) => ({ ...reference, blockOwnerDeletion: false }))),
+    ]);
   }
   const policy = finalizers.includes(orphanFinalizer)
     ? "Orphan"
@@ -64,9 +75,10 @@ export function reconcileGarbage(view: GarbageView): Decision {
 /** Removes the object from its dependents' owner references, and then removes the orphan finalizer. */
 function orphan({ info, object, dependents }: GarbageView): Decision {
   const uid = object.metadata?.uid;
-  const actions = dependents.map(({ info: kind, object: each }) =>
-    setOwners(kind, each, (each.metadata?.ownerReferences ?? []).filter((reference) => reference.uid !== uid))
-  );
+  const actions = dependents.flatMap(({ info: kind, object: each }) => {
+    const others = (each.metadata?.ownerReferences ?? []).filter((reference) => reference.uid !== uid);
+    return independent(sequenceOf(each), [setOwners(kind, each, others)]);
+  });
   // The finalizer is removed in a later sync, once no dependent refers to the object.
   return makeDecision(actions.length > 0 ? actions : [dropFinalizer(info, object, orphanFinalizer)]);
 }

@@ -3,7 +3,15 @@ import type { Job, JobCondition, JobStatus, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
 import { type ClockJumpCorrection, formatTime, noClockJumpCorrection } from "../../api/time.ts";
 import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
-import { type Action, type Decision, eventsFor, makeDecision, minDelay, omitZeroFields } from "./action.ts";
+import {
+  type Action,
+  type Decision,
+  eventsFor,
+  independent,
+  makeDecision,
+  minDelay,
+  omitZeroFields,
+} from "./action.ts";
 import { claimChildren, workloadSelector } from "./claim.ts";
 import { type BackoffRecord, updateBackoffRecord } from "./job_failures.ts";
 import { accountForPods } from "./job_accounting.ts";
@@ -68,8 +76,10 @@ export function reconcileJob(view: JobView, now: number): JobDecision {
 
   const changed = !equalJson(status, job.status ?? {});
   const update: Action[] = changed ? [{ kind: "updateStatus", info: jobs, object: { ...job, status } as Job }] : [];
-  // Remove finalizers only after the status that lists the pods is stored. A failed action aborts the rest.
-  const actions = [...claims, ...update, ...events, ...account.releases, ...plan.actions];
+  // Adopt in a sync of its own. The pods' other writes would conflict with it, and must not precede the status.
+  if (claims.length > 0) return { ...makeDecision(claims), backoff };
+  // Remove finalizers only after the status that lists the pods is stored.
+  const actions = [...update, ...events, ...account.releases, ...plan.actions];
   // Once the outcome is decided, the deadline is irrelevant: the last pod's termination requeues the Job.
   const wait = minDelay(
     plan.waitMs,
@@ -93,7 +103,9 @@ function planOf(view: JobView, seen: JobObservation, record: BackoffRecord, now:
     if (seen.active.length === 0) return { target, actions: [], managed: false };
     // Pods that are stopped because the Job has succeeded do not count as failures.
     const succeeded = target.type === "SuccessCriteriaMet";
-    const actions = succeeded ? deleteSurplusPods(job, seen.active) : [deletePodsAction(jobs, job, seen.active)];
+    const actions = succeeded
+      ? deleteSurplusPods(job, seen.active)
+      : independent("deletion", [deletePodsAction(jobs, job, seen.active)]);
     return { target, actions, managed: false };
   }
   if (job.metadata?.deletionTimestamp !== undefined) return { target, actions: [], managed: false };

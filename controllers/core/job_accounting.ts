@@ -1,7 +1,7 @@
 /** The bookkeeping that counts each finished pod exactly once. */
 import type { Job, JobCondition, Pod, UncountedTerminatedPods } from "../../api/gen/types.ts";
 import { isPodTerminal } from "../../api/pods.ts";
-import type { Action } from "./action.ts";
+import { type Action, independent, sequenceOf } from "./action.ts";
 import { hasFailed, matchFailurePolicy } from "./job_failures.ts";
 import { completionIndexOf } from "./job_indexes.ts";
 import { hasTrackingFinalizer, hasValidIndex, type JobObservation } from "./job_observation.ts";
@@ -48,7 +48,7 @@ export function accountForPods(
       }
       (list === "succeeded" ? succeeded : failed).push(uid);
     }
-    releases.push(removeTrackingFinalizer(pod));
+    releases.push(...independent(sequenceOf(pod), [removeTrackingFinalizer(pod)]));
   }
   return {
     ...counts,

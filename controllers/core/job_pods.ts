@@ -1,7 +1,7 @@
 /** This module decides which of a Job's pods to create and to remove. */
 import type { Job, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
-import type { Action } from "./action.ts";
+import { type Action, independent, sequenceOf } from "./action.ts";
 import {
   type BackoffRecord,
   finishedAt,
@@ -124,12 +124,15 @@ function podOf(job: Readonly<Job>): Pod {
 
 function create(job: Readonly<Job>, objects: Pod[]): PodChanges {
   if (objects.length === 0) return { actions: [] };
-  return { actions: [createPodsAction(jobs, job, objects)] };
+  return { actions: independent("creation", [createPodsAction(jobs, job, objects)]) };
 }
 
 /** Deletes surplus pods, removing their finalizers first so that they do not count as failures. */
 export function deleteSurplusPods(job: Readonly<Job>, surplus: readonly Readonly<Pod>[]): Action[] {
-  return [...surplus.filter(hasTrackingFinalizer).map(removeTrackingFinalizer), deletePodsAction(jobs, job, surplus)];
+  return surplus.flatMap((pod) => {
+    const release = hasTrackingFinalizer(pod) ? [removeTrackingFinalizer(pod)] : [];
+    return independent(sequenceOf(pod), [...release, deletePodsAction(jobs, job, [pod])]);
+  });
 }
 
 /** Removes the tracking finalizer. The patch is conditional, because the pod may have finished in the meantime. */

@@ -1,10 +1,9 @@
 import { findCondition } from "../../api/conditions.ts";
-import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/types.ts";
-import { isPodActive, isPodReady, tolerates } from "../../api/pods.ts";
+import type { Node, NodeCondition, Pod, Taint } from "../../api/gen/types.ts";
+import { isPodReady } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { type Action, type Decision, eventsFor, makeDecision, minDelay, type PendingEvent } from "./action.ts";
-import { markAndDeletePod } from "./disruption_target.ts";
+import { type Action, type Decision, eventsFor, independent, makeDecision, sequenceOf } from "./action.ts";
 
 const unreachableTaint = "node.kubernetes.io/unreachable";
 export const notReadyTaint = "node.kubernetes.io/not-ready";
@@ -24,24 +23,14 @@ const heartbeatConditions = ["Ready", "MemoryPressure", "DiskPressure", "PIDPres
 
 export interface NodeView {
   readonly node: Readonly<Node>;
-  readonly pods: readonly Readonly<Pod>[];
   /** For how long the node monitor has seen no change of the node's Lease or status, on this process's clock. */
   readonly silentForMs: number;
-  /** The time since each NoExecute taint was first seen, on this process's clock, keyed by {@linkcode taintText}. */
-  readonly taintedForMs: ReadonlyMap<string, number>;
   /** No node is healthy, which suggests a control plane fault, so unhealthy nodes do not evict their pods. */
   readonly evictionHeld: boolean;
   /** Tainting the node must wait, because its zone is rate-limited or has too many unhealthy nodes. */
   readonly taintingHeld: boolean;
   /** The node monitor has yet to notice a change of the Ready condition, so the NoExecute taint stays as it is. */
   readonly isChangeUnnoticed?: boolean;
-}
-
-export interface NodeTimers {
-  /** A node without a heartbeat for longer than this is not ready. */
-  readonly graceMs: number;
-  /** How long pods without a matching toleration stay on an unreachable or not-ready node. */
-  readonly podEvictionMs: number;
 }
 
 export function isNodeReady(node: Readonly<Node>): boolean {
@@ -53,16 +42,16 @@ export function isEvictionTaint({ key, effect }: Readonly<Taint>): boolean {
   return effect === "NoExecute" && (key === unreachableTaint || key === notReadyTaint);
 }
 
-export function taintText(taint: Readonly<Taint>): string {
-  return `${taint.key}=${taint.value ?? ""}:${taint.effect}`;
-}
-
-/** Plans conditions, taints, then pods, each once the informers see the previous write. `now` is for timestamps. */
-export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): Decision {
+/**
+ * Plans conditions and then taints, once the informer shows the conditions. A Node that is being deleted is watched like any
+ * other, because a finalizer may hold it for long.
+ * @param graceMs a node without a heartbeat for this long is not ready
+ * @param now ms since the epoch, for timestamps
+ */
+export function reconcileNode(view: NodeView, graceMs: number, now: number): Decision {
   const { node, silentForMs } = view;
-  if (node.metadata?.deletionTimestamp !== undefined) return makeDecision([]);
-  const isHeartbeatExpired = silentForMs >= timers.graceMs;
-  const msUntilExpiry = isHeartbeatExpired ? undefined : timers.graceMs - silentForMs + 1;
+  const isHeartbeatExpired = silentForMs >= graceMs;
+  const msUntilExpiry = isHeartbeatExpired ? undefined : graceMs - silentForMs + 1;
   if (isHeartbeatExpired) {
     const conditions = unknownConditions(node, now);
     if (conditions !== null) {
@@ -79,9 +68,7 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
     const patch = { spec: { taints: taints.length === 0 ? null : taints } };
     return makeDecision([{ kind: "patch", info: nodes, object: node, patch }], msUntilExpiry);
   }
-  const unready = findCondition(node, "Ready")?.status === "Unknown" ? markNotReady(view.pods, now) : [];
-  const eviction = evict(view, timers, now);
-  return makeDecision([...unready, ...eviction.actions], minDelay(msUntilExpiry, eviction.requeueAfterMs));
+  return makeDecision([], msUntilExpiry);
 }
 
 /** Returns the node's conditions set to Unknown after missed heartbeats, or null if they already are. */
@@ -142,18 +129,23 @@ function desiredTaints({ node, evictionHeld, taintingHeld, isChangeUnnoticed }: 
     if (hasTurn && !evictionHeld && !isChangeUnnoticed) desired.push({ key: taintKey, effect: "NoExecute" });
   } else if (ready === undefined) {
     // The node has not posted a status yet, so keep the not-ready taint that it registered with.
-    desired.push(...before.filter((taint) => taint.key === notReadyTaint));
+    desired.push(...before.filter((taint) => taint.key === notReadyTaint && isManaged(taint)));
   }
   for (const [type, key] of Object.entries(pressureTaints)) {
     if (findCondition(node, type)?.status === "True") desired.push({ key, effect: "NoSchedule" });
   }
   if (node.spec?.unschedulable === true) desired.push({ key: unschedulableTaint, effect: "NoSchedule" });
-  const managed = before.filter((taint) => managedKeys.has(taint.key));
+  const managed = before.filter(isManaged);
   if (managed.length === desired.length && desired.every((taint) => find(managed, taint) !== undefined)) return null;
   return [
-    ...before.filter((taint) => !managedKeys.has(taint.key)),
+    ...before.filter((taint) => !isManaged(taint)),
     ...desired.map((taint) => find(before, taint) ?? { ...taint, timeAdded: formatTime(now) }),
   ];
+}
+
+/** As upstream, a taint with one of this controller's keys but another effect belongs to the administrator. */
+function isManaged(taint: Readonly<Taint>): boolean {
+  return isEvictionTaint(taint) || (taint.effect === "NoSchedule" && managedKeys.has(taint.key));
 }
 
 export function addsNoExecuteTaint(node: Readonly<Node>, action: Action): boolean {
@@ -167,72 +159,19 @@ function find(taints: readonly Taint[], wanted: Taint): Taint | undefined {
 }
 
 /** Marks the pods of an unreachable node as not ready, so that they stop receiving traffic. */
-function markNotReady(all: readonly Readonly<Pod>[], now: number): Action[] {
-  return all.filter(isPodReady).map((pod): Action => {
+export function markPodsNotReady(node: Readonly<Node>, all: readonly Readonly<Pod>[], now: number): Action[] {
+  if (findCondition(node, "Ready")?.status !== "Unknown") return [];
+  return all.filter(isPodReady).flatMap((pod) => {
     const conditions = (pod.status?.conditions ?? []).map((each) =>
       each.type === "Ready" ? { ...each, status: "False", lastTransitionTime: formatTime(now) } : each
     );
-    return {
+    return independent(sequenceOf(pod), [{
       kind: "patch",
       info: pods,
       object: pod,
       patch: { status: { conditions } },
       subresource: "status",
       done: { info: pods, about: pod, type: "Warning", reason: "NodeNotReady", message: "Node is not ready" },
-    };
+    }]);
   });
-}
-
-const taintEviction = {
-  reason: "DeletionByTaintManager",
-  message: "Taint manager: deleting due to NoExecute taint",
-};
-
-/** Deletes the pods whose toleration of the NoExecute taints has expired, and requeues for the next expiry. */
-function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, now: number): Decision {
-  const taints = (node.spec?.taints ?? []).filter((taint) => taint.effect === "NoExecute");
-  if (taints.length === 0) return makeDecision([]);
-  const actions: Action[] = [];
-  let requeueAfterMs: number | undefined;
-  for (const pod of all) {
-    if (pod.metadata?.deletionTimestamp !== undefined) continue;
-    const remainingMs = Math.min(
-      ...taints.map((taint) =>
-        toleratedMs(taint, pod.spec?.tolerations ?? [], timers) - (taintedForMs.get(taintText(taint)) ?? 0)
-      ),
-    );
-    if (remainingMs > 0) {
-      if (Number.isFinite(remainingMs)) requeueAfterMs = minDelay(requeueAfterMs, remainingMs);
-      continue;
-    }
-    const cause = { ...taintEviction, observedGeneration: pod.metadata?.generation ?? 0 };
-    actions.push(...markAndDeletePod(pod, cause, evictionEvent(pod, "Marking for deletion"), now));
-  }
-  return makeDecision(actions, requeueAfterMs);
-}
-
-/** Returns cancellation events for the pods that the `lifted` NoExecute taints would have evicted. */
-export function evictionCancelledEvents(
-  all: readonly Readonly<Pod>[],
-  lifted: readonly Taint[],
-  timers: NodeTimers,
-): Action[] {
-  return all.filter((pod) =>
-    isPodActive(pod) && lifted.some((taint) => toleratedMs(taint, pod.spec?.tolerations ?? [], timers) < Infinity)
-  ).map((pod) => ({ kind: "announce", event: evictionEvent(pod, "Cancelling deletion of") }));
-}
-
-function evictionEvent(pod: Readonly<Pod>, text: string): PendingEvent {
-  const { namespace = "", name = "" } = pod.metadata ?? {};
-  const event = eventsFor(pods, pod)("Normal", "TaintManagerEviction", `${text} Pod ${namespace}/${name}`);
-  return { ...event, source: "taint-eviction-controller" };
-}
-
-/** Returns how long a pod tolerates the taint, or Infinity. As upstream, the first matching toleration counts. */
-function toleratedMs(taint: Readonly<Taint>, tolerations: readonly Toleration[], timers: NodeTimers): number {
-  const first = tolerations.find((toleration) => tolerates(toleration, taint));
-  if (first === undefined) {
-    return taint.key === unreachableTaint || taint.key === notReadyTaint ? timers.podEvictionMs : 0;
-  }
-  return first.tolerationSeconds === undefined ? Infinity : Math.max(0, first.tolerationSeconds) * 1000;
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { Node, Pod, Taint, Toleration } from "../../api/gen/types.ts";
-import { type NodeView, reconcileNode, taintText } from "./node_lifecycle.ts";
+import { markPodsNotReady, type NodeView, reconcileNode } from "./node_lifecycle.ts";
 import { garbageCollectPods } from "./pod_gc.ts";
 
 const now = Date.UTC(2026, 0, 1, 12);
-const timers = { graceMs: 4000, podEvictionMs: 2000 };
+const graceMs = 4000;
 const unreachable = "node.kubernetes.io/unreachable";
 
 function node(ready: string | undefined, taints: Taint[] = [], more: Partial<Node["spec"]> = {}): Node {
@@ -31,14 +31,14 @@ function pod(name: string, tolerations: Toleration[] = [], status: Pod["status"]
 
 function reconcile(view: Partial<NodeView> & Pick<NodeView, "node">) {
   return reconcileNode(
-    { pods: [], silentForMs: 0, taintedForMs: new Map(), evictionHeld: false, taintingHeld: false, ...view },
-    timers,
+    { silentForMs: 0, evictionHeld: false, taintingHeld: false, ...view },
+    graceMs,
     now,
   );
 }
 
 const bothTaints: Taint[] = [{ key: unreachable, effect: "NoSchedule" }, { key: unreachable, effect: "NoExecute" }];
-const taintedFor = (ms: number) => new Map(bothTaints.map((taint) => [taintText(taint), ms]));
+const taintText = ({ key, value = "", effect }: Taint) => `${key}=${value}:${effect}`;
 
 function deleted(actions: ReturnType<typeof reconcile>["actions"]): string[] {
   return actions.flatMap((action) =>
@@ -101,53 +101,15 @@ Deno.test("reconcileNode() taints a node by its conditions, keeps other taints, 
   }
 });
 
-Deno.test("reconcileNode() evicts after podEvictionMs without a toleration, after tolerationSeconds with one, and never if unlimited", () => {
-  const pods = [
-    pod("plain"),
-    pod("short", [{ key: unreachable, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 }]),
-    pod("long", [{ key: unreachable, operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }]),
-    pod("forever", [{ operator: "Exists" }]),
-    pod("finished", [], { phase: "Succeeded" }),
-  ];
-  const view = { node: node("Unknown", bothTaints), pods, silentForMs: 9000 };
-  const after = (ms: number) => reconcile({ ...view, taintedForMs: taintedFor(ms) });
-  assert.deepEqual(deleted(after(500).actions), []);
-  assert.equal(after(500).requeueAfterMs, 500);
-  assert.deepEqual(deleted(after(1000).actions), ["short"]);
-  assert.deepEqual(deleted(after(2000).actions), ["plain", "short", "finished"]);
-  assert.deepEqual(deleted(after(300_000).actions), ["plain", "short", "long", "finished"]);
-  assert.deepEqual(deleted(reconcile({ ...view, taintedForMs: taintedFor(9e9), evictionHeld: true }).actions), []);
-});
-
-Deno.test("reconcileNode() evicts at once for a NoExecute taint that an administrator set", () => {
-  const taint: Taint = { key: "maintenance", effect: "NoExecute" };
-  const { actions } = reconcile({ node: node("True", [taint]), pods: [pod("p")] });
-  assert.deepEqual(deleted(actions), ["p"]);
-  const [note] = actions;
-  assert.ok(note?.kind === "patch" && note.subresource === "status");
-  assert.deepEqual(note.patch, {
-    status: {
-      conditions: [{
-        type: "DisruptionTarget",
-        status: "True",
-        reason: "DeletionByTaintManager",
-        observedGeneration: 2,
-        message: "Taint manager: deleting due to NoExecute taint",
-        lastTransitionTime: "2026-01-01T12:00:00Z",
-      }],
-    },
-  });
-});
-
-Deno.test("reconcileNode() removes its own NoExecute taint when every node is down, but still enforces an administrator's", () => {
-  const view = { pods: [pod("p")], silentForMs: 9000, evictionHeld: true };
+Deno.test("reconcileNode() removes its own NoExecute taint when every node is down, but keeps an administrator's", () => {
+  const view = { silentForMs: 9000, evictionHeld: true };
   const closed = bothTaints.slice(0, 1);
   assert.partialDeepStrictEqual(reconcile({ ...view, node: node("Unknown", bothTaints) }).actions, [{
     kind: "patch",
     patch: { spec: { taints: closed } },
   }]);
-  const declared = node("Unknown", [...closed, { key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }]);
-  assert.deepEqual(deleted(reconcile({ ...view, node: declared }).actions), ["p"]);
+  const declared = node("Unknown", [...closed, { key: "node.kubernetes.io/disk-pressure", effect: "NoExecute" }]);
+  assert.deepEqual(reconcile({ ...view, node: declared }).actions, []);
 });
 
 Deno.test("reconcileNode() swaps the unreachable taint for not-ready without waiting for the zone's rate limit again", () => {
@@ -156,10 +118,9 @@ Deno.test("reconcileNode() swaps the unreachable taint for not-ready without wai
   assert.partialDeepStrictEqual(actions, [{ patch: { spec: { taints } } }]);
 });
 
-Deno.test("reconcileNode() marks the ready pods of an unreachable node not ready, once", () => {
+Deno.test("markPodsNotReady() marks the ready pods of an unreachable node not ready, once", () => {
   const ready = pod("ready", [{ operator: "Exists" }], { conditions: [{ type: "Ready", status: "True" }] });
-  const view = { node: node("Unknown", bothTaints), silentForMs: 9000 };
-  const { actions } = reconcile({ ...view, pods: [ready, pod("unready", [{ operator: "Exists" }])] });
+  const actions = markPodsNotReady(node("Unknown", bothTaints), [ready, pod("unready", [{ operator: "Exists" }])], now);
   assert.equal(actions.length, 1);
   assert.ok(actions[0]?.kind === "patch" && actions[0].subresource === "status");
   assert.deepEqual(actions[0].patch, {
@@ -191,7 +152,7 @@ Deno.test("garbageCollectPods() removes pods of absent and out-of-service nodes,
   assert.deepEqual(deleted(actions).sort(), ["done1", "lost", "nowhere", "stuck"]);
   const failed = actions.flatMap((action) => action.kind === "patch" ? [action] : []);
   assert.deepEqual(failed.map((each) => each.object.metadata?.name), ["nowhere", "lost", "stuck"]);
-  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 2, conditions: [] });
+  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 2 });
   assert.deepEqual(failed[1]?.patch["status"], {
     observedGeneration: 2,
     phase: "Failed",
@@ -204,12 +165,4 @@ Deno.test("garbageCollectPods() removes pods of absent and out-of-service nodes,
       lastTransitionTime: "2026-01-01T12:00:00Z",
     }],
   });
-});
-
-Deno.test("reconcileNode() uses a pod's first matching toleration for taint eviction, even if a later one is shorter", () => {
-  const forEver: Toleration = { operator: "Exists" };
-  const short: Toleration = { key: unreachable, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 };
-  const pods = [pod("stays", [forEver, short]), pod("leaves", [short, forEver])];
-  const view = { node: node("Unknown", bothTaints), pods, silentForMs: 60_000, taintedForMs: taintedFor(5_000) };
-  assert.deepEqual(deleted(reconcile(view).actions), ["leaves"]);
 });

@@ -1,9 +1,8 @@
 import { findCondition } from "../../api/conditions.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
-import { isPodReady, isPodTerminal } from "../../api/pods.ts";
+import { isPodTerminal } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
-import { formatTime } from "../../api/time.ts";
-import { type Action, compareByCreation, type Decision, makeDecision } from "./action.ts";
+import { type Action, compareByCreation, type Decision, independent, makeDecision, sequenceOf } from "./action.ts";
 import { conditionsWithDisruption } from "./disruption_target.ts";
 import { outOfServiceTaint } from "./node_lifecycle.ts";
 
@@ -18,7 +17,7 @@ export interface PodGcView {
 
 /**
  * Deletes pods that no kubelet will remove: those on deleted nodes, terminating ones that are unscheduled or on
- * out-of-service nodes, and the oldest terminated ones above the threshold.
+ * out-of-service nodes, and the terminated ones above the threshold, evicted and old ones first.
  * @param now ms since the epoch
  */
 export function garbageCollectPods(view: PodGcView, now: number): Decision {
@@ -32,10 +31,17 @@ export function garbageCollectPods(view: PodGcView, now: number): Decision {
     else if (terminating && (node === "" || outOfService.has(node))) actions.push(...remove(pod, null, now));
     else if (isPodTerminal(pod) && !terminating) finished.push(pod);
   }
+  finished.sort((a, b) => Number(b.status?.reason === "Evicted") - Number(a.status?.reason === "Evicted"));
   for (const pod of finished.slice(0, Math.max(0, finished.length - view.threshold))) {
     actions.push(...remove(pod, null, now));
   }
   return makeDecision(actions);
+}
+
+/** Returns whether only finalizers keep the pod, so that deleting it again would change nothing. */
+export function isCollected(pod: Readonly<Pod>): boolean {
+  return isPodTerminal(pod) && pod.metadata?.deletionGracePeriodSeconds === 0 &&
+    Boolean(pod.metadata.finalizers?.length);
 }
 
 export function isOutOfService(node: Readonly<Node>): boolean {
@@ -47,16 +53,12 @@ export function isOutOfService(node: Readonly<Node>): boolean {
 /** Force-deletes a pod, since no kubelet will stop it. @param why the DisruptionTarget message for an unfinished pod */
 function remove(pod: Readonly<Pod>, why: string | null, now: number): Action[] {
   const deletion: Action = { kind: "delete", info: pods, objects: [pod], gracePeriodSeconds: 0 };
-  if (isPodTerminal(pod)) return [deletion];
-  const time = formatTime(now);
-  const unready = (pod.status?.conditions ?? []).map((each) =>
-    each.type === "Ready" && isPodReady(pod) ? { ...each, status: "False", lastTransitionTime: time } : each
-  );
-  const disrupted = { ...pod, status: { conditions: unready } };
+  if (isPodTerminal(pod)) return independent(sequenceOf(pod), [deletion]);
   const observedGeneration = pod.metadata?.generation ?? 0;
-  const disruptionConditions = why === null
+  const conditions = why === null
     ? null
-    : conditionsWithDisruption(disrupted, { reason: "DeletionByPodGC", message: why, observedGeneration }, now);
-  const status = { phase: "Failed", observedGeneration, conditions: disruptionConditions ?? unready };
-  return [{ kind: "patch", info: pods, object: pod, patch: { status }, subresource: "status" }, deletion];
+    : conditionsWithDisruption(pod, { reason: "DeletionByPodGC", message: why, observedGeneration }, now);
+  const status = { phase: "Failed", observedGeneration, ...conditions && { conditions } };
+  const failure: Action = { kind: "patch", info: pods, object: pod, patch: { status }, subresource: "status" };
+  return independent(sequenceOf(pod), [failure, deletion]);
 }

@@ -36,7 +36,6 @@ export function reconcileReplicaSet(view: ReplicaSetView, now: number): Decision
   const active = owned.filter(isPodActive);
   const terminating = owned.length - active.length;
   const scaleActions = replicaSet.metadata?.deletionTimestamp === undefined ? scale(view, active, now) : [];
-  actions.push(...scaleActions);
 
   // With no pods to create or delete, any earlier failure is resolved.
   const failure = scaleActions.length === 0 ? null : view.failure;
@@ -46,7 +45,10 @@ export function reconcileReplicaSet(view: ReplicaSetView, now: number): Decision
   const update: Action[] = changed
     ? [{ kind: "updateStatus", info, object: { ...replicaSet, status } as ReplicaSet }]
     : [];
-  return makeDecision([...update, ...actions], msUntilNextAvailable(active, spec.minReadySeconds ?? 0, now));
+  return makeDecision(
+    [...update, ...actions, ...scaleActions],
+    msUntilNextAvailable(active, spec.minReadySeconds ?? 0, now),
+  );
 }
 
 function scale(view: ReplicaSetView, active: readonly Readonly<Pod>[], now: number): Action[] {

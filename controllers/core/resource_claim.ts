@@ -14,7 +14,15 @@ import { allocatedFinalizer, reservationsMax, ruleSelects } from "../../api/reso
 import { pods, resourceClaims } from "../../api/resources.ts";
 import { type ClockJumpCorrection, noClockJumpCorrection, parseTime } from "../../api/time.ts";
 import { defaultFeatures, type Features } from "../../api/versions/mod.ts";
-import { type Action, type Decision, eventsFor, makeDecision, setFinalizer } from "./action.ts";
+import {
+  type Action,
+  type Decision,
+  eventsFor,
+  independent,
+  makeDecision,
+  sequenceOf,
+  setFinalizer,
+} from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { markAndDeletePod } from "./disruption_target.ts";
 
@@ -201,7 +209,7 @@ export function evictForTaints(
   });
   return makeDecision(
     users.filter((pod) => isPodActive(pod) && pod.spec?.nodeName).flatMap((pod) =>
-      markAndDeletePod(pod, cause, event(pod), now)
+      independent(sequenceOf(pod), markAndDeletePod(pod, cause, event(pod), now))
     ),
   );
 }

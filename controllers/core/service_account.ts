@@ -1,7 +1,7 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { ConfigMap, Namespace, ServiceAccount } from "../../api/gen/types.ts";
 import { configMaps, serviceAccounts } from "../../api/resources.ts";
-import { type Action, type Decision, makeDecision } from "./action.ts";
+import { type Action, type Decision, independent, makeDecision } from "./action.ts";
 
 export const rootCaName = "kube-root-ca.crt";
 const descriptionAnnotation = "kubernetes.io/description";
@@ -39,5 +39,5 @@ export function reconcileServiceAccount(view: ServiceAccountView): Decision {
     const patch = { metadata: { annotations }, data: { ...Object.fromEntries(extraKeys), ...data } };
     actions.push({ kind: "patch", info: configMaps, object: rootCa, patch });
   }
-  return makeDecision(actions);
+  return makeDecision(actions.flatMap((action, i) => independent(`${i}`, [action])));
 }

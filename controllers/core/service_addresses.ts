@@ -4,7 +4,7 @@ import type { IPAddress, Service, ServiceCIDR } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
 import { familyOf, isServiceIpAddress, serviceIpAddressObject } from "../../api/service_addresses.ts";
-import { parseTime } from "../../api/time.ts";
+import { type ClockJumpCorrection, noClockJumpCorrection, parseTime } from "../../api/time.ts";
 import { isInAnyCidr, parseIp } from "../../base/ip.ts";
 import { type Action, compareByCreation, type Decision, eventsFor, makeDecision, setFinalizer } from "./action.ts";
 
@@ -19,7 +19,11 @@ export interface ServiceCidrView {
 }
 
 /** Marks a range Ready, and blocks its deletion while it is the only range that covers an address in use. */
-export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCidrView, now: number): Decision {
+export function reconcileServiceCidr(
+  { serviceCidr, all, addresses }: ServiceCidrView,
+  now: number,
+  rebase: ClockJumpCorrection = noClockJumpCorrection,
+): Decision {
   function setReady(status: string, reason: string, message: string): Decision {
     const before = serviceCidr.status?.conditions;
     const conditions = setConditions(before, [{ type: "Ready", status, reason, message }], now);
@@ -39,7 +43,7 @@ export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCid
       "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
     );
   }
-  const remainingMs = deletedAt + deletionGraceMs - now;
+  const remainingMs = rebase(deletedAt) + deletionGraceMs - now;
   return remainingMs > 0
     ? makeDecision([], remainingMs)
     : makeDecision(setFinalizer(serviceCidrs, serviceCidr, finalizer, false));

@@ -5,7 +5,7 @@ import { isPodAvailable, isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumeClaims, pods, statefulSets } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
-import { type Action, eventsFor } from "./action.ts";
+import { type Action, eventsFor, independent } from "./action.ts";
 import { claimName, claimNames, desiredClaimOwnership, isClaimAwaitingDeletion, newClaim } from "./stateful_claims.ts";
 import {
   firstOrdinal,
@@ -72,14 +72,16 @@ function inParallel(state: StatefulState): Action[] {
     const pod = state.pods.get(ordinal);
     if (pod === undefined) missing.push(ordinal);
     else if (isPodTerminal(pod)) ended.push(pod);
-    else repairs.push(...repairPod(state, ordinal, pod));
+    else repairs.push(...independent(`${ordinal}`, repairPod(state, ordinal, pod)));
   }
-  const condemned = condemnedOf(state);
-  for (const [ordinal, pod] of condemned) repairs.push(...syncClaims(state, ordinal, pod));
+  // A condemned pod's claims get their owner first, or they would outlive it.
+  const removals = condemnedOf(state).flatMap(([ordinal, pod]) =>
+    independent(`${ordinal}`, [...syncClaims(state, ordinal, pod), ...deletion(state, [pod])])
+  );
   return [
     ...repairs,
-    // Delete first, so that a failed creation (for example by quota) does not block deletions.
-    ...deletion(state, [...ended, ...condemned.map(([, pod]) => pod)]),
+    ...independent("ended", deletion(state, ended)),
+    ...removals,
     ...creations(state, missing),
     ...replacement(state),
   ];
@@ -134,7 +136,7 @@ function isAvailable({ set, now }: StatefulState, pod: Readonly<Pod>): boolean {
     isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now);
 }
 
-/** Creates the pods whose claims are ready in one batch, and then the others one by one after their claims. */
+/** Creates the pods whose claims are ready in one batch, and each of the others after its claims. */
 function creations(state: StatefulState, ordinals: readonly number[]): Action[] {
   const waiting: Action[] = [];
   const objects: Pod[] = [];
@@ -142,12 +144,12 @@ function creations(state: StatefulState, ordinals: readonly number[]): Action[] 
     const actions = creation(state, ordinal);
     const [only] = actions;
     if (actions.length === 1 && only?.kind === "create" && only.info === pods) objects.push(newPod(state, ordinal));
-    else waiting.push(...actions);
+    else waiting.push(...independent(`${ordinal}`, actions));
   }
   const ready: Action[] = objects.length === 0
     ? []
-    : [{ kind: "createMany", info: pods, objects, ...podEvents(state, "Create") }];
-  return [...ready, ...waiting];
+    : [{ kind: "createMany", info: pods, objects, areDistinct: true, ...podEvents(state, "Create") }];
+  return [...independent("creation", ready), ...waiting];
 }
 
 function creation(state: StatefulState, ordinal: number): Action[] {

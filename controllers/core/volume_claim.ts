@@ -38,7 +38,6 @@ export function reconcileClaim(view: ClaimView): Decision {
   const waits = waitsForConsumer(storageClass) && selectedNode === undefined;
   const volume = bestMatchingVolume(claim, view.candidates, waits ? "later" : selectedNode ?? null);
   if (volume !== undefined) return makeDecision(bind(volume, claim));
-  if (claim.metadata?.deletionTimestamp !== undefined) return makeDecision([]);
   const className = storageClassNameOf(claim);
   if (className === undefined && view.defaultClass !== undefined) {
     const patch = { spec: { storageClassName: view.defaultClass } };

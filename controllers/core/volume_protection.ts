@@ -1,6 +1,7 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
 import { asStrings, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { isControlledBy } from "../../api/pods.ts";
 import {
   persistentVolumeClaims,
   persistentVolumes,
@@ -8,11 +9,26 @@ import {
   volumeAttributesClasses,
 } from "../../api/resources.ts";
 import { findCondition, setConditions } from "../../api/conditions.ts";
+import { claimNameOf } from "../../api/volume_binding.ts";
 import { type Decision, makeDecision, setFinalizer } from "./action.ts";
 
 /** Blocks the deletion of a claim while a pod uses it. @param isUsed only matters once the claim is being deleted */
 export function protectClaim(claim: Readonly<PersistentVolumeClaim>, isUsed: boolean): Decision {
   return protect(persistentVolumeClaims, claim, "kubernetes.io/pvc-protection", isUsed);
+}
+
+/**
+ * Returns whether a pod of the claim's namespace keeps it from being deleted. An unscheduled pod does not, since it cannot
+ * start with such a claim. A pod that is shut down lets go of its ephemeral claim, for which a foreground deletion waits.
+ * @see kubernetes pkg/controller/volume/pvcprotection podUsesPVC
+ */
+export function holdsClaim(pod: Readonly<Pod>, { metadata }: Readonly<PersistentVolumeClaim>): boolean {
+  if (!pod.spec?.nodeName) return false;
+  const isShutDown = pod.metadata?.deletionGracePeriodSeconds === 0;
+  return (pod.spec.volumes ?? []).some((volume) =>
+    claimNameOf(pod, volume) === metadata?.name &&
+    (volume.ephemeral === undefined || (!isShutDown && isControlledBy(metadata, pod.metadata?.uid)))
+  );
 }
 
 /** Keeps a bound claim's Unused condition current (KEP-5541). @param isUsed whether an unfinished pod names the claim */

@@ -1,13 +1,17 @@
 import { uniqueVolumePrefix } from "../../api/csi.ts";
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../api/gen/types.ts";
 import { isBeingDeleted } from "../../api/meta.ts";
-import { isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
 import { claimKeysOf, uniqueDiskName } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { attachmentName } from "../../platform/csi/mod.ts";
 import { makeDecision } from "../core/action.ts";
-import { isAttachManaged, reconcileAttachments, type VolumeOnNode } from "../core/storage/attach_detach.ts";
+import {
+  isAttachManaged,
+  needsVolumes,
+  reconcileAttachments,
+  type VolumeOnNode,
+} from "../core/storage/attach_detach.ts";
 import { attachDisk, holderOf, isDisk, needsDisk } from "../core/storage/attach_disk.ts";
 import { attachedVolumeNames, storageIndexNames, uniqueVolumeNames } from "../core/storage/indexes.ts";
 import { areBound } from "../core/storage/objects.ts";
@@ -49,7 +53,7 @@ export function attachDetachController({ informers, client }: StorageContext): C
     if (claim?.spec?.volumeName !== keyOf(volume) || !areBound(claim, volume)) return [];
     if (csiDrivers.get(csi?.driver ?? "")?.spec?.attachRequired === false) return [];
     return pods.byIndex(index.claim, keyOf(claim)).filter((pod) =>
-      !isPodTerminal(pod) && isAttachManaged(nodes.get(pod.spec?.nodeName ?? ""))
+      needsVolumes(pod) && isAttachManaged(nodes.get(pod.spec?.nodeName ?? ""))
     );
   }
 

@@ -7,7 +7,7 @@ import { formatMicroTime, formatTime } from "../../api/time.ts";
 import { admin, start, type StartOptions, type TestServer } from "../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
-import { type LocalVolumes, startControllerManager } from "../../controllers/mod.ts";
+import { type ControllerManagerTimers, type LocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import type { Component, Metrics } from "../../platform/mod.ts";
@@ -58,7 +58,7 @@ export class World implements AsyncDisposable {
   static async begin(
     options: StartOptions = {},
     settings: VersionSettings = {},
-    moreTimers: { readonly namespaceDelayMs?: number } = {},
+    moreTimers: Partial<ControllerManagerTimers> = {},
   ): Promise<World> {
     const features = featuresOf(settings);
     const world = new World(
@@ -85,7 +85,7 @@ export class World implements AsyncDisposable {
     };
   }
 
-  async startManager(identity: string, moreTimers: { readonly namespaceDelayMs?: number } = {}): Promise<void> {
+  async startManager(identity: string, moreTimers: Partial<ControllerManagerTimers> = {}): Promise<void> {
     const state = { role: "", cut: false, metrics: createMetrics() };
     const transport = this.#transport(() => state.cut, this.writes, managerIdentity);
     const client = createRestClient(transport, { encoding: "json", userAgent: identity });

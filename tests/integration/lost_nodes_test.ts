@@ -3,6 +3,7 @@ import { hasCondition } from "../../api/conditions.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { isPodActive } from "../../api/pods.ts";
 import { deployments, nodes, pods } from "../../api/resources.ts";
+import { formatTime } from "../../api/time.ts";
 import { web, World } from "./controllers_world.ts";
 
 Deno.test("pods are not evicted when most nodes of a zone fail, except from a node with the out-of-service taint", async () => {
@@ -74,4 +75,74 @@ Deno.test("after an API outage, nodes get a full grace period to send a heartbea
   await world.until(() => manager.role === "leader", "it leads again");
   await world.pass(2_000);
   assert.deepEqual(await notReady(world), []);
+});
+
+Deno.test("a dead node is NotReady although the only other node's heartbeats are more than half a grace period apart", async () => {
+  await using world = await World.begin();
+  for (const name of ["n1", "n2"]) await world.addNode(name);
+  world.living.clear();
+  for (let beat = 0; beat < 3; beat++) {
+    await world.pass(2_500);
+    world.living.add("n1");
+    await world.pass(1_000);
+    world.living.clear();
+  }
+  assert.deepEqual(await notReady(world), ["n2"]);
+});
+
+Deno.test("the heartbeats of another agent's condition do not keep a node without a kubelet Ready", async () => {
+  await using world = await World.begin();
+  for (const name of ["n1", "n2"]) await world.addNode(name);
+  world.living.delete("n2");
+  for (let second = 0; second < 6; second++) {
+    const conditions = [{
+      type: "KernelDeadlock",
+      status: "False",
+      lastHeartbeatTime: formatTime(world.server.time.now()),
+    }];
+    await world.client.patch(nodes, { name: "n2", subresource: "status" }, "strategic", { status: { conditions } });
+    await world.pass(1_000);
+  }
+  assert.deepEqual(await notReady(world), ["n2"]);
+});
+
+const preparations = {
+  "a finalizer holds it": { finalizers: ["example.com/drain"] },
+  "every node is excluded from disruption": { labels: { "node.kubernetes.io/exclude-disruption": "" } },
+};
+
+for (const [title, metadata] of Object.entries(preparations)) {
+  Deno.test(`a dead node's pods are evicted although ${title}`, async () => {
+    await using world = await World.begin();
+    for (const name of ["n1", "n2"]) {
+      await world.addNode(name);
+      await world.client.patch(nodes, { name }, "merge", { metadata });
+    }
+    await world.client.create(deployments, web(2));
+    await world.rolledOut("web");
+    if ("finalizers" in metadata) await world.client.delete(nodes, "n2");
+    world.living.delete("n2");
+    await world.pass(8_000);
+    const evicted = (await world.list<Pod>(pods)).filter((pod) => !isPodActive(pod));
+    assert.deepEqual(evicted.map(({ spec }) => spec?.nodeName), ["n2"]);
+  });
+}
+
+Deno.test("a toleration runs from the pod's arrival on a tainted node, and goes on when one taint gives way to another", async () => {
+  await using world = await World.begin();
+  await world.addNode("n1");
+  const taint = (key: string) =>
+    world.client.patch(nodes, { name: "n1" }, "merge", { spec: { taints: [{ key, effect: "NoExecute" }] } });
+  const isStaying = async () => (await world.list<Pod>(pods)).every(isPodActive);
+  await taint("first");
+  await world.pass(4_000);
+  const tolerations = [{ operator: "Exists", effect: "NoExecute", tolerationSeconds: 3 }];
+  const spec = { nodeName: "n1", tolerations, containers: [{ name: "c", image: "i" }] };
+  await world.client.create<Pod>(pods, { metadata: { name: "p", namespace: "default" }, spec });
+  await world.pass(2_000);
+  await taint("second");
+  await world.pass(800);
+  assert.equal(await isStaying(), true);
+  await world.pass(400);
+  assert.equal(await isStaying(), false);
 });

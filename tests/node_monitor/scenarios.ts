@@ -77,9 +77,23 @@ function phases(periodS: number): Scenario {
   };
 }
 
+/** Loses one of two nodes, so that no heartbeat at all arrives for long stretches. Its own grace period still decides. */
+function alone(seconds: number, meanwhile: readonly object[]): Scenario {
+  return {
+    cluster: { controlPlanes: 1, workers: 2, timers: { profile: "upstream", nodeMonitorGrace: `${seconds}s` } },
+    steps: [{ kill: "worker-1" }, ...meanwhile, { sleep: "40s" }],
+    figures(timeline) {
+      const values = delays(timeline, "last heartbeat", "NotReady");
+      return [{ name: "last heartbeat to NotReady", values, count: 1, range: [seconds, seconds + 5] }];
+    },
+  };
+}
+
 export const scenarios: Readonly<Record<string, Scenario>> = {
   "period-5s": phases(5),
   "period-15s": phases(15),
+  "lone-survivor": alone(20, []),
+  "second-silence": alone(graceS, [{ partition: "worker-2", for: "30s" }]),
   "new-leader": {
     cluster: cluster({ controlPlanes: 3, workers: 2 }),
     steps: [{ kill: "worker-1" }, { sleep: "20s" }, { kill: "controller-manager", leader: true, for: "85s" }],

@@ -2,9 +2,10 @@ import { hasCondition } from "../../../api/conditions.ts";
 import { csiMetadataKeys } from "../../../api/csi.ts";
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
 import { isBeingDeleted } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
 import { nodes, pods, volumeAttachments } from "../../../api/resources.ts";
 import * as limits from "../../limits.ts";
-import { type Action, type Decision, makeDecision, minDelay } from "../action.ts";
+import { type Action, type Decision, independent, makeDecision, minDelay } from "../action.ts";
 import { eventAction, patchStatus } from "./objects.ts";
 
 export interface VolumeOnNode {
@@ -28,6 +29,18 @@ export function isAttachManaged(node: Readonly<Node> | undefined): boolean {
 }
 
 /**
+ * Returns whether a pod still needs its volumes. A deleted pod without a running container does not, even if its node is
+ * lost and will never report its end. @see kubernetes pkg/volume/util IsPodTerminated
+ */
+export function needsVolumes(pod: Readonly<Pod>): boolean {
+  if (isPodTerminal(pod)) return false;
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
+  return !isBeingDeleted(pod) ||
+    [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]
+      .some(({ state }) => state?.terminated === undefined && state?.waiting === undefined);
+}
+
+/**
  * Attaches a volume to the nodes whose pods need it, and detaches it from others.
  *
  * A kubelet mounts only after one version of its Node lists the volume as both in use and attached. A detach first
@@ -41,22 +54,25 @@ export function reconcileAttachments(view: AttachView): Decision {
   let requeueAfterMs: number | undefined;
   for (const site of sites) {
     const { attachment } = site;
-    if (attachment === undefined || isBeingDeleted(attachment)) actions.push(...report(view, site, false));
-    else if (site.pods.length > 0) actions.push(...follow(view, site, attachment));
+    const own: Action[] = [];
+    if (attachment === undefined || isBeingDeleted(attachment)) own.push(...report(view, site, false));
+    else if (site.pods.length > 0) own.push(...follow(view, site, attachment));
     else {
       const waitMs = waitBeforeDetach(view, site);
       if (waitMs <= 0) {
         // Patch the Node even if nothing changes, because its precondition proves that the cached Node is current.
-        actions.push(...list(view, site, false), { kind: "delete", info: volumeAttachments, objects: [attachment] });
+        own.push(...list(view, site, false), { kind: "delete", info: volumeAttachments, objects: [attachment] });
       } else if (waitMs < Infinity) requeueAfterMs = minDelay(requeueAfterMs, waitMs);
     }
-    if (attachment !== undefined || site.pods.length === 0 || volume === undefined) continue;
-    actions.push(
-      ...isShared || attachedNode === undefined
-        ? [attach(volume, site)]
-        : multiAttachEvents(volume, site, attachedNode),
-    );
-    attachedNode ??= site;
+    if (attachment === undefined && site.pods.length > 0 && volume !== undefined) {
+      own.push(
+        ...isShared || attachedNode === undefined
+          ? [attach(volume, site)]
+          : multiAttachEvents(volume, site, attachedNode),
+      );
+      attachedNode ??= site;
+    }
+    actions.push(...independent(site.nodeName, own));
   }
   return makeDecision(actions, requeueAfterMs);
 }
