@@ -8,6 +8,7 @@ export const categories = [
   "message",
   "object",
   "warnings",
+  "reviews",
   "zeros",
   "managedFields",
   "table",

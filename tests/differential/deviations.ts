@@ -1,3 +1,4 @@
+import { decisionDeviations } from "./decisions/deviations.ts";
 import { definitionDeviations } from "./definitions/deviations.ts";
 import { objectDeviations } from "./objects/deviations.ts";
 import { requestDeviations } from "./requests/deviations.ts";
@@ -35,5 +36,6 @@ export const deviations: readonly KnownDifference[] = [
   ...definitionDeviations,
   ...conversionDeviations,
   ...connectionDeviations,
+  ...decisionDeviations,
   ...earlierDeviations,
 ];

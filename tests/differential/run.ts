@@ -10,6 +10,7 @@ export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
   conversions: async () => (await import("./conversions/suite.ts")).conversionsSuite,
   configured: async () => (await import("./configured.ts")).configuredSuite,
   deletions: async () => (await import("./deletions.ts")).deletionsSuite,
+  decisions: async () => (await import("./decisions/suite.ts")).decisionsSuite,
   connections: async () => (await import("./connections/mod.ts")).connectionsSuite,
   controllers: async () => (await import("./controllers/mod.ts")).compareControllers,
   "lost-nodes": async () => (await import("./controllers/lost_nodes.ts")).compareLostNodes,

@@ -119,7 +119,7 @@ function requestInit({ method, body, headers: given }: ApiRequest): RequestInit 
   return { method, headers, body: typeof body === "string" ? body : stringifyWithBigints(body) };
 }
 
-async function readResponse(response: Response): Promise<ApiResponse> {
+export async function readResponse(response: Response): Promise<ApiResponse> {
   const contentType = response.headers.get("content-type") ?? "";
   const warnings = [...(response.headers.get("warning") ?? "").matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)]
     .map(([, text = ""]) => text.replace(/\\(.)/g, "$1"));

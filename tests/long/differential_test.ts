@@ -20,6 +20,7 @@ const runs: readonly [title: string, target: Target, suites: readonly string[]][
     "objects",
     "definitions",
     "conversions",
+    "decisions",
     "controllers",
   ]],
 ];

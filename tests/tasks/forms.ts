@@ -49,6 +49,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // tests/long runs twenty of its seeds.
   "soak:installation": onlyLoaded,
   "soak:node-monitor": { args: ["--virtual", "most-of-a-small-zone"], prints: passed },
+  // It runs the suite `decisions`, of which test:long runs three stories.
+  "soak:decisions": { args: ["--help"], prints: /Usage: differential/ },
   "soak:kubeconfig": { args: ["--only", "provideClusterInfo without"], prints: passed, programs: ["kubectl", "node"] },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
   // Both of its files are in soak:long, and too slow for CI.

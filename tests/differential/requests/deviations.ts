@@ -73,11 +73,6 @@ export const requestDeviations: readonly KnownDifference[] = [
     reason: "`log?stream=`: served.",
   },
   {
-    cases: /^deletes: .*namespaces\/default\?/,
-    detail: /^409 .* here> 403/,
-    reason: "Deleting `default` with an unmet precondition: 403.",
-  },
-  {
     cases: /^lists: .*limit=%zz/,
     detail: /^200 <there \| here> 400/,
     reason: "A query value with a broken escape: it is read as text.",
