@@ -8,15 +8,24 @@ import type {
   Pod,
   PodAffinityTerm,
   ResourceQuota,
+  ResourceV1ResourceClaim as ResourceClaim,
   ScopedResourceSelectorRequirement,
   Service,
 } from "./gen/types.ts";
 import type { KubeObject } from "./meta.ts";
-import { podLimits, podRequests } from "./pods.ts";
+import { podLimits, podRequests, withStatusResources } from "./pods.ts";
 import { podQosClass } from "./qos.ts";
-import { addQuantities, bigintValue, parseQuantity, type Quantity, quantityFromInteger } from "./quantity.ts";
-import { persistentVolumeClaims, pods, type ResourceInfo, services } from "./resources.ts";
+import {
+  addQuantities,
+  bigintValue,
+  compareQuantities,
+  parseQuantity,
+  type Quantity,
+  quantityFromInteger,
+} from "./quantity.ts";
+import { persistentVolumeClaims, pods, resourceClaims, type ResourceInfo, services } from "./resources.ts";
 import { parseTime } from "./time.ts";
+import { storageClassNameOf } from "./volume_binding.ts";
 
 export type Amounts = ReadonlyMap<string, Quantity>;
 
@@ -25,13 +34,16 @@ export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: n
   const used = new Map<string, Quantity>([[countName(info), one]]);
   switch (info) {
     case pods:
-      if (isCharged(object as Pod, now)) addPod(used, object as Pod);
+      if (isCharged(object as Pod, now)) addPod(used, withStatusResources(object as Pod));
       break;
     case services:
       addService(used, object as Service);
       break;
     case persistentVolumeClaims:
       addClaim(used, object as PersistentVolumeClaim);
+      break;
+    case resourceClaims:
+      addDevices(used, object as ResourceClaim);
       break;
     default:
       if (bareNames.has(info.resource) && info.group === "") used.set(info.resource, one);
@@ -88,14 +100,34 @@ function addService(used: Map<string, Quantity>, { spec }: Service): void {
 
 const storageClassSuffix = ".storageclass.storage.k8s.io/";
 
-function addClaim(used: Map<string, Quantity>, { spec }: PersistentVolumeClaim): void {
-  const text = spec?.resources?.requests?.["storage"];
-  const className = spec?.storageClassName ?? "";
+function addClaim(used: Map<string, Quantity>, claim: PersistentVolumeClaim): void {
+  const className = storageClassNameOf(claim) ?? "";
+  // A volume that has grown keeps its size when the request is lowered again.
+  const [largest] = [claim.spec?.resources?.requests, claim.status?.allocatedResources]
+    .flatMap((amounts) => amounts?.["storage"] ?? []).map((text) => parseQuantity(text))
+    .sort((a, b) => compareQuantities(b, a));
   // Round up to whole bytes, the unit of storage quotas.
-  const storage = text === undefined ? undefined : quantityFromInteger(bigintValue(parseQuantity(text)), "BinarySI");
+  const storage = largest && quantityFromInteger(bigintValue(largest), largest.format);
   for (const prefix of className === "" ? [""] : ["", `${className}${storageClassSuffix}`]) {
     used.set(`${prefix}persistentvolumeclaims`, one);
     if (storage !== undefined) used.set(`${prefix}requests.storage`, storage);
+  }
+}
+
+const deviceClassSuffix = ".deviceclass.resource.k8s.io/devices";
+/** A request for all matching devices counts as the most that one claim can be allocated. */
+const devicesPerClaimMax = 32;
+
+/** Counts the devices of each class. Among a request's alternatives, the largest of each class counts. */
+function addDevices(used: Map<string, Quantity>, { spec }: ResourceClaim): void {
+  for (const { exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
+    const largest = new Map<string, Quantity>();
+    for (const { deviceClassName, allocationMode, count = 1 } of exactly ? [exactly] : firstAvailable) {
+      const name = deviceClassName + deviceClassSuffix;
+      const amount = quantityFromInteger(allocationMode === "All" ? devicesPerClaimMax : count);
+      if (amount.nanos > (largest.get(name)?.nanos ?? 0n)) largest.set(name, amount);
+    }
+    addAmounts(used, largest);
   }
 }
 
@@ -111,6 +143,8 @@ export function countsTowardQuota(info: ResourceInfo, name: string): boolean {
       return name === "services" || name === "services.nodeports" || name === "services.loadbalancers";
     case persistentVolumeClaims:
       return /(^|\.storageclass\.storage\.k8s\.io\/)(persistentvolumeclaims|requests\.storage)$/.test(name);
+    case resourceClaims:
+      return name.endsWith(deviceClassSuffix);
     default:
       return info.group === "" && name === info.resource && bareNames.has(name);
   }
@@ -121,7 +155,25 @@ export function matchesQuotaScopes(
   info: ResourceInfo,
   object: Readonly<KubeObject>,
 ): boolean {
-  return scopesOf(quota).every((scope) => info === pods && podMatches(scope, object as Pod));
+  return scopesOf(quota).every((scope) =>
+    info === pods
+      ? podMatches(scope, object as Pod)
+      : info === persistentVolumeClaims && claimMatches(scope, object as PersistentVolumeClaim)
+  );
+}
+
+/** While its volume is being modified, a claim is in the scope of the old class and of the new. */
+function claimMatches(
+  { scopeName, operator, values = [] }: ScopedResourceSelectorRequirement,
+  { spec, status }: PersistentVolumeClaim,
+): boolean {
+  const names = [
+    spec?.volumeAttributesClassName,
+    status?.currentVolumeAttributesClassName,
+    status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
+  ].flatMap((name) => name || []);
+  return scopeName === "VolumeAttributesClass" &&
+    (names.length === 0 ? [""] : names).some((name) => selects(operator, values, name));
 }
 
 function scopesOf({ spec }: Readonly<ResourceQuota>): ScopedResourceSelectorRequirement[] {
@@ -163,7 +215,7 @@ function selects(operator: string, values: readonly string[], name: string): boo
   }
 }
 
-function isTerminating(pod: Pod): boolean {
+export function isTerminating(pod: Pod): boolean {
   const seconds = pod.spec?.activeDeadlineSeconds;
   return seconds !== undefined && seconds >= 0;
 }
@@ -188,6 +240,9 @@ const requiredResources: ReadonlySet<string> = new Set([
 
 /** Returns upstream's message on unset requests and limits, or "". @param names the resources that the quota limits */
 export function missingResourcesText(pod: Readonly<Pod>, names: readonly string[]): string {
+  const { requests, limits } = pod.spec?.resources ?? {};
+  // The containers of a pod with resources of its own need none.
+  if (Object.keys({ ...requests, ...limits }).length > 0) return "";
   const containers = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []];
   const parts = names.filter((name) => requiredResources.has(name)).sort().flatMap((name) => {
     const [kind, resource] = name.startsWith("limits.")

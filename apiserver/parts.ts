@@ -109,6 +109,7 @@ export function createComponents(
     }),
     authorizer: new Authorizer({
       cacheOf: (info) => strategy(info).cache,
+      features,
       synced: () => feed.synced,
       timers: deps.timers,
       allowsEverything: config.allowsEverything,

@@ -129,6 +129,7 @@ export function writeContext(exchange: Exchange): WriteContext {
   return {
     user: exchange.user,
     dryRun,
+    request: exchange.info,
     warnings: exchange.warnings,
     manager,
     timing: exchange,
@@ -285,7 +286,7 @@ async function handleDelete(registry: ResourceDeps, exchange: Exchange, request:
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query, registry.features);
   const { user, warnings } = exchange;
-  const context = { user, dryRun: options.dryRun, warnings, progress: exchange, ...auditAnnotator(exchange) };
+  const context = { user, dryRun: options.dryRun, request, warnings, progress: exchange, ...auditAnnotator(exchange) };
   const deleted = await remove(registry, context, strategy, namespaceOf(request), request.name, options);
   if (deleted.kind === "status") return respondStatus(deleted.status, negotiated.encoding);
   const code = options.cascades === true && !deleted.isGone ? 202 : 200;
@@ -302,7 +303,7 @@ async function handleDeleteAll(
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query, registry.features);
   const { user, warnings } = exchange;
-  const context = { user, dryRun: options.dryRun, warnings, progress: exchange, ...auditAnnotator(exchange) };
+  const context = { user, dryRun: options.dryRun, request, warnings, progress: exchange, ...auditAnnotator(exchange) };
   const page = await removeCollection(registry, context, strategy, {
     namespace: namespaceOf(request),
     selection: selectionOf(strategy.cache.resource, request.query, registry.features),

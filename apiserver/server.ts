@@ -279,7 +279,7 @@ function filters(parts: ServerComponents, deps: ServerDeps) {
     authenticate(reviewer(parts), proxyNames(parts), parts.config.authentication?.anonymous),
     ...tracing.map(forEachWrite),
     ...audited,
-    forEachWrite(impersonate(parts.authorizer)),
+    forEachWrite(impersonate(parts.authorizer, parts.features)),
     forEachWrite(flowControlFilter(parts.flowControl, deps.clock)),
     refuseCrossSite,
     forEachWrite(authorize(parts.authorizer)),

@@ -7,6 +7,7 @@ import { unset } from "./common.ts";
 import { setPodStatusDefaults } from "./pod_status.ts";
 import { roundToMilli } from "./resource_lists.ts";
 import { setVolumeSourceDefaults } from "./volume_sources.ts";
+import type { Features } from "../versions/mod.ts";
 
 /** Sets the defaults that a PodSpec gets in pods and templates alike. */
 function defaultPodSpec(spec: PodSpec): void {
@@ -39,7 +40,7 @@ export function setPodTemplateDefaults(template: PodTemplateSpec | undefined): v
 }
 
 /** Sets the defaults that only a Pod gets, so that a template stays as its author wrote it. */
-export function setPodDefaults(pod: Pod): void {
+export function setPodDefaults(pod: Pod, features?: Features): void {
   // As in Go, an absent spec is treated as empty: it is defaulted, then fails validation for having no containers.
   const spec = pod.spec ??= { containers: [] };
   for (const container of [...spec.containers ?? [], ...spec.initContainers ?? []]) {
@@ -47,7 +48,7 @@ export function setPodDefaults(pod: Pod): void {
     if (limits === undefined || container.resources === undefined) continue;
     container.resources.requests = { ...limits, ...container.resources.requests };
   }
-  defaultPodResources(spec);
+  if (features?.has("PodLevelResources") !== false) defaultPodResources(spec);
   spec.enableServiceLinks ??= true;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (spec.hostNetwork === true) {

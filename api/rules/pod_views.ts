@@ -71,6 +71,10 @@ function validateMemoryLimit(next: Container, old: Container | undefined, path: 
 }
 
 function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
+  const { requests, limits } = old.spec?.resources ?? {};
+  if ((requests ?? limits) !== undefined && !features.has("InPlacePodLevelResourcesVerticalScaling")) {
+    return [forbidden("[]", "pods with pod-level resources cannot be resized")];
+  }
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? "", features),

@@ -20,7 +20,7 @@ export const csrRequesterPlugin: AdmissionPluginDefinition = {
   name: "CertificateSigningRequests",
   takesPart: "always",
   make: ({ certificates }) => ({
-    mutate({ operation, info, object }, { user }) {
+    conclude({ operation, info, object }, { user }) {
       if (operation !== "CREATE" || info !== certificateSigningRequests || object === null) return;
       const { username: _name, uid: _uid, groups: _groups, extra: _extra, ...rest } = asRecord(getPath(object, "spec"));
       Object.assign(object, { spec: { ...rest, ...requester(user) } });
@@ -34,7 +34,7 @@ export const certificateSubjectRestriction: AdmissionPluginDefinition = {
   name: "CertificateSubjectRestriction",
   takesPart: "by default",
   make: ({ certificates }) => ({
-    mutate({ operation, info, object }) {
+    validate({ operation, info, object }) {
       if (operation !== "CREATE" || info !== certificateSigningRequests || object === null) return;
       if (getPath(object, "spec", "signerName") !== clientSigner) return;
       return refuseSuperuser(certificates, object);
@@ -54,7 +54,7 @@ export const certificateApproval: AdmissionPluginDefinition = {
   name: "CertificateApproval",
   takesPart: "by default",
   make: ({ authorizer }) => ({
-    mutate({ info, subresource, old }, { user }) {
+    validate({ info, subresource, old }, { user }) {
       if (info !== certificateSigningRequests || subresource !== "approval" || old === null) return;
       requireSigner(authorizer, user, "approve", old);
     },
@@ -66,7 +66,7 @@ export const certificateSigning: AdmissionPluginDefinition = {
   name: "CertificateSigning",
   takesPart: "by default",
   make: ({ authorizer }) => ({
-    mutate({ info, subresource, object, old }, { user }) {
+    validate({ info, subresource, object, old }, { user }) {
       if (info !== certificateSigningRequests || subresource !== "status" || object === null || old === null) return;
       const part = (
         of: KubeObject,
@@ -80,7 +80,7 @@ export const certificateSigning: AdmissionPluginDefinition = {
  * Parses `spec.request`. Returns null if it is empty (validation reports that) or there is no parser.
  * @throws ApiError 422
  */
-async function readRequest(
+export async function readRequest(
   certificates: Certificates | undefined,
   object: KubeObject,
 ): Promise<CertificateRequest | null> {

@@ -9,7 +9,7 @@ import { superuserGroup } from "../authz/decide.ts";
 import { bindingOf, rulesOf } from "../authz/policy_objects.ts";
 import { escalationText, missingRules, type PolicyRule } from "../authz/policy_rule.ts";
 import { rulesFor, rulesOfRoleRef } from "../authz/rbac.ts";
-import { asRecord, equalJson, getPath, type Json } from "../../api/json_value.ts";
+import { asRecord, equalJson, getPath, items, type Json } from "../../api/json_value.ts";
 
 const group = "rbac.authorization.k8s.io";
 
@@ -28,9 +28,10 @@ export const roleEscalation: AdmissionPluginDefinition = {
   name: "RoleEscalation",
   takesPart: "always",
   make: ({ authorizer }) => ({
-    mutate({ info, object, old }, { user }) {
+    conclude({ info, object, old }, { user, request }) {
       if (object === null || info.group !== group) return;
-      const write = { authorizer, user, info, object, old };
+      const nameInUrl = request?.kind === "resource" ? request.name : "";
+      const write = { authorizer, user, info, nameInUrl, object, old };
       if (info === roles || info === clusterRoles) checkRole(write);
       if (info === roleBindings || info === clusterRoleBindings) checkBinding(write);
     },
@@ -41,19 +42,26 @@ interface RbacWrite {
   readonly authorizer: Authorizer;
   readonly user: User;
   readonly info: ResourceInfo;
+  /** A POST has none, so a right to `escalate` that names roles does not cover it. */
+  readonly nameInUrl: string;
   readonly object: KubeObject;
   /** Null for a new object. */
   readonly old: KubeObject | null;
 }
 
 function checkRole(write: RbacWrite): void {
-  const { user, info, object, old } = write;
-  if (old !== null && (sameGrant(object, old) || isForCollectorOnly(object, old))) return;
+  const { authorizer, user, info, nameInUrl, object, old } = write;
+  // Even a label grants rights, because it can aggregate the role into another.
+  if (old !== null && isForCollectorOnly(object, old)) return;
   const { name = "", namespace = "" } = object.metadata ?? {};
-  if (user.groups.includes(superuserGroup) || isAllowed(write, "escalate", info, namespace, name)) return;
-  const isAggregated = [object, old].some((it) => getPath(it, "aggregationRule") !== undefined);
-  const grantedRules = isAggregated ? wildcardRules : rulesOf(object);
-  rejectEscalation(write, namespace, name, grantedRules);
+  if (user.groups.includes(superuserGroup) || isAllowed(write, "escalate", info, namespace, nameInUrl)) return;
+  rejectEscalation(write, namespace, name, rulesOf(object));
+  const isAggregated = [object, old].some((it) =>
+    items(getPath(it, "aggregationRule", "clusterRoleSelectors")).length > 0
+  );
+  if (isAggregated && missingRules(rulesFor(authorizer.policy, user, "").rules, wildcardRules).length > 0) {
+    throw forbidden(info, name, "must have cluster-admin privileges to use the aggregationRule");
+  }
 }
 
 function checkBinding(write: RbacWrite): void {
@@ -64,7 +72,7 @@ function checkBinding(write: RbacWrite): void {
   const roleResource = roleRef.kind === "Role" ? roles : clusterRoles;
   if (isAllowed(write, "bind", roleResource, namespace, roleRef.name)) return;
   const granted = rulesOfRoleRef(authorizer.policy, roleRef, namespace);
-  if (granted === null) throw notFound({ group, resource: roleResource.singular }, roleRef.name);
+  if (granted === null) throw notFound(write.info, roleRef.name);
   rejectEscalation(write, namespace, name, granted);
 }
 
@@ -79,11 +87,6 @@ function rejectEscalation(write: RbacWrite, namespace: string, name: string, gra
 
 function isAllowed({ authorizer, user }: RbacWrite, ...action: Parameters<typeof resourceAttributes>): boolean {
   return authorizer.decide(user, resourceAttributes(...action)).allowed;
-}
-
-function sameGrant(object: KubeObject, old: KubeObject): boolean {
-  return equalJson(getPath(object, "rules") ?? [], getPath(old, "rules") ?? []) &&
-    equalJson(getPath(object, "aggregationRule") ?? null, getPath(old, "aggregationRule") ?? null);
 }
 
 /** Returns whether only owner references and finalizers differ, as in a garbage collector's update. */

@@ -11,7 +11,6 @@ import { deniedText, resourceAttributes } from "../authz/attributes.ts";
 import type { ResourceCatalog } from "../catalog.ts";
 import type { WriteContext } from "../registry/context.ts";
 import { type AdmissionAttributes, type AdmissionDeps, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
-import { readObjectToDelete } from "./dispatch.ts";
 
 /** The set of objects that a federation object affects. An empty namespace or name matches all. */
 interface AffectedObjects {
@@ -34,9 +33,7 @@ export const federationEscalation: AdmissionPluginDefinition = {
     const appliesTo = ({ info, subresource }: AdmissionAttributes) => groups.includes(info.group) && subresource === "";
     return {
       mutate(write, context) {
-        if (!appliesTo(write)) return;
-        if (write.operation !== "DELETE") return limitPreemption(needs, write, context);
-        return readObjectToDelete(needs, write).then((old) => check(needs, { ...write, old }, context));
+        if (appliesTo(write)) limitPreemption(needs, write, context);
       },
       validate(write, context) {
         if (appliesTo(write)) check(needs, write, context);

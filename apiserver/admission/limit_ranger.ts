@@ -21,18 +21,24 @@ export const limitRanger: AdmissionPluginDefinition = {
   takesPart: "by default",
   make: (objects) => ({
     mutate({ operation, info, subresource, namespace, object }) {
-      if (operation !== "CREATE" || info !== pods || subresource !== "" || object === null) return;
+      if (info !== pods || !setsResources(operation, subresource) || object === null) return;
       setDefaultLimits(limitRangesOf(objects, namespace), object);
     },
-    validate({ operation, info, subresource, namespace, object }) {
-      // A pod's resources change only by a resize; a claim may grow in any update.
+    validate({ operation, info, subresource, namespace, object, old }) {
+      // An object that is being deleted must be able to lose its finalizers, whatever its size.
+      if (old?.metadata?.deletionTimestamp !== undefined) return;
       const isChecked = info === pods
-        ? subresource === "resize" || (subresource === "" && operation === "CREATE")
+        ? setsResources(operation, subresource)
         : info === persistentVolumeClaims && subresource === "";
       if (isChecked && object !== null) checkLimits(limitRangesOf(objects, namespace), info, object);
     },
   }),
 };
+
+/** A pod's resources change only by a resize, while a claim may grow in any update. */
+function setsResources(operation: string, subresource: string): boolean {
+  return subresource === "resize" || (subresource === "" && operation === "CREATE");
+}
 
 function limitRangesOf(objects: ObjectDeps, namespace: string): LimitRange[] {
   return objects.strategy(limitRanges).cache.list(namespace).map((cached) => parseCached(cached) as LimitRange);
@@ -89,8 +95,11 @@ function podErrors(pod: Pod, item: LimitRangeItem): string[] {
       return [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []].flatMap(({ resources }) =>
         itemErrors(item, amounts(resources?.requests), amounts(resources?.limits))
       );
-    case "Pod":
-      return itemErrors(item, podRequests(pod), podLimits(pod));
+    case "Pod": {
+      // A RuntimeClass's overhead counts toward quotas, but not toward a LimitRange.
+      const own = { spec: { containers: [], ...pod.spec, overhead: {} } };
+      return itemErrors(item, podRequests(own), podLimits(own));
+    }
     default:
       return [];
   }

@@ -31,7 +31,7 @@ export function restrictMirrorPod(name: string, object: KubeObject, owner: Reado
   }
   if (owner === null) throw notFound(nodes, name);
   const uid = owner.metadata?.uid ?? "";
-  if (reference.uid !== uid) throw deny(`node ${name} UID mismatch: expected ${uid} got ${reference.uid}`);
+  if (reference.uid !== uid) throw deny(`node ${name} UID mismatch: expected ${reference.uid} got ${uid}`);
   const referencedResource = referencedApiKind(pod);
   if (referencedResource !== null) throw deny(`node ${node} can not create pods that reference ${referencedResource}`);
 }

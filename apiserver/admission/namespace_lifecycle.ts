@@ -3,7 +3,7 @@ import { namespaces, type ResourceInfo } from "../../api/resources.ts";
 import { forbidden, notFound } from "../../api/status.ts";
 import { getPath } from "../../api/json_value.ts";
 import type { ObjectDeps } from "../registry/context.ts";
-import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
 const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
@@ -13,12 +13,13 @@ export const namespaceLifecycle: AdmissionPluginDefinition = {
   name: "NamespaceLifecycle",
   takesPart: "by default",
   make: (objects) => ({
-    mutate({ operation, info, namespace, name }) {
+    seesUnstored: true,
+    mutate({ operation, info, namespace, name, object }) {
       if (operation === "DELETE" && info === namespaces && undeletableNamespaces.has(name)) {
         throw forbidden(namespaces, name, "this namespace may not be deleted");
       }
       if (operation !== "CREATE" || !info.namespaced) return;
-      return requireActiveNamespace(objects, info, namespace, name);
+      return requireActiveNamespace(objects, info, namespace, name || displayName(object ?? {}));
     },
   }),
 };
@@ -47,7 +48,7 @@ export const namespaceExists: AdmissionPluginDefinition = {
 };
 
 /** Throws if the namespace does not exist (404) or is terminating (403). */
-export async function requireActiveNamespace(
+async function requireActiveNamespace(
   objects: ObjectDeps,
   info: ResourceInfo,
   namespace: string,

@@ -1,21 +1,23 @@
+import { asRecord, equalJson, getPath, items, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isIpv4 } from "../../api/names.ts";
 import {
+  certificateSigningRequests,
   csiNodes,
   leases,
   nodes,
   persistentVolumeClaims,
   pods,
-  type ResourceInfo,
   resourceSlices,
+  serviceAccounts,
 } from "../../api/resources.ts";
-import { type ApiError, forbidden } from "../../api/status.ts";
+import { notFound } from "../../api/status.ts";
 import { machineAddressAnnotation, otherMachineLabel } from "../../api/volume_binding.ts";
 import { nodeOfUser, type User } from "../authn/user.ts";
-import { asRecord, equalJson, getPath, items, text } from "../../api/json_value.ts";
 import { findObject } from "../registry/write.ts";
 import { restrictMirrorPod } from "./mirror_pods.ts";
-import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { certificateProblem, tokenProblem } from "./node_credentials.ts";
+import { type AdmissionAttributes, type AdmissionDeps, type AdmissionPluginDefinition, refusal } from "./plugin.ts";
 
 /**
  * This plug-in limits a kubelet's writes by the rules that need the request's body, which the authorizer does not see.
@@ -25,106 +27,133 @@ export const nodeRestriction: AdmissionPluginDefinition = {
   name: "NodeRestriction",
   // Upstream disables this by default, which lets every kubelet modify every Node.
   takesPart: "by default",
-  make: (objects) => ({
-    async mutate({ operation, info, subresource, namespace, name, object, old }, { user }) {
+  make: (needs) => ({
+    seesUnstored: true,
+    mutate(write, { user }) {
       const node = nodeOfUser(user);
-      if (node === null) return;
-      const podNode = () => objects.strategy(pods).cache.get(namespace, name)?.nodeName;
-      if (operation === "DELETE") restrictDelete(node, info, name, podNode);
-      else if (object !== null && old === null && info === pods && subresource === "") {
-        restrictMirrorPod(node, object, await findObject(objects, nodes, "", node));
-      } else if (object !== null && old === null) restrictCreate(node, info, object);
-      else if (object !== null && old !== null) restrictUpdate(node, info, subresource, object, old, podNode);
+      if (node === null || write.operation === "CONNECT") return;
+      return problemOf(needs, user, node, write).then((problem) => {
+        if (problem !== null) throw refusal(write, problem);
+      });
     },
   }),
 };
 
-function restrictCreate(node: string, info: ResourceInfo, object: KubeObject): void {
-  const name = object.metadata?.name ?? "";
-  if (info === nodes) {
-    if (name !== node) throw notOwnNode(node, name);
-    const forbiddenLabels = restrictedLabels(object, {});
-    if (forbiddenLabels.length > 0) {
-      throw deny(nodes, name, `is not allowed to set the following labels: ${forbiddenLabels.join(", ")}`, node);
-    }
-    if ((object.metadata?.ownerReferences?.length ?? 0) > 0) {
-      throw deny(nodes, name, "is not allowed to set ownerReferences", node);
-    }
-    restrictMachineAddress(node, object);
-  }
-  if (info === leases && name !== node) {
-    throw forbidden(leases, name, "can only access node lease with the same name as the requesting node");
-  }
-  if (info === csiNodes && name !== node) {
-    throw forbidden(csiNodes, name, "can only access CSINode with the same name as the requesting node");
-  }
-  if (info === resourceSlices && getPath(object, "spec", "nodeName") !== node) {
-    throw forbidden(
-      resourceSlices,
-      name,
-      "can only create ResourceSlice with the same NodeName as the requesting node",
-    );
+/** Returns why the kubelet of `node` may not make the write, or null if it may. */
+async function problemOf(needs: AdmissionDeps, user: User, node: string, write: AdmissionAttributes) {
+  const { operation, info, subresource, namespace, name, object, old } = write;
+  switch (info) {
+    case pods:
+      return await podProblem(needs, node, write);
+    case nodes:
+      if (name !== node) return `node "${node}" is not allowed to modify node "${name}"`;
+      return object && (old === null ? newNodeProblem(node, object) : nodeUpdateProblem(node, object, old));
+    case persistentVolumeClaims:
+      if (subresource !== "status" || object === null || old === null) return "may only update PVC status";
+      return claimStatusProblem(node, object, old);
+    case serviceAccounts:
+      return subresource === "token" ? await tokenProblem(needs, user, node, write) : null;
+    case certificateSigningRequests:
+      return operation === "CREATE" && object !== null ? await certificateProblem(needs, node, object) : null;
+    case leases:
+      if (namespace !== "kube-node-lease") return 'can only access leases in the "kube-node-lease" system namespace';
+      return name === node ? null : "can only access node lease with the same name as the requesting node";
+    case csiNodes:
+      return name === node ? null : "can only access CSINode with the same name as the requesting node";
+    case resourceSlices:
+      if (operation === "UPDATE" || getPath(object ?? old, "spec", "nodeName") === node) return null;
+      return `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`;
+    default:
+      return null;
   }
 }
 
-function restrictUpdate(
-  node: string,
-  info: ResourceInfo,
-  subresource: string,
-  object: KubeObject,
-  old: KubeObject,
-  podNode: () => string | undefined,
-): void {
-  const name = old.metadata?.name ?? "";
-  if (info === pods) {
-    const boundNode = text(getPath(old, "spec", "nodeName")) || podNode();
-    if (subresource !== "status" || boundNode !== node) {
-      throw deny(pods, name, `can only update pod status for pods with spec.nodeName set to itself`, node);
+/** A kubelet that could change these fields of a pod's status could read any ResourceClaim of the namespace. */
+const claimFields = {
+  resourceClaimStatuses: "resource claim statues",
+  extendedResourceClaimStatus: "extended resource claim status",
+  nodeAllocatableResourceClaimStatuses: "node allocatable resource claim statuses",
+};
+
+async function podProblem(needs: AdmissionDeps, node: string, write: AdmissionAttributes): Promise<string | null> {
+  const { operation, subresource, namespace, name, object, old } = write;
+  const isOwn = (pod: Readonly<KubeObject> | null) => getPath(pod, "spec", "nodeName") === node;
+  const ownPods = "pods with spec.nodeName set to itself";
+  switch (subresource) {
+    case "":
+      if (object === null) return isOwn(old) ? null : `node "${node}" can only delete ${ownPods}`;
+      if (old !== null) {
+        return `unexpected operation "${operation}", node "${node}" can only create and delete mirror pods`;
+      }
+      restrictMirrorPod(node, object, await findObject(needs, nodes, "", node));
+      return null;
+    case "status": {
+      if (!isOwn(old)) return `node "${node}" can only update pod status for ${ownPods}`;
+      if (!equalJson(object?.metadata?.labels ?? {}, old?.metadata?.labels ?? {})) {
+        return `node "${node}" cannot update labels through pod status`;
+      }
+      const [, changed] =
+        Object.entries(claimFields).find(([field]) =>
+          !equalJson(getPath(object, "status", field) ?? [], getPath(old, "status", field) ?? [])
+        ) ?? [];
+      return changed === undefined ? null : `node "${node}" cannot update ${changed}`;
     }
-    if (!equalJson(object.metadata?.labels ?? {}, old.metadata?.labels ?? {})) {
-      throw deny(pods, name, "cannot update labels through pod status", node);
+    case "eviction": {
+      const pod = await findObject(needs, pods, namespace, name);
+      if (pod === null) throw notFound({ group: "", resource: "pod" }, name);
+      return isOwn(pod) ? null : `node ${node} can only evict ${ownPods}`;
     }
-    return;
+    default:
+      return `unexpected pod subresource "${subresource}", only 'status' and 'eviction' are allowed`;
   }
-  if (info === persistentVolumeClaims) return restrictClaimStatus(object, old, node);
-  if (info !== nodes) return;
-  if (name !== node) throw notOwnNode(node, name);
-  if (!equalJson(getPath(object, "spec", "configSource"), getPath(old, "spec", "configSource"))) {
-    throw deny(nodes, name, "is not allowed to update configSource to a new non-nil configSource", node);
+}
+
+function newNodeProblem(node: string, object: KubeObject): string | null {
+  const may = `node "${node}" is not allowed to`;
+  if (getPath(object, "spec", "configSource") !== undefined) return `${may} create pods with a non-nil configSource`;
+  const labels = restrictedLabels(object, {});
+  if (labels.length > 0) return `${may} set the following labels: ${labels.join(", ")}`;
+  if ((object.metadata?.ownerReferences?.length ?? 0) > 0) return `${may} set ownerReferences`;
+  return machineAddressProblem(node, object);
+}
+
+function nodeUpdateProblem(node: string, object: KubeObject, old: KubeObject): string | null {
+  const may = `node "${node}" is not allowed to`;
+  const configSource = getPath(object, "spec", "configSource");
+  if (configSource !== undefined && !equalJson(configSource, getPath(old, "spec", "configSource"))) {
+    return `${may} update configSource to a new non-nil configSource`;
   }
   if (!equalJson(items(getPath(object, "spec", "taints")), items(getPath(old, "spec", "taints")))) {
-    throw deny(nodes, name, "is not allowed to modify taints", node);
-  }
-  const changedLabels = restrictedLabels(object, asRecord(old.metadata?.labels));
-  if (changedLabels.length > 0) {
-    throw deny(nodes, name, `is not allowed to modify labels: ${changedLabels.join(", ")}`, node);
+    return `${may} modify taints`;
   }
   if (!equalJson(object.metadata?.ownerReferences ?? [], old.metadata?.ownerReferences ?? [])) {
-    throw deny(nodes, name, "is not allowed to modify ownerReferences", node);
+    return `${may} modify ownerReferences`;
   }
+  const labels = restrictedLabels(object, asRecord(old.metadata?.labels));
+  if (labels.length > 0) return `is not allowed to modify labels: ${labels.join(", ")}`;
   // Without these keys, a joined machine's node would be mistaken for one on the control-plane machine.
   for (const [field, key] of [["annotations", machineAddressAnnotation], ["labels", otherMachineLabel]] as const) {
     if (old.metadata?.[field]?.[key] !== undefined && object.metadata?.[field]?.[key] === undefined) {
-      throw deny(nodes, name, `is not allowed to remove ${key}`, node);
+      return `${may} remove ${key}`;
     }
   }
-  const address = (of: KubeObject) => of.metadata?.annotations?.[machineAddressAnnotation];
-  if (address(object) !== address(old)) restrictMachineAddress(node, object);
   // The oldest Node wins a pod CIDR conflict, so an old Node could otherwise take a newer machine's CIDR.
   if (text(getPath(object, "spec", "podCIDR")) !== text(getPath(old, "spec", "podCIDR"))) {
-    throw deny(nodes, name, "is not allowed to modify podCIDR", node);
+    return `${may} modify podCIDR`;
   }
+  const address = (of: KubeObject) => of.metadata?.annotations?.[machineAddressAnnotation];
+  return address(object) === address(old) ? null : machineAddressProblem(node, object);
 }
 
 /** Validates the machine address annotation, which all machines use to route to the Node's pods. */
-function restrictMachineAddress(node: string, { metadata }: KubeObject): void {
+function machineAddressProblem(node: string, { metadata }: KubeObject): string | null {
   const address = metadata?.annotations?.[machineAddressAnnotation];
-  if (address === undefined || isIpv4(address)) return;
-  throw deny(nodes, node, `is not allowed to set ${machineAddressAnnotation} to anything but an IPv4 address`, node);
+  if (address === undefined || isIpv4(address)) return null;
+  return `node "${node}" is not allowed to set ${machineAddressAnnotation} to anything but an IPv4 address`;
 }
 
 /** A kubelet may change only those fields of a claim's status that report its resizing. */
-function restrictClaimStatus(object: KubeObject, old: KubeObject, node: string): void {
+function claimStatusProblem(node: string, object: KubeObject, old: KubeObject): string | null {
   const others = (of: KubeObject) => {
     const { resourceVersion: _version, managedFields: _fields, ...metadata } = asRecord(of.metadata);
     const {
@@ -136,30 +165,8 @@ function restrictClaimStatus(object: KubeObject, old: KubeObject, node: string):
     } = asRecord(getPath(of, "status"));
     return { ...of, metadata, status };
   };
-  if (equalJson(others(object), others(old))) return;
-  const why = "is not allowed to update fields other than status.capacity and status.conditions";
-  throw deny(persistentVolumeClaims, old.metadata?.name ?? "", why, node);
-}
-
-function restrictDelete(
-  node: string,
-  info: ResourceInfo,
-  name: string,
-  podNode: () => string | undefined,
-): void {
-  if (info === nodes) throw notOwnNode(node, name);
-  if (info !== pods) return;
-  const bound = podNode();
-  if (bound !== undefined && bound !== node) {
-    throw deny(pods, name, "can only delete pods with spec.nodeName set to itself", node);
-  }
-}
-
-/** Allows a kubelet to evict only its own pods. `podNode` is the node that the pod is bound to. */
-export function restrictEviction(user: User, podNode: string, name: string): void {
-  const node = nodeOfUser(user);
-  if (node === null || podNode === node) return;
-  throw forbidden(pods, name, `node ${node} can only evict pods with spec.nodeName set to itself`);
+  if (equalJson(others(object), others(old))) return null;
+  return `node "${node}" is not allowed to update fields other than status.quantity and status.conditions`;
 }
 
 /** Labels of the kubernetes.io and k8s.io domains that a kubelet may set on its own Node. */
@@ -189,12 +196,4 @@ function restrictedLabels(object: KubeObject, before: Readonly<Record<string, un
     const isKubeletDomain = /(^|\.)(kubelet|node)\.kubernetes\.io$/.test(domain);
     return isKubernetesDomain && !isKubeletDomain && !kubeletLabels.has(key);
   }).sort();
-}
-
-function notOwnNode(node: string, name: string): ApiError {
-  return forbidden(nodes, name, `node "${node}" is not allowed to modify node "${name}"`);
-}
-
-function deny(info: ResourceInfo, name: string, why: string, node: string): ApiError {
-  return forbidden(info, name, `node "${node}" ${why}`);
 }

@@ -1,12 +1,15 @@
+import type { Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
+import { type ApiError, forbidden, type StatusCause } from "../../api/status.ts";
 import type { Certificates, Histogram, Platform, PostHttps } from "../../platform/mod.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { ResourceCatalog } from "../catalog.ts";
 import type { ExpressionCache } from "../../api/cel/expressions.ts";
 import type { ServerConfig } from "../config.ts";
 import type { ModifyDeps, WriteContext } from "../registry/context.ts";
+import type { Reinvocation } from "./reinvocation.ts";
 
 export type Operation = "CONNECT" | "CREATE" | "DELETE" | "UPDATE";
 
@@ -21,19 +24,30 @@ export interface AdmissionAttributes {
   readonly subresource: string;
   /** Empty for cluster-scoped objects. */
   readonly namespace: string;
+  /** Empty before a name is generated, and for each object of a deletecollection. */
   readonly name: string;
   /** Null on DELETE. */
   readonly object: KubeObject | null;
-  /** Null on CREATE and CONNECT, and on DELETE until a plug-in loads the object. */
+  /** Null on CREATE and CONNECT. */
   readonly old: KubeObject | null;
+  /** The fields of a DELETE's options. Those of other operations are in the request's query. */
+  readonly options?: Json;
 }
 
-/** An admission plug-in. Both methods reject a write by throwing ApiError 403, 404 or 422. */
+/** A write as policies and webhooks are matched against it. */
+export interface DynamicWrite extends AdmissionAttributes {
+  /** Null for a cluster-scoped object. */
+  readonly namespaceObject: Readonly<KubeObject> | null;
+}
+
+/** An admission plug-in. Its methods reject a write by throwing ApiError 403, 404 or 422. */
 export interface AdmissionPlugin {
   /** Whether it is also called for Bindings, Evictions, TokenRequests and CONNECT requests. */
   readonly seesUnstored?: true;
-  /** Changes `write.object` in place, or refuses the write. */
-  mutate?(write: AdmissionAttributes, context: WriteContext): Promise<void> | void;
+  /** Changes `write.object` in place, or refuses the write. It runs again if a policy or webhook changes the object. */
+  mutate?(write: AdmissionAttributes, context: WriteContext, reinvocation: Reinvocation): Promise<void> | void;
+  /** Runs once after all mutation and before the kind's validation, as the code of upstream's registries does. */
+  conclude?(write: AdmissionAttributes, context: WriteContext): Promise<void> | void;
   /** Refuses the write, and changes nothing. Sees the object as it would be stored, after the kind's own validation. */
   validate?(write: AdmissionAttributes, context: WriteContext): Promise<void> | void;
 }
@@ -67,4 +81,9 @@ export interface AdmissionDeps extends ModifyDeps, Pick<Platform, "clock" | "log
 /** Returns the object's name for an error message. Mutating plug-ins run before a name is generated. */
 export function displayName({ metadata }: KubeObject): string {
   return metadata?.name || (metadata?.generateName ?? "");
+}
+
+/** Builds the 403 of a plug-in, which names the object as upstream's `admission.NewForbidden` does. */
+export function refusal(write: AdmissionAttributes, why: string, causes?: StatusCause[]): ApiError {
+  return forbidden(write.info, write.name || displayName(write.object ?? {}) || "Unknown", why, causes);
 }

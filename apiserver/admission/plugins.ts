@@ -8,6 +8,7 @@ import { claimResize } from "./claim_resize.ts";
 import { defaultIngressClass, defaultStorageClass } from "./default_classes.ts";
 import { defaultTolerations } from "./default_tolerations.ts";
 import { deviceAdminAccess } from "./device_admin_access.ts";
+import { deviceStatusAccess } from "./device_status_access.ts";
 import { roleEscalation } from "./escalation.ts";
 import { denyExternalIps } from "./external_ips.ts";
 import { federationEscalation } from "./federation_escalation.ts";
@@ -59,6 +60,7 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   storageProtection,
   claimResize,
   deviceAdminAccess,
+  deviceStatusAccess,
   ownerReferencesPermission,
   runtimeClass,
   certificateApproval,

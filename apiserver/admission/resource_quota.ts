@@ -8,13 +8,26 @@ import {
   type Quantity,
   subtractQuantities,
 } from "../../api/quantity.ts";
-import { type Amounts, countsTowardQuota, matchesQuotaScopes, missingResourcesText, usageOf } from "../../api/quota.ts";
-import { persistentVolumeClaims, pods, type ResourceInfo, resourceQuotas, services } from "../../api/resources.ts";
+import {
+  type Amounts,
+  countsTowardQuota,
+  isTerminating,
+  matchesQuotaScopes,
+  missingResourcesText,
+  usageOf,
+} from "../../api/quota.ts";
+import {
+  persistentVolumeClaims,
+  pods,
+  resourceClaims,
+  type ResourceInfo,
+  resourceQuotas,
+  services,
+} from "../../api/resources.ts";
 import { ApiError, forbidden, notFound } from "../../api/status.ts";
 import type { ModifyDeps, WriteContext } from "../registry/context.ts";
-import type { AdmissionDeps, AdmissionPluginDefinition } from "./plugin.ts";
+import type { AdmissionAttributes, AdmissionDeps, AdmissionPluginDefinition } from "./plugin.ts";
 import { modifyWithRetry, type WriteIntent } from "../registry/write.ts";
-import { parseCached } from "../watchcache/cached.ts";
 
 /**
  * Charges a create or update to the namespace's quotas before the write. `status.used` is updated by compare-and-swap,
@@ -25,37 +38,47 @@ export const resourceQuota: AdmissionPluginDefinition = {
   name: "ResourceQuota",
   takesPart: "by default",
   make: (needs) => ({
-    validate({ info, subresource, namespace, object, old }, context) {
-      // A pod's requests may grow after its creation, through the resize subresource.
-      if (object === null || (subresource !== "" && subresource !== "resize")) return;
-      return chargeQuotas(needs, context, info, namespace, object, old);
+    validate(write, context) {
+      const { info, namespace, object } = write;
+      if (object === null || !info.namespaced || !mayAddUsage(write)) return;
+      // The VolumeAttributesClass scope, which is the only one for claims, selects nothing without its gate.
+      const ignoresScopes = info === persistentVolumeClaims && !needs.features.has("VolumeAttributesClass");
+      const quotas = needs.strategy(resourceQuotas).cache.list(namespace).map(({ parsed }) => parsed as ResourceQuota)
+        .filter((quota) => limitedNames(quota, info, object).length > 0)
+        .filter(({ spec }) => !ignoresScopes || (spec?.scopes ?? spec?.scopeSelector?.matchExpressions) === undefined);
+      if (quotas.length === 0) return;
+      return chargeAll(needs, context, quotas, { ...write, object });
     },
   }),
 };
 
 type Deps = ModifyDeps & Pick<AdmissionDeps, "clock">;
 
-/** @throws ApiError 403 if a quota would be exceeded or its usage has not been computed yet */
-async function chargeQuotas(
-  needs: Deps,
-  context: WriteContext,
-  info: ResourceInfo,
-  namespace: string,
-  object: KubeObject,
-  old: KubeObject | null,
-): Promise<void> {
-  if (!info.namespaced) return;
-  if (old !== null && info !== pods && info !== services && info !== persistentVolumeClaims) return;
-  const quotas = needs.strategy(resourceQuotas).cache.list(namespace);
-  if (quotas.length === 0) return;
-  const now = needs.clock.now();
-  const used = usageOf(info, object, now);
-  const delta = old === null ? used : usageIncrease(used, usageOf(info, old, now));
-  if ([...delta.values()].every((amount) => amount.nanos === 0n)) return;
-  for (const cached of quotas) {
-    const quota = parseCached(cached) as ResourceQuota;
-    if (limitedNames(quota, info, object).length > 0) await charge(needs, context, quota, info, object, delta);
+type Write = AdmissionAttributes & { readonly object: KubeObject };
+
+/** Returns whether quotas look at the write, as the `Handles` of upstream's evaluators does. */
+function mayAddUsage({ info, subresource, object, old }: AdmissionAttributes): boolean {
+  if (old === null) return subresource === "";
+  switch (info) {
+    case pods:
+      // A deadline moves a pod into the scope Terminating.
+      return subresource === "resize" ||
+        (subresource === "" && isTerminating(object as Pod) !== isTerminating(old as Pod));
+    case persistentVolumeClaims:
+      return true;
+    default:
+      return subresource === "" && (info === services || info === resourceClaims);
   }
+}
+
+/** @throws ApiError 403 if a quota would be exceeded or its usage has not been computed yet */
+async function chargeAll(needs: Deps, context: WriteContext, quotas: ResourceQuota[], write: Write): Promise<void> {
+  if (quotas.length > 1 || context.dryRun) {
+    // All quotas are asked before any is charged, so that a refused object uses none of them.
+    const trials = quotas.map((quota) => charge(needs, { ...context, dryRun: true }, quota, write));
+    for (const trial of await Promise.allSettled(trials)) if (trial.status === "rejected") throw trial.reason;
+  }
+  for (const quota of context.dryRun ? [] : quotas) await charge(needs, context, quota, write);
 }
 
 /** Returns the usage that an update adds. The quota controller accounts for any decrease. */
@@ -67,14 +90,13 @@ export function usageIncrease(now: Amounts, before: Amounts): Amounts {
   }));
 }
 
-async function charge(
-  needs: Deps,
-  context: WriteContext,
-  quota: ResourceQuota,
-  info: ResourceInfo,
-  object: KubeObject,
-  delta: Amounts,
-): Promise<void> {
+async function charge(needs: Deps, context: WriteContext, quota: ResourceQuota, write: Write): Promise<void> {
+  const { info, subresource, object, old } = write;
+  const now = needs.clock.now();
+  const used = usageOf(info, object, now);
+  // An object that an update moves into a quota's scope is new to that quota.
+  const isCounted = old !== null && matchesQuotaScopes(quota, info, old);
+  const delta = isCounted ? usageIncrease(used, usageOf(info, old, now)) : used;
   const { name = "", namespace = "" } = quota.metadata ?? {};
   try {
     await modifyWithRetry(needs, context, {
@@ -83,7 +105,7 @@ async function charge(
       name,
       next: ({ object: current }): WriteIntent => {
         if (current === null) throw notFound(resourceQuotas, name);
-        const next = charged(current as ResourceQuota, info, object, delta);
+        const next = charged(current as ResourceQuota, info, object, delta, subresource === "status");
         return next === null ? { kind: "keep" } : { kind: "put", object: next };
       },
     });
@@ -93,23 +115,23 @@ async function charge(
   }
 }
 
-/**
- * Returns the quota's resource names that apply to the object. Names that are only in the spec are included, so that
- * `charged` rejects the write until the quota's status is computed.
- */
+/** Returns the quota's resource names that apply to the object. A quota limits only what its status names. */
 function limitedNames(quota: ResourceQuota, info: ResourceInfo, object: KubeObject): string[] {
-  const names = Object.keys({ ...quota.spec?.hard, ...quota.status?.hard }).filter((name) =>
-    countsTowardQuota(info, name)
-  );
+  const names = Object.keys(quota.status?.hard ?? {}).filter((name) => countsTowardQuota(info, name));
   return names.length > 0 && matchesQuotaScopes(quota, info, object) ? names.sort() : [];
 }
 
-/** Returns the quota with `delta` added to its usage, or null if it does not apply. @throws ApiError 403 */
+/**
+ * Returns the quota with `delta` added to its usage, or null if it does not apply.
+ * @param mayExceed is set for a status, which reports what has already happened
+ * @throws ApiError 403
+ */
 export function charged(
   quota: ResourceQuota,
   info: ResourceInfo,
   object: KubeObject,
   delta: Amounts,
+  mayExceed = false,
 ): KubeObject | null {
   const limited = limitedNames(quota, info, object);
   if (limited.length === 0) return null;
@@ -120,7 +142,7 @@ export function charged(
     const missingResources = missingResourcesText(object as Pod, limited);
     if (missingResources !== "") throw refuse(`failed quota: ${quotaName}: ${missingResources}`);
   }
-  if (limited.some((name) => used[name] === undefined || hard[name] === undefined)) {
+  if (limited.some((name) => used[name] === undefined)) {
     throw refuse(`status unknown for quota: ${quotaName}, resources: ${limited.join(",")}`);
   }
   const next: Record<string, string> = { ...used };
@@ -132,7 +154,7 @@ export function charged(
     if (compareQuantities(total, parseQuantity(hard[name] ?? "0")) > 0) exceeded.push(name);
     next[name] = formatQuantity(total);
   }
-  if (exceeded.length > 0) throw refuse(exceededText(quotaName, exceeded, delta, used, hard));
+  if (exceeded.length > 0 && !mayExceed) throw refuse(exceededText(quotaName, exceeded, delta, used, hard));
   return { ...quota, status: { ...quota.status, used: next } } as KubeObject;
 }
 

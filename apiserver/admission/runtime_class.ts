@@ -24,7 +24,7 @@ export const runtimeClass: AdmissionPluginDefinition = {
     validate({ operation, info, subresource, object }) {
       const pod = object as Pod | null;
       if (operation !== "CREATE" || info !== pods || subresource !== "" || pod?.spec === undefined) return;
-      if (!wasGiven(pod.spec, "overhead")) return;
+      if (pod.spec.runtimeClassName === undefined && !wasGiven(pod.spec, "overhead")) return;
       return checkOverhead(objects, pod);
     },
   }),
@@ -60,9 +60,15 @@ async function checkOverhead(objects: ObjectDeps, { metadata, spec }: Pod): Prom
   const runtimeClass = name === undefined
     ? null
     : await findObject(objects, runtimeClasses, "", name) as RuntimeClass | null;
-  if (runtimeClass?.overhead?.podFixed !== undefined) return;
-  const why = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
-  throw forbidden(pods, metadata?.name ?? "", why);
+  const refuse = (why: string) => forbidden(pods, metadata?.name ?? "", `pod rejected: ${why}`);
+  if (name !== undefined && runtimeClass === null) throw refuse(`RuntimeClass "${name}" not found`);
+  const overhead = runtimeClass?.overhead?.podFixed;
+  if (overhead !== undefined && !sameAmounts(spec?.overhead ?? {}, overhead)) {
+    throw refuse("Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+  }
+  if (overhead === undefined && spec !== undefined && wasGiven(spec, "overhead")) {
+    throw refuse("Pod Overhead set without corresponding RuntimeClass defined Overhead");
+  }
 }
 
 function sameAmounts(a: Record<string, string>, b: Record<string, string>): boolean {

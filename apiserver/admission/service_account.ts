@@ -7,7 +7,8 @@ import { asRecord, getPath, items, type Json, text } from "../../api/json_value.
 import { limits } from "../limits.ts";
 import type { ObjectDeps } from "../registry/context.ts";
 import { restrictMirrorAccount } from "./mirror_pods.ts";
-import { type AdmissionDeps, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
+import { type AdmissionDeps, type AdmissionPluginDefinition, displayName, refusal } from "./plugin.ts";
+import { restrictSecrets } from "./mountable_secrets.ts";
 import { findObject } from "../registry/write.ts";
 
 /**
@@ -24,6 +25,17 @@ export const serviceAccount: AdmissionPluginDefinition = {
       if (isMirrorPod(object)) return restrictMirrorAccount(object);
       return setServiceAccount(needs, namespace, object);
     },
+    validate(write) {
+      const { operation, info, subresource, namespace, object } = write;
+      const isNew = operation === "CREATE" && subresource === "";
+      if (info !== pods || object === null || !(isNew || subresource === "ephemeralcontainers")) return;
+      if (isNew && isMirrorPod(object)) return restrictMirrorAccount(object);
+      const name = text(getPath(object, "spec", "serviceAccountName"));
+      if (name === "") throw refusal(write, `no service account specified for pod ${namespace}/${write.name}`);
+      const cached = needs.strategy(serviceAccounts).cache.get(namespace, name);
+      if (cached !== undefined) return restrictSecrets(cached.parsed, object);
+      return requireAccount(needs, namespace, name, object).then((account) => restrictSecrets(account, object));
+    },
   }),
 };
 
@@ -34,11 +46,7 @@ async function setServiceAccount(needs: Deps, namespace: string, pod: KubeObject
   const name = text(spec["serviceAccountName"]) || "default";
   spec["serviceAccountName"] = name;
   spec["serviceAccount"] = name;
-  const account = await findAccount(needs, namespace, name);
-  if (account === null) {
-    const why = `error looking up service account ${namespace}/${name}: serviceaccount "${name}" not found`;
-    throw forbidden(pods, displayName(pod), why);
-  }
+  const account = await requireAccount(needs, namespace, name, pod);
   const secrets = items(getPath(account, "imagePullSecrets"));
   // Copy the entries, because the cached ServiceAccount is shared.
   if (items(spec["imagePullSecrets"]).length === 0 && secrets.length > 0) {
@@ -46,13 +54,23 @@ async function setServiceAccount(needs: Deps, namespace: string, pod: KubeObject
   }
   const automount = spec["automountServiceAccountToken"] ?? getPath(account, "automountServiceAccountToken") ?? true;
   if (automount !== false) mountToken(needs, spec);
+  restrictSecrets(account, pod);
 }
 
-/** Looks up a ServiceAccount. Retries for `default`, which is created shortly after its namespace. */
-async function findAccount(needs: Deps, namespace: string, name: string): Promise<Readonly<KubeObject> | null> {
+/** Looks up a pod's ServiceAccount. Retries for `default`, which is created shortly after its namespace. */
+async function requireAccount(
+  needs: Deps,
+  namespace: string,
+  name: string,
+  pod: KubeObject,
+): Promise<Readonly<KubeObject>> {
   for (let attempt = 1;; attempt++) {
     const account = await findObject(needs, serviceAccounts, namespace, name);
-    if (account !== null || name !== "default" || attempt >= limits.defaultAccountLooks) return account;
+    if (account !== null) return account;
+    if (name !== "default" || attempt >= limits.defaultAccountLooks) {
+      const why = `error looking up service account ${namespace}/${name}: serviceaccount "${name}" not found`;
+      throw forbidden(pods, displayName(pod), why);
+    }
     await needs.timers.sleep(limits.defaultAccountPauseMs * (1 + needs.random.next()));
   }
 }

@@ -11,26 +11,31 @@ import type { AdmissionChain } from "./admit.ts";
 
 /**
  * Admits a POST of a Binding, an Eviction or a TokenRequest.
- * @param object the decoded body, which gets its name and type, and which admission may change
+ * @param object the decoded body, which gets its type and namespace, and which admission may change
+ * @param check runs between the mutating and the validating phase, and its result is returned
  */
-export function admitPosted(
-  admission: AdmissionChain,
+export async function admitPosted<T>(
+  { unstored }: AdmissionChain,
   { info, namespace, subresource, name: nameInUrl }: ResourceRequest,
   context: WriteContext,
   kind: GroupVersionKind,
   object: KubeObject,
-): Promise<void> {
+  check: () => T | Promise<T>,
+): Promise<T> {
   const name = nameInUrl || (object.metadata?.name ?? "");
   object.kind = kind.kind;
   object.apiVersion = apiVersionOf(kind);
-  object.metadata = { ...object.metadata, name, namespace };
+  object.metadata = { ...object.metadata, namespace };
   const attributes = { operation: "CREATE", info, kind, namespace, name, subresource, object, old: null } as const;
-  return admission.admitUnstored(attributes, context);
+  await unstored.admit(attributes, context);
+  const result = await check();
+  await unstored.review(attributes, context);
+  return result;
 }
 
 /** Admits an exec, attach, port-forward or proxy request. A change to its options has no effect. */
-export function admitConnect(
-  admission: AdmissionChain,
+export async function admitConnect(
+  { unstored }: AdmissionChain,
   request: ResourceRequest,
   context: WriteContext,
 ): Promise<void> {
@@ -40,7 +45,8 @@ export function admitConnect(
   // As in upstream, the options object has no metadata.
   const object = { kind: kind.kind, apiVersion: "v1", ...options };
   const attributes = { operation: "CONNECT", info, kind, namespace, name, subresource, object, old: null } as const;
-  return admission.admitUnstored(attributes, context);
+  await unstored.admit(attributes, context);
+  await unstored.review(attributes, context);
 }
 
 function connectOptions({ subresource, query, tail }: ResourceRequest): [action: string, options: Json] {

@@ -2,6 +2,7 @@ import { nodes, pods, type ResourceInfo, secrets, serviceAccounts } from "../../
 import { getPath } from "../../api/json_value.ts";
 import { invalidSinceLabel } from "../../api/legacy_tokens.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { parseTime } from "../../api/time.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
 import type { ServiceAccountTokenIssuer, TokenClaims } from "./service_account_tokens.ts";
@@ -64,11 +65,18 @@ async function checkLegacy(
   );
 }
 
+/** Upstream accepts a token for this long after the `deletionTimestamp` of its object. */
+const deletionLeewayMs = 60_000;
+
 /** Returns whether the ServiceAccount and the object that the token is bound to still exist. */
-async function boundObjectsExist({ find }: Lookup, claims: TokenClaims): Promise<boolean> {
+async function boundObjectsExist({ find, clock }: Lookup, claims: TokenClaims): Promise<boolean> {
   const { namespace, serviceAccount, secret, node, user: { pod } } = claims;
-  const uidOf = async (info: ResourceInfo, namespace: string, name: string) =>
-    (await find(info, namespace, name))?.metadata?.uid;
+  const uidOf = async (info: ResourceInfo, namespace: string, name: string) => {
+    const { uid, deletionTimestamp } = (await find(info, namespace, name))?.metadata ?? {};
+    // A finalizer may keep a deleted object for ever, and must not keep its tokens valid.
+    const deletedAt = deletionTimestamp === undefined ? undefined : parseTime(deletionTimestamp);
+    return deletedAt !== undefined && deletedAt + deletionLeewayMs < clock.now() ? undefined : uid;
+  };
   if (await uidOf(serviceAccounts, namespace, serviceAccount.name) !== serviceAccount.uid) return false;
   if (secret !== undefined) return await uidOf(secrets, namespace, secret.name) === secret.uid;
   // A pod's token names its node, but is not bound to it.

@@ -56,6 +56,12 @@ export function serviceAccountUser(namespace: string, name: string, uid: string,
 
 const extraPrefix = "authentication.kubernetes.io/";
 
+/** Returns the node that a ServiceAccount's token names, by its own binding or by its pod's, or null. */
+export function nodeOfServiceAccount({ name, extra }: User): string | null {
+  const nodes = extra?.[`${extraPrefix}node-name`] ?? [];
+  return name.startsWith("system:serviceaccount:") && nodes.length === 1 ? nodes[0] ?? null : null;
+}
+
 const nodePrefix = "system:node:";
 
 export function nodeOfUser(user: User): string | null {

@@ -1,4 +1,5 @@
 import type { ResourceInfo } from "../../api/resources.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import type { Timers } from "../../platform/mod.ts";
 import type { User } from "../authn/user.ts";
 import { limits } from "../limits.ts";
@@ -13,6 +14,7 @@ import type { Policy } from "./rbac.ts";
 
 export interface AuthorizerDeps {
   readonly cacheOf: (info: ResourceInfo) => ResourceCache;
+  readonly features: Features;
   readonly synced: () => boolean;
   readonly timers: Timers;
   readonly allowsEverything?: boolean | undefined;
@@ -30,7 +32,7 @@ export class Authorizer {
   #loadWaiters: ((loaded: boolean) => void)[] = [];
 
   constructor(deps: AuthorizerDeps) {
-    this.#view = nodeView(deps.cacheOf);
+    this.#view = nodeView(deps.cacheOf, deps.features);
     this.#roles = new PolicyView(deps.cacheOf, deps.synced);
     this.#timers = deps.timers;
     this.#allowsEverything = deps.allowsEverything ?? false;

@@ -1,3 +1,4 @@
+import type { Features } from "../../api/versions/mod.ts";
 import type { Attributes, Decision } from "./attributes.ts";
 
 /** A kubelet may read objects of these resources if a pod of its node needs them. */
@@ -5,6 +6,8 @@ export type NodeResource =
   | "configmaps"
   | "persistentvolumeclaims"
   | "persistentvolumes"
+  | "podcertificaterequests"
+  | "pods"
   | "resourceclaims"
   | "resourceslices"
   | "secrets"
@@ -13,8 +16,7 @@ export type NodeResource =
 
 /** The relationships between nodes, pods and referenced objects that the Node authorizer queries. */
 export interface NodeView {
-  /** Returns a pod's spec.nodeName, "" if it is unbound, or undefined if the pod does not exist. */
-  podNode(namespace: string, name: string): string | undefined;
+  readonly features: Features;
   /** Returns whether the object belongs to `node` or is referenced by a pod bound to it. */
   nodeUses(node: string, resource: NodeResource, namespace: string, name: string): boolean;
 }
@@ -28,58 +30,56 @@ const ownVerbs: readonly string[] = ["create", "delete", "get", "patch", "update
 
 /**
  * Implements the Node authorizer (plugin/pkg/auth/authorizer/node). A kubelet reads its own Node, its pods and the
- * objects they reference, and writes its own Node, Lease, CSINode, pod statuses and mirror pods. Checks that need the
- * request body are in admission/node_restriction.ts.
+ * objects they reference, and writes its own Node, Lease, CSINode, pod statuses and mirror pods. As upstream, it is
+ * admission/node_restriction.ts that keeps its writes of Nodes and pods to its own.
  */
 export function authorizeNodeRequest(node: string, it: ResourceAttributes, view: NodeView): Decision {
   // Check the API group, because a custom resource may have the same name as a built-in one.
-  if (groupOf[it.resource]?.includes(it.group) !== true) return deny;
-  const resource = it.subresource === "" ? it.resource : `${it.resource}/${it.subresource}`;
+  if (!Object.hasOwn(groupOf, it.resource) || groupOf[it.resource]?.includes(it.group) !== true) return deny;
+  const { resource, subresource, verb } = it;
+  const isUpdate = verb === "update" || verb === "patch";
   switch (resource) {
     case "nodes":
-      return decideOwnNode(node, it);
-    case "nodes/status":
-      return it.verb === "update" || it.verb === "patch" ? decideOwnName(node, it) : deny;
+      if (subresource !== "") return subresource === "status" && isUpdate ? allow : deny;
+      return readVerbs.includes(verb) ? decideOwnNode(node, it) : isUpdate || verb === "create" ? allow : deny;
     case "leases":
       return decideLease(node, it);
     case "csinodes":
-      if (!ownVerbs.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a CSINode");
-      if (it.verb === "create" || it.name === node) return allow;
+      if (!ownVerbs.includes(verb)) return denyWith("can only get, create, update, patch, or delete a CSINode");
+      if (subresource !== "") return denyWith("cannot authorize CSINode subresources");
+      if (verb === "create" || it.name === node) return allow;
       return denyWith("can only access CSINode with the same name as the requesting node");
     case "pods":
-      return decidePods(node, it, view);
-    case "pods/status":
-      return it.verb === "update" || it.verb === "patch" ? decideBoundPod(node, it, view) : deny;
+      if (subresource === "") return decidePods(node, it, view);
+      return (subresource === "status" && isUpdate) || (subresource === "eviction" && verb === "create") ? allow : deny;
     case "secrets":
     case "configmaps":
-      if (!readVerbs.includes(it.verb)) return denyWith("can only read resources of this type");
+      if (!readVerbs.includes(verb)) return denyWith("can only read resources of this type");
+      if (subresource !== "") return denyWith("cannot read subresource");
+      if (it.namespace === "") return denyWith("can only read namespaced object of this type");
       return decideRelated(node, it, view, resource);
     case "persistentvolumeclaims":
     case "persistentvolumes":
     case "resourceclaims":
     case "volumeattachments":
-      if (it.verb !== "get") return denyWith("can only get individual resources of this type");
-      return decideRelated(node, it, view, resource);
-    case "persistentvolumeclaims/status":
-      if (it.verb !== "update" && it.verb !== "patch") return denyWith("can only get/update/patch this type");
-      return decideRelated(node, it, view, "persistentvolumeclaims");
-    case "podcertificaterequests":
-      // Admission checks the contents of a new request.
-      if (it.verb === "create" || (["list", "watch"].includes(it.verb) && it.fields["spec.nodeName"] === node)) {
-        return allow;
+      if (resource === "persistentvolumeclaims" && subresource === "status") {
+        return isUpdate ? decideRelated(node, it, view, resource) : denyWith("can only get/update/patch this type");
       }
-      return denyWith("can only create podcertificaterequests, and list/watch them with nodeName field selector");
+      if (verb !== "get") return denyWith("can only get individual resources of this type");
+      return subresource === "" ? decideRelated(node, it, view, resource) : denyWith("cannot get subresource");
+    case "podcertificaterequests":
+      return view.features.has("PodCertificateRequest") ? decideCertificateRequest(node, it, view) : deny;
     case "resourceslices":
       return decideSlice(node, it, view);
     case "serviceaccounts":
-      return it.verb === "get" ? decideRelated(node, it, view, "serviceaccounts") : deny;
-    case "serviceaccounts/token":
-      if (it.verb !== "create" || it.name === "") {
-        return denyWith("can only create tokens for individual service accounts");
-      }
-      return decideRelated(node, it, view, "serviceaccounts");
+      return decideAccount(node, it, view);
+    case "clustertrustbundles":
+      if (!view.features.has("ClusterTrustBundle")) return deny;
+      break;
+    case "events":
+      if (it.group !== "" && !view.features.has("rolesCoverEventsGroup")) return deny;
   }
-  return unconditionalVerbs[resource]?.includes(it.verb) === true ? allow : deny;
+  return subresource === "" && unconditionalVerbs[resource]?.includes(verb) === true ? allow : deny;
 }
 
 const core: readonly string[] = [""];
@@ -120,7 +120,6 @@ const unconditionalVerbs: Readonly<Record<string, readonly string[]>> = {
   endpoints: ["get"],
   events: ["create", "patch", "update"],
   localsubjectaccessreviews: ["create"],
-  "pods/eviction": ["create"],
   runtimeclasses: readVerbs,
   services: readVerbs,
   subjectaccessreviews: ["create"],
@@ -131,26 +130,29 @@ function denyWith(reason: string): Decision {
   return { allowed: false, reason };
 }
 
-function decideOwnNode(node: string, it: ResourceAttributes): Decision {
-  switch (it.verb) {
-    case "create":
-      return allow;
-    case "update":
-    case "patch":
-      return decideOwnName(node, it);
-    case "get":
-    case "list":
-    case "watch":
-      if (it.name === node) return allow;
-      if (it.name === "") return denyWith(`node '${node}' cannot read all nodes, only its own Node object`);
-      return denyWith(`node '${node}' cannot read '${it.name}', only its own Node object`);
-    default:
-      return deny;
-  }
+function decideOwnNode(node: string, { name }: ResourceAttributes): Decision {
+  if (name === node) return allow;
+  return denyWith(`node '${node}' cannot read ${name === "" ? "all nodes" : `'${name}'`}, only its own Node object`);
 }
 
-function decideOwnName(node: string, it: ResourceAttributes): Decision {
-  return it.name === node ? allow : denyWith(`node "${node}" cannot modify node "${it.name}"`);
+function decideAccount(node: string, it: ResourceAttributes, view: NodeView): Decision {
+  if (it.verb === "get" && it.subresource === "") {
+    const gates = ["KubeletServiceAccountTokenForCredentialProviders", "PodCertificateRequest"] as const;
+    if (!gates.some((gate) => view.features.has(gate))) return denyWith("not allowed to get service accounts");
+  } else if (it.verb !== "create" || it.name === "") {
+    return denyWith("can only create tokens for individual service accounts");
+  } else if (it.subresource !== "token") return denyWith("can only create token subresource of serviceaccount");
+  return decideRelated(node, it, view, "serviceaccounts");
+}
+
+function decideCertificateRequest(node: string, it: ResourceAttributes, view: NodeView): Decision {
+  if (it.subresource !== "") return denyWith("nodes may not access the status subresource of PodCertificateRequests");
+  // Admission checks the contents of a new request.
+  if (it.verb === "create") return allow;
+  if (it.verb === "get") return decideRelated(node, it, view, "podcertificaterequests");
+  if (!readVerbs.includes(it.verb)) return denyWith(`nodes may not ${it.verb} podcertificaterequests`);
+  if (it.fields["spec.nodeName"] === node) return allow;
+  return denyWith("can only list/watch podcertificaterequests with nodeName field selector");
 }
 
 function decideLease(node: string, it: ResourceAttributes): Decision {
@@ -167,21 +169,21 @@ function decidePods(node: string, it: ResourceAttributes, view: NodeView): Decis
   switch (it.verb) {
     case "list":
     case "watch":
-      return it.fields["spec.nodeName"] === node || (it.name !== "" && view.podNode(it.namespace, it.name) === node)
-        ? allow
-        : denyWith("can only list/watch pods with spec.nodeName field selector");
-    case "create":
-      // Admission restricts this to mirror pods.
-      return allow;
+      if (it.fields["spec.nodeName"] === node) return allow;
+      if (it.name !== "") return decideRelated(node, it, view, "pods");
+      return denyWith("can only list/watch pods with spec.nodeName field selector");
     case "get":
+      return decideRelated(node, it, view, "pods");
+    case "create":
     case "delete":
-      return decideBoundPod(node, it, view);
+      return allow;
     default:
       return deny;
   }
 }
 
 function decideSlice(node: string, it: ResourceAttributes, view: NodeView): Decision {
+  if (it.subresource !== "") return denyWith("cannot authorize ResourceSlice subresources");
   switch (it.verb) {
     case "create":
       return allow;
@@ -191,21 +193,12 @@ function decideSlice(node: string, it: ResourceAttributes, view: NodeView): Deci
       if (it.fields["spec.nodeName"] === node) return allow;
       return denyWith("can only list/watch/deletecollection resourceslices with nodeName field selector");
     default:
-      return decideRelated(node, it, view, "resourceslices");
+      return ownVerbs.includes(it.verb) ? decideRelated(node, it, view, "resourceslices") : deny;
   }
-}
-
-function denyUnrelated(node: string): Decision {
-  return denyWith(`no relationship found between node '${node}' and this object`);
-}
-
-function decideBoundPod(node: string, it: ResourceAttributes, view: NodeView): Decision {
-  const bound = view.podNode(it.namespace, it.name);
-  // Allow access to a missing pod, so that the kubelet gets the 404 that it relies on.
-  return bound === undefined || bound === node ? allow : denyUnrelated(node);
 }
 
 function decideRelated(node: string, it: ResourceAttributes, view: NodeView, resource: NodeResource): Decision {
   if (it.name === "") return denyWith("No Object name found");
-  return view.nodeUses(node, resource, it.namespace, it.name) ? allow : denyUnrelated(node);
+  if (view.nodeUses(node, resource, it.namespace, it.name)) return allow;
+  return denyWith(`no relationship found between node '${node}' and this object`);
 }

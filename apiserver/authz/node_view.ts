@@ -1,19 +1,23 @@
 import type { KubeObject } from "../../api/meta.ts";
 import {
   persistentVolumes,
+  podCertificateRequests,
   pods as podsInfo,
   type ResourceInfo,
   resourceSlices,
   volumeAttachments,
 } from "../../api/resources.ts";
-import { asRecord, getPath, text } from "../../api/json_value.ts";
+import { asRecord, getPath, items, text } from "../../api/json_value.ts";
+import { isMirrorPod } from "../../api/pods.ts";
+import { servedResource } from "../../api/versions/apis.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { podReferences as references } from "../../api/pod_references.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import type { NodeResource, NodeView } from "./node.ts";
 
 /** Builds a NodeView on the watch cache. If the cache lags, a kubelet is denied and retries. */
-export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeView {
+export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache, features: Features): NodeView {
   const pods = cacheOf(podsInfo);
 
   const isUsedByPod = (node: string, resource: PodReference, namespace: string, name: string) =>
@@ -21,7 +25,7 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
       pod.nodeName === node &&
       (resource === "serviceaccounts"
         ? pod.fields["spec.serviceAccountName"] === name
-        : references[resource](parseCached(pod)).includes(name))
+        : namesInPod(parseCached(pod), resource).includes(name))
     );
 
   const object = (info: ResourceInfo, name: string): KubeObject | undefined => {
@@ -45,6 +49,12 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
         const claim = asRecord(getPath(object(persistentVolumes, name), "spec", "claimRef"));
         return isUsedByPod(node, "persistentvolumeclaims", text(claim["namespace"]), text(claim["name"]));
       }
+      case "pods":
+        return pods.get(namespace, name)?.nodeName === node;
+      case "podcertificaterequests": {
+        const info = servedResource(features, podCertificateRequests);
+        return info !== null && getPath(cacheOf(info).get(namespace, name)?.parsed, "spec", "nodeName") === node;
+      }
       case "secrets":
         return isUsedByPod(node, resource, namespace, name) || isUsedByVolume(node, namespace, name);
       case "volumeattachments":
@@ -56,7 +66,20 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
     }
   }
 
-  return { podNode: (namespace, name) => pods.get(namespace, name)?.nodeName, nodeUses };
+  return { features, nodeUses };
 }
 
-type PodReference = Exclude<NodeResource, "persistentvolumes" | "resourceslices" | "volumeattachments">;
+type PodReference = keyof typeof references | "serviceaccounts";
+
+/** Returns the names that a pod lets its node read. A mirror pod gives none, because the node has written it itself. */
+function namesInPod(pod: KubeObject, resource: keyof typeof references): string[] {
+  if (isMirrorPod(pod)) return [];
+  const names = references[resource](pod);
+  if (resource === "resourceclaims") {
+    return [...names, text(getPath(pod, "status", "extendedResourceClaimStatus", "resourceClaimName"))];
+  }
+  if (resource !== "secrets") return names;
+  // No kubelet of ours mounts the in-tree volumes that name a Secret, but the decision is upstream's.
+  const sources = items(getPath(pod, "spec", "volumes")).flatMap((volume) => Object.values(asRecord(volume)));
+  return [...names, ...sources.map((it) => text(getPath(it, "secretRef", "name") ?? getPath(it, "secretName")))];
+}

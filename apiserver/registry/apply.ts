@@ -61,7 +61,6 @@ export async function apply(
   } catch (error) {
     if (target.subresource !== "" || !(error instanceof ApiError) || error.status.reason !== "NotFound") throw error;
   }
-  await checkMayCreate(registry, context, target);
   try {
     const object = mergeApplyConfig(registry, context, target, {}, config, request.force);
     const { managedFields, uid = "" } = object.metadata ?? {};
@@ -71,7 +70,8 @@ export async function apply(
     }
     revisionOf(object);
     if (!context.dryRun) delete object.metadata?.resourceVersion;
-    return await create(registry, context, target.strategy, target.namespace, object, managedFields ?? []);
+    const authorize = () => checkMayCreate(registry, context, target);
+    return await create(registry, context, target.strategy, target.namespace, object, managedFields ?? [], authorize);
   } catch (error) {
     // The object was created concurrently, so merge into it instead.
     if (!(error instanceof ApiError) || error.status.reason !== "AlreadyExists") throw error;

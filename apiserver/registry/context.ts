@@ -1,5 +1,6 @@
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { User } from "../authn/user.ts";
+import type { RequestInfo } from "../request_info.ts";
 import type { StoreAccess } from "../store_access.ts";
 import type { StoreFeed } from "../watchcache/feed.ts";
 import type { RevisionReadBatcher } from "../watchcache/read_gate.ts";
@@ -29,6 +30,8 @@ export interface ReadDeps {
 export interface WriteContext {
   readonly user: User;
   readonly dryRun: boolean;
+  /** The request as it was authorized. Undefined for the server's internal writes. */
+  readonly request?: RequestInfo;
   /** Texts for Warning headers: admission adds to them. */
   readonly warnings: string[];
   /** Adds an audit annotation. Undefined if the request is not audited. */

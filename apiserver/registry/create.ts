@@ -33,6 +33,7 @@ import { objectErrorsInVersion } from "../../api/rules/earlier_wording.ts";
  * validation, validating admission, then a write if the key does not exist.
  * @param object the decoded body, modified in place
  * @param owners the managedFields, if an apply has already computed them
+ * @param authorize checks the right to create for a PUT or an apply, which upstream does before validating admission
  */
 export async function create(
   registry: WriteDeps,
@@ -41,6 +42,7 @@ export async function create(
   namespace: string,
   object: KubeObject,
   owners?: readonly ManagedFieldsEntry[],
+  authorize?: () => Promise<void>,
 ): Promise<WriteResult> {
   const { info } = strategy;
   checkNamespace(strategy, object, namespace);
@@ -52,12 +54,25 @@ export async function create(
   strategy.setDefaults(object);
   if (owners === undefined) initManagedFields(registry, context, strategy, object, givenManagedFields);
   else if (owners.length > 0) object.metadata = { ...object.metadata, managedFields: [...owners] };
-  await registry.admission.admit(admissionOf(strategy, namespace, object), context);
+  const isChanged = await registry.admission.admit(admissionOf(strategy, namespace, object), context);
+  if (isChanged) checkNamespace(strategy, object, namespace);
   const { name: givenName = "", generateName = "" } = object.metadata ?? {};
   const generate = givenName === "" && generateName !== "";
   const random = registry.objectRandom?.(strategy.cache.keyOf(namespace, givenName || generateName)) ?? registry.random;
   const serverFields = { uid: random.uuid(), creationTimestamp: formatTime(registry.clock.now()) };
   let reviewed = false;
+  /** Runs once, on the object with its allocated addresses and ports. */
+  async function review(allocated: KubeObject): Promise<void> {
+    if (reviewed) return;
+    reviewed = true;
+    context.warnings.push(...strategy.warnings?.(object, null) ?? []);
+    if (authorize !== undefined) await authorize();
+    await registry.admission.review(admissionOf(strategy, namespace, allocated), context);
+    // Upstream rejects this in its storage layer, which a dry run does not reach.
+    if (/^\d*[1-9]\d*$/.test(resourceVersion.slice(0, 20)) && !context.dryRun) {
+      throw errorWithoutReason("resourceVersion should not be set on objects to be created");
+    }
+  }
   for (let attempt = 1;; attempt++) {
     const name = generate ? generatedName(generateName, (bound) => random.int(bound)) : givenName;
     // Skip a taken name before `prepareForCreate`, which may copy it into the object (e.g. a Job's labels).
@@ -68,16 +83,7 @@ export async function create(
       if (problems.length > 0) {
         throw invalid(info, name, objectErrorsInVersion(problems, object, info.type, registry.features));
       }
-      if (!reviewed) {
-        context.warnings.push(...strategy.warnings?.(object, null) ?? []);
-        await registry.admission.review(admissionOf(strategy, namespace, object), context);
-        reviewed = true;
-      }
-      // Upstream rejects this in its storage layer, which a dry run does not reach.
-      if (/^\d*[1-9]\d*$/.test(resourceVersion.slice(0, 20)) && !context.dryRun) {
-        throw errorWithoutReason("resourceVersion should not be set on objects to be created");
-      }
-      const result = await insert(registry, context, strategy, namespace, object);
+      const result = await insert(registry, context, strategy, namespace, object, review);
       if (result !== "taken") return context.dryRun ? withResourceVersion(result, resourceVersion) : result;
     }
     if (!generate) throw existsError(strategy, namespace, name);
@@ -113,14 +119,15 @@ async function insert(
   strategy: Strategy,
   namespace: string,
   object: KubeObject,
+  review: (allocated: KubeObject) => Promise<void>,
 ): Promise<WriteResult | "taken"> {
   const { info, cache } = strategy;
   const name = object.metadata?.name ?? "";
-  const key = keyOf(strategy, namespace, name);
   for (let attempt = 0; attempt < limits.allocationAttempts; attempt++) {
     // Clone a Service so that a retry after an allocation conflict starts without the allocated values.
     const copy = info === services ? clone(object) : object;
     const allocation: Allocation = sideWritesFor(registry, strategy, copy, null, context.dryRun);
+    await review(copy);
     const stored = await bytesToStore(cache.resource, copy);
     if (context.dryRun) {
       if (cache.get(namespace, name) !== undefined) return "taken";
@@ -132,7 +139,7 @@ async function insert(
       };
     }
     const outcome = await writeObject(registry, strategy, {
-      key,
+      key: keyOf(strategy, namespace, name),
       expected: 0,
       value: stored,
       side: allocation.side,

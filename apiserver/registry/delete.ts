@@ -1,8 +1,8 @@
 import type { KubeObject } from "../../api/meta.ts";
-import { namespaces, pods, priorityClasses } from "../../api/resources.ts";
+import { customResourceDefinitions, namespaces, pods, priorityClasses } from "../../api/resources.ts";
 import { ApiError, conflict, deletedStatus, forbidden, notFound, type Status } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
-import { getPath, items } from "../../api/json_value.ts";
+import { asRecord, getPath, items, type Json } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import { isOutOfSpace } from "../store_access.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
@@ -12,6 +12,7 @@ import {
   type DeleteOptions,
   deletionStep,
   isReadyForRemoval,
+  isWithinGrace,
   podGraceSeconds,
   policyDefaultingToOrphan,
 } from "./deletion.ts";
@@ -45,12 +46,33 @@ export async function remove(
   if (isSystemClass(strategy, name)) {
     throw forbidden(info, name, "this is a system priority class and cannot be deleted");
   }
-  const write = { operation: "DELETE", info, subresource: "", namespace, name, object: null, old: null } as const;
-  await registry.admission.admit(write, effectiveContext);
-  return await removeAdmitted(registry, effectiveContext, strategy, namespace, name, options);
+  return await removeAdmitted(registry, effectiveContext, strategy, namespace, name, options, async (old) => {
+    const isOfCollection = context.request?.kind === "resource" && context.request.verb === "deletecollection";
+    const target = { operation: "DELETE", info, subresource: "", namespace, object: null, old } as const;
+    // Upstream admits each object of a collection under the request's own name and options.
+    const write = isOfCollection
+      ? { ...target, name: "", options: options.given ?? {} }
+      : { ...target, name, options: effectiveOptions(strategy, old, options) };
+    await registry.admission.admit(write, effectiveContext);
+    await registry.admission.review(write, effectiveContext);
+  });
 }
 
-/** Deletes an object without DELETE admission. An eviction is admitted as the CREATE of an Eviction instead. */
+/** Returns the options with what upstream's registries fill in before admission. */
+function effectiveOptions({ info }: Strategy, object: KubeObject, options: DeleteOptions): Json {
+  const { given = {} } = options;
+  const { uid, deletionTimestamp } = object.metadata ?? {};
+  if (info === namespaces || info === customResourceDefinitions) {
+    return { ...given, preconditions: { ...asRecord(given["preconditions"]), uid } };
+  }
+  if (info !== pods || deletionTimestamp !== undefined) return given;
+  return { ...given, gracePeriodSeconds: podGraceSeconds(object, options.gracePeriodSeconds) };
+}
+
+/**
+ * Deletes an object. An eviction passes no `admit`, because it is admitted as the CREATE of an Eviction instead.
+ * @param admit is called with each version of the object that the deletion would change
+ */
 export async function removeAdmitted(
   registry: WriteDeps,
   context: WriteContext,
@@ -58,6 +80,7 @@ export async function removeAdmitted(
   namespace: string,
   name: string,
   options: DeleteOptions,
+  admit?: (old: KubeObject) => Promise<void>,
 ): Promise<DeleteResult> {
   warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
@@ -67,9 +90,10 @@ export async function removeAdmitted(
       strategy,
       namespace,
       name,
-      next: ({ object }): WriteIntent => {
+      next: async ({ object }): Promise<WriteIntent> => {
         if (object === null) throw notFound(strategy.info, name);
         checkPreconditions(strategy, object, options);
+        if (!isWithinGrace(object, options)) await admit?.(object);
         const next = strategy.info === namespaces
           ? nextForNamespace(registry, object, options)
           : nextFor(registry, strategy, object, options);

@@ -3,6 +3,7 @@ import { type FieldError, invalid as invalidField, notSupported } from "../../ap
 import type { KubeObject } from "../../api/meta.ts";
 import { ApiError, badRequest, errorWithoutReason, invalid } from "../../api/status.ts";
 import { asStrings, getPath, isRecord, text } from "../../api/json_value.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { integerParameter, parseBooleanParameter } from "../query.ts";
 import { dryRunProblems } from "../write_options.ts";
 import type { DeleteOptions } from "./deletion.ts";
@@ -38,15 +39,25 @@ export function validatedDeleteOptions(given: unknown, dryRun: readonly string[]
   if (!isKnown) problems.push(notSupported("propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]));
   problems.push(...dryRunProblems(dryRuns));
   if (!isKnown || problems.length > 0) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", problems);
+  const uid = precondition(given, "uid");
+  const resourceVersion = precondition(given, "resourceVersion");
+  const preconditions = omitUndefined({ uid, resourceVersion });
   return {
     gracePeriodSeconds: typeof seconds === "number" || typeof seconds === "bigint"
       ? Math.min(Math.trunc(Number(seconds)), Number.MAX_SAFE_INTEGER)
       : undefined,
     propagationPolicy: policy ?? (orphan === undefined ? undefined : orphan ? "Orphan" : "Background"),
-    uid: precondition(given, "uid"),
-    resourceVersion: precondition(given, "resourceVersion"),
+    uid,
+    resourceVersion,
     dryRun: dryRuns.length > 0,
     cascades: orphan === false,
+    given: omitUndefined({
+      gracePeriodSeconds: seconds ?? undefined,
+      preconditions: Object.keys(preconditions).length > 0 ? preconditions : undefined,
+      orphanDependents: orphan ?? undefined,
+      propagationPolicy: policy,
+      dryRun: dryRuns.length > 0 ? dryRuns : undefined,
+    }),
   };
 }
 

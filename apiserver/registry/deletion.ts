@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { formatTime } from "../../api/time.ts";
-import { getPath, text } from "../../api/json_value.ts";
+import { getPath, type Json, text } from "../../api/json_value.ts";
 
 export interface DeleteOptions {
   /** If undefined, the kind's default applies. */
@@ -12,6 +12,8 @@ export interface DeleteOptions {
   readonly dryRun: boolean;
   /** Set for `orphanDependents: false`, for which upstream returns 202 while the object still exists. */
   readonly cascades?: boolean;
+  /** The options as the client gave them, for admission. */
+  readonly given?: Json;
 }
 
 const orphan = "orphan";
@@ -82,7 +84,7 @@ function repeatedDeleteStep(
   const asked = options.gracePeriodSeconds ?? before;
   const graceSeconds = asked < 0 ? 1 : asked;
   const shortensGrace = graceSeconds < before;
-  if (before > 0 && !shortensGrace) return { kind: "pending" };
+  if (isWithinGrace(object, options)) return { kind: "pending" };
   const after = shortensGrace ? graceSeconds : before;
   if (after === 0 && finalizers.length === 0) return { kind: "remove" };
   const changed = finalizers.join() !== (meta.finalizers ?? []).join();
@@ -115,4 +117,11 @@ export function isReadyForRemoval(object: KubeObject): boolean {
     if (Array.isArray(specFinalizers) && specFinalizers.length > 0) return false;
   }
   return (meta.deletionGracePeriodSeconds ?? 0) === 0;
+}
+
+/** Returns whether a DELETE has no effect because the object's grace period is running and is not shortened. */
+export function isWithinGrace({ metadata = {} }: KubeObject, { gracePeriodSeconds }: DeleteOptions): boolean {
+  const before = metadata.deletionTimestamp === undefined ? 0 : metadata.deletionGracePeriodSeconds ?? 0;
+  const asked = gracePeriodSeconds ?? before;
+  return before > 0 && (asked < 0 ? 1 : asked) >= before;
 }

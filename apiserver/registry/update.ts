@@ -4,6 +4,7 @@ import type { GroupVersionKind } from "../../api/schema.ts";
 import { ApiError, invalid, notFound } from "../../api/status.ts";
 import { copyField } from "../../base/objects.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
+import { replaceContents } from "../admission/object_reader.ts";
 import { clone, equalJson, getPath } from "../../api/json_value.ts";
 import { resourceAttributes } from "../authz/attributes.ts";
 import { decideWhenLoaded, forbiddenError } from "../authz/loaded.ts";
@@ -78,8 +79,8 @@ async function createByUpdate(
   if (!context.dryRun) delete copy.metadata?.resourceVersion;
   const exists = await registry.store.get(new TextEncoder().encode(strategy.cache.keyOf(namespace, name)));
   if (exists !== null) return null;
-  await checkMayCreate(registry, context, target);
-  return await create(registry, context, strategy, namespace, copy);
+  const authorize = () => checkMayCreate(registry, context, target);
+  return await create(registry, context, strategy, namespace, copy, undefined, authorize);
 }
 
 /** Authorizes `create` for a patch or update that creates the object. @throws ApiError 403 */
@@ -112,14 +113,15 @@ export async function runUpdate(
       await prepare(registry, context, target, object, old);
       if (target.applied === true) keepTimesIfUnchanged(object, old);
       validate(target, registry.features, object, old, (warning) => context.warnings.push(warning));
-      await registry.admission.review(admissionOf(target, object, old), context);
-      if (isReadyForRemoval(object)) return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
-      if (target.subresource === "") context.warnings.push(...strategy.warnings?.(object, old) ?? []);
-      else if (target.subresource === "status") context.warnings.push(...strategy.statusWarnings?.(object) ?? []);
-      const allocation = target.subresource === ""
+      const isRemoval = isReadyForRemoval(object);
+      const allocation = target.subresource === "" && !isRemoval
         ? sideWritesFor(registry, strategy, object, old, context.dryRun)
         : { side: [], onTaken: () => {} };
       onTaken = allocation.onTaken;
+      if (target.subresource === "") context.warnings.push(...isRemoval ? [] : strategy.warnings?.(object, old) ?? []);
+      else if (target.subresource === "status") context.warnings.push(...strategy.statusWarnings?.(object) ?? []);
+      await registry.admission.review(admissionOf(target, object, old), context);
+      if (isRemoval) return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       return { kind: "put", object, side: allocation.side };
     },
   });
@@ -138,6 +140,8 @@ async function prepare(
   keepServerFields(object, old);
   dedupeOwners(object, context);
   strategy.setDefaults(object);
+  // Admission sees what was sent to a subresource, also the parts that the subresource ignores.
+  const sent = isMainResource ? object : { ...object, metadata: { ...object.metadata } };
   // Reset the fields that this endpoint cannot write before tracking, so the client never owns them.
   if (!isMainResource) prepareSubresource(target, object, old);
   else if (protectsStatus(strategy)) restoreOldField(object, old, "status");
@@ -146,9 +150,18 @@ async function prepare(
       await strategy.changesElsewhere(old, object).catch(ignoreFailedConversion);
     updateManagedFields(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old, elsewhere);
   }
-  const write = admissionOf(target, object, old);
-  await registry.admission.admit(write, context);
+  const tracked = object.metadata ?? {};
+  copyField(sent.metadata ??= {}, tracked, "managedFields");
+  const write = admissionOf(target, sent, old);
+  const isChanged = await registry.admission.admit(write, context);
   if (write.object !== null) target.face?.take(object, write.object);
+  // No built-in plug-in changes an update of a status, so that frequent write is usually prepared only once.
+  if (!isMainResource && (isChanged || target.subresource !== "status")) {
+    replaceContents(object, sent);
+    prepareSubresource(target, object, old);
+    copyField(object.metadata ??= {}, tracked, "managedFields");
+  }
+  if (isChanged) copyField(object.metadata ??= {}, isMainResource ? old.metadata ?? {} : tracked, "generation");
   // Run after admission, so that webhook changes affect the generation and their status edits are dropped.
   if (isMainResource) strategy.prepareForUpdate(object, old);
   else if (target.subresource === "status") strategy.dropGatedStatus?.(object, old);

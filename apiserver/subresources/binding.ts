@@ -41,13 +41,13 @@ export async function handleBinding(
   const context = writeContext(exchange);
   checkNamespace(strategy, binding, request.namespace);
   const { name = "" } = binding.metadata ?? {};
-  if (request.name !== "" && name !== request.name) {
-    throw badRequest("name in URL does not match name in Binding object");
-  }
-  // An invalid target is reported before a denial, and admission may then choose another.
-  targetOf(binding);
-  if (name === "") throw badRequest("Name parameter required.");
-  await admitPosted(registry.admission, request, context, bindingKind, binding);
+  await admitPosted(registry.admission, request, context, bindingKind, binding, () => {
+    if (request.name !== "" && name !== request.name) {
+      throw badRequest("name in URL does not match name in Binding object");
+    }
+    targetOf(binding);
+    if (name === "") throw badRequest("Name parameter required.");
+  });
   const node = targetOf(binding);
   const { uid, resourceVersion } = binding.metadata ?? {};
   await modifyWithRetry(registry, context, {

@@ -5,8 +5,6 @@ import type { KubeObject } from "../../api/meta.ts";
 import { podDisruptionBudgets, pods } from "../../api/resources.ts";
 import { ApiError, badRequest, errorWithoutReason, failure, forbidden, notFound, timeout } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
-import { requireActiveNamespace } from "../admission/namespace_lifecycle.ts";
-import { restrictEviction } from "../admission/node_restriction.ts";
 import { asRecord, asStrings, getPath, items, numberOrZero, text } from "../../api/json_value.ts";
 import { evictionType } from "../discovery/resources.ts";
 import type { Exchange } from "../exchange.ts";
@@ -43,12 +41,10 @@ export async function handleEviction(
   exchange.warnings.push(...warnings);
   const { namespace, name } = request;
   checkNamespace(registry.strategy(pods), eviction, namespace);
-  if ((eviction.metadata?.name ?? "") !== name) {
-    throw badRequest("name in URL does not match name in Eviction object");
-  }
-  await requireActiveNamespace(registry, pods, namespace, name);
   const kind = { group: "policy", version: "v1", kind: "Eviction" };
-  await admitPosted(registry.admission, request, writeContext(exchange), kind, eviction);
+  await admitPosted(registry.admission, request, writeContext(exchange), kind, eviction, () => {
+    if (eviction.metadata?.name !== name) throw badRequest("name in URL does not match name in Eviction object");
+  });
   const inQuery = request.query.getAll("dryRun");
   const inBody = asStrings(getPath(eviction, "deleteOptions", "dryRun"));
   if (inQuery.length > 0 && inBody.length > 0 && inQuery.join() !== inBody.join()) {
@@ -108,7 +104,6 @@ async function evict(
   for (let attempt = 1;; attempt++) {
     const { object: pod } = await readCurrent(registry, keyOf(strategy, target.namespace, target.name));
     if (pod === null) throw notFound(pods, target.name);
-    restrictEviction(context.user, text(getPath(pod, "spec", "nodeName")), target.name);
     const version = pod.metadata?.resourceVersion;
     const budget = isExemptFromBudgets(pod) ? null : await budgetOf(registry, pod);
     // When bypassing the budget, delete only the observed version, in case the pod becomes ready meanwhile.

@@ -3,6 +3,8 @@ import { pods } from "../../api/resources.ts";
 import { badRequest, notFound } from "../../api/status.ts";
 import { invariant } from "../../base/assert.ts";
 import { admitConnect } from "../admission/unstored.ts";
+import { attributesOf } from "../authz/attributes.ts";
+import { decideWhenLoaded, forbiddenError } from "../authz/loaded.ts";
 import type { ServerConfig, ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
 import { streamOverWebSocket } from "../over_web_socket.ts";
@@ -59,10 +61,19 @@ export async function handleSubresource(
       return await handlePortForward(registry, deps, exchange, request);
     case "exec":
     case "attach":
-      await admitConnect(registry.admission, request, connectContext(exchange));
+      await admitStream(registry, exchange, request);
       return await handleExecOrAttach(registry, deps, exchange, request);
   }
   invariant(false, `sub-resource ${request.subresource} is listed and not handled`);
+}
+
+/** Admits an exec, attach or port forward. A WebSocket begins with a GET, which `get` alone must not be enough for. */
+async function admitStream(registry: SubresourceDeps, exchange: Exchange, request: ResourceRequest): Promise<void> {
+  await admitConnect(registry.admission, request, connectContext(exchange));
+  if (request.verb === "create" || !registry.features.has("AuthorizePodWebsocketUpgradeCreatePermission")) return;
+  const attributes = { ...attributesOf(request), verb: "create" };
+  const { allowed, reason } = await decideWhenLoaded(registry.authorizer, exchange.user, attributes);
+  if (!allowed) throw forbiddenError(exchange.user, attributes, reason);
 }
 
 /** A CONNECT request has no write options: a proxied query belongs to the backend. */
@@ -79,7 +90,7 @@ async function handlePortForward(
 ): Promise<Response> {
   const { namespace, name } = request;
   const ports = portsOf(request.query);
-  await admitConnect(registry.admission, request, connectContext(exchange));
+  await admitStream(registry, exchange, request);
   const { object: pod } = await readCurrent(registry, keyOf(registry.strategy(pods), namespace, name));
   if (pod === null) throw notFound(pods, name);
   const node = text(getPath(pod, "spec", "nodeName"));

@@ -57,10 +57,10 @@ function chooseContainer(pod: KubeObject, name: string, asked: string): string {
     throw badRequest(`container ${asked} is not valid for pod ${name}`);
   }
   const only = main[0];
-  if (main.length === 1 && only !== undefined && init.length === 0) return only;
+  if (main.length === 1 && only !== undefined) return only;
   if (main.length === 0) throw badRequest(`a container name must be specified for pod ${name}`);
-  const choice = `a container name must be specified for pod ${name}, choose one of: [${main.join(" ")}]`;
-  throw badRequest(init.length > 0 ? `${choice} or one of the init containers: [${init.join(" ")}]` : choice);
+  const all = [...init, ...main, ...names(pod, "ephemeralContainers")];
+  throw badRequest(`a container name must be specified for pod ${name}, choose one of: [${all.join(" ")}]`);
 }
 
 function names(pod: KubeObject, list: string): string[] {

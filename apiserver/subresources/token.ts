@@ -2,9 +2,8 @@ import { decodeRequest } from "../request_body.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { nodes, pods, secrets, serviceAccounts } from "../../api/resources.ts";
-import { badRequest, conflict, forbidden, invalid, notFound } from "../../api/status.ts";
+import { badRequest, conflict, invalid, notFound } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
-import { nodeOfUser } from "../authn/user.ts";
 import { asRecord, asStrings, getPath, text } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
 import type { ObjectDeps } from "../registry/context.ts";
@@ -59,34 +58,29 @@ export async function handleToken(
   const tokenRequest = decoded.object;
   // Attestations are behind the gate APIServerWebhookAuthenticationToken, which we do not implement.
   delete asRecord(getPath(tokenRequest, "spec"))["attestations"];
-  checkNames(tokenRequest, request);
-  const account = await find(registry, serviceAccounts, request.namespace, request.name);
-  const uid = account.metadata?.uid ?? "";
-  const requestedUid = tokenRequest.metadata?.uid ?? "";
-  if (requestedUid !== "" && requestedUid !== uid) {
-    const why = `the UID in the token request (${requestedUid}) does not match the UID of the service account (${uid})`;
-    const gate = "TokenRequestServiceAccountUIDValidation";
-    if (registry.features.has(gate)) {
-      throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, request.name, why);
-    }
-    if (gateState(gate, registry.features.version) !== null) {
-      exchange.warnings.push(`${why} but ${gate} is not enabled. In the future, this will return a conflict error`);
-    }
+  if ((tokenRequest.metadata?.namespace || request.namespace) !== request.namespace) {
+    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
   }
+  // Admission sees the defaults, and the zero values that Go's types always have.
+  const spec = { audiences: null, expirationSeconds: defaultSeconds, boundObjectRef: null };
+  Object.assign(tokenRequest, {
+    spec: { ...spec, ...asRecord(getPath(tokenRequest, "spec")) },
+    status: { token: "", expirationTimestamp: null },
+  });
   const kind = { group: "authentication.k8s.io", version: "v1", kind: "TokenRequest" };
-  await admitPosted(registry.admission, request, writeContext(exchange), kind, tokenRequest);
+  const complete = () => completeRequest(registry, exchange, request, tokenRequest);
+  const uid = await admitPosted(registry.admission, request, writeContext(exchange), kind, tokenRequest, complete);
   const seconds = secondsOf(tokenRequest);
   const audiences = asStrings(getPath(tokenRequest, "spec", "audiences"));
   const boundObject = await resolveBoundObject(registry, request.namespace, request.name, tokenRequest);
-  checkNodeMayAsk(exchange, request.name, tokenRequest, boundObject);
   const issuedAt = Math.floor(registry.clock.now() / 1000);
   const expiresAt = issuedAt + seconds;
   const extended = boundObject?.kind === "Pod" && seconds === mountedSeconds &&
     audiences.every((it) => it === registry.tokens.issuer);
-  const token = writeContext(exchange).dryRun ? "" : await registry.tokens.sign({
+  const token = await registry.tokens.sign({
     namespace: request.namespace,
     serviceAccount: { name: request.name, uid },
-    audiences: audiences.length > 0 ? audiences : [registry.tokens.issuer],
+    audiences,
     issuedAt,
     ...(extended ? { expiresAt: issuedAt + extendedSeconds, warnAfter: expiresAt } : { expiresAt }),
     id: registry.random.uuid(),
@@ -95,13 +89,9 @@ export async function handleToken(
   return respondValue(201, {
     kind: "TokenRequest",
     apiVersion: "authentication.k8s.io/v1",
-    metadata: {
-      name: request.name,
-      namespace: request.namespace,
-      creationTimestamp: formatTime(registry.clock.now()),
-    },
+    metadata: tokenRequest.metadata,
     spec: {
-      audiences: audiences.length > 0 ? audiences : [registry.tokens.issuer],
+      audiences,
       expirationSeconds: seconds,
       boundObjectRef: getPath(tokenRequest, "spec", "boundObjectRef") ?? null,
     },
@@ -116,15 +106,34 @@ function bindingClaims(registry: Deps, { kind, name, uid, node = "" }: BoundObje
   return { pod: { name, uid }, ...(node === "" ? {} : { node: { name: node, uid: nodeUid } }) };
 }
 
-function checkNames(wanted: KubeObject, request: ResourceRequest): void {
-  const { name = "", namespace = "" } = wanted.metadata ?? {};
-  if (name !== "" && name !== request.name) {
-    const problem = invalidField("metadata.name", name, "must match the service account name if specified");
-    throw invalid({ group: "authentication.k8s.io", kind: "TokenRequest" }, request.name, [problem]);
+/** Checks a request against its ServiceAccount, fills in its metadata and audience, and returns the account's UID. */
+async function completeRequest(
+  registry: Deps,
+  exchange: Exchange,
+  { namespace, name }: ResourceRequest,
+  wanted: KubeObject,
+): Promise<string> {
+  const { features, tokens, clock } = registry;
+  const { name: givenName = "", uid: givenUid = "" } = wanted.metadata ?? {};
+  if (givenName !== "" && givenName !== name) {
+    const problem = invalidField("metadata.name", givenName, "must match the service account name if specified");
+    throw invalid({ group: "authentication.k8s.io", kind: "TokenRequest" }, name, [problem]);
   }
-  if (namespace !== "" && namespace !== request.namespace) {
-    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
+  const uid = (await find(registry, serviceAccounts, namespace, name)).metadata?.uid ?? "";
+  const gate = "TokenRequestServiceAccountUIDValidation";
+  if (givenUid !== "" && givenUid !== uid) {
+    const why = `the UID in the token request (${givenUid}) does not match the UID of the service account (${uid})`;
+    if (features.has(gate)) throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, name, why);
+    if (gateState(gate, features.version) !== null) {
+      exchange.warnings.push(`${why} but ${gate} is not enabled. In the future, this will return a conflict error`);
+    }
   }
+  wanted.metadata = { ...wanted.metadata, name, namespace, creationTimestamp: formatTime(clock.now()) };
+  if (features.has(gate)) wanted.metadata.uid = uid;
+  const spec = asRecord(getPath(wanted, "spec"));
+  if (asStrings(spec["audiences"]).length === 0) spec["audiences"] = [tokens.issuer];
+  secondsOf(wanted);
+  return uid;
 }
 
 function secondsOf(wanted: KubeObject): number {
@@ -169,29 +178,11 @@ async function resolveBoundObject(
     );
   }
   if (kind === "Pod" && text(getPath(object, "spec", "serviceAccountName")) !== account) {
-    const podAccountName = text(getPath(object, "spec", "serviceAccountName"));
     throw badRequest(
-      `cannot bind token for serviceaccount "${account}" to pod running with different serviceaccount name. (${podAccountName})`,
+      `cannot bind token for serviceaccount "${account}" to pod running with different serviceaccount name.`,
     );
   }
   return kind === "Pod" ? { kind, name, uid, node: text(getPath(object, "spec", "nodeName")) } : { kind, name, uid };
-}
-
-/** Restricts a kubelet to tokens that are bound by UID to pods on its own node (NodeRestriction). */
-function checkNodeMayAsk(
-  exchange: Exchange,
-  account: string,
-  wanted: KubeObject,
-  bound: BoundObject | undefined,
-): void {
-  const node = nodeOfUser(exchange.user);
-  if (node === null) return;
-  const refuse = (why: string) => forbidden(serviceAccounts, account, why);
-  if (bound?.kind !== "Pod") throw refuse("node requested token not bound to a pod");
-  if (text(getPath(wanted, "spec", "boundObjectRef", "uid")) === "") {
-    throw refuse("node requested token with a pod binding without a uid");
-  }
-  if (bound.node !== node) throw refuse("node requested token bound to a pod scheduled on a different node");
 }
 
 async function find(registry: Deps, info: typeof nodes, namespace: string, name: string): Promise<KubeObject> {

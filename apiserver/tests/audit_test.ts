@@ -204,3 +204,19 @@ Deno.test("batched and multiplexed API writes appear in the audit log, also when
     [batchPath, 200, "192.0.2.1"],
   ]);
 });
+
+Deno.test("Pod Security's audit level annotates the event of a pod that it admits", async () => {
+  const { server, events } = await audited([{ level: "Metadata" }]);
+  await using _ = server;
+  const core = "/api/v1/namespaces/default";
+  await server.post(`${core}/serviceaccounts`, { metadata: { name: "default" } });
+  await server.patch(core, { metadata: { labels: { "pod-security.kubernetes.io/audit": "baseline" } } });
+  const spec = { hostPID: true, containers: [{ name: "c", image: "i" }] };
+  assert.equal((await server.post(`${core}/pods`, { metadata: { name: "p" }, spec })).code, 201);
+  const { annotations } = events.at(-1);
+  assert.equal(annotations["pod-security.kubernetes.io/enforce-policy"], "privileged:latest");
+  assert.equal(
+    annotations["pod-security.kubernetes.io/audit-violations"],
+    'would violate PodSecurity "baseline:latest": host namespaces (hostPID=true)',
+  );
+});

@@ -6,7 +6,7 @@ const whoami = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 const rbac = "/apis/rbac.authorization.k8s.io/v1";
 const jane = { commonName: "jane", organizations: ["dev"] };
 
-async function actingAs(server: TestServer, headers: Record<string, string>, as?: typeof jane) {
+async function actingAs(server: TestServer, headers: Record<string, string> | [string, string][], as?: typeof jane) {
   const answer = await server.post(whoami, {}, { headers, ...(as === undefined ? {} : { as }) });
   return answer.code === 201 ? answer.body.status.userInfo : answer.body.message;
 }
@@ -20,15 +20,15 @@ Deno.test("whoami returns the authenticated user, or the one impersonated by --a
   });
   const all = {
     "Impersonate-User": "bob",
-    "Impersonate-Group": "a, b",
+    "Impersonate-Group": "cn=a, ou=b",
     "Impersonate-Uid": "7",
     "Impersonate-Extra-Scopes": "x",
     "Impersonate-Extra-Acme.com%2Fproject": "y",
   };
-  assert.deepEqual(await actingAs(server, all), {
+  assert.deepEqual(await actingAs(server, [...Object.entries(all), ["Impersonate-Group", "c"]]), {
     username: "bob",
     uid: "7",
-    groups: ["a", "b", "system:authenticated"],
+    groups: ["cn=a, ou=b", "c", "system:authenticated"],
     extra: { "acme.com/project": ["y"], scopes: ["x"] },
   });
   assert.deepEqual(await actingAs(server, { "Impersonate-User": "system:serviceaccount:ns:robot" }), {
@@ -58,7 +58,7 @@ Deno.test("each part of an impersonated identity is authorized separately, and d
     'users "alice" is forbidden: User "jane" cannot impersonate resource "users" in API group "" at the cluster scope',
   );
   assert.equal(
-    await tried({ "Impersonate-User": "bob", "Impersonate-Group": "x,system:masters" }),
+    await tried({ "Impersonate-User": "bob", "Impersonate-Group": "x" }),
     'groups "x" is forbidden: User "jane" cannot impersonate resource "groups" in API group "" at the cluster scope',
   );
   assert.equal(
@@ -81,10 +81,10 @@ Deno.test("each part of an impersonated identity is authorized separately, and d
 Deno.test("a request with impersonation headers but no user, or with an unknown impersonation header, fails", async () => {
   await using server = await start();
   const group = await server.get("/api/v1/nodes", { headers: { "Impersonate-Group": "system:masters" } });
-  assert.equal(group.code, 500);
+  assert.equal(group.code, 400);
   assert.equal(
     group.body.message,
-    "Internal error occurred: requested [{Group  system:masters    }] without impersonating a user",
+    "requested [{Group  system:masters    }] without impersonating a user",
   );
   const unknown = await server.get("/api/v1/nodes", { headers: { "Impersonate-Users": "x" } });
   assert.equal(unknown.code, 500);
@@ -102,7 +102,7 @@ Deno.test("impersonated names are UTF-8, and keys of extras keep the case of wha
   };
   assert.deepEqual(await actingAs(server, wanted), {
     username: "日本",
-    groups: ["équipe à", "ops", "system:authenticated"],
+    groups: ["équipe à, ops", "system:authenticated"],
     extra: { "Équipe": ["à"] },
   });
   assert.equal(await actingAs(server, { "Impersonate-User": "j\xfcrgen" }), "impersonation headers must be UTF-8");

@@ -30,6 +30,8 @@ function pod(server: TestServer, name: string, resources: Record<string, unknown
 Deno.test("a ResourceQuota is charged on create, and rejects excess with upstream's message", async () => {
   const hard = { pods: "2", "requests.cpu": "1", "limits.memory": "1Gi" };
   await using server = await withQuota(hard);
+  assert.equal((await pod(server, "early", {}, {}, "?dryRun=All")).code, 201, "without a status, it limits nothing");
+  await count(server, hard, { pods: "0" });
   const unknown = await pod(server, "p", { requests: { cpu: "600m" }, limits: { memory: "512Mi" } });
   assert.equal(
     unknown.body.message,
@@ -110,4 +112,14 @@ Deno.test("two apiservers cannot both spend the same remaining quota", async () 
   assert.equal(answers.filter(({ code }) => code === 201).length, 5);
   assert.ok(answers.every(({ code }) => code === 201 || code === 403));
   assert.deepEqual(await used(first), { pods: "5" });
+});
+
+Deno.test("a pod that one ResourceQuota refuses is charged to no other", async () => {
+  await using server = await withQuota({ pods: "2" });
+  await count(server, { pods: "2" }, { pods: "0" });
+  const status = { hard: { cpu: "1" }, used: { cpu: "0" } };
+  await server.post(`${core}/resourcequotas`, { metadata: { name: "r" }, spec: { hard: status.hard } });
+  await server.patch(`${core}/resourcequotas/r/status`, { status });
+  assert.equal((await pod(server, "large", { requests: { cpu: "5" } })).code, 403);
+  assert.deepEqual(await used(server), { pods: "0" });
 });

@@ -133,7 +133,7 @@ Deno.test("RBAC prevents privilege escalation without escalate or bind, and the 
   assert.match(admin.body.message, /\n\{APIGroups:\["\*"\], Resources:\["\*"\], Verbs:\["\*"\]\}\n\{NonResourceURLs/);
   assert.equal((await server.post(bindings, bindTo("ok", "Role", "same", "bob"), { as: jane })).code, 201);
   const missing = await server.post(bindings, bindTo("nope", "Role", "nope", "bob"), { as: jane });
-  assert.equal(missing.body.message, 'role.rbac.authorization.k8s.io "nope" not found');
+  assert.equal(missing.body.message, 'rolebindings.rbac.authorization.k8s.io "nope" not found');
 
   await server.post(roles, {
     metadata: { name: "binder" },

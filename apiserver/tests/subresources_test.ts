@@ -135,7 +135,7 @@ Deno.test("pods/log requires a container name if ambiguous, rejects unknown ones
   assert.equal(which.code, 400);
   assert.equal(
     which.body.message,
-    "a container name must be specified for pod p, choose one of: [c d] or one of the init containers: [i]",
+    "a container name must be specified for pod p, choose one of: [i c d]",
   );
   const unknown = await server.get(`${pods}/p/log?container=x`);
   assert.equal(unknown.body.message, "container x is not valid for pod p");

@@ -84,7 +84,7 @@ Deno.test("a MutatingAdmissionPolicy applies the JSONPatch of its expression, an
   assert.deepEqual([no.code, no.body.metadata.annotations], [201, undefined]);
 });
 
-Deno.test("mutating policies run in order of binding name, and IfNeeded ones are reinvoked after a later change", async () => {
+Deno.test("mutating policies run in order of name, and IfNeeded ones are reinvoked after a later change", async () => {
   await using server = await start();
   const count = (name: string) =>
     apply(`Object{data: {"${name}": string((has(object.data.${name}) ? int(object.data.${name}) : 0) + 1)}}`);

@@ -20,6 +20,7 @@ import { forbidden, invalid } from "../../../api/status.ts";
 import { asRecord, getPath, isRecord } from "../../../api/json_value.ts";
 import { limits } from "../../limits.ts";
 import type { ObjectDeps, WriteContext } from "../../registry/context.ts";
+import { findObject } from "../../registry/write.ts";
 import { parseCached } from "../../watchcache/cached.ts";
 import type { AdmissionDeps, AdmissionPluginDefinition } from "../plugin.ts";
 import type { Subject, Violation } from "./check.ts";
@@ -30,7 +31,7 @@ type Deps = ObjectDeps & Pick<AdmissionDeps, "features">;
 
 /**
  * Rejects pods that violate their namespace's `enforce` level. Violations of the `warn` level, also in the pod
- * templates of workloads, produce a Warning header.
+ * templates of workloads, produce a Warning header, and those of the `audit` level an audit annotation.
  * @see KEP-2579; kubernetes staging/src/k8s.io/pod-security-admission/admission
  */
 export const podSecurity: AdmissionPluginDefinition = {
@@ -39,7 +40,7 @@ export const podSecurity: AdmissionPluginDefinition = {
   make: (objects) => ({
     validate({ info, subresource, object, old }, context) {
       const mayAddContainers = subresource === "" || subresource === "ephemeralcontainers";
-      if (mayAddContainers && object !== null) admitPodSecurity(objects, context, info, object, old);
+      if (mayAddContainers && object !== null) return admitPodSecurity(objects, context, info, object, old);
     },
   }),
 };
@@ -51,18 +52,34 @@ function admitPodSecurity(
   info: ResourceInfo,
   object: KubeObject,
   old: KubeObject | null,
-): void {
+): Promise<void> | void {
   if (info === namespaces) return admitNamespace(objects, context, object, old);
   const subject = subjectOf(info, object);
   if (subject === null || (info === pods && old !== null && !isSignificant(object as Pod, old as Pod))) return;
-  const cached = objects.strategy(namespaces).cache.get("", object.metadata?.namespace ?? "");
-  if (cached === undefined) return;
-  const { policy } = policyOf(labelsOf(cached.parsed));
-  if (info === pods) enforce(objects, policy, subject, object.metadata?.name ?? "");
-  const warnViolations = violations(policy.warn, subject, objects.features);
-  if (warnViolations.length > 0) {
-    context.warnings.push(`would violate PodSecurity "${levelText(policy.warn)}": ${detailText(warnViolations)}`);
-  }
+  const { namespace = "", name = "" } = object.metadata ?? {};
+  const check = (found: Readonly<KubeObject> | null) => {
+    const { policy } = policyOf(labelsOf(found ?? {}));
+    if (context.annotate !== undefined) {
+      if (info === pods) context.annotate(`${annotationPrefix}enforce-policy`, levelText(policy.enforce));
+      const text = wouldViolate(objects, policy.audit, subject);
+      if (text !== null) context.annotate(`${annotationPrefix}audit-violations`, text);
+    }
+    if (info === pods) enforce(objects, policy, subject, name);
+    const warning = info === pods && sameLevel(policy.warn, policy.enforce)
+      ? null
+      : wouldViolate(objects, policy.warn, subject);
+    if (warning !== null) context.warnings.push(warning);
+  };
+  const cached = objects.strategy(namespaces).cache.get("", namespace);
+  // A namespace that the cache lacks may be new, and must not be taken for one without labels.
+  return cached === undefined ? findObject(objects, namespaces, "", namespace).then(check) : check(cached.parsed);
+}
+
+const annotationPrefix = "pod-security.kubernetes.io/";
+
+function wouldViolate({ features }: Deps, level: LevelVersion, subject: Subject): string | null {
+  const found = violations(level, subject, features);
+  return found.length === 0 ? null : `would violate PodSecurity "${levelText(level)}": ${detailText(found)}`;
 }
 
 /** @throws ApiError 403 if the pod violates the policy's `enforce` level */

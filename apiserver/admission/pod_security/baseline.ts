@@ -26,7 +26,7 @@ export const baselineChecks: readonly Check[] = [
   { id: "privileged", since: 0, run: privileged },
   { id: "procMount", since: 0, hostUsersOnly: true, coveredBy: "procMount_restricted", run: procMount },
   { id: "seLinuxOptions", since: 0, run: seLinux },
-  { id: "seccompProfile_baseline", since: 19, coveredBy: "seccompProfile_restricted", run: checkSeccomp },
+  { id: "seccompProfile_baseline", since: 0, coveredBy: "seccompProfile_restricted", run: seccomp },
   { id: "sysctls", since: 0, run: sysctls },
   { id: "windowsHostProcess", since: 0, run: hostProcess },
 ];
@@ -47,15 +47,14 @@ function appArmor({ metadata, spec }: Subject): Violation | null {
     key.startsWith(appArmorAnnotation) && value !== "" && value !== "runtime/default" && !value.startsWith("localhost/")
   );
   if (values.length === 0 && annotations.length === 0) return null;
-  const setters = violationLocationText(isBadType(podType), names);
-  const byAnnotation = annotations.map(([key, value]) => `${key}="${value}"`);
-  const byField = setters === ""
-    ? []
-    : [`${setters} must not set AppArmor profile type to ${joinQuoted(sortedSet(values))}`];
-  const count = sortedSet(values).length + annotations.length;
+  const setters = [
+    violationLocationText(isBadType(podType), names),
+    annotations.length === 0 ? "" : plural("annotation", annotations.length),
+  ].filter((text) => text !== "").join(" and ");
+  const bad = [...sortedSet(values), ...sortedSet(annotations.map(([key, value]) => `${key}="${value}"`))];
   return {
-    reason: plural("forbidden AppArmor profile", count),
-    detail: [...byField, ...sortedSet(byAnnotation)].join(", "),
+    reason: plural("forbidden AppArmor profile", bad.length),
+    detail: `${setters} must not set AppArmor profile type to ${joinQuoted(bad)}`,
   };
 }
 
@@ -158,6 +157,18 @@ function seLinux({ spec }: Subject, minor: number): Violation | null {
 
 export function isAllowedSeccompType(type: string | undefined): boolean {
   return type === "RuntimeDefault" || type === "Localhost";
+}
+
+/** The policies before v1.19 read the annotations that the fields have since replaced. */
+function seccomp(subject: Subject, minor: number): Violation | null {
+  if (minor >= 19) return checkSeccomp(subject);
+  const keys = allContainers(subject.spec).map(({ name }) => `container.seccomp.security.alpha.kubernetes.io/${name}`);
+  const bad = sortedSet(["seccomp.security.alpha.kubernetes.io/pod", ...keys].flatMap((key) => {
+    const value = subject.metadata.annotations?.[key];
+    return value === undefined || /^((runtime|docker)\/default$|localhost\/)/.test(value) ? [] : [`${key}="${value}"`];
+  }));
+  if (bad.length === 0) return null;
+  return { reason: "seccompProfile", detail: `forbidden ${plural("annotation", bad.length)} ${bad.join(", ")}` };
 }
 
 /** Reports seccomp profiles that are explicitly set to a forbidden type. An unset profile is allowed. */

@@ -20,8 +20,9 @@ const levels: readonly Level[] = ["privileged", "baseline", "restricted"];
 const modes = ["enforce", "audit", "warn"] as const;
 
 /**
- * Reads the policy from a namespace's `pod-security.kubernetes.io/*` labels. An absent label restricts nothing. An
- * invalid label means the strictest level for `enforce`, and no restriction for `audit` and `warn`.
+ * Reads the policy from a namespace's `pod-security.kubernetes.io/*` labels. An absent label restricts nothing, except
+ * that `warn` defaults to `enforce`. An invalid label means the strictest level for `enforce`, and no restriction for
+ * `audit` and `warn`.
  * @see KEP-2579
  */
 export function policyOf(labels: Labels): { readonly policy: Policy; readonly problems: readonly FieldError[] } {
@@ -43,7 +44,12 @@ export function policyOf(labels: Labels): { readonly policy: Policy; readonly pr
     return { level: level ?? fallback, minor: minor ?? Infinity };
   });
   const [enforce, audit, warn] = parts as [LevelVersion, LevelVersion, LevelVersion];
-  return { policy: { enforce, audit, warn }, problems };
+  const label = (name: string) => labels[`pod-security.kubernetes.io/${name}`];
+  if (label("warn") !== undefined || label("enforce") !== enforce.level) {
+    return { policy: { enforce, audit, warn }, problems };
+  }
+  const minor = label("warn-version") === undefined ? enforce.minor : warn.minor;
+  return { policy: { enforce, audit, warn: { level: enforce.level, minor } }, problems };
 }
 
 /** Parses `latest` or `v1.MINOR`. Returns null for an invalid version. */

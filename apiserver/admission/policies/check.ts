@@ -1,77 +1,67 @@
 import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "../../../api/gen/types.ts";
+import type { Json } from "../../../api/json_value.ts";
 import {
   type ResourceInfo,
   validatingAdmissionPolicies,
   validatingAdmissionPolicyBindings,
 } from "../../../api/resources.ts";
-import { ApiError, forbidden, statusCodes } from "../../../api/status.ts";
+import { ApiError, statusCodes } from "../../../api/status.ts";
 import type { WriteContext } from "../../registry/context.ts";
-import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
-import { evaluatePolicy, type PolicyViolation } from "./evaluate.ts";
-import { celInputsOf } from "./scope.ts";
+import { type AdmissionDeps, type DynamicWrite, refusal } from "../plugin.ts";
+import { convertRequest } from "../webhooks/equivalents.ts";
+import { evaluatePolicy } from "./evaluate.ts";
+import { type CelInputs, celInputsOf } from "./scope.ts";
 import { matchBindings } from "./select.ts";
 
 const kinds = { policies: validatingAdmissionPolicies, bindings: validatingAdmissionPolicyBindings };
 
-/** Evaluates ValidatingAdmissionPolicies in name order, once per binding. @throws ApiError on the first denial */
-export async function checkPolicies(
-  needs: AdmissionDeps,
-  context: WriteContext,
-  it: AdmissionAttributes,
-): Promise<void> {
-  const matchedBindings = await matchBindings<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>(
-    needs,
-    kinds,
-    it,
-  );
-  if (matchedBindings.length === 0) return;
-  const sources = celInputsOf(needs, context, it);
-  for (const { policy, binding, owner, params, problem } of matchedBindings) {
-    const { spec } = policy;
-    if (spec === undefined) continue;
-    if (problem !== "" && spec.failurePolicy !== "Ignore") {
-      const message = `failed to configure binding: ${problem}`;
-      applyActions(context, policy, binding, it, { message, reason: "", index: -1 });
-    }
+/** Matches upstream's maxValidationFailures. */
+const auditedFailuresMax = 50;
+
+/**
+ * Evaluates all ValidatingAdmissionPolicies, once for each binding and parameter, so that a denial hides no warning.
+ * @throws ApiError for the first denial
+ */
+export async function checkPolicies(needs: AdmissionDeps, context: WriteContext, it: DynamicWrite): Promise<void> {
+  const inputs = new Map<ResourceInfo, CelInputs>();
+  const audited: Json[] = [];
+  let denial: ApiError | undefined;
+  const matched = await matchBindings<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>(needs, kinds, it);
+  for (const { policy: { spec = {} }, binding, owner, info, params, problem, isPolicyProblem } of matched) {
+    const names = { policy: owner.name, binding: binding.metadata?.name ?? "" };
+    const label = `ValidatingAdmissionPolicy '${names.policy}'${
+      isPolicyProblem ? "" : ` with binding '${names.binding}'`
+    }`;
+    const deny = (why: string, reason = "") => denial ??= denied(it, `${label} denied request: ${why}`, reason);
+    // An error in the configuration denies the write even under a binding that only warns.
+    if (problem !== "" && spec.failurePolicy !== "Ignore") deny(problem);
+    if (params.length === 0) continue;
+    const sources = inputs.get(info) ?? celInputsOf(needs, context, await convertRequest(needs, it, info));
+    inputs.set(info, sources);
     const engine = await needs.expressions.of(owner);
+    const validationActions = binding.spec?.validationActions ?? [];
     for (const each of params) {
-      const { complaints, annotations } = evaluatePolicy(spec, sources, each, engine);
-      for (const [key, value] of annotations) context.annotate?.(`${policy.metadata?.name ?? ""}/${key}`, value);
-      for (const violation of complaints) applyActions(context, policy, binding, it, violation);
+      const { complaints, annotationErrors, annotations } = evaluatePolicy(spec, sources, each, engine);
+      for (const [key, value] of annotations) context.annotate?.(`${names.policy}/${key}`, value);
+      for (const { message, reason, index } of complaints) {
+        if (validationActions.includes("Deny")) deny(message, reason);
+        if (validationActions.includes("Warn")) context.warnings.push(`Validation failed for ${label}: ${message}`);
+        if (validationActions.includes("Audit")) {
+          audited.push({ message, ...names, expressionIndex: index, validationActions });
+        }
+      }
+      for (const message of annotationErrors) deny(message);
     }
   }
+  if (audited.length > 0) {
+    const failures = JSON.stringify(audited.slice(0, auditedFailuresMax));
+    context.annotate?.("validation.policy.admission.k8s.io/validation_failure", failures);
+  }
+  if (denial !== undefined) throw denial;
 }
 
-function applyActions(
-  context: WriteContext,
-  policy: ValidatingAdmissionPolicy,
-  binding: ValidatingAdmissionPolicyBinding,
-  it: AdmissionAttributes,
-  complaint: PolicyViolation,
-): void {
-  const policyLabel = `ValidatingAdmissionPolicy '${policy.metadata?.name ?? ""}' with binding '${
-    binding.metadata?.name ?? ""
-  }'`;
-  const actions = binding.spec?.validationActions ?? [];
-  if (actions.includes("Warn")) context.warnings.push(`Validation failed for ${policyLabel}: ${complaint.message}`);
-  if (actions.includes("Audit")) {
-    const note = {
-      message: complaint.message,
-      policy: policy.metadata?.name ?? "",
-      binding: binding.metadata?.name ?? "",
-      expressionIndex: complaint.index,
-      validationActions: actions,
-    };
-    context.annotate?.("validation.policy.admission.k8s.io/validation_failure", JSON.stringify([note]));
-  }
-  if (actions.includes("Deny")) {
-    throw denied(it.info, it.name, `${policyLabel} denied request: ${complaint.message}`, complaint);
-  }
-}
-
-function denied(info: ResourceInfo, name: string, message: string, { reason }: PolicyViolation): ApiError {
+function denied(it: DynamicWrite, message: string, reason: string): ApiError {
   const statusReason = reason === "" ? "Invalid" : reason;
   const code = Object.entries(statusCodes).find(([each]) => each === statusReason)?.[1] ?? 422;
-  const { status } = forbidden(info, name, message, [{ message }]);
-  return new ApiError({ ...status, reason: statusReason, code });
+  return new ApiError({ ...refusal(it, message, [{ message }]).status, reason: statusReason, code });
 }

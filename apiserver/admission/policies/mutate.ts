@@ -1,18 +1,24 @@
 import { applyTypeOf, atomicPaths, mergeValues } from "../../../api/apply/mod.ts";
 import type { MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, Mutation } from "../../../api/gen/types.ts";
-import { clone, equalJson } from "../../../api/json_value.ts";
+import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { applyJsonPatch, PatchError } from "../../../api/patch/mod.ts";
 import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings } from "../../../api/resources.ts";
-import { ApiError, forbidden } from "../../../api/status.ts";
+import { ApiError } from "../../../api/status.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { isList, MessageValue, toJson, typeName, type Value } from "../../../api/cel/values.ts";
 import type { WriteContext } from "../../registry/context.ts";
-import type { ObjectReader } from "../object_reader.ts";
-import { replaceContents } from "../webhooks/call.ts";
-import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
-import type { ReinvocationTracker } from "../webhooks/rounds.ts";
-import { type CelInputs, celInputsOf, createPolicyEvaluator, evaluationErrorText } from "./scope.ts";
+import { type ObjectReader, replaceContents } from "../object_reader.ts";
+import { type AdmissionAttributes, type AdmissionDeps, type DynamicWrite, refusal } from "../plugin.ts";
+import type { Invocations } from "../reinvocation.ts";
+import { convertRequest, convertToStoredVersion, readerOf } from "../webhooks/equivalents.ts";
+import {
+  type CelInputs,
+  celInputsOf,
+  createPolicyEvaluator,
+  evaluateConditions,
+  evaluationErrorText,
+} from "./scope.ts";
 import { matchBindings, type MatchedBinding } from "./select.ts";
 
 const kinds = { policies: mutatingAdmissionPolicies, bindings: mutatingAdmissionPolicyBindings };
@@ -25,35 +31,45 @@ class MutationError extends Error {
 }
 
 /**
- * Applies MutatingAdmissionPolicies (KEP-3962) to `it.object` in place, in the order of their bindings' names.
+ * Applies MutatingAdmissionPolicies (KEP-3962) to `it.object` in place, in the order of their names.
  * @throws ApiError 403 listing the errors of all failed policies
  */
 export async function mutateByPolicies(
   needs: AdmissionDeps,
   context: WriteContext,
-  strategy: ObjectReader,
-  it: AdmissionAttributes,
-  rounds: ReinvocationTracker,
+  it: DynamicWrite,
+  invocations: Invocations,
 ): Promise<void> {
-  if (it.object === null) return;
   const problems: string[] = [];
-  for (const bound of await matchBindings<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(needs, kinds, it)) {
-    const { policy, binding, owner, params, problem } = bound;
-    if (problem !== "") recordFailure(problems, bound, `failed to configure binding: ${problem}`);
+  const matched = await matchBindings<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(needs, kinds, it);
+  let hasMutated = false;
+  invocations.begin(it.object);
+  for (const bound of matched) {
+    const { policy: { spec = {} }, binding, owner, params, problem } = bound;
+    if (problem !== "") recordFailure(problems, bound, problem);
     const engine = await needs.expressions.of(owner);
     for (const [index, each] of params.entries()) {
-      const key = `policy ${policy.metadata?.name ?? ""}/${binding.metadata?.name ?? ""}/${index}`;
-      if (!rounds.isDue(key, policy.spec?.reinvocationPolicy)) continue;
-      const before = clone(it.object);
-      const sources = () => celInputsOf(needs, context, it);
-      if (!mutateOnce(bound, strategy, it, each, sources, engine, problems)) continue;
-      rounds.note(key, !equalJson(before, it.object));
+      const key = `${owner.name}/${binding.metadata?.name ?? ""}/${index}`;
+      const shown = await convertRequest(needs, it, bound.info);
+      const sources = () => celInputsOf(needs, context, shown);
+      const matches = evaluateConditions(spec, sources(), each, engine);
+      if (typeof matches === "string") recordFailure(problems, bound, matches);
+      if (matches !== true || shown.object === null || !invocations.isDue(key)) continue;
+      if (mutateOnce(bound, readerOf(needs, shown), shown, each, sources, engine, problems)) {
+        await convertToStoredVersion(needs, it, shown);
+        invocations.noteChange();
+        hasMutated = true;
+      }
+      invocations.noteInvocation(key, spec.reinvocationPolicy);
     }
   }
+  // As upstream, a mutation also makes its own policy due for the second round.
+  if (hasMutated) invocations.noteChange();
+  invocations.end(it.object);
   if (problems.length > 0) throw denialError(it, problems);
 }
 
-/** Applies one policy's mutations for one parameter. Returns false if its match conditions are not met. */
+/** Applies one policy's mutations for one parameter. Returns whether any of them succeeded. */
 function mutateOnce(
   bound: BoundPolicy,
   strategy: ObjectReader,
@@ -64,37 +80,30 @@ function mutateOnce(
   problems: string[],
 ): boolean {
   const { spec } = bound.policy;
-  const run = createPolicyEvaluator(spec?.variables, sources(), params, engine);
-  for (const { expression } of spec?.matchConditions ?? []) {
-    try {
-      if (run(expression) !== true) return false;
-    } catch (error) {
-      recordFailure(problems, bound, evaluationErrorText(error, expression));
-      return false;
-    }
-  }
+  let isApplied = false;
   for (const mutation of spec?.mutations ?? []) {
     const expression = mutation.applyConfiguration?.expression ?? mutation.jsonPatch?.expression ?? "";
     try {
-      const value = createPolicyEvaluator(spec?.variables, sources(), params, engine)(expression);
+      const value = createPolicyEvaluator(spec?.variables, sources().ofExpressions, params, engine)(expression);
       applyMutation(mutation, value, strategy, it.object ?? {});
+      isApplied = true;
     } catch (error) {
       if (error instanceof MutationError || error instanceof ApiError) recordFailure(problems, bound, error.message);
       else recordFailure(problems, bound, evaluationErrorText(error, expression));
     }
   }
-  return true;
+  return isApplied;
 }
 
-function recordFailure(problems: string[], { policy, binding }: BoundPolicy, message: string): void {
+function recordFailure(problems: string[], { policy, binding, isPolicyProblem }: BoundPolicy, message: string): void {
   if (policy.spec?.failurePolicy === "Ignore") return;
-  const policyLabel = `policy '${policy.metadata?.name ?? ""}' with binding '${binding.metadata?.name ?? ""}'`;
-  problems.push(`${policyLabel} denied request: ${message}`);
+  const bindingLabel = isPolicyProblem ? "" : ` with binding '${binding.metadata?.name ?? ""}'`;
+  problems.push(`policy '${policy.metadata?.name ?? ""}'${bindingLabel} denied request: ${message}`);
 }
 
 function denialError(it: AdmissionAttributes, problems: readonly string[]): ApiError {
   const [first = ""] = problems;
-  const { status } = forbidden(it.info, it.name, first, problems.map((message) => ({ message })));
+  const { status } = refusal(it, first, problems.map((message) => ({ message })));
   return new ApiError({ ...status, message: first, reason: "Invalid" });
 }
 

@@ -1,5 +1,4 @@
-import type { Variable } from "../../../api/gen/types.ts";
-import { namespaces } from "../../../api/resources.ts";
+import type { MatchCondition, Variable } from "../../../api/gen/types.ts";
 import { serviceAccountUser } from "../../authn/user.ts";
 import { resourceAttributes } from "../../authz/attributes.ts";
 import { CostBudget } from "../../../api/cel/budget.ts";
@@ -9,30 +8,38 @@ import { type Authorize, AuthorizerValue, CelError, fromJson, type Value } from 
 import { PatternError } from "../../../api/cel/patterns.ts";
 import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
-import { admissionRequest } from "../webhooks/call.ts";
-import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
+import { admissionRequest, requestNamespace } from "../webhooks/call.ts";
+import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "../plugin.ts";
 
 /** The variables that every policy's expressions may name. They are built once for each write. */
-export type CelInputs = Readonly<Record<string, Value>>;
+export interface CelInputs {
+  readonly ofExpressions: Readonly<Record<string, Value>>;
+  /** As upstream, match conditions see no namespace, and the version of the request even if the object is converted. */
+  readonly ofConditions: Readonly<Record<string, Value>>;
+}
 
-export function celInputsOf(needs: AdmissionDeps, context: WriteContext, it: AdmissionAttributes): CelInputs {
-  const namespace = it.namespace === "" ? undefined : needs.strategy(namespaces).cache.get("", it.namespace);
-  return {
+export function celInputsOf(needs: AdmissionDeps, context: WriteContext, it: DynamicWrite): CelInputs {
+  const requestFor = (info: AdmissionAttributes["info"]) =>
+    fromJson(admissionRequest({ ...it, info, object: null, old: null }, context, ""));
+  const ofExpressions = {
     object: fromJson(it.object),
     oldObject: fromJson(it.old),
-    request: fromJson(admissionRequest({ ...it, object: null, old: null }, context, "")),
-    namespaceObject: fromJson(namespace?.parsed ?? null),
+    request: requestFor(it.info),
+    namespaceObject: fromJson(it.namespaceObject),
     authorizer: celAuthorizerOf(needs, context, it),
   };
+  const request = it.requested === undefined ? ofExpressions.request : requestFor(it.requested);
+  return { ofExpressions, ofConditions: { ...ofExpressions, request, namespaceObject: fromJson(null) } };
 }
 
 /** Builds the CEL variable `authorizer`, which checks the permissions of the requesting user. */
-export function celAuthorizerOf(
+function celAuthorizerOf(
   needs: AdmissionDeps,
   { user }: WriteContext,
   it: AdmissionAttributes,
 ): AuthorizerValue {
-  const { info, subresource, namespace, name } = it;
+  const { info, subresource, name } = it;
+  const namespace = requestNamespace(it);
   const authorize: Authorize = (verb, about, account) => {
     const attributes = typeof about === "string"
       ? { kind: "path", verb, path: about } as const
@@ -61,9 +68,17 @@ class Variables extends Map<string, Value> {
     const cachedValue = super.get(name);
     const expression = this.#expressions.get(name);
     if (cachedValue !== undefined || expression === undefined) return cachedValue;
-    const value = this.#compute(expression);
-    this.set(name, value);
-    return value;
+    try {
+      const value = this.#compute(expression);
+      this.set(name, value);
+      return value;
+    } catch (error) {
+      // The error keeps its class, by which the evaluator knows an exhausted budget.
+      if (error instanceof CelError) {
+        error.message = `composited variable "${name}" fails to evaluate: ${error.message}`;
+      }
+      throw error;
+    }
   }
 
   override has(name: string): boolean {
@@ -77,11 +92,12 @@ class Variables extends Map<string, Value> {
  */
 export function createPolicyEvaluator(
   variables: readonly Variable[] | undefined,
-  sources: CelInputs,
+  sources: CelInputs["ofExpressions"],
   params: unknown,
   engine: ExpressionEngine,
+  cost: number = limits.celObjectBudget,
 ): (expression: string) => Value {
-  const budget = new CostBudget(limits.celObjectBudget);
+  const budget = new CostBudget(cost);
   // A stored policy may lack an expression, which then fails as an empty one does.
   const run = (expression = ""): Value => evaluate(engine.parse(expression), scope, budget, engine);
   const scope: Scope = scopeOf({
@@ -96,4 +112,25 @@ export function createPolicyEvaluator(
 export function evaluationErrorText(error: unknown, expression: string): string {
   if (!(error instanceof CelError || error instanceof PatternError)) throw error;
   return `expression '${expression}' resulted in error: ${error.message}`;
+}
+
+/** Returns whether all match conditions hold, or the text of their errors. A false one outweighs any error. */
+export function evaluateConditions(
+  { matchConditions = [] }: { readonly matchConditions?: readonly MatchCondition[] },
+  sources: CelInputs,
+  params: unknown,
+  engine: ExpressionEngine,
+): boolean | string {
+  if (matchConditions.length === 0) return true;
+  const run = createPolicyEvaluator([], sources.ofConditions, params, engine, limits.celMatchBudget);
+  const errors = new Set<string>();
+  for (const { expression } of matchConditions) {
+    try {
+      if (run(expression) !== true) return false;
+    } catch (error) {
+      errors.add(evaluationErrorText(error, expression));
+    }
+  }
+  const text = [...errors].join(", ");
+  return errors.size === 0 || (errors.size === 1 ? text : `[${text}]`);
 }

@@ -1,11 +1,14 @@
 import { isStored } from "../../unstored_resources.ts";
 import type { MatchResources, ParamKind, ParamRef } from "../../../api/gen/types.ts";
+import { compareStrings } from "../../../api/go_text.ts";
 import { matchesSelector, trySelectorFromObject } from "../../../api/labels.ts";
-import { apiVersionOf, namespaces, type ResourceInfo } from "../../../api/resources.ts";
+import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import { type CachedObject, parseCached } from "../../watchcache/cached.ts";
 import { convertAllToServed } from "../../watchcache/conversion.ts";
-import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
-import { isAdmissionConfigResource, isMatched, ruleMatches } from "../webhooks/match.ts";
+import type { AdmissionDeps, DynamicWrite } from "../plugin.ts";
+import { requestNamespace } from "../webhooks/call.ts";
+import { equivalentResources } from "../webhooks/equivalents.ts";
+import { matchedAs, selectorsMatch } from "../webhooks/match.ts";
 
 /** The fields that validating and mutating policies share. */
 interface PolicyLike {
@@ -30,18 +33,22 @@ export interface MatchedBinding<P, B> {
   readonly owner: CachedObject;
   /** The parameter objects that the binding selects, or `[null]` if the policy takes none. */
   readonly params: readonly unknown[];
-  /** The error in the binding, or "" for none. */
+  /** The version of the resource in which the policy sees the write. */
+  readonly info: ResourceInfo;
+  /** The error in the configuration of the binding or of the policy, or "" for none. */
   readonly problem: string;
+  /** Whether the problem is in the policy itself, so that its message names no binding. */
+  readonly isPolicyProblem?: true;
 }
 
-/** Returns the policies that match a write, ordered by binding name. */
+/** Returns the policies that match a write, ordered by their names and then by those of their bindings. */
 export async function matchBindings<P extends PolicyLike, B extends BindingLike>(
   needs: AdmissionDeps,
   kinds: { readonly policies: ResourceInfo; readonly bindings: ResourceInfo },
-  it: AdmissionAttributes,
+  it: DynamicWrite,
 ): Promise<MatchedBinding<P, B>[]> {
   const { cache: bindings } = needs.strategy(kinds.bindings);
-  if (bindings.size === 0 || isAdmissionConfigResource(it.info)) return [];
+  if (bindings.size === 0) return [];
   const { cache: policies } = needs.strategy(kinds.policies);
   const matched: MatchedBinding<P, B>[] = [];
   for (const cached of bindings.list("")) {
@@ -50,50 +57,71 @@ export async function matchBindings<P extends PolicyLike, B extends BindingLike>
     const owner = policies.get("", binding.spec?.policyName ?? "");
     if (owner === undefined) continue;
     const policy = owner.parsed as unknown as P;
-    if (!applies(needs, policy.spec?.matchConstraints, it)) continue;
-    if (binding.spec?.matchResources !== undefined && !applies(needs, binding.spec.matchResources, it)) continue;
-    const found = await paramsOf(needs, policy.spec?.paramKind, binding.spec?.paramRef, it);
-    matched.push({ policy, binding, owner, ...found });
+    const { matchConstraints, paramKind } = policy.spec ?? {};
+    const info = matchConstraints === undefined ? null : matchedVersion(needs, matchConstraints, it);
+    if (info === null) continue;
+    const paramInfo = paramKind &&
+      needs.catalog.resources.find((each) =>
+        each.kind === paramKind.kind && apiVersionOf(each) === paramKind.apiVersion && isStored(each)
+      );
+    if (paramKind !== undefined && paramInfo === undefined) {
+      matched.push({
+        policy,
+        binding,
+        owner,
+        info,
+        params: [],
+        problem: unknownKind(paramKind),
+        isPolicyProblem: true,
+      });
+    } else if (matchedVersion(needs, binding.spec?.matchResources ?? {}, it) !== null) {
+      const { params, problem } = await paramsOf(needs, paramInfo, binding.spec?.paramRef, it);
+      matched.push({
+        policy,
+        binding,
+        owner,
+        info,
+        params,
+        problem: problem && `failed to configure binding: ${problem}`,
+      });
+    }
   }
-  return matched;
+  return matched.sort((a, b) => compareStrings(a.owner.name, b.owner.name));
 }
 
-function applies(needs: AdmissionDeps, match: MatchResources | undefined, it: AdmissionAttributes): boolean {
-  if (match === undefined) return false;
-  const named = (names: readonly string[] | undefined) => names === undefined || names.includes(it.name);
-  const rules = (match.resourceRules ?? []).filter((rule) => named(rule.resourceNames));
+function unknownKind({ apiVersion = "", kind = "" }: ParamKind): string {
+  const text = `${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`;
+  return `failed to configure policy: failed to find resource referenced by paramKind: '${text}'`;
+}
+
+/** Returns the version of the resource in which a write is matched, or null if it is not. */
+function matchedVersion(needs: AdmissionDeps, match: MatchResources, it: DynamicWrite): ResourceInfo | null {
+  const { resourceRules = [], excludeResourceRules = [] } = match;
+  const versionFor = (rules: typeof resourceRules) =>
+    matchedAs({ ...match, rules }, it, () => equivalentResources(needs, it.info));
   // A binding without resource rules matches whatever its policy matches.
-  if (match.resourceRules !== undefined && !rules.some((rule) => ruleMatches(rule, it))) return false;
-  const excluded = (match.excludeResourceRules ?? []).some((rule) =>
-    named(rule.resourceNames) && ruleMatches(rule, it)
-  );
-  if (excluded) return false;
-  const matchAllRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*/*"] }];
-  const labelsOf = (name: string) => needs.strategy(namespaces).cache.get("", name)?.labels ?? {};
-  return isMatched({ ...match, rules: rules.length > 0 ? rules : matchAllRules }, it, labelsOf);
+  const info = resourceRules.length === 0 ? it.info : versionFor(resourceRules);
+  if (info === null || versionFor(excludeResourceRules) !== null) return null;
+  return selectorsMatch(match, it, it.namespaceObject?.metadata?.labels ?? {}) ? info : null;
 }
 
 type Params = Pick<MatchedBinding<unknown, unknown>, "params" | "problem">;
 
 async function paramsOf(
   needs: AdmissionDeps,
-  kind: ParamKind | undefined,
+  info: ResourceInfo | undefined,
   ref: ParamRef | undefined,
-  it: AdmissionAttributes,
+  it: DynamicWrite,
 ): Promise<Params> {
-  if (kind === undefined || ref === undefined) return { params: [null], problem: "" };
+  if (info === undefined || ref === undefined) return { params: [null], problem: "" };
   const missing: Params = ref.parameterNotFoundAction === "Allow"
     ? { params: [], problem: "" }
     : { params: [], problem: "no params found for policy binding with `Deny` parameterNotFoundAction" };
-  const info = needs.catalog.resources.find((each) =>
-    each.kind === kind.kind && apiVersionOf(each) === kind.apiVersion
-  );
-  if (info === undefined || !isStored(info)) return missing;
   const { cache } = needs.strategy(info);
   if (!info.namespaced && ref.namespace !== undefined) {
     return { params: [], problem: "paramRef.namespace must not be provided for a cluster-scoped `paramKind`" };
   }
-  const namespace = info.namespaced ? ref.namespace ?? it.namespace : "";
+  const namespace = info.namespaced ? ref.namespace ?? requestNamespace(it) : "";
   if (info.namespaced && namespace === "") {
     const problem = "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources";
     return { params: [], problem };

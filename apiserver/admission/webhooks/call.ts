@@ -1,12 +1,13 @@
 import { decodeBase64 } from "../../../base/base64.ts";
-import { parseWithBigints, stringifyWithBigints } from "../../../api/codec/json.ts";
+import { JsonSyntaxError, parseJson, stringifyWithBigints } from "../../../api/codec/json.ts";
 import type { MutatingWebhook } from "../../../api/gen/types.ts";
-import type { KubeObject } from "../../../api/meta.ts";
+import { namespaces } from "../../../api/resources.ts";
 import { ApiError, badRequest, internalServerError, type Status } from "../../../api/status.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
-import { type User, userInfo } from "../../authn/user.ts";
-import { asStrings, getPath, isRecord, type Json, text } from "../../../api/json_value.ts";
+import { userInfo } from "../../authn/user.ts";
+import { asRecord, asStrings, getPath, isRecord, type Json, text } from "../../../api/json_value.ts";
 import { limits } from "../../limits.ts";
+import type { WriteContext } from "../../registry/context.ts";
 import { postToWebhook, UnreachableError } from "../../webhook_client.ts";
 import type { AdmissionAttributes, AdmissionDeps, Operation } from "../plugin.ts";
 
@@ -14,8 +15,8 @@ export interface WebhookResponse {
   readonly allowed: boolean;
   /** The Status that explains a denial. */
   readonly status: Json;
-  /** The parsed JSON Patch, or null if there is none. */
-  readonly patch: unknown;
+  /** The operations of its JSON Patch. */
+  readonly patch: readonly unknown[];
   readonly warnings: readonly string[];
   readonly auditAnnotations: Json;
 }
@@ -25,10 +26,7 @@ export class CallError extends Error {
   override readonly name = "CallError";
 }
 
-export interface CallerInfo {
-  readonly user: User;
-  readonly dryRun: boolean;
-}
+export type CallerInfo = Pick<WriteContext, "user" | "dryRun" | "request">;
 
 const optionKinds: Readonly<Record<Operation, string | null>> = {
   CONNECT: null,
@@ -37,11 +35,26 @@ const optionKinds: Readonly<Record<Operation, string | null>> = {
   UPDATE: "UpdateOptions",
 };
 
+/** Returns the namespace that admission is told. For a Namespace, that is its own name. */
+export function requestNamespace({ info, namespace, name }: AdmissionAttributes): string {
+  return info === namespaces ? name : namespace;
+}
+
+function optionsOf({ operation, options }: AdmissionAttributes, { request }: CallerInfo): Json | null {
+  const kind = optionKinds[operation];
+  if (kind === null) return null;
+  const head = { kind, apiVersion: "meta.k8s.io/v1" };
+  if (operation === "DELETE" || request === undefined) return { ...head, ...options };
+  const dryRun = request.query.getAll("dryRun");
+  const texts = ["fieldManager", "fieldValidation"].map((name) => [name, request.query.get(name) ?? ""]);
+  return { ...head, ...dryRun.length > 0 && { dryRun }, ...Object.fromEntries(texts.filter(([, it]) => it !== "")) };
+}
+
 /** Builds the AdmissionRequest that is sent to webhooks and exposed to CEL as `request`. */
 export function admissionRequest(it: AdmissionAttributes, ask: CallerInfo, uid: string): Json {
   const { group, version, resource } = it.info;
   const requestedResource = it.requested ?? it.info;
-  const options = optionKinds[it.operation];
+  const namespace = requestNamespace(it);
   return {
     uid,
     kind: it.kind ?? { group, version, kind: it.info.kind },
@@ -55,13 +68,13 @@ export function admissionRequest(it: AdmissionAttributes, ask: CallerInfo, uid: 
       resource: requestedResource.resource,
     },
     ...(it.name === "" ? {} : { name: it.name }),
-    ...(it.namespace === "" ? {} : { namespace: it.namespace }),
+    ...(namespace === "" ? {} : { namespace }),
     operation: it.operation,
     userInfo: userInfo(ask.user),
     object: it.object,
     oldObject: it.old,
     dryRun: ask.dryRun,
-    options: options === null ? null : { kind: options, apiVersion: "meta.k8s.io/v1" },
+    options: optionsOf(it, ask),
   };
 }
 
@@ -71,6 +84,7 @@ export async function callWebhook(
   hook: MutatingWebhook,
   it: AdmissionAttributes,
   ask: CallerInfo,
+  isMutating: boolean,
 ): Promise<WebhookResponse> {
   if (ask.dryRun && hook.sideEffects !== "None" && hook.sideEffects !== "NoneOnDryRun") {
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
@@ -83,7 +97,17 @@ export async function callWebhook(
   }
   const apiVersion = `admission.k8s.io/${version}`;
   const review = { kind: "AdmissionReview", apiVersion, request: admissionRequest(it, ask, uid) };
-  return parseReviewResponse(await post(needs, hook, stringifyWithBigints(review)), apiVersion, uid);
+  const answer = await post(needs, hook, stringifyWithBigints(review));
+  const problem = responseProblem(answer, version === "v1" ? uid : null, isMutating);
+  if (problem !== null) throw new CallError(`received invalid webhook response: ${problem}`);
+  const { allowed, patch, status, warnings, auditAnnotations } = asRecord(getPath(answer, "response"));
+  return {
+    allowed: allowed === true,
+    status: asRecord(status),
+    patch: allowed === true && isMutating ? operationsOf(text(patch)) : [],
+    warnings: asStrings(warnings).slice(0, limits.webhookWarnings),
+    auditAnnotations: asRecord(auditAnnotations),
+  };
 }
 
 async function post(needs: AdmissionDeps, hook: MutatingWebhook, body: string): Promise<unknown> {
@@ -95,27 +119,42 @@ async function post(needs: AdmissionDeps, hook: MutatingWebhook, body: string): 
   }
 }
 
-function parseReviewResponse(answer: unknown, apiVersion: string, uid: string): WebhookResponse {
-  const response = getPath(answer, "response");
-  if (!isRecord(response)) throw new CallError("failed to call webhook: webhook response is missing");
-  if (getPath(answer, "kind") !== "AdmissionReview" || getPath(answer, "apiVersion") !== apiVersion) {
-    const got = `${text(getPath(answer, "apiVersion"))}, Kind=${text(getPath(answer, "kind"))}`;
-    throw new CallError(`expected webhook response of ${apiVersion}, Kind=AdmissionReview, got ${got}`);
+/**
+ * Returns what is wrong with a webhook's response, or null.
+ * @param uid is null for v1beta1, whose responses need neither the request's UID nor a type
+ * @see kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/request/admissionreview.go
+ */
+function responseProblem(answer: unknown, uid: string | null, isMutating: boolean): string | null {
+  const { response, apiVersion, kind } = asRecord(answer);
+  if (!isRecord(response)) return "webhook response was absent";
+  if (uid === null) return null;
+  if (response["uid"] !== uid) return `expected response.uid="${uid}", got ${JSON.stringify(text(response["uid"]))}`;
+  if (kind !== "AdmissionReview" || apiVersion !== "admission.k8s.io/v1") {
+    const got = `${text(apiVersion) || "/"}, Kind=${text(kind)}`;
+    return `expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got ${got}`;
   }
-  if (response["uid"] !== uid) {
-    throw new CallError(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(text(response["uid"]))}`);
+  const hasPatch = text(response["patch"]) !== "";
+  const patchType = response["patchType"] ?? null;
+  if (!isMutating) {
+    if (hasPatch) return "validating webhook may not return response.patch";
+    return patchType === null ? null : "validating webhook may not return response.patchType";
   }
-  const { patch, patchType, status, auditAnnotations } = response;
-  if (patch !== undefined && patchType !== "JSONPatch") {
-    throw new CallError(`webhook returned response.patchType=${JSON.stringify(text(patchType))}, must be "JSONPatch"`);
+  if (hasPatch && patchType === null) return "webhook returned response.patch but not response.patchType";
+  if (!hasPatch && patchType !== null) return "webhook returned response.patchType but not response.patch";
+  return hasPatch && patchType !== "JSONPatch" ? `unsupported patch type ${JSON.stringify(patchType)}` : null;
+}
+
+/** Decodes a JSON Patch in base64. @throws CallError */
+function operationsOf(encoded: string): readonly unknown[] {
+  if (encoded === "") return [];
+  const undecodable = (why: string) => new CallError(`received undecodable patch in webhook response: ${why}`);
+  try {
+    const operations = parseJson(fromUtf8(decodeBase64(encoded) ?? new Uint8Array(0))).value ?? [];
+    if (Array.isArray(operations)) return operations;
+  } catch (error) {
+    throw error instanceof JsonSyntaxError ? undecodable(error.message) : error;
   }
-  return {
-    allowed: response["allowed"] === true,
-    status: isRecord(status) ? status : {},
-    patch: typeof patch === "string" ? parseWithBigints(fromUtf8(decodeBase64(patch) ?? new Uint8Array(0))) : null,
-    warnings: asStrings(response["warnings"]).slice(0, limits.webhookWarnings),
-    auditAnnotations: isRecord(auditAnnotations) ? auditAnnotations : {},
-  };
+  throw undecodable("it is not a list of operations");
 }
 
 /** Converts a webhook's denial to an ApiError with the webhook's message and status code. */
@@ -141,10 +180,4 @@ export function webhookDenialError(hook: Pick<MutatingWebhook, "name">, verdict:
 /** Builds the error for a webhook with `failurePolicy: Fail` that could not be called. */
 export function webhookCallError(hook: Pick<MutatingWebhook, "name">, error: CallError): ApiError {
   return internalServerError(new Error(`failed calling webhook ${JSON.stringify(hook.name)}: ${error.message}`));
-}
-
-export function replaceContents(object: KubeObject, next: KubeObject): void {
-  const target = object as Json;
-  for (const name of Object.keys(target)) delete target[name];
-  Object.assign(target, next);
 }

@@ -2,9 +2,8 @@ import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import type { Strategy } from "../../registry/strategy.ts";
-import { replaceContents } from "./call.ts";
-import type { AdmissionAttributes, AdmissionDeps } from "../plugin.ts";
-import type { ObjectReader } from "../object_reader.ts";
+import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "../plugin.ts";
+import { type ObjectReader, readerOfKind, replaceContents } from "../object_reader.ts";
 import { isStored } from "../../unstored_resources.ts";
 
 /** The other versions under which a resource's objects are served. */
@@ -19,23 +18,26 @@ export function equivalentResources(needs: AdmissionDeps, info: ResourceInfo): r
 /** Returns the write with its objects converted to the API version of `info`. */
 export async function convertRequest(
   needs: AdmissionDeps,
-  it: AdmissionAttributes,
+  it: DynamicWrite,
   info: ResourceInfo,
-): Promise<AdmissionAttributes> {
+): Promise<DynamicWrite> {
+  if (info === it.info) return it;
+  // A subresource's own kind, such as Scale, is the same in every version of its parent.
+  if (it.kind !== undefined) return { ...it, info, requested: it.info };
   const convert = async (object: KubeObject | null) =>
     object === null ? null : await converted(needs.strategy(it.info), object, info);
   return { ...it, info, requested: it.info, object: await convert(it.object), old: await convert(it.old) };
 }
 
-/** Converts the object that a webhook has changed back into the version that is to be stored. */
+/** Converts the object that a webhook or a policy has changed back into the version that is to be stored. */
 export async function convertToStoredVersion(
   needs: AdmissionDeps,
-  strategy: ObjectReader,
   it: AdmissionAttributes,
   shown: AdmissionAttributes,
 ): Promise<void> {
-  if (it.object === null || shown.object === null) return;
+  if (it.object === null || shown.object === null || shown.object === it.object) return;
   const convertedBack = await converted(needs.strategy(shown.info), shown.object, it.info);
+  const strategy = readerOf(needs, it);
   const { object } = strategy.codec.decodeValue(convertedBack, "Ignore");
   replaceContents(it.object, object);
   strategy.setDefaults(it.object);
@@ -43,4 +45,9 @@ export async function convertToStoredVersion(
 
 async function converted(strategy: Strategy, object: KubeObject, to: ResourceInfo): Promise<KubeObject> {
   return await strategy.convertTo?.(clone(object), apiVersionOf(to)) ?? object;
+}
+
+/** Returns what decodes the object of a write after a change. */
+export function readerOf(needs: AdmissionDeps, it: AdmissionAttributes): ObjectReader {
+  return it.kind === undefined ? needs.strategy(it.info) : readerOfKind(it.kind);
 }

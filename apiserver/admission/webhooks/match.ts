@@ -4,7 +4,8 @@ import { namespaces, type ResourceInfo } from "../../../api/resources.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
 type Labels = Readonly<Record<string, string>>;
-type Rule = NonNullable<MutatingWebhook["rules"]>[number];
+/** Only the rules of policies have `resourceNames`. */
+type Rule = NonNullable<MutatingWebhook["rules"]>[number] & { readonly resourceNames?: readonly string[] };
 /** The request-matching fields common to webhooks and policies. */
 export type Matcher = Pick<MutatingWebhook, "matchPolicy" | "namespaceSelector" | "objectSelector"> & {
   readonly rules?: readonly Rule[];
@@ -20,30 +21,36 @@ export function isAdmissionConfigResource({ group, resource }: ResourceInfo): bo
 
 /** Returns whether the rules and selectors match the write. `labelsOf` returns a namespace's labels. */
 export function isMatched(matcher: Matcher, it: MatchedFields, labelsOf: (namespace: string) => Labels): boolean {
-  return (matcher.rules ?? []).some((rule) => ruleMatches(rule, it)) && namespaceMatches(matcher, it, labelsOf) &&
-    objectMatches(matcher, it);
+  return (matcher.rules ?? []).some((rule) => ruleMatches(rule, it)) &&
+    selectorsMatch(matcher, it, labelsOf(it.namespace));
+}
+
+/** @param namespaceLabels are those of the write's namespace */
+export function selectorsMatch(matcher: Matcher, it: MatchedFields, namespaceLabels: Labels): boolean {
+  return namespaceMatches(matcher, it, namespaceLabels) && objectMatches(matcher, it);
 }
 
 /**
- * Returns the resource version to send to a webhook: the request's if a rule matches it, otherwise an equivalent one
- * unless `matchPolicy` is Exact. Returns null if the webhook does not match.
+ * Returns the version of the resource in which rules match a write: the request's if possible, otherwise an equivalent
+ * one unless `matchPolicy` is Exact. Returns null if none matches.
  */
 export function matchedAs(
-  matcher: Matcher,
+  { rules = [], matchPolicy }: Matcher,
   it: AdmissionAttributes,
-  labelsOf: (namespace: string) => Labels,
-  equivalents: (info: ResourceInfo) => readonly ResourceInfo[],
+  equivalents: () => readonly ResourceInfo[],
 ): ResourceInfo | null {
-  if (isMatched(matcher, it, labelsOf)) return it.info;
-  if (matcher.matchPolicy === "Exact") return null;
-  return equivalents(it.info).find((info) => isMatched(matcher, { ...it, info }, labelsOf)) ?? null;
+  const named = rules.filter(({ resourceNames = [] }) => resourceNames.length === 0 || resourceNames.includes(it.name));
+  if (named.some((rule) => ruleMatches(rule, it))) return it.info;
+  if (matchPolicy === "Exact" || named.length === 0) return null;
+  const others = equivalents().filter((info) => it.subresource === "" || info.subresources.includes(it.subresource));
+  return named.flatMap((rule) => others.filter((info) => ruleMatches(rule, { ...it, info })))[0] ?? null;
 }
 
 function has(list: readonly string[] | undefined, value: string): boolean {
   return list?.some((each) => each === "*" || each === value) === true;
 }
 
-export function ruleMatches(rule: Rule, it: MatchedFields): boolean {
+function ruleMatches(rule: Rule, it: MatchedFields): boolean {
   const { info, subresource } = it;
   const scope = rule.scope ?? "*";
   const ownScope = info.namespaced ? "Namespaced" : "Cluster";
@@ -58,17 +65,18 @@ function resourceMatches(pattern: string, resource: string, subresource: string)
   return (name === "*" || name === resource) && (sub === "*" || sub === subresource);
 }
 
-function namespaceMatches(matcher: Matcher, it: MatchedFields, labelsOf: (namespace: string) => Labels): boolean {
+function namespaceMatches(matcher: Matcher, it: MatchedFields, labels: Labels): boolean {
   const selector = trySelectorFromObject(matcher.namespaceSelector ?? {});
   if (selector === undefined || selector.length === 0) return true;
-  if (it.info === namespaces) return matchesSelector(selector, (it.object ?? it.old)?.metadata?.labels ?? {});
-  return it.namespace === "" || matchesSelector(selector, labelsOf(it.namespace));
+  if (it.info !== namespaces) return it.namespace === "" || matchesSelector(selector, labels);
+  // Only a write of the Namespace itself is judged by its new labels.
+  return matchesSelector(selector, (it.subresource === "" ? it.object ?? it.old : it.old)?.metadata?.labels ?? {});
 }
 
 function objectMatches(matcher: Matcher, it: MatchedFields): boolean {
   const selector = trySelectorFromObject(matcher.objectSelector ?? {});
   if (selector === undefined || selector.length === 0) return true;
-  return [it.object, it.old].some((object) =>
-    object !== null && matchesSelector(selector, object.metadata?.labels ?? {})
-  );
+  // The options of a CONNECT have no metadata, so not even a selector for absent labels matches them.
+  return it.operation !== "CONNECT" &&
+    [it.object, it.old].some((object) => object !== null && matchesSelector(selector, object.metadata?.labels ?? {}));
 }
