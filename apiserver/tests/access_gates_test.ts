@@ -81,7 +81,7 @@ const configMapRules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CR
 const costly = "object.data.all(a, object.data.all(b, a != '' && b != '' && a != '-'))";
 
 async function costIsEnforced(server: TestServer): Promise<void> {
-  const data = Object.fromEntries(Array.from({ length: 1_100 }, (_, i) => [`k${i}`, ""]));
+  const data = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`k${i}`, ""]));
   const { body } = await server.post(`${core}/configmaps`, { metadata: { name: "large" }, data });
   assert.match(body.message, /cost/);
 }

@@ -87,8 +87,8 @@ class Variables extends Map<string, Value> {
 }
 
 /**
- * Returns a function that evaluates one policy's expressions under a shared cost budget. That function throws CelError
- * or PatternError.
+ * Returns a function that evaluates one policy's expressions under a shared cost budget, of which each may use a
+ * part. That function throws CelError or PatternError.
  */
 export function createPolicyEvaluator(
   variables: readonly Variable[] | undefined,
@@ -97,9 +97,17 @@ export function createPolicyEvaluator(
   engine: ExpressionEngine,
   cost: number = limits.celObjectBudget,
 ): (expression: string) => Value {
-  const budget = new CostBudget(cost);
+  let left = cost;
   // A stored policy may lack an expression, which then fails as an empty one does.
-  const run = (expression = ""): Value => evaluate(engine.parse(expression), scope, budget, engine);
+  function run(expression = ""): Value {
+    const granted = Math.min(left, limits.celCallBudget);
+    const budget = new CostBudget(granted);
+    try {
+      return evaluate(engine.parse(expression), scope, budget, engine);
+    } finally {
+      left -= granted - budget.left;
+    }
+  }
   const scope: Scope = scopeOf({
     ...sources,
     params: fromJson(params),
