@@ -51,7 +51,7 @@ Deno.test("a ValidatingAdmissionPolicy denies in upstream's wording, using its v
   const broken = await server.post(maps, config("broken", { n: "x" }));
   assert.match(
     broken.body.message,
-    /expression 'variables.n < 5' resulted in error: type conversion error from 'string' to 'int'/,
+    /expression 'variables.n < 5' resulted in error: composited variable "n" fails to evaluate: type conversion error/,
   );
 });
 
