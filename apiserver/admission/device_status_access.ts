@@ -24,7 +24,7 @@ export const deviceStatusAccess: AdmissionPluginDefinition = {
       const { status: before = {} } = old as ResourceClaim;
       const problems: FieldError[] = [];
       /** Records a problem unless one of the verbs is allowed. */
-      const require = (field: string, what: string, verbs: string[], ...target: [string, string, string]) => {
+      const needs = (field: string, what: string, verbs: string[], ...target: [string, string, string]) => {
         const all = verbs.map((verb) => resourceAttributes(verb, info, ...target));
         const [first] = all;
         if (first === undefined || all.some((each) => authorizer.decide(user, each).allowed)) return;
@@ -35,14 +35,14 @@ export const deviceStatusAccess: AdmissionPluginDefinition = {
       };
       const bindingOf = ({ allocation, reservedFor }: ResourceClaimStatus) => [allocation ?? null, reservedFor ?? []];
       if (!equalJson(bindingOf(status), bindingOf(before))) {
-        require("status.allocation", "status.allocation or status.reservedFor", [request.verb], "", "", "binding");
+        needs("status.allocation", "status.allocation or status.reservedFor", [request.verb], "", "", "binding");
       }
       const node = nodeOfServiceAccount(user);
       const modes = node !== null && node === allocatedNode(status) ? ["associated", "arbitrary"] : ["arbitrary"];
       const verbs = modes.map((mode) => `${mode}-node:${request.verb}`);
       // Deallocating a claim removes the statuses of all its devices.
       for (const driver of status.allocation === undefined ? [] : changedDrivers(status, before)) {
-        require("status.devices", "status.devices", verbs, namespace, driver, "driver");
+        needs("status.devices", "status.devices", verbs, namespace, driver, "driver");
       }
       if (problems.length > 0) throw invalid(info, name, problems);
     },
