@@ -15,3 +15,9 @@ export function copyField<T extends object, K extends keyof T>(to: T, from: T | 
 }
 
 export type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+
+/** Gives `target` the fields of `source` and no others, for callers that hold a reference to it. */
+export function replaceContents<T extends object>(target: T, source: T): void {
+  for (const name of Object.keys(target)) Reflect.deleteProperty(target, name);
+  Object.assign(target, source);
+}

@@ -11,7 +11,7 @@ import type { AdmissionAttributes, AdmissionDeps, AdmissionPluginDefinition, Dyn
 import { checkPolicies } from "./policies/check.ts";
 import { mutateByPolicies } from "./policies/mutate.ts";
 import type { Reinvocation } from "./reinvocation.ts";
-import { callMutatingWebhooks, callValidatingWebhooks } from "./webhooks/invoke.ts";
+import { callMutatingWebhooks, callValidatingWebhooks } from "./invoke_webhooks.ts";
 import { isAdmissionConfigResource } from "./webhooks/match.ts";
 
 const dynamicKinds = [

@@ -1,5 +1,5 @@
 import { decodeValue } from "../../api/codec/mod.ts";
-import { asRecord, type Json } from "../../api/json_value.ts";
+import { asRecord } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf } from "../../api/resources.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
@@ -25,10 +25,4 @@ export function readerOfKind(kind: GroupVersionKind): ObjectReader {
     },
     setDefaults: () => {},
   };
-}
-
-export function replaceContents(object: KubeObject, next: KubeObject): void {
-  const target = object as Json;
-  for (const name of Object.keys(target)) delete target[name];
-  Object.assign(target, next);
 }

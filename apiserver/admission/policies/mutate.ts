@@ -7,8 +7,9 @@ import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings } from "../.
 import { ApiError } from "../../../api/status.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { isList, MessageValue, toJson, typeName, type Value } from "../../../api/cel/values.ts";
+import { replaceContents } from "../../../base/objects.ts";
 import type { WriteContext } from "../../registry/context.ts";
-import { type ObjectReader, replaceContents } from "../object_reader.ts";
+import type { ObjectReader } from "../object_reader.ts";
 import { type AdmissionAttributes, type AdmissionDeps, type DynamicWrite, refusal } from "../plugin.ts";
 import type { Invocations } from "../reinvocation.ts";
 import { convertRequest, convertToStoredVersion, readerOf } from "../webhooks/equivalents.ts";

@@ -1,9 +1,10 @@
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
+import { replaceContents } from "../../../base/objects.ts";
 import type { Strategy } from "../../registry/strategy.ts";
 import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "../plugin.ts";
-import { type ObjectReader, readerOfKind, replaceContents } from "../object_reader.ts";
+import { type ObjectReader, readerOfKind } from "../object_reader.ts";
 import { isStored } from "../../unstored_resources.ts";
 
 /** The other versions under which a resource's objects are served. */

@@ -1,22 +1,22 @@
 /** Decides which webhooks a write goes to, calls them, and applies their responses. */
-import type { MutatingWebhook, MutatingWebhookConfiguration } from "../../../api/gen/types.ts";
-import { clone, equalJson } from "../../../api/json_value.ts";
-import { applyJsonPatch, PatchError } from "../../../api/patch/mod.ts";
+import type { MutatingWebhook, MutatingWebhookConfiguration } from "../../api/gen/types.ts";
+import { clone, equalJson } from "../../api/json_value.ts";
+import { applyJsonPatch, PatchError } from "../../api/patch/mod.ts";
 import {
   mutatingWebhookConfigurations,
   type ResourceInfo,
   validatingWebhookConfigurations,
-} from "../../../api/resources.ts";
-import { ApiError, forbidden, internalServerError } from "../../../api/status.ts";
-import type { WriteContext } from "../../registry/context.ts";
-import type { CachedObject } from "../../watchcache/cached.ts";
-import { replaceContents } from "../object_reader.ts";
-import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "../plugin.ts";
-import { celInputsOf, evaluateConditions } from "../policies/scope.ts";
-import type { Invocations } from "../reinvocation.ts";
-import { CallError, callWebhook, webhookCallError, webhookDenialError, type WebhookResponse } from "./call.ts";
-import { convertRequest, convertToStoredVersion, equivalentResources, readerOf } from "./equivalents.ts";
-import { matchedAs, selectorsMatch } from "./match.ts";
+} from "../../api/resources.ts";
+import { ApiError, forbidden, internalServerError } from "../../api/status.ts";
+import { replaceContents } from "../../base/objects.ts";
+import type { WriteContext } from "../registry/context.ts";
+import type { CachedObject } from "../watchcache/cached.ts";
+import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "./plugin.ts";
+import { celInputsOf, evaluateConditions } from "./policies/scope.ts";
+import type { Invocations } from "./reinvocation.ts";
+import { CallError, callWebhook, webhookCallError, webhookDenialError, type WebhookResponse } from "./webhooks/call.ts";
+import { convertRequest, convertToStoredVersion, equivalentResources, readerOf } from "./webhooks/equivalents.ts";
+import { matchedAs, selectorsMatch } from "./webhooks/match.ts";
 
 interface Hook {
   readonly hook: MutatingWebhook;
