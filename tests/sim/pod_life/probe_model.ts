@@ -1,0 +1,97 @@
+/** When Kubernetes runs one probe of one container, and what it concludes (pkg/kubelet/prober: worker.go, prober.go). */
+import type { Outcome, ProbeKind, ProbeStory } from "./story.ts";
+
+/** A probe that cannot be run is tried this often in a row (`maxProbeRetries`). */
+const maxTries = 3;
+
+export class ProbeModel {
+  /** The conclusion about the current instance, once a threshold has been reached. */
+  passes: boolean | null = null;
+  readonly story: ProbeStory;
+  readonly #kind: ProbeKind;
+  readonly #slackMs: number;
+  /** The worker's ticker began at this time. It belongs to the pod, so it runs on when the container restarts. */
+  #tickerMs = 0;
+  #opensMs = Infinity;
+  #triggeredMs: number | null = null;
+  #beganMs = -Infinity;
+  #endedMs = -Infinity;
+  #isUnderWay = false;
+  #errors = 0;
+  /** The run of equal results also outlasts an instance. */
+  #lastPassed: boolean | null = null;
+  #run = 0;
+
+  constructor(kind: ProbeKind, story: ProbeStory, slackMs: number) {
+    this.#kind = kind;
+    this.story = story;
+    this.#slackMs = slackMs;
+  }
+
+  /** The kubelet adds a pod's probe workers just before it creates the first sandbox (`SyncPod` in kubelet.go). */
+  startTicker(atMs: number): void {
+    this.#tickerMs = atMs;
+  }
+
+  /** Lets probes run. The sync that finds a container started triggers its readiness probe, which resets that ticker. */
+  open(containerStartMs: number, atMs: number): void {
+    if (this.story.hasUnknownPort) return;
+    this.#opensMs = Math.max(atMs, containerStartMs + this.story.initialDelaySeconds * 1000);
+    if (this.#kind !== "readiness") return;
+    this.#tickerMs = atMs;
+    if (this.#opensMs === atMs) this.#triggeredMs = atMs;
+  }
+
+  /** Ends the probing of an instance. A probe under way has no result. */
+  close(): void {
+    this.#opensMs = Infinity;
+    this.#triggeredMs = null;
+    this.#beganMs = this.#endedMs = -Infinity;
+    this.#isUnderWay = false;
+    this.#errors = 0;
+  }
+
+  /** Returns the time by which the next probe begins. */
+  dueMs(): number {
+    if (this.#opensMs === Infinity || this.#isUnderWay) return Infinity;
+    if (this.#errors > 0) return this.#endedMs;
+    // A ticker keeps one tick that passes during a probe.
+    const tickMs = this.#tickAfter(Math.max(this.#beganMs, this.#opensMs) + this.#slackMs);
+    return this.#triggeredMs ?? Math.max(tickMs, this.#endedMs);
+  }
+
+  /** Notes that a probe begins, and returns whether Kubernetes could begin one at this time. */
+  begin(atMs: number): boolean {
+    const slackMs = this.#slackMs;
+    if (this.#isUnderWay || atMs < this.#opensMs - slackMs) return false;
+    const isRetry = this.#errors > 0;
+    const tickMs = this.#tickAfter(Math.max(this.#beganMs, atMs - slackMs));
+    const missedTick = this.#tickAfter(this.#beganMs) <= atMs && atMs <= this.#endedMs + slackMs;
+    const isAllowed = isRetry || this.#triggeredMs !== null || tickMs <= atMs + slackMs || missedTick;
+    if (!isRetry) this.#beganMs = atMs;
+    this.#triggeredMs = null;
+    this.#isUnderWay = true;
+    return isAllowed;
+  }
+
+  end(outcome: Outcome, atMs: number): void {
+    if (!this.#isUnderWay) return;
+    this.#isUnderWay = false;
+    this.#endedMs = atMs;
+    this.#errors = outcome === "error" ? (this.#errors + 1) % maxTries : 0;
+    if (outcome === "error") return;
+    const passed = outcome === "success";
+    this.#run = passed === this.#lastPassed ? this.#run + 1 : 1;
+    this.#lastPassed = passed;
+    if (this.#run < (passed ? this.story.successThreshold : this.story.failureThreshold)) return;
+    this.passes = passed;
+    if (this.#kind === "readiness" || (this.#kind === "liveness" && passed)) return;
+    this.#run = 0;
+    this.close();
+  }
+
+  #tickAfter(ms: number): number {
+    const periodMs = this.story.periodSeconds * 1000;
+    return this.#tickerMs + (Math.floor((ms - this.#tickerMs) / periodMs) + 1) * periodMs;
+  }
+}
