@@ -68,7 +68,8 @@ Deno.test("routesOf() falls back to terminating but serving endpoints only when 
   const unready = onlyRoute([service("web", { publishNotReadyAddresses: true })], [
     slice("web", [["127.9.1.1", dead]]),
   ]);
-  assert.deepEqual(unready.endpoints.map((each) => each.ip), ["127.9.1.1"]);
+  // kube-proxy reads only the slice's conditions (pkg/proxy/endpointslicecache.go).
+  assert.deepEqual(unready.endpoints, []);
 });
 
 Deno.test("routesOf() omits headless and ExternalName Services, and honours internalTrafficPolicy: Local", () => {

@@ -24,6 +24,10 @@ export class FlowTable<F extends Flow> {
     return this.#flows.size;
   }
 
+  values(): IteratorObject<F> {
+    return this.#flows.values().map(({ flow }) => flow);
+  }
+
   use(key: string, now: number): F | null {
     const known = this.#flows.get(key);
     if (known === undefined) return null;

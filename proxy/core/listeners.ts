@@ -49,6 +49,12 @@ export function listenAddressesOf(
   return bindings;
 }
 
+/** Returns whether a route still has this address, whether or not it has endpoints. */
+export function hasAddress(route: Route | undefined, { at, ip, port }: ListenAddress): boolean {
+  if (at === "node") return route?.nodePort === port;
+  return (at === "service" ? route?.clusterIP === ip : route?.externalIPs.includes(ip)) ?? false;
+}
+
 /** The node network's lookups that a proxy needs: which node a client is on, and which port to listen on. */
 export interface NodeNetwork {
   readonly nodeOf: (address: string) => string | null;

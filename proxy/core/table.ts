@@ -24,6 +24,11 @@ export interface Route {
   /** The ready endpoints, or the serving terminating ones if none is ready. Sorted by IP, then port. */
   readonly endpoints: readonly Endpoint[];
   /**
+   * For UDP, the endpoints that serve. An open flow stays with one of them, as a TCP connection would, even if it
+   * terminates or a traffic policy no longer leads there. @see CleanStaleEntries of kubernetes/pkg/proxy/conntrack
+   */
+  readonly serving?: readonly Endpoint[] | undefined;
+  /**
    * The endpoints for each node's pods under `internalTrafficPolicy` or hints; null means all. It covers all nodes,
    * because any proxy may receive any node's clients.
    */
@@ -107,7 +112,7 @@ export function routesOf(
   const externalIPs = [...new Set(given.filter(isHostAddress))];
   return (spec.ports ?? []).filter(({ port }) => isPort(port)).map((port) => {
     const protocol = protocolOf(port.protocol);
-    const candidates = candidatesOf(slices, port.name ?? "", protocol, spec.publishNotReadyAddresses ?? false)
+    const candidates = candidatesOf(slices, port.name ?? "", protocol)
       .filter(({ ip, node }) => node === "" || !context.isSimulated(ip));
     const endpoints = usable(candidates);
     const hinted = hintedByNode(candidates, endpoints, context);
@@ -119,6 +124,7 @@ export function routesOf(
       port: port.port,
       nodePort: isPort(port.nodePort) ? port.nodePort : 0,
       endpoints,
+      ...protocol === "UDP" && { serving: candidates.filter(({ serving }) => serving).map(endpointOf) },
       internalByNode: spec.internalTrafficPolicy === "Local" ? localByNode(candidates, context) : hinted,
       externalByNode: spec.externalTrafficPolicy === "Local" ? localByNode(candidates, context) : hinted,
       affinityMs: affinity * 1000,
@@ -126,11 +132,11 @@ export function routesOf(
   });
 }
 
+/** Only the slices say what is ready. `publishNotReadyAddresses` is for the controller that writes them. */
 function candidatesOf(
   slices: readonly Readonly<EndpointSlice>[],
   portName: string,
   protocol: string,
-  publishNotReady: boolean,
 ): Candidate[] {
   const found = new Map<string, Candidate>();
   for (const slice of slices) {
@@ -146,8 +152,8 @@ function candidatesOf(
         ip,
         port,
         node: endpoint.nodeName ?? "",
-        ready: publishNotReady || (ready ?? true),
-        serving: serving ?? ready ?? true,
+        ready: ready ?? true,
+        serving: serving ?? true,
         terminating: terminating ?? false,
         hints: endpoint.hints,
       };
@@ -190,5 +196,9 @@ function hintedByNode(
 function usable(candidates: readonly Candidate[]): Endpoint[] {
   const ready = candidates.filter((each) => each.ready);
   const chosen = ready.length > 0 ? ready : candidates.filter((each) => each.serving && each.terminating);
-  return chosen.map(({ ip, port, node }) => ({ ip, port, node }));
+  return chosen.map(endpointOf);
+}
+
+function endpointOf({ ip, port, node }: Candidate): Endpoint {
+  return { ip, port, node };
 }

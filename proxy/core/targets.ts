@@ -9,6 +9,8 @@ export interface KernelRoute {
   readonly port: number;
   readonly protocol: Protocol;
   readonly endpoints: readonly Endpoint[];
+  /** Open UDP flows stay with these endpoints. */
+  readonly serving?: readonly Endpoint[] | undefined;
   /** Overrides `endpoints` for the pods of these nodes. */
   readonly byNode: ReadonlyMap<string, readonly Endpoint[]> | null;
 }
@@ -37,13 +39,13 @@ export function routeSplitter(
     const targets: KernelRoute[] = [];
     const userspaceRoutes: Route[] = [];
     for (const route of routes) {
-      const { port, protocol, endpoints } = route;
+      const { port, protocol, endpoints, serving } = route;
       const mayWait = holdsPods && protocol === "UDP" && port === dnsPort;
       if (mayWait || route.affinityMs > 0 || endpoints.some(({ ip }) => needsProxy(ip))) {
         userspaceRoutes.push(route);
         continue;
       }
-      const common = { port, protocol, endpoints, byNode: null, ip: route.clusterIP };
+      const common = { port, protocol, endpoints, serving, byNode: null, ip: route.clusterIP };
       targets.push({ ...common, byNode: route.internalByNode });
       for (const { name, address } of route.nodePort === 0 ? [] : nodes) {
         const localEndpoints = route.externalByNode?.get(name) ?? endpoints;

@@ -14,6 +14,7 @@ import { type Flow, FlowTable } from "../core/flows.ts";
 import {
   candidatePorts,
   endpointsFor,
+  hasAddress,
   type ListenAddress,
   listenAddressesOf,
   type NodeNetwork,
@@ -56,8 +57,8 @@ interface ClientFlow extends Flow {
 /**
  * The userspace UDP proxy. Only one process can bind an address, so the first proxy to do so serves it for the cluster,
  * and the others retry periodically to take over if it dies. Each client gets a flow: an endpoint and a dedicated
- * socket for replies. A flow ends when it is idle, evicted, or its endpoint is removed, in which case its unanswered
- * queries are resent.
+ * socket for replies. A flow ends when it is idle, evicted, or its endpoint stops serving, in which case its
+ * unanswered queries are resent.
  */
 export class DatagramDataplane {
   readonly #own: OwnNode | null;
@@ -72,6 +73,8 @@ export class DatagramDataplane {
   /** The timers of the datagrams that an injected fault delays. */
   readonly #delayed = new Set<Timer>();
   #table: RouteTable = new Map();
+  /** Whether an address that takes no new clients is still bound for its open flows. */
+  #hasDraining = false;
   readonly #mutex = new Mutex();
   #retry: Timer | null = null;
   #sweep: Timer | null = null;
@@ -88,7 +91,7 @@ export class DatagramDataplane {
   /** Replaces the table at once. Resolves when each address is bound here, or found to belong to another proxy. */
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
-    // Drop flows whose endpoint was removed, so that the client's next datagram picks a new one.
+    // Drop flows whose endpoint no longer serves, so that the client's next datagram picks a new one.
     const staleFlows = this.#flows.retain((flow) => this.#isCurrent(flow));
     this.#drop(staleFlows);
     const since = this.#deps.clock.monotonic() - limits.dnsQueryRetentionMs;
@@ -133,17 +136,24 @@ export class DatagramDataplane {
     const bound = this.#bound.get(flow.binding);
     const route = bound === undefined ? undefined : this.#table.get(bound.binding.route);
     if (bound === undefined || route === undefined) return false;
-    const key = endpointKey(flow.endpoint);
-    return endpointsFor(route, bound.binding, this.#deps.node.nodeOf(flow.client.host)).some((each) =>
-      endpointKey(each) === key
-    );
+    const isOwn = ({ ip, port }: Endpoint) => ip === flow.endpoint.ip && port === flow.endpoint.port;
+    return route.serving?.some(isOwn) ||
+      endpointsFor(route, bound.binding, this.#deps.node.nodeOf(flow.client.host)).some(isOwn);
   }
 
   async #bindAll(): Promise<void> {
     if (this.#stopped) return;
     const desired = listenAddressesOf(this.#table, this.#own, "UDP");
+    const draining = new Set(this.#flows.values().map(({ binding }) => binding));
+    this.#hasDraining = false;
     for (const [key, bound] of [...this.#bound]) {
       const binding = desired.get(key);
+      if (
+        binding === undefined && draining.has(key) && hasAddress(this.#table.get(bound.binding.route), bound.binding)
+      ) {
+        this.#hasDraining = true;
+        continue;
+      }
       if (binding !== undefined) {
         bound.binding = binding;
         continue;
@@ -296,6 +306,7 @@ export class DatagramDataplane {
       this.#sweep = null;
       this.#drop(this.#flows.expire(this.#deps.clock.monotonic()));
       if (this.#flows.size > 0) this.#armSweep();
+      if (this.#hasDraining) void this.#mutex.run(() => this.#bindAll());
     });
   }
 }

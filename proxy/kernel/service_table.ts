@@ -52,9 +52,9 @@ export class ServiceTable {
     const udp = new Map<string, Set<string>>();
     for (const address of isFirst ? claims.addresses() : changed) {
       const target = claims.get(address);
-      if (this.#replace(address, target, difference) && address.endsWith("/UDP")) {
-        udp.set(address, endpointKeysOf(target));
-      }
+      this.#replace(address, target, difference);
+      // An endpoint that stops serving may have no element any more, and still have flows.
+      if (address.endsWith("/UDP")) udp.set(address, endpointKeysOf(target));
     }
     // Make before break: add a resized target to its new map before removing it from the old one. Otherwise a packet
     // that is between the two rules would miss both.
@@ -76,9 +76,8 @@ export class ServiceTable {
     );
   }
 
-  /** Records the element changes for one address. @returns whether its endpoints changed or it has none */
-  #replace(address: string, target: KernelRoute | undefined, { added, replaced, gone }: Difference): boolean {
-    const before = added.length + gone.length;
+  /** Records the element changes for one address. */
+  #replace(address: string, target: KernelRoute | undefined, { added, replaced, gone }: Difference): void {
     const old = new Map(this.#written.get(address)?.map((each) => [each.key + each.set, each]));
     const next = target === undefined ? [] : this.#elementsOf(target);
     for (const { set } of old.values()) {
@@ -95,7 +94,6 @@ export class ServiceTable {
     for (const element of old.values()) gone.push(element);
     if (next.length === 0) this.#written.delete(address);
     else this.#written.set(address, next);
-    return next.length === 0 || added.length + gone.length > before;
   }
 
   /** Builds a target's map elements and adds them to their maps' usage counts. */
@@ -134,8 +132,10 @@ interface MapUse {
 
 type Difference = Record<"added" | "replaced" | "gone", nft.SetElement[]>;
 
+/** Returns the endpoints with which an open UDP flow stays: those that serve or, if none does, those that get new flows. */
 function endpointKeysOf(target: KernelRoute | undefined): Set<string> {
-  return new Set([target?.endpoints ?? [], ...target?.byNode?.values() ?? []].flat().map(endpointKey));
+  const { endpoints = [], serving = [], byNode } = target ?? {};
+  return new Set((serving.length > 0 ? serving : [endpoints, ...byNode?.values() ?? []].flat()).map(endpointKey));
 }
 
 /** Pairs each possible local pod address with itself: nftables cannot compare two fields, but can look up the pair. */
