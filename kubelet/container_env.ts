@@ -1,11 +1,13 @@
 import { fromUtf8 } from "../base/bytes.ts";
 import type { KubeObject } from "../api/meta.ts";
-import type { ConfigMap, Container, Pod, Secret } from "../api/gen/types.ts";
-import { configMaps, secrets } from "../api/resources.ts";
+import type { ConfigMap, Pod, Secret } from "../api/gen/types.ts";
+import { configMaps, type ResourceInfo, secrets } from "../api/resources.ts";
 import { errorMessage } from "../base/errors.ts";
+import { raceTimeout } from "../platform/async/mod.ts";
 import { buildEnv, envReferences } from "./core/env.ts";
 import { resourceFieldText } from "./core/resources.ts";
-import type { NodeContext } from "./node_context.ts";
+import * as limits from "./limits.ts";
+import type { NodeContext, StartRequest } from "./node_context.ts";
 import { getOrNull } from "./volumes/sources.ts";
 
 export type EnvironmentResult =
@@ -13,25 +15,21 @@ export type EnvironmentResult =
   | { readonly ok: false; readonly message: string };
 
 /** Resolves a container's environment variables. Failures are returned as a message, never thrown. */
-export async function resolveEnvironment(
-  node: NodeContext,
-  pod: Readonly<Pod>,
-  container: Readonly<Container>,
-  podIP: string,
-): Promise<EnvironmentResult> {
+export async function resolveEnvironment(node: NodeContext, request: StartRequest): Promise<EnvironmentResult> {
+  const { pod, container, podIP } = request;
   const namespace = pod.metadata?.namespace;
   const references = envReferences(container);
   const configData = new Map<string, Record<string, string>>();
   const secretData = new Map<string, Record<string, string>>();
   try {
     for (const name of references.configMaps) {
-      const object = await getOrNull(() => node.client.get<ConfigMap & KubeObject>(configMaps, name, namespace));
-      if (object !== null) configData.set(name, object.data ?? {});
+      const data = await readData(node, request, configMaps, name);
+      if (data !== null) configData.set(name, data);
     }
     for (const name of references.secrets) {
-      const object = await getOrNull(() => node.client.get<Secret & KubeObject>(secrets, name, namespace));
-      if (object === null) continue;
-      const texts = Object.entries(object.data ?? {}).map((
+      const data = await readData(node, request, secrets, name);
+      if (data === null) continue;
+      const texts = Object.entries(data).map((
         [key, text],
       ) => [key, fromUtf8(Uint8Array.fromBase64(text))]);
       secretData.set(name, Object.fromEntries(texts));
@@ -58,6 +56,29 @@ export async function resolveEnvironment(
     HOSTNAME: hostnameOf(pod, node),
   };
   return { ok: true, env: { ...identityEnv, ...result.env } };
+}
+
+/**
+ * Returns the data of a ConfigMap or Secret, or null if it does not exist. If the API server does not answer, it returns
+ * what the pod read before, as the cache of Kubernetes's kubelet does.
+ */
+async function readData(
+  { client, timers }: NodeContext,
+  { pod, envSources }: StartRequest,
+  info: ResourceInfo,
+  name: string,
+): Promise<Record<string, string> | null> {
+  const key = `${info.resource}/${name}`;
+  const before = envSources.get(key);
+  const fresh = getOrNull(() => client.get<(ConfigMap | Secret) & KubeObject>(info, name, pod.metadata?.namespace))
+    .then((object) => {
+      const data = object === null ? null : object.data ?? {};
+      envSources.set(key, data);
+      return data;
+    });
+  return before === undefined
+    ? fresh
+    : await raceTimeout(timers, limits.restartRefreshMs, fresh.catch(() => before), () => before);
 }
 
 export function hostnameOf(pod: Readonly<Pod>, node: Pick<NodeContext, "nodeName">): string {

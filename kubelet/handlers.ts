@@ -4,6 +4,8 @@ import { errorMessage } from "../base/errors.ts";
 import { abortAfter } from "../platform/async/mod.ts";
 import type { DialHttp2 } from "../platform/grpc/mod.ts";
 import type { CallHttps, Streams, Timers } from "../platform/mod.ts";
+import { expand } from "./core/env.ts";
+import { unknownPortOf } from "./core/simulation.ts";
 import { checkHealth } from "./grpc_probe.ts";
 import { formatDialError, portOf, sendGet } from "./http_action.ts";
 import * as limits from "./limits.ts";
@@ -28,6 +30,8 @@ export interface HandlerResult {
   readonly ok: boolean;
   /** The text for a failed probe's event. A hook's output is never put in events, since it may contain secrets. */
   readonly output: string;
+  /** Whether the handler could not be run at all, as when its port has no number or its program does not exist. */
+  readonly isError?: boolean;
 }
 
 /** Runs a probe once. Never rejects. */
@@ -37,6 +41,8 @@ export async function runProbe(
   timeoutMs: number,
   deps: HandlerDeps,
 ): Promise<HandlerResult> {
+  const unknownPort = unknownPortOf(target.spec, probe);
+  if (unknownPort !== undefined) return notRun(`couldn't find port: "${unknownPort}"`);
   return await withTimeout(timeoutMs, deps.timers, async (signal) => {
     if (probe.httpGet !== undefined) {
       const response = await sendGet(
@@ -68,9 +74,15 @@ export async function runProbe(
       });
       return { ok: problem === null, output: problem ?? "" };
     }
-    if (probe.exec !== undefined) return await exec(probe.exec.command ?? [], target, signal, deps.runtime);
-    return { ok: false, output: "missing probe handler" };
+    if (probe.exec === undefined) return notRun("missing probe handler");
+    // As upstream, a variable whose value comes from elsewhere expands to nothing.
+    const env = Object.fromEntries(target.spec.env?.map(({ name, value = "" }) => [name, value]) ?? []);
+    return await exec((probe.exec.command ?? []).map((word) => expand(word, env)), target, signal, deps.runtime);
   });
+}
+
+function notRun(why: string): HandlerResult {
+  return { ok: false, output: why, isError: true };
 }
 
 /** Runs a lifecycle hook until `signal` aborts. Any HTTP response counts as success. Never rejects. */
@@ -117,15 +129,29 @@ async function exec(
   signal: AbortSignal,
   runtime: ContainerRuntime,
 ): Promise<HandlerResult> {
+  const timedOut = { ok: false, output: `command ${JSON.stringify(command.join(" "))} timed out` };
+  const running = runCommand(command, target, signal, runtime).catch((error) => notRun(errorMessage(error)));
+  // The runtime may hang before the command has begun, as it does in a frozen container.
+  const aborted = Promise.withResolvers<HandlerResult>();
+  const onAbort = () => aborted.resolve(timedOut);
+  signal.addEventListener("abort", onAbort, { once: true });
+  if (signal.aborted) onAbort();
+  return await Promise.race([aborted.promise, running]).finally(() => signal.removeEventListener("abort", onAbort));
+}
+
+async function runCommand(
+  command: readonly string[],
+  target: HandlerTarget,
+  signal: AbortSignal,
+  runtime: ContainerRuntime,
+): Promise<HandlerResult> {
   const session = await runtime.exec(target.containerId, { command, stdin: false, tty: false });
   const kill = () => session.kill();
   signal.addEventListener("abort", kill, { once: true });
   if (signal.aborted) kill();
   try {
     const [out, err] = await Promise.all([firstBytes(session.stdout), firstBytes(session.stderr)]);
-    const code = await session.exitCode;
-    if (signal.aborted) throw new Error(`command ${JSON.stringify(command.join(" "))} timed out`);
-    return { ok: code === 0, output: out + err };
+    return { ok: await session.exitCode === 0, output: out + err };
   } finally {
     signal.removeEventListener("abort", kill);
   }

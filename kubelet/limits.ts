@@ -38,6 +38,8 @@ export const maxForwardedPorts = 64;
 export const terminalSizeWaitMs = 200;
 /** This much of the output of a probe's or hook's command is kept; the rest is dropped. */
 export const maxProbeOutputBytes = 10 * 1024;
+/** A probe that cannot be run is tried this often in a row, as upstream. */
+export const maxProbeTries = 3;
 /** The maximum number of concurrent probes per kubelet. */
 export const maxProbesAtOnce = 100;
 
@@ -113,6 +115,8 @@ export const diskUsageCacheFactor = 20;
 export const volumeRefreshMs = 60_000;
 /** A container that starts within this time of its pod's volume setup reuses the volumes without a refresh. */
 export const volumeReuseMs = 10_000;
+/** A restart waits this long for new volume contents and variables, and then uses those that it had. */
+export const restartRefreshMs = 1_000;
 /** The maximum total size of a ConfigMap's or Secret's files. The API limits objects to about this. */
 export const maxVolumeBytes = 4 * 1024 * 1024;
 /** The size of the tmpfs for Secrets and tokens, with room for two versions and per-file overhead. */

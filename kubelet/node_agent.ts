@@ -359,7 +359,7 @@ export class NodeAgent {
         node: this.#statusManager.node,
         pressures: this.#eviction?.pressures ?? [],
         others: this.#admitted(),
-        evict: (victim, failure) => void this.#workers.get(victim.metadata?.uid ?? "")?.evict(failure),
+        evict: (victim, failure) => this.#workers.get(victim.metadata?.uid ?? "")?.preempt(failure),
       });
     } catch (error) {
       return unexpected(error);

@@ -52,6 +52,8 @@ export interface StartRequest {
   readonly attempt: number;
   readonly sandboxId: string;
   readonly podIP: string;
+  /** The data of the ConfigMaps and Secrets that the pod's variables were last made of, or null for a missing one. */
+  readonly envSources: Map<string, Record<string, string> | null>;
   /** Cancels the postStart hook when the container exits or is being stopped. */
   readonly signal: AbortSignal;
   /** Called when the container runs and its postStart hook begins, which may last long. */

@@ -106,7 +106,9 @@ export class NodeShutdown {
         if (isStaticPod(worker.pod)) worker.suspend(graceSeconds);
         else worker.fail({ ...terminated, graceSeconds });
       }
-      await this.#until(() => members.every(({ isAtRest }) => isAtRest), periodMs, signal);
+      // A CSI driver is usually among the critical pods, and has to unmount the volumes of the others before it ends.
+      const isDone = (worker: PodWorker) => mayUseDriver(worker.pod) ? worker.hasEnded : worker.isAtRest;
+      await this.#until(() => members.every(isDone), periodMs, signal);
     }
     // Controllers replace a pod only once the API has its last status, and a volume moves only once it is released.
     await this.#until(() => workers.every(({ hasEnded }) => hasEnded), limits.shutdownReportMs, signal);
@@ -125,6 +127,13 @@ export class NodeShutdown {
 /** Unlike in preemption and eviction, only the priority counts, also for a static pod. */
 function isCritical({ spec }: Readonly<Pod>): boolean {
   return (spec?.priority ?? 0) >= systemCriticalPriority;
+}
+
+function mayUseDriver({ spec }: Readonly<Pod>): boolean {
+  return spec?.volumes?.some(({ persistentVolumeClaim, ephemeral, csi }) =>
+    persistentVolumeClaim ?? ephemeral ?? csi
+  ) ??
+    false;
 }
 
 function graceSecondsOf({ spec }: Readonly<Pod>, periodMs: number): number {

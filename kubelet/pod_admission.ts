@@ -1,9 +1,9 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import { isCriticalPod } from "../api/pods.ts";
-import { admit, type Rejection } from "./core/admission.ts";
+import { admit, admitWithoutResources, type Rejection } from "./core/admission.ts";
 import { pressureRejection } from "./core/eviction/messages.ts";
 import type { Pressure } from "./core/eviction/thresholds.ts";
-import { victimsFor } from "./core/preemption.ts";
+import { preemptionFailure, victimsFor } from "./core/preemption.ts";
 import type { PodFailure } from "./core/types.ts";
 
 export interface AdmissionContext<T extends Readonly<Pod>> {
@@ -22,16 +22,18 @@ const preempted: PodFailure = {
 };
 
 /**
- * Admits a pod, returning null, or returns the rejection. A full node preempts lower-priority pods for a critical one.
+ * Admits a pod, returning null, or returns the rejection. A full node preempts other pods for a critical one that passes
+ * every other check.
  */
 export function admitPod<T extends Readonly<Pod>>(
   pod: T,
   { node, pressures, others, evict }: AdmissionContext<T>,
 ): Rejection | null {
-  const rejection = pressureRejection(pod, pressures) ?? admit(pod, others, node);
-  if (rejection?.reason.startsWith("OutOf") !== true || !isCriticalPod(pod)) return rejection;
+  if (!isCriticalPod(pod)) return pressureRejection(pod, pressures) ?? admit(pod, others, node);
+  const rejection = admitWithoutResources(pod, others, node);
+  if (rejection !== null) return rejection;
   const victims = victimsFor(pod, others, node);
-  if (victims === null) return rejection;
+  if (victims === null) return preemptionFailure(pod, others, node);
   for (const victim of victims) evict(victim, preempted);
   return null;
 }

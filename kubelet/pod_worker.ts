@@ -7,7 +7,7 @@ import { errorMessage } from "../base/errors.ts";
 import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
 import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
-import { minimumGraceSeconds, recordStartFailure, recordStartSuccess, step } from "./core/lifecycle.ts";
+import { haltedProbes, minimumGraceSeconds, recordStartFailure, recordStartSuccess, step } from "./core/lifecycle.ts";
 import { currentSandbox, latestInstance } from "./core/containers.ts";
 import { recordResizeResult, recoverAllocated, resizeMessage, withAllocatedResources } from "./core/resize.ts";
 import {
@@ -22,7 +22,7 @@ import {
 } from "./core/types.ts";
 import * as limits from "./limits.ts";
 import type { SyncType } from "./metrics.ts";
-import type { NodeContext } from "./node_context.ts";
+import type { NodeContext, StartRequest } from "./node_context.ts";
 import { PreStopHooks, type StopRequest } from "./pre_stop.ts";
 import { Prober } from "./prober.ts";
 import { removePod } from "./remove_pod.ts";
@@ -56,6 +56,7 @@ export class PodWorker {
   /** The UID of the API object, which is the mirror pod for a static pod, or null if there is none. */
   #apiUid: string | null;
   #isDeleted = false;
+  /** Whether admission has refused the pod, or given its resources to another. */
   #isRejected = false;
   #stepping = false;
   #needsAnotherStep = false;
@@ -75,6 +76,7 @@ export class PodWorker {
   #startingSince: number | null;
   readonly #abort = new AbortController();
   readonly #terminationMessages: TerminationMessages;
+  readonly #envSources: StartRequest["envSources"] = new Map();
   /** Containers being started, by name. */
   readonly #starting = new Map<string, { readonly attempt: number; readonly abort: AbortController }>();
 
@@ -91,8 +93,9 @@ export class PodWorker {
     this.#preStop = new PreStopHooks(node, (name, ...event) => this.#recordEvent(name, ...event));
     const isNew = (pod.status?.phase ?? "Pending") === "Pending";
     this.#startingSince = isNew ? node.clock.monotonic() : null;
-    this.#prober = new Prober(node.prober, () => this.poke(), (container, kind, output) => {
-      this.#recordEvent(container, "Warning", "Unhealthy", `${probeNames[kind]} probe failed: ${output}`);
+    this.#prober = new Prober(node.prober, () => this.poke(), (container, kind, { isError, output }) => {
+      const what = isError ? "errored and resulted in unknown state" : "failed";
+      this.#recordEvent(container, "Warning", "Unhealthy", `${probeNames[kind]} probe ${what}: ${output}`);
     });
   }
 
@@ -143,6 +146,12 @@ export class PodWorker {
     return true;
   }
 
+  /** Evicts a pod whose resources have been given to another. Kubernetes admits no further pod until it has ended. */
+  preempt(failure: PodFailure): void {
+    this.#isRejected = true;
+    this.evict(failure);
+  }
+
   /** Like {@linkcode evict}, without an Event. A pod that has ended keeps its status. */
   fail(failure: PodFailure): boolean {
     if (isPodTerminal(this.#pod) && failure.maySucceed) return false;
@@ -165,6 +174,11 @@ export class PodWorker {
     this.#state.suspensionGraceSeconds = null;
     if (this.#state.terminatingSinceMs < 0) this.#state.graceEndMs = Infinity;
     this.poke();
+  }
+
+  /** Whether the kubelet has decided that the pod ends. */
+  get isEnding(): boolean {
+    return this.#state.failure !== null || this.#state.terminatingSinceMs >= 0;
   }
 
   /** Whether no container runs or is being started. */
@@ -305,15 +319,15 @@ export class PodWorker {
     const startedAt = clock.monotonic();
     const type = this.#syncType;
     this.#syncType = "sync";
-    const startsBefore = this.#starting.size;
+    const inFlightBefore = this.#state.inFlight.size;
     const [sandboxes, containers] = await Promise.all([
       runtime.listPodSandboxes(this.uid),
       runtime.listContainers(this.uid),
     ]);
     if (this.#stopped) return;
     this.#observed = { sandboxes, containers: await this.#terminationMessages.addTo(this.#pod, containers) };
-    // A start that ended during the listing may be missing from it, and the pod would seem to have no container.
-    if (this.#starting.size < startsBefore) {
+    // A sandbox or container whose start ended during the listing may be missing from it, and would be started twice.
+    if (this.#state.inFlight.size < inFlightBefore) {
       this.#syncType = type;
       this.#needsAnotherStep = true;
       return;
@@ -326,7 +340,9 @@ export class PodWorker {
     // postStart hook is still running are not probed.
     const started = containers.filter(({ name }) => !this.#starting.has(name));
     this.#prober.sync(this.#pod, started, currentSandbox(this.#observed)?.ip ?? "");
-    const { status, effects, wakeAtMs } = step(this.#input(), this.#state);
+    const input = this.#input();
+    const { status, effects, wakeAtMs } = step(input, this.#state);
+    this.#prober.halt(haltedProbes(input, this.#state));
     this.#preStop.keepOnly(containers.filter(({ state }) => state === "running"));
     if (this.#isStopping) this.#abortStarts("the pod is terminating");
     if (status !== null) {
@@ -455,8 +471,19 @@ export class PodWorker {
       const onPostStart = () => this.poke();
       const kill = (id: string, graceSeconds: number, message: string) =>
         this.#killContainer({ kind: "killContainer", id, name, graceSeconds, message });
-      const request = { pod, container, attempt, sandboxId, podIP, signal: abort.signal, onPostStart, kill };
-      const result = await this.#node.starts.run(() => startContainer(this.#node, request));
+      const envSources = this.#envSources;
+      const request = {
+        pod,
+        container,
+        attempt,
+        sandboxId,
+        podIP,
+        envSources,
+        signal: abort.signal,
+        onPostStart,
+        kill,
+      };
+      const result = await startContainer(this.#node, request);
       if (!result.ok && this.#isStopping) return;
       const init = (pod.spec?.initContainers ?? []).includes(container);
       const code = result.ok ? null : result.failure?.reason ?? "RunContainerError";

@@ -1,5 +1,6 @@
 import type { Pod } from "../api/gen/types.ts";
 import { allContainers } from "../api/pods.ts";
+import { minimumGraceSeconds } from "./core/lifecycle.ts";
 import { simulatedStopMs, unlessInvalid } from "./core/simulation.ts";
 import { runHook } from "./handlers.ts";
 import type { NodeContext } from "./node_context.ts";
@@ -31,10 +32,9 @@ export class PreStopHooks {
       const abort = new AbortController();
       return { abort, done: this.#execute(pod, podIP, stop, abort.signal) };
     });
-    const timer = this.#node.timers.schedule(
-      stop.graceSeconds * 1000,
-      () => abort.abort(new Error("the grace is over")),
-    );
+    // A simulated container's hook stands also for the time after SIGTERM.
+    const seconds = Math.max(stop.graceSeconds, this.#node.prober.handlers === null ? minimumGraceSeconds : 0);
+    const timer = this.#node.timers.schedule(seconds * 1000, () => abort.abort(new Error("the grace is over")));
     await done.finally(() => timer.cancel());
   }
 
@@ -50,7 +50,7 @@ export class PreStopHooks {
   async #execute(
     pod: Readonly<Pod>,
     podIP: string,
-    { id, name, message }: StopRequest,
+    { id, name, message, graceSeconds }: StopRequest,
     signal: AbortSignal,
   ): Promise<void> {
     this.#recordEvent(name, "Normal", "Killing", message);
@@ -62,7 +62,7 @@ export class PreStopHooks {
       return;
     }
     const spec = allContainers(pod.spec).find((each) => each.name === name);
-    if (spec?.lifecycle?.preStop === undefined) return;
+    if (spec?.lifecycle?.preStop === undefined || graceSeconds === 0) return;
     const outcome = await runHook(spec.lifecycle.preStop, { containerId: id, spec, podIP }, { signal }, handlers);
     if (!outcome.ok && this.#begun.has(id)) {
       this.#recordEvent(name, "Warning", "FailedPreStopHook", "PreStopHook failed");

@@ -6,17 +6,19 @@ import type { Platform, Timer } from "../platform/mod.ts";
 import {
   createProbe,
   earlyRetryDelayMs,
-  mayRun,
   type ProbeKind,
   type ProbeState,
   recordProbeResult,
   reportedResults,
+  scheduleFirstRun,
+  scheduleRunAfter,
   shouldEmitFailureEvent,
 } from "./core/probes.ts";
 import { ProbeCounts } from "./core/probe_metrics.ts";
-import { type ProbeKill, simulatedProbeKill, simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
-import type { ObservedContainer, ProbeResults } from "./core/types.ts";
+import { simulatedProbeKill, simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
+import type { ObservedContainer, ProbeFailure, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerResult, type HandlerTarget, runProbe } from "./handlers.ts";
+import * as limits from "./limits.ts";
 import type { ClockSteps } from "../platform/clock_steps.ts";
 
 export interface ProberDeps extends Pick<Platform, "clock" | "timers" | "log"> {
@@ -32,34 +34,35 @@ interface ProbedContainer {
   readonly spec: Readonly<Container>;
   readonly probes: ProbeState[];
   readonly timers: Set<Timer>;
-  /** The readiness probe, if it is due and waits for the startup probe to pass. */
-  held?: ProbeState;
   /** Whether the results in the pod's status have been taken over. */
   isRecovered?: boolean;
 }
+
+type OnFailure = (container: string, kind: ProbeKind, result: HandlerResult) => void;
 
 /** Schedules and runs one pod's probes. `core/probes.ts` interprets their results. */
 export class Prober {
   readonly counts = new ProbeCounts();
   readonly #deps: ProberDeps;
   readonly #onChange: () => void;
-  readonly #onFailure: (container: string, kind: ProbeKind, output: string) => void;
+  readonly #onFailure: OnFailure;
   readonly #probed = new Map<string, ProbedContainer>();
+  /** The latest state of each probe, by container name and kind. As upstream, a run of equal outcomes outlasts an instance. */
+  readonly #latest = new Map<string, ProbeState>();
+  /** The kinds of probes that no longer run. Their results stay as they are. */
+  #halted: readonly ProbeKind[] = [];
   /** IDs of simulated containers that their annotations keep unready. */
   #unready: readonly string[] = [];
   /** The simulated containers that a probe has failed before they served, by ID. */
-  #killed: readonly (readonly [string, Pick<ProbeKill, "kind">])[] = [];
+  #killed: readonly (readonly [string, ProbeFailure])[] = [];
   #readyTimer: Timer | undefined;
   #podIP = "";
   #isQuiet = false;
+  #hasSynced = false;
   #stopped = false;
 
-  /** @param onFailure called after each failed run, to emit the Unhealthy event */
-  constructor(
-    deps: ProberDeps,
-    onChange: () => void,
-    onFailure: (container: string, kind: ProbeKind, output: string) => void,
-  ) {
+  /** @param onFailure called after each run that failed or could not be done, to emit the Unhealthy event */
+  constructor(deps: ProberDeps, onChange: () => void, onFailure: OnFailure) {
     this.#deps = deps;
     this.#onChange = onChange;
     this.#onFailure = onFailure;
@@ -83,16 +86,28 @@ export class Prober {
       if (spec === undefined) continue;
       const probes: ProbeState[] = [];
       const add = (kind: ProbeKind, probe: Probe | undefined) => {
-        if (probe !== undefined) probes.push(createProbe(kind, probe, this.#startedAt(container)));
+        if (probe === undefined) return;
+        const { run = 0, lastOutcome = null } = this.#latest.get(`${spec.name} ${kind}`) ?? {};
+        const state = { ...createProbe(kind, probe, this.#startedAt(container)), run, lastOutcome };
+        this.#latest.set(`${spec.name} ${kind}`, state);
+        probes.push(state);
       };
       add("startup", spec.startupProbe);
       add("liveness", spec.livenessProbe);
       add("readiness", spec.readinessProbe);
       const probed: ProbedContainer = { container, spec, probes, timers: new Set() };
       this.#probed.set(id, probed);
-      for (const probe of probes) this.#scheduleProbe(probed, probe);
+      for (const probe of probes) {
+        if (probe.kind === "startup" || spec.startupProbe === undefined) this.#beginProbing(probed, probe);
+      }
     }
     for (const probed of this.#probed.values()) if (!probed.isRecovered) this.#recover(pod, probed);
+    this.#hasSynced = true;
+  }
+
+  /** Stops these kinds of probes for good. */
+  halt(kinds: readonly ProbeKind[]): void {
+    if (kinds.length > this.#halted.length) this.#halted = kinds;
   }
 
   /** Takes over what an earlier kubelet reported (KEP-4781). A static pod's status arrives late, with its mirror pod. */
@@ -104,11 +119,12 @@ export class Prober {
       if (probe.kind === "readiness" && reported.ready && probe.lastOutcome !== false) probe.result = true;
       if (probe.kind !== "startup" || !reported.started || probe.done) continue;
       probe.result = probe.done = true;
-      if (probed.held !== undefined) this.#scheduleProbe(probed, probed.held);
+      this.#onStarted(probed);
     }
   }
 
   #simulate(pod: Readonly<Pod>, containers: readonly ObservedContainer[]): void {
+    if (this.#halted.includes("readiness")) return;
     const { clock, timers } = this.#deps;
     function afterMs({ name }: ObservedContainer): number {
       return unlessInvalid(() => simulatedReadyAfterMs(pod, name), Infinity);
@@ -120,9 +136,11 @@ export class Prober {
     const kills = unready.flatMap((each) => {
       const kill = unlessInvalid(() => simulatedProbeKill(pod, each.name), undefined);
       if (kill === undefined) return [];
-      return [{ id: each.id, kind: kill.kind, inMs: this.#startedAt(each) + kill.afterMs - clock.monotonic() }];
+      const probe = pod.spec?.containers.find(({ name }) => name === each.name)?.[`${kill.kind}Probe`];
+      const failure = failureOf(kill.kind, probe);
+      return [{ id: each.id, failure, inMs: this.#startedAt(each) + kill.afterMs - clock.monotonic() }];
     });
-    this.#killed = kills.filter(({ inMs }) => inMs <= 0).map(({ id, kind }) => [id, { kind }]);
+    this.#killed = kills.filter(({ inMs }) => inMs <= 0).map(({ id, failure }) => [id, failure]);
     const nextMs = Math.min(...unready.map(remainingMs), ...kills.map(({ inMs }) => inMs).filter((ms) => ms > 0));
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
   }
@@ -136,14 +154,13 @@ export class Prober {
   results(): ProbeResults {
     const ready = new Map(this.#unready.map((id): [string, boolean] => [id, false]));
     const started = new Map<string, boolean>();
-    const unhealthy = new Map<string, { kind: "liveness" | "startup"; graceSeconds?: number }>(this.#killed);
+    const unhealthy = new Map(this.#killed);
     for (const [id, { probes }] of this.#probed) {
       for (const probe of probes) {
         if (probe.kind === "readiness") ready.set(id, probe.result);
         if (probe.kind === "startup") started.set(id, probe.result);
         if (!probe.done || probe.result || probe.kind === "readiness") continue;
-        const grace = probe.spec.terminationGracePeriodSeconds;
-        unhealthy.set(id, { kind: probe.kind, ...(grace === undefined ? {} : { graceSeconds: grace }) });
+        unhealthy.set(id, failureOf(probe.kind, probe.spec));
       }
     }
     return { ready, started, unhealthy };
@@ -156,8 +173,26 @@ export class Prober {
     this.#probed.clear();
   }
 
+  /** Liveness and readiness probes begin once the startup probe has passed. */
+  #onStarted(probed: ProbedContainer): void {
+    for (const probe of probed.probes) if (probe.kind !== "startup") this.#beginProbing(probed, probe);
+  }
+
+  #beginProbing(probed: ProbedContainer, probe: ProbeState): void {
+    const nowMs = this.#deps.clock.monotonic();
+    // A new probe worker begins with a run, which finds a container only if an earlier kubelet started it.
+    const isAtOnce = !this.#hasSynced || (this.#isQuiet && probe.kind === "startup");
+    if (isAtOnce && probe.notBeforeMs <= nowMs) probe.nextAtMs = nowMs;
+    else scheduleFirstRun(probe, nowMs);
+    this.#scheduleProbe(probed, probe);
+  }
+
+  #isActive(probed: ProbedContainer, { kind, done }: ProbeState): boolean {
+    return !this.#stopped && !done && !this.#halted.includes(kind) && this.#probed.get(probed.container.id) === probed;
+  }
+
   #scheduleProbe(probed: ProbedContainer, probe: ProbeState): void {
-    if (this.#stopped || probe.done || this.#probed.get(probed.container.id) !== probed) return;
+    if (!this.#isActive(probed, probe)) return;
     const { clock, timers } = this.#deps;
     const timer = timers.schedule(Math.max(0, probe.nextAtMs - clock.monotonic()), () => {
       probed.timers.delete(timer);
@@ -168,15 +203,9 @@ export class Prober {
 
   async #runProbe(probed: ProbedContainer, probe: ProbeState): Promise<void> {
     const { clock, semaphore } = this.#deps;
-    const startup = probed.probes.find((each) => each.kind === "startup");
-    if (!mayRun(probe, startup?.result ?? true)) {
-      if (probe.kind === "readiness") return void (probed.held = probe);
-      // The startup probe has not passed yet, so check again later.
-      probe.nextAtMs = clock.monotonic() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
-      return this.#scheduleProbe(probed, probe);
-    }
+    scheduleRunAfter(probe, clock.monotonic());
     const outcome = await semaphore.run(() => this.#execute(probed, probe));
-    if (this.#stopped || probe.done || this.#probed.get(probed.container.id) !== probed) return;
+    if (outcome === null || !this.#isActive(probed, probe)) return;
     const retryMs = outcome.ok
       ? null
       : earlyRetryDelayMs(probe, this.#isQuiet, clock.monotonic() - this.#startedAt(probed.container));
@@ -184,22 +213,32 @@ export class Prober {
       probe.nextAtMs = clock.monotonic() + retryMs;
       return this.#scheduleProbe(probed, probe);
     }
-    if (!outcome.ok && shouldEmitFailureEvent(probe, this.#isQuiet)) {
-      this.#onFailure(probed.spec.name, probe.kind, outcome.output);
+    if (outcome.isError || (!outcome.ok && shouldEmitFailureEvent(probe, this.#isQuiet))) {
+      this.#onFailure(probed.spec.name, probe.kind, outcome);
     }
-    const changed = recordProbeResult(probe, outcome.ok, clock.monotonic());
+    // A probe that could not be run says nothing about its container.
+    const changed = !outcome.isError && recordProbeResult(probe, outcome.ok);
     this.#scheduleProbe(probed, probe);
-    if (probe === startup && probe.result && probed.held !== undefined) this.#scheduleProbe(probed, probed.held);
+    if (changed && probe.kind === "startup" && probe.result) this.#onStarted(probed);
     if (changed) this.#onChange();
   }
 
-  async #execute(probed: ProbedContainer, probe: ProbeState): Promise<HandlerResult> {
+  /** Runs a probe, and tries again at once if it cannot be run. Returns null if the probe is no longer needed. */
+  async #execute(probed: ProbedContainer, probe: ProbeState): Promise<HandlerResult | null> {
     const { handlers, clock } = this.#deps;
-    if (handlers === null) return { ok: true, output: "" };
     const target: HandlerTarget = { containerId: probed.container.id, spec: probed.spec, podIP: this.#podIP };
     const startedAt = clock.monotonic();
-    const result = await runProbe(probe.spec, target, probe.timeoutMs, handlers);
-    this.counts.record(probed.spec.name, probe.kind, result.ok, (clock.monotonic() - startedAt) / 1000);
-    return result;
+    for (let tries = 1; handlers !== null && this.#isActive(probed, probe); tries++) {
+      const result = await runProbe(probe.spec, target, probe.timeoutMs, handlers);
+      const seconds = (clock.monotonic() - startedAt) / 1000;
+      if (!result.isError) this.counts.record(probed.spec.name, probe.kind, result.ok, seconds);
+      if (!result.isError || tries === limits.maxProbeTries) return result;
+    }
+    return null;
   }
+}
+
+function failureOf(kind: ProbeFailure["kind"], probe: Readonly<Probe> | undefined): ProbeFailure {
+  const graceSeconds = probe?.terminationGracePeriodSeconds;
+  return graceSeconds === undefined ? { kind } : { kind, graceSeconds };
 }

@@ -43,13 +43,13 @@ async function readinessProbeTimes(initialDelaySeconds: number, annotations = {}
 }
 
 Deno.test("readiness is probed as soon as the startup probe has passed, and then once a period", async () => {
-  assert.deepEqual(await readinessProbeTimes(0), [1_010, 11_015]);
+  assert.deepEqual(await readinessProbeTimes(0), [1_005, 11_005]);
 });
 
 Deno.test("a startup probe that passes early does not shorten the readiness probe's initial delay", async () => {
-  assert.deepEqual(await readinessProbeTimes(3), [3_000, 13_005]);
+  assert.deepEqual(await readinessProbeTimes(3), [11_005]);
 });
 
 Deno.test("a pod annotated for quiet startup has its startup probe retried early, without using up failureThreshold", async () => {
-  assert.deepEqual(await readinessProbeTimes(0, { [quietStartupAnnotation]: "true" }), [500, 10_505]);
+  assert.deepEqual(await readinessProbeTimes(0, { [quietStartupAnnotation]: "true" }), [500, 10_500]);
 });

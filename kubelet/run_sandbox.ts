@@ -26,6 +26,9 @@ export async function runPodSandbox(
   const startedAt = clock.monotonic();
   const seconds = () => (clock.monotonic() - startedAt) / 1000;
   try {
+    // A CRI runtime keeps the address and the host ports of a lost sandbox until it is stopped.
+    const lost = attempt > 0 ? await node.runtime.listPodSandboxes(pod.metadata?.uid ?? "") : [];
+    for (const { id } of lost) await node.runtime.stopPodSandbox(id);
     await node.runtime.runPodSandbox(await configOf(node, pod, attempt));
     metrics.sandboxRun(true, seconds());
     return null;

@@ -2,6 +2,7 @@ import type { Pod } from "../api/gen/types.ts";
 import { pods } from "../api/resources.ts";
 import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
+import { raceTimeout } from "../platform/async/mod.ts";
 import { resolveEnvironment } from "./container_env.ts";
 import { mountsOf } from "./container_mounts.ts";
 import { simulatedExit, simulatedReadyAfterMs, simulatedStopMs } from "./core/simulation.ts";
@@ -11,6 +12,7 @@ import { runAsNonRootError } from "./core/security.ts";
 import type { StartFailure } from "./core/types.ts";
 import { ensureImage, type RecordEvent } from "./ensure_image.ts";
 import { runHook } from "./handlers.ts";
+import * as limits from "./limits.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import type { ContainerConfig, ContainerIsolation } from "./runtime/types.ts";
 import { type ReadyVolume, VolumeError } from "./volumes/types.ts";
@@ -46,9 +48,11 @@ export async function startContainer(node: NodeContext, request: StartRequest): 
     recordEvent("Warning", "Failed", `Error: ${config}`);
     return { ok: false, failure: { kind: "config", reason: "CreateContainerConfigError", message: config } };
   }
-  // The pod may have been deleted while its image was pulled.
-  if (request.signal.aborted) return { ok: false, failure: null };
-  return await createAndStart(node, request, config, recordEvent);
+  // A pull, a mount or a hook may hang, so they take no place among the starts for which other pods wait.
+  const started = await node.starts.run(() => createAndStart(node, request, config, recordEvent));
+  if (typeof started !== "string") return { ok: false, failure: started };
+  await runPostStart(node, request, started, recordEvent);
+  return { ok: true };
 }
 
 /** Returns a container's field path for events, such as `spec.containers{name}`. */
@@ -58,8 +62,24 @@ export function containerFieldPath(pod: Readonly<Pod>, name: string): string {
   return `spec.${field ?? "containers"}{${name}}`;
 }
 
-/** Sets up the pod's volumes. On failure it emits a FailedMount event and returns null. */
+/**
+ * Sets up the pod's volumes, or returns null. As in Kubernetes, volumes that are mounted stay good enough for a restart
+ * when they cannot be refreshed, as without the API server or after the deletion of a ConfigMap.
+ */
 export async function setUpVolumes(
+  node: NodeContext,
+  pod: Readonly<Pod>,
+  podIP: string,
+): Promise<ReadonlyMap<string, ReadyVolume> | null> {
+  const mounted = node.volumes.mounted(pod.metadata?.uid ?? "");
+  const fresh = trySetUp(node, pod, podIP);
+  return mounted === null
+    ? fresh
+    : await raceTimeout(node.timers, limits.restartRefreshMs, fresh, () => null) ?? mounted;
+}
+
+/** On failure it emits a FailedMount event and returns null. */
+async function trySetUp(
   node: NodeContext,
   pod: Readonly<Pod>,
   podIP: string,
@@ -83,8 +103,8 @@ async function configOf(
   volumes: ReadonlyMap<string, ReadyVolume>,
   imageUser: string | undefined,
 ): Promise<ContainerConfig | string> {
-  const { pod, container, podIP, attempt } = request;
-  const environment = await resolveEnvironment(node, pod, container, podIP);
+  const { pod, container, attempt } = request;
+  const environment = await resolveEnvironment(node, request);
   if (!environment.ok) return environment.message;
   const rootError = runAsNonRootError(pod, container, imageUser);
   if (rootError !== null) return rootError;
@@ -125,32 +145,44 @@ async function isolationOf(node: NodeContext, { pod, container }: StartRequest):
   return { ...isolation, processesOf: running.id };
 }
 
+/** Returns the new container's ID, or the `failure` of a {@linkcode StartResult}. */
 async function createAndStart(
   node: NodeContext,
   request: StartRequest,
   config: ContainerConfig,
   recordEvent: RecordEvent,
-): Promise<StartResult> {
+): Promise<string | Failure | null> {
+  // The pod may have been deleted while its image was pulled.
+  if (request.signal.aborted) return null;
   let id: string;
   try {
     id = await node.runtime.createContainer(request.sandboxId, config);
   } catch (error) {
     const message = errorMessage(error);
     recordEvent("Warning", "Failed", `Error: ${message}`);
-    return { ok: false, failure: { kind: "create", reason: "CreateContainerError", message } };
+    return { kind: "create", reason: "CreateContainerError", message };
   }
   recordEvent("Normal", "Created", "Container created");
   try {
     await node.runtime.startContainer(id);
   } catch (error) {
     recordEvent("Warning", "Failed", `Error: ${errorMessage(error)}`);
-    return { ok: false, failure: null };
+    return null;
   }
   recordEvent("Normal", "Started", "Container started");
+  return id;
+}
+
+async function runPostStart(
+  node: NodeContext,
+  request: StartRequest,
+  id: string,
+  recordEvent: RecordEvent,
+): Promise<void> {
   const { pod, container, podIP, signal } = request;
   const hook = container.lifecycle?.postStart;
   const { handlers } = node.prober;
-  if (hook === undefined || handlers === null) return { ok: true };
+  if (hook === undefined || handlers === null) return;
   request.onPostStart?.();
   const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, { signal }, handlers);
   if (!outcome.ok && !signal.aborted) {
@@ -158,5 +190,4 @@ async function createAndStart(
     recordEvent("Warning", "FailedPostStartHook", "PostStartHook failed");
     await request.kill(id, pod.spec?.terminationGracePeriodSeconds ?? 30, "FailedPostStartHook");
   }
-  return { ok: true };
 }

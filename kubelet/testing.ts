@@ -5,6 +5,7 @@ import { ApiError, failure } from "../api/status.ts";
 import { formatTime } from "../api/time.ts";
 import { defaultFeatures } from "../api/versions/mod.ts";
 import type { RestClient } from "../client/mod.ts";
+import { createMetrics } from "../platform/metrics.ts";
 import type { Platform } from "../platform/mod.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import type { EvictionConfig } from "./eviction/eviction_manager.ts";
@@ -13,7 +14,7 @@ import { podHandlers, timingsOf } from "./kubelet.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type NodeAgentConfig, type NodeAgentDeps, type PodObject } from "./node_agent.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
-import type { RuntimeContainer } from "./runtime/types.ts";
+import type { ContainerRuntime, RuntimeContainer } from "./runtime/types.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
 
 export function podOf(name: string, spec: object = {}, more: object = {}): PodObject {
@@ -70,6 +71,7 @@ interface TestAgentParts extends Pick<NodeAgentDeps, "client" | "runtime" | "met
   readonly accepts: (port: number) => boolean;
   readonly eviction?: EvictionConfig;
   readonly observe?: NodeAgentDeps["observe"];
+  readonly volumes?: NodeAgentDeps["volumes"];
 }
 
 /** Returns the agent of a node that is called `node` and has four CPUs. */
@@ -80,8 +82,8 @@ export function createTestAgent(platform: Platform, { accepts, eviction, ...part
   };
   return new NodeAgent({ ...config, eviction: eviction ?? null }, {
     ...platform,
-    // TCP probes and sleep hooks use no other handler.
-    handlers: { timers: platform.timers, streams: { dial } } as unknown as HandlerDeps,
+    // TCP probes, commands and sleep hooks use no other handler.
+    handlers: { timers: platform.timers, streams: { dial }, runtime: parts.runtime } as unknown as HandlerDeps,
     volumes: createSimulatedVolumes(parts.client),
     files: null,
     observe: () => Promise.resolve(new Map()),
@@ -91,23 +93,29 @@ export function createTestAgent(platform: Platform, { accepts, eviction, ...part
   });
 }
 
-export class TestNode {
-  readonly #world = createWorld({ seed: 1 });
-  readonly platform = this.#world.host("node").platform;
-  readonly #metrics = kubeletMetrics(this.platform.metrics, () => []);
-  runtime = new TestRuntime(this.platform);
+/** A node agent and a minimal API, on any platform and runtime. */
+export class TestKubelet<Runtime extends ContainerRuntime> {
+  readonly platform: Platform;
+  readonly #metrics = kubeletMetrics(createMetrics(), () => []);
+  runtime: Runtime;
   /** The API's pods, by name. */
   readonly pods = new Map<string, PodObject>();
   /** Every API call, as text. */
   readonly calls: string[] = [];
   /** Decides the outcome of a TCP probe. */
   accepts: (port: number) => boolean = () => true;
+  /** Answers the agent's reads. */
+  get: RestClient["get"] = () => Promise.reject(new Error("the test's API serves no reads"));
+  /** Replaces the simulated volumes from the next restart of the kubelet on. */
+  volumes: NodeAgentDeps["volumes"] | undefined;
   onStatus: (pod: PodObject, before: PodObject) => void = () => {};
-  agent = this.#createAgent();
+  agent: NodeAgent;
   readonly #informer = podHandlers(() => this.agent);
 
-  pass(ms: number): Promise<void> {
-    return this.#world.complete(this.platform.timers.sleep(ms), 86_400_000);
+  constructor(platform: Platform, runtime: Runtime) {
+    this.platform = platform;
+    this.runtime = runtime;
+    this.agent = this.#createAgent();
   }
 
   /** Stores a pod and tells the agent. */
@@ -143,12 +151,6 @@ export class TestNode {
     void this.agent.removeLeftovers();
   }
 
-  /** Replaces the runtime by an empty one, as the restart of a process with simulated nodes does. */
-  forgetContainers(): void {
-    void this.runtime.stop();
-    this.runtime = Object.assign(new TestRuntime(this.platform), { onStart: this.runtime.onStart });
-  }
-
   async running(name: string): Promise<string[]> {
     const all = await this.runtime.listContainers(name);
     return all.filter(({ state }) => state === "running").map((each) => each.name).sort();
@@ -169,12 +171,14 @@ export class TestNode {
     };
     // The agent uses no other verb.
     const client = {
+      get: (...args: Parameters<RestClient["get"]>) => this.get(...args),
       create: record("create"),
       patch: record("patch"),
       delete: record("delete"),
     } as unknown as RestClient;
     const accepts = (port: number) => this.accepts(port);
-    return createTestAgent(platform, { client, runtime, metrics: this.#metrics, accepts });
+    const { volumes } = this;
+    return createTestAgent(platform, { client, runtime, metrics: this.#metrics, accepts, ...volumes && { volumes } });
   }
 
   #patchStatus(name: string, patch: PodStatus): PodObject {
@@ -194,5 +198,27 @@ export class TestNode {
     this.pods.set(name, pod);
     this.onStatus(pod, before);
     return pod;
+  }
+}
+
+/** A kubelet with a {@linkcode TestRuntime}, in virtual time. */
+export class TestNode extends TestKubelet<TestRuntime> {
+  readonly #world: ReturnType<typeof createWorld>;
+
+  constructor() {
+    const world = createWorld({ seed: 1 });
+    const { platform } = world.host("node");
+    super(platform, new TestRuntime(platform));
+    this.#world = world;
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.#world.complete(this.platform.timers.sleep(ms), 86_400_000);
+  }
+
+  /** Replaces the runtime by an empty one, as the restart of a process with simulated nodes does. */
+  forgetContainers(): void {
+    void this.runtime.stop();
+    this.runtime = Object.assign(new TestRuntime(this.platform), { onStart: this.runtime.onStart });
   }
 }

@@ -19,6 +19,10 @@ export interface Rejection {
   readonly message: string;
 }
 
+const osLabel = "kubernetes.io/os";
+/** The resources that upstream checks first, in its order. */
+const firstResources = ["cpu", "memory", "ephemeral-storage"];
+
 /**
  * Checks whether `pod` fits on the node alongside the running and admitted `others`. Returns null, or a rejection with
  * upstream's reason, such as `OutOfcpu`, `NodeAffinity` or `NodePorts`. @see upstream's GeneralPredicates
@@ -28,18 +32,39 @@ export function admit(
   others: readonly Readonly<Pod>[],
   node: Readonly<Node>,
 ): Rejection | null {
-  return outOfResources(pod, others, node.status?.allocatable ?? {}) ?? checkPredicates(pod, others, node);
+  return checkOs(pod, node) ?? checkResources(pod, others, node) ?? checkPredicates(pod, others, node);
 }
 
-function outOfResources(
+/** Like {@linkcode admit}, for a pod that may preempt others to get its resources. */
+export function admitWithoutResources(
   pod: Readonly<Pod>,
   others: readonly Readonly<Pod>[],
-  allocatable: Readonly<Record<string, string>>,
+  node: Readonly<Node>,
 ): Rejection | null {
+  return checkOs(pod, node) ?? checkPredicates(pod, others, node);
+}
+
+/** A simulated node may stand for one with another operating system, so the node's label counts. */
+function checkOs({ metadata, spec }: Readonly<Pod>, node: Readonly<Node>): Rejection | null {
+  const os = node.metadata?.labels?.[osLabel] ?? "linux";
+  if ((metadata?.labels?.[osLabel] ?? os) !== os) {
+    const message = `Failed to admit pod as the \`${osLabel}\` label doesn't match node label`;
+    return { reason: "PodOSSelectorNodeLabelDoesNotMatch", message };
+  }
+  if ((spec?.os?.name ?? os) === os) return null;
+  return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };
+}
+
+export function checkResources(
+  pod: Readonly<Pod>,
+  others: readonly Readonly<Pod>[],
+  node: Readonly<Node>,
+): Rejection | null {
+  const allocatable = node.status?.allocatable ?? {};
   const capacity = Number(allocatable.pods ?? "110");
   if (others.length + 1 > capacity) return insufficientResource("pods", 1, others.length, capacity);
   const requests = podRequests(pod);
-  for (const name of [...requests.keys()].sort()) {
+  for (const name of new Set([...firstResources, ...[...requests.keys()].sort()])) {
     const requestedAmount = requests.get(name);
     if (requestedAmount === undefined || requestedAmount.nanos <= 0n) continue;
     // An extended resource that the node does not advertise may be managed cluster-wide, so it is not checked.

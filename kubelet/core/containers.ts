@@ -45,6 +45,11 @@ export function shouldRestart(spec: Readonly<PodSpec>, container: Readonly<Conta
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 }
 
+/** Returns whether a container restarts after the kubelet has killed it for a failure. No rule on exit codes is asked. */
+export function restartsAfterKill(spec: Readonly<PodSpec>, container: Readonly<Container> | undefined): boolean {
+  return (container?.restartPolicy ?? restartPolicyOf(spec)) !== "Never";
+}
+
 /** Returns the action of the first rule that matches the exit code. Every existing action restarts the container. */
 export function restartRuleAction({ restartPolicyRules }: Readonly<Container>, exitCode: number): string | undefined {
   return restartPolicyRules?.find((rule) => ruleMatches(rule, exitCode))?.action;

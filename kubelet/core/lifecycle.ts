@@ -8,12 +8,15 @@ import {
   inCurrentSandbox,
   isPastInit,
   latestInstance,
+  restartsAfterKill,
   shouldRestart,
 } from "./containers.ts";
-import { isReplaced, trackImageChanges } from "./image_change.ts";
+import { trackImageChanges } from "./image_change.ts";
+import type { ProbeKind } from "./probes.ts";
 import { planResize, recoverAllocated } from "./resize.ts";
 import { trackRestartAll, withoutSuperseded } from "./restart_all.ts";
-import { crashRetryAt, finishedAt, startErrorShownUntil, statusOf } from "./status.ts";
+import { backOffBasis, crashRetryAt, finishedAt, isReplaced, recoverReplacements } from "./restarts.ts";
+import { startErrorShownUntil, statusOf } from "./status.ts";
 import type {
   Effect,
   ObservedContainer,
@@ -53,8 +56,9 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   checkDeadline(stepState);
   forgetDeadKills(stepState);
   recoverAllocated(input.pod, memory);
+  recoverReplacements(input, memory);
   const phase = input.pod.status?.phase;
-  const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
+  const deleted = isDeleted(input);
   const isFinished = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
   if (memory.suspensionGraceSeconds !== null && !deleted && !isFinished) {
     // The status stays as it is, so that no controller replaces the pod. The exits are reported after the boot.
@@ -62,14 +66,14 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
     return { status: null, effects: stepState.effects, wakeAtMs: stepState.wakeAtMs };
   }
   const isActive = !deleted && !isFinished && memory.terminatingSinceMs < 0;
-  if (isActive) trackImageChanges(stepState.spec, input.observed, memory);
+  if (isActive) trackImageChanges(input, memory);
   const outdated = isActive ? trackRestartAll(stepState.spec, input.observed, memory) : [];
   if (deleted || isFinished) {
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
     endPod(stepState, deleted);
   } else if (memory.isRestartingAll) {
     for (const each of outdated) kill(stepState, each, minimumGraceSeconds, null);
-  } else if (isComplete(stepState)) {
+  } else if (memory.terminatingSinceMs >= 0 || isComplete(stepState)) {
     // Nothing is left to run, so stop the sidecars.
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
     endContainers(stepState);
@@ -86,6 +90,26 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   return { status, effects: stepState.effects, wakeAtMs: stepState.wakeAtMs };
 }
 
+/**
+ * Returns the probes that no longer run. Those that could kill a container stop when the pod begins to end. Readiness
+ * probes go on during a deletion, but Kubernetes's probe workers exit once the kubelet has decided that the pod fails.
+ * @see doProbe of kubernetes/pkg/kubelet/prober
+ */
+export function haltedProbes(input: StepInput, memory: PodWorkerState): readonly ProbeKind[] {
+  if (memory.terminatingSinceMs < 0) return [];
+  return isFailing(input, memory) ? ["startup", "liveness", "readiness"] : ["startup", "liveness"];
+}
+
+function isDeleted({ gone, pod }: StepInput): boolean {
+  return gone || pod.metadata?.deletionTimestamp !== undefined;
+}
+
+/** Returns whether the node has failed the pod, or the pod ends by itself before its initialization is over. */
+function isFailing(input: StepInput, { failure, terminatingSinceMs }: PodWorkerState): boolean {
+  const { pod: { spec = { containers: [] } }, observed } = input;
+  return failure !== null || (terminatingSinceMs >= 0 && !isDeleted(input) && !isPastInit(spec, observed));
+}
+
 function wakeAt(draft: StepState, timeMs: number): void {
   if (timeMs > draft.input.now) draft.wakeAtMs = Math.min(draft.wakeAtMs, timeMs);
 }
@@ -100,7 +124,7 @@ function checkDeadline(draft: StepState): void {
   const deadline = (input.rebase?.(start) ?? start) + seconds * 1000;
   if (input.now < deadline) return wakeAt(draft, deadline);
   const message = "Pod was active on the node longer than the specified deadline";
-  memory.failure = { reason: "DeadlineExceeded", message };
+  memory.failure = { reason: "DeadlineExceeded", message, isUnreadyAtOnce: true };
   draft.effects.push({ kind: "event", type: "Normal", reason: "DeadlineExceeded", message });
 }
 
@@ -109,32 +133,42 @@ function forgetDeadKills(draft: StepState): void {
     const container = draft.input.observed.containers.find((each) => each.id === id);
     if (container === undefined || container.state === "exited") draft.memory.kills.delete(id);
   }
-  for (const byId of [draft.memory.prepared, draft.memory.withOldImage, draft.memory.resize.outdated]) {
+  const { prepared, withOldImage, stoppedToRestart, resize } = draft.memory;
+  for (const byId of [prepared, withOldImage, stoppedToRestart, resize.outdated]) {
     for (const id of byId.keys()) {
       if (!draft.input.observed.containers.some((each) => each.id === id)) byId.delete(id);
     }
   }
 }
 
-/** Returns whether all regular containers have exited and will not restart, or an init container has failed for good. */
+/** Returns whether no regular container will run on or start again, or an init container has failed for good. */
 function isComplete(draft: StepState): boolean {
   const { input, spec, memory } = draft;
   const finalExitCode = (container: Container) => {
     const latest = latestInstance(withoutSuperseded(input.observed, memory), container.name);
     return latest?.state === "exited" && !needsStart(draft, container) ? latest.exitCode : undefined;
   };
+  const isKilledForGood = (container: Container) => {
+    const latest = latestInstance(input.observed, container.name);
+    if (latest?.state !== "running" || isReplaced(memory, latest.id)) return false;
+    const isKilled = input.probes.unhealthy.has(latest.id) || latest.sandboxId !== currentSandbox(input.observed)?.id;
+    return isKilled && !restartsAfterKill(spec, container) && container.restartPolicyRules === undefined;
+  };
+  const isOver = (container: Container) => finalExitCode(container) !== undefined || isKilledForGood(container);
   return (spec.initContainers ?? []).some((each) => (finalExitCode(each) ?? 0) !== 0) ||
-    (spec.containers.length > 0 && spec.containers.every((each) => finalExitCode(each) !== undefined));
+    (spec.containers.length > 0 && spec.containers.every(isOver));
 }
 
-/** Returns the seconds between SIGTERM and SIGKILL for the pod's containers. */
+/** Returns the seconds that the pod's containers have for their preStop hooks and for SIGTERM. */
 function gracePeriodOf({ input, memory, spec }: StepState): number {
   // A pod that left the API while it runs was deleted by force, and its successor may be starting already.
   if (input.gone && !isStaticPod(input.pod)) return minimumGraceSeconds;
   const asked = [input.pod.metadata?.deletionGracePeriodSeconds, memory.failure?.graceSeconds]
     .filter((seconds) => seconds !== undefined);
   const seconds = asked.length > 0 ? Math.min(...asked) : spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-  return Math.max(minimumGraceSeconds, Math.min(seconds, memory.suspensionGraceSeconds ?? Infinity));
+  // A pod that is terminated gets a second at least, so that its hooks begin (calculateEffectiveGracePeriod).
+  const isTerminated = isDeleted(input) || isFailing(input, memory) || memory.suspensionGraceSeconds !== null;
+  return Math.max(isTerminated ? 1 : 0, Math.min(seconds, memory.suspensionGraceSeconds ?? Infinity));
 }
 
 function kill(draft: StepState, container: ObservedContainer, graceSeconds: number, message: string | null): void {
@@ -168,7 +202,7 @@ function endContainers(draft: StepState): boolean {
   const live = input.observed.containers.filter((each) => each.state === "running");
   const regularContainers = live.filter((each) => !order.includes(each.name));
   const graceEndMs = memory.graceEndMs = Math.min(memory.graceEndMs, input.now + gracePeriodOf(draft) * 1000);
-  const remainingSeconds = Math.max(minimumGraceSeconds, Math.ceil((graceEndMs - input.now) / 1000));
+  const remainingSeconds = Math.max(0, Math.ceil((graceEndMs - input.now) / 1000));
   for (const each of regularContainers) kill(draft, each, remainingSeconds, `Stopping container ${each.name}`);
   const sidecars = live.filter((each) => order.includes(each.name))
     .toSorted((a, b) => order.indexOf(b.name) - order.indexOf(a.name));
@@ -184,7 +218,9 @@ function endContainers(draft: StepState): boolean {
       message: `Stopping container ${name}`,
     });
   }
-  const next = regularContainers.length === 0 ? sidecars.slice(0, 1).filter(({ id }) => memory.prepared.get(id)) : [];
+  // A sidecar waits for neither an init container nor an ephemeral one.
+  const isAwaiting = live.some(({ name }) => spec.containers.some((each) => each.name === name));
+  const next = isAwaiting ? [] : sidecars.slice(0, 1).filter(({ id }) => memory.prepared.get(id));
   for (const each of input.now >= graceEndMs ? sidecars : next) kill(draft, each, remainingSeconds, null);
   return live.length > 0;
 }
@@ -216,19 +252,13 @@ function runPod(draft: StepState): void {
   const stranded = input.observed.containers.filter((each) =>
     each.state === "running" && each.sandboxId !== sandbox?.id
   );
-  for (const each of stranded) kill(draft, each, gracePeriodOf(draft), null);
-  if (stranded.length > 0) return;
-  killUnhealthy(draft);
+  for (const each of stranded) markForRestart(draft, each);
+  if (stranded.length > 0) return void endContainers(draft);
+  memory.graceEndMs = Infinity;
   draft.effects.push(...planResize(input, memory, (timeMs) => wakeAt(draft, timeMs)));
-  for (const each of input.observed.containers) {
-    if (each.state !== "running" || !isReplaced(memory, each.id)) continue;
-    const why = memory.withOldImage.has(each.id) ? "definition changed, will be restarted" : "resize requires restart";
-    kill(draft, each, gracePeriodOf(draft), `Container ${each.name} ${why}`);
-  }
-  const container = containerToStart(draft);
-  if (container === undefined) return;
+  for (const each of input.observed.containers) if (each.state === "running") killIfNeeded(draft, each);
   if (sandbox === undefined) {
-    if (memory.inFlight.has("sandbox")) return;
+    if (memory.inFlight.size > 0) return;
     const failure = memory.startFailures.get("");
     if (failure !== undefined && failure.retryAtMs > input.now) return wakeAt(draft, failure.retryAtMs);
     const attempt = input.observed.sandboxes.reduce((most, each) => Math.max(most, each.attempt + 1), 0);
@@ -236,21 +266,32 @@ function runPod(draft: StepState): void {
     draft.effects.push({ kind: "runSandbox", attempt });
     return;
   }
+  const container = containerToStart(draft);
+  if (container === undefined) return;
   const attempt = (latestInstance(input.observed, container.name)?.attempt ?? -1) + 1;
   memory.inFlight.add(`start:${container.name}`);
   draft.effects.push({ kind: "startContainer", name: container.name, attempt, sandboxId: sandbox.id });
 }
 
-/** Kills containers that failed their liveness or startup probe. The restart policy then applies. */
-function killUnhealthy(draft: StepState): void {
-  const { input, spec } = draft;
-  for (const container of input.observed.containers) {
-    const probeFailure = container.state === "running" ? input.probes.unhealthy.get(container.id) : undefined;
-    if (probeFailure === undefined) continue;
-    const grace = probeFailure.graceSeconds ?? spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-    const message = `Container ${container.name} failed ${probeFailure.kind} probe, will be restarted`;
-    kill(draft, container, Math.max(minimumGraceSeconds, grace), message);
-  }
+/** Kills a running container whose image or resources have changed, or that has failed its liveness or startup probe. */
+function killIfNeeded(draft: StepState, container: ObservedContainer): void {
+  const { input, memory } = draft;
+  const { id, name } = container;
+  if (memory.kills.has(id)) return;
+  const stop = (why: string, graceSeconds = gracePeriodOf(draft)) =>
+    kill(draft, container, graceSeconds, `Container ${name} ${why}`);
+  const failure = input.probes.unhealthy.get(id);
+  if (memory.withOldImage.has(id)) stop("definition changed, will be restarted");
+  else if (failure !== undefined) {
+    markForRestart(draft, container);
+    stop(`failed ${failure.kind} probe${isReplaced(memory, id) ? ", will be restarted" : ""}`, failure.graceSeconds);
+  } else if (memory.resize.outdated.has(id)) stop("resize requires restart");
+}
+
+/** Notes that an instance is killed for a failure, after which only the restart policy `Never` keeps it from restarting. */
+function markForRestart({ spec, memory }: StepState, { id, name }: ObservedContainer): void {
+  const container = [...spec.initContainers ?? [], ...spec.containers].find((each) => each.name === name);
+  if (container !== undefined && restartsAfterKill(spec, container)) memory.stoppedToRestart.add(id);
 }
 
 /**
@@ -265,19 +306,14 @@ function containerToStart(draft: StepState): Container | undefined {
   const ephemeralContainers = (spec.ephemeralContainers ?? []).filter(({ name }) =>
     latestInstance(input.observed, name) === undefined
   );
-  const isInitialized = isPastInit(spec, currentRound(draft));
-  if (isInitialized || ephemeralContainers.length > 0) {
-    const sidecars = isInitialized
-      ? (spec.initContainers ?? []).filter((each) => isSidecar(each) && needsStart(draft, each))
-      : [];
-    const found = [...ephemeralContainers, ...sidecars].find(startable);
-    if (found !== undefined) return found;
-  }
-  if (!isInitialized) {
-    const next = nextToInitialize(draft);
-    if (next !== null) return next.start && startable(next.container) ? next.container : undefined;
-  }
-  return spec.containers.find((container) => needsStart(draft, container) && startable(container));
+  const init = spec.initContainers ?? [];
+  const initialized = countInitialized(draft);
+  const sidecars = init.slice(0, initialized).filter((each) => isSidecar(each) && needsStart(draft, each));
+  const next = init[initialized];
+  const due = next === undefined
+    ? spec.containers.filter((each) => needsStart(draft, each))
+    : [next].filter((each) => latestInstance(currentRound(draft), each.name) === undefined || needsStart(draft, each));
+  return [...ephemeralContainers, ...sidecars, ...due].find(startable);
 }
 
 /** Returns whether a container has not been created yet, or has exited and should restart. */
@@ -292,17 +328,24 @@ function currentRound({ input, memory }: StepState): ObservedPod {
   return inCurrentSandbox(withoutSuperseded(input.observed, memory));
 }
 
-/** Returns the first init container that is not done yet, or null if initialization is complete. */
-function nextToInitialize(draft: StepState): { readonly container: Container; readonly start: boolean } | null {
+/**
+ * Returns the number of init containers that are done. Only the last that has an instance is asked, so a sidecar that
+ * fails later holds up nothing. @see computeInitContainerActions of kubernetes/pkg/kubelet/kuberuntime
+ */
+function countInitialized(draft: StepState): number {
   const { input, spec } = draft;
-  for (const container of spec.initContainers ?? []) {
-    const latest = latestInstance(currentRound(draft), container.name);
-    const isDone = isSidecar(container)
-      ? latest?.state === "running" && input.probes.started.get(latest.id) !== false
-      : latest?.state === "exited" && latest.exitCode === 0;
-    if (!isDone) return { container, start: latest === undefined || needsStart(draft, container) };
-  }
-  return null;
+  const init = spec.initContainers ?? [];
+  if (init.length === 0) return 0;
+  const round = currentRound(draft);
+  if (isPastInit(spec, round)) return init.length;
+  const index = init.findLastIndex(({ name }) => latestInstance(round, name) !== undefined);
+  const container = init[index];
+  if (container === undefined) return 0;
+  const latest = latestInstance(round, container.name);
+  const isDone = isSidecar(container)
+    ? latest?.state === "running" && input.probes.started.get(latest.id) !== false
+    : latest?.state === "exited" && latest.exitCode === 0;
+  return isDone ? index + 1 : index;
 }
 
 /** Returns whether crash and start-failure back-off allow a start now. If so, it advances the back-off. */
@@ -314,7 +357,7 @@ function mayStart(draft: StepState, container: Readonly<Container>, latest: Obse
     wakeAt(draft, failure.retryAtMs);
     return false;
   }
-  if (latest === undefined || isReplaced(memory, latest.id)) return true;
+  if (latest === undefined) return true;
   const retryMs = crashRetryAt(input, memory, latest);
   if (retryMs > input.now) {
     reportOnce(
@@ -329,15 +372,14 @@ function mayStart(draft: StepState, container: Readonly<Container>, latest: Obse
     wakeAt(draft, startErrorShownUntil(input, latest));
     return false;
   }
-  // Advance the back-off only if a sandbox exists, because only then does this step start the container.
-  if (currentSandbox(input.observed) !== undefined) {
-    const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
-    const entry = memory.crashBackoff.get(container.name);
-    memory.crashBackoff.set(
-      container.name,
-      nextBackoff(entry, finishedAt(input, latest), input.now, { initialMs, maxMs }),
-    );
-  }
+  const basis = backOffBasis(input, memory, latest);
+  if (basis === undefined) return true;
+  const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
+  const entry = memory.crashBackoff.get(container.name);
+  memory.crashBackoff.set(
+    container.name,
+    nextBackoff(entry, finishedAt(input, basis), input.now, { initialMs, maxMs }),
+  );
   return true;
 }
 

@@ -276,8 +276,8 @@ Deno.test("pod sync kills all sidecars when the grace period expires, even if ap
   assert.equal(first.wakeAtMs, start + 5000);
   const late = step(inputOf(podOf(served.spec, { metadata }), all, { now: start + 5000 }), memory);
   assert.deepEqual(late.effects.map((each) => each.kind === "killContainer" ? [each.name, each.graceSeconds] : each), [
-    ["s2", 2],
-    ["s1", 2],
+    ["s2", 0],
+    ["s1", 0],
   ]);
 });
 
@@ -307,7 +307,8 @@ Deno.test("pod sync kills a deleted pod's container once with its grace period, 
   }]);
   assert.deepEqual(step(inputOf(deleted(30), [container()]), memory).effects, []);
   const sooner = step(inputOf(deleted(0), [container()]), memory).effects[0];
-  assert.equal(sooner?.kind === "killContainer" ? sooner.graceSeconds : null, 2);
+  // The hook gets a second (calculateEffectiveGracePeriod in pod_workers.go), and the pod worker adds the time for SIGTERM.
+  assert.equal(sooner?.kind === "killContainer" ? sooner.graceSeconds : null, 1);
 });
 
 Deno.test("pod sync completes a pod's deletion only when no container is running or being started", () => {

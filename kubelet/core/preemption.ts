@@ -2,6 +2,7 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import { isCriticalPod, podRequests } from "../../api/pods.ts";
 import { podQosClass } from "../../api/qos.ts";
 import { parseQuantity } from "../../api/quantity.ts";
+import type { Rejection } from "./admission.ts";
 
 /** The shortfall of each resource, in nano-units. */
 type Shortfall = ReadonlyMap<string, bigint>;
@@ -16,8 +17,9 @@ export function victimsFor<T extends Readonly<Pod>>(
   others: readonly T[],
   node: Readonly<Node>,
 ): T[] | null {
-  const missing = missingFor(pod, others, node.status?.allocatable ?? {});
-  const preemptible = others.filter((each) => !isCriticalPod(each) && (each.spec?.priority ?? 0) < priorityOf(pod));
+  const missing = missingFor(pod, others, node);
+  if (missing.size === 0) return [];
+  const preemptible = others.filter((each) => mayPreempt(pod, each));
   if (shortfallAfter(missing, preemptible).size > 0) return null;
   const of = (qosClass: string) => preemptible.filter((each) => podQosClass(each) === qosClass);
   const bestEffort = of("BestEffort");
@@ -28,25 +30,41 @@ export function victimsFor<T extends Readonly<Pod>>(
   return [...choose(bestEffort, shortfallAfter(missing, [...first, ...second])), ...second, ...first];
 }
 
-/** Returns a pod's priority. A static pod has none, and outranks all other pods. */
-function priorityOf(pod: Readonly<Pod>): number {
-  return pod.spec?.priority ?? Infinity;
+/** Returns the rejection of a critical pod for which {@linkcode victimsFor} has found no set of pods. */
+export function preemptionFailure(
+  pod: Readonly<Pod>,
+  others: readonly Readonly<Pod>[],
+  node: Readonly<Node>,
+): Rejection {
+  const left = shortfallAfter(missingFor(pod, others, node), others.filter((each) => mayPreempt(pod, each)));
+  const amounts = [...left].map(([name, nanos]) =>
+    `(res: ${name}, q: ${nanos / (name === "cpu" ? 10n ** 6n : 10n ** 9n)}), `
+  );
+  return {
+    reason: "UnexpectedAdmissionError",
+    message:
+      "Unexpected error while attempting to recover from admission failure: preemption: error finding a set of " +
+      `pods to preempt: no set of running pods found to reclaim resources: [${amounts.join("")}]`,
+  };
+}
+
+/** A critical pod preempts another critical one only if both have a priority, which a static pod may lack. */
+function mayPreempt(critical: Readonly<Pod>, other: Readonly<Pod>): boolean {
+  return !isCriticalPod(other) || (other.spec?.priority ?? Infinity) < (critical.spec?.priority ?? -Infinity);
 }
 
 function requestOf(pod: Readonly<Pod>, name: string): bigint {
   return name === "pods" ? 1_000_000_000n : podRequests(pod).get(name)?.nanos ?? 0n;
 }
 
-function missingFor(
-  pod: Readonly<Pod>,
-  others: readonly Readonly<Pod>[],
-  allocatable: Readonly<Record<string, string>>,
-): Shortfall {
+function missingFor(pod: Readonly<Pod>, others: readonly Readonly<Pod>[], node: Readonly<Node>): Shortfall {
+  const allocatable = node.status?.allocatable ?? {};
   const missing = new Map<string, bigint>();
   for (const name of ["pods", ...podRequests(pod).keys()]) {
-    if (allocatable[name] === undefined) continue;
+    const isUnchecked = allocatable[name] === undefined && (name === "pods" || name.includes("/"));
+    if (isUnchecked || requestOf(pod, name) === 0n) continue;
     const used = others.reduce((sum, each) => sum + requestOf(each, name), 0n);
-    const deficit = used + requestOf(pod, name) - parseQuantity(allocatable[name]).nanos;
+    const deficit = used + requestOf(pod, name) - parseQuantity(allocatable[name] ?? "0").nanos;
     if (deficit > 0n) missing.set(name, deficit);
   }
   return missing;
@@ -67,7 +85,7 @@ function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Shortfall)
   const left = [...from];
   for (let need = missing; need.size > 0 && left.length > 0; need = shortfallAfter(missing, chosen)) {
     // Among pods that reduce the need equally, the smallest is chosen.
-    const best = left.toSorted((a, b) => distance(need, a) - distance(need, b) || sizeOf(need, a) - sizeOf(need, b))[0];
+    const best = left.toSorted((a, b) => distance(need, a) - distance(need, b) || compareSizes(a, b))[0];
     if (best === undefined) break;
     chosen.push(best);
     left.splice(left.indexOf(best), 1);
@@ -85,6 +103,6 @@ function distance(need: Shortfall, pod: Readonly<Pod>): number {
   return sum;
 }
 
-function sizeOf(need: Shortfall, pod: Readonly<Pod>): number {
-  return [...need].reduce((sum, [name, lack]) => sum + Number(requestOf(pod, name)) / Number(lack), 0);
+function compareSizes(a: Readonly<Pod>, b: Readonly<Pod>): number {
+  return Number(requestOf(a, "memory") - requestOf(b, "memory") || requestOf(a, "cpu") - requestOf(b, "cpu"));
 }

@@ -3,7 +3,7 @@ import type { Pod, Probe } from "../../api/gen/types.ts";
 
 export type ProbeKind = "startup" | "liveness" | "readiness";
 
-/** One probe of one container instance. Times are milliseconds since the epoch. */
+/** One probe of one container instance. Times are milliseconds on the clock of its caller. */
 export interface ProbeState {
   readonly kind: ProbeKind;
   readonly spec: Readonly<Probe>;
@@ -11,7 +11,9 @@ export interface ProbeState {
   readonly timeoutMs: number;
   readonly successThreshold: number;
   readonly failureThreshold: number;
-  /** The earliest time of the next run. */
+  /** The probe does not run before this time, which is the end of its initial delay. */
+  readonly notBeforeMs: number;
+  /** The time of the next run. Later runs begin whole periods after it, however long each takes. */
   nextAtMs: number;
   /** The number of consecutive runs that ended with `lastOutcome`. */
   run: number;
@@ -32,12 +34,29 @@ export function createProbe(kind: ProbeKind, spec: Readonly<Probe>, startedAtMs:
     timeoutMs: Math.max(1, spec.timeoutSeconds ?? 1) * secondMs,
     successThreshold: Math.max(1, spec.successThreshold ?? 1),
     failureThreshold: Math.max(1, spec.failureThreshold ?? 3),
-    nextAtMs: startedAtMs + Math.max(0, spec.initialDelaySeconds ?? 0) * secondMs,
+    notBeforeMs: startedAtMs + Math.max(0, spec.initialDelaySeconds ?? 0) * secondMs,
+    nextAtMs: startedAtMs,
     run: 0,
     lastOutcome: null,
     result: kind === "liveness",
     done: false,
   };
+}
+
+/**
+ * Sets the first run of a probe that may run from `fromMs` on, to a tick of the ticker of Kubernetes's probe worker.
+ * That ticker begins shortly before the container, so a liveness or startup probe comes a period after the start at the
+ * earliest. The ticker of a readiness probe begins anew, with a run, when the container counts as started.
+ */
+export function scheduleFirstRun(probe: ProbeState, fromMs: number): void {
+  const { kind, notBeforeMs, periodMs } = probe;
+  if (kind !== "readiness") scheduleRunAfter(probe, Math.max(fromMs, notBeforeMs));
+  else probe.nextAtMs = fromMs + Math.ceil(Math.max(0, notBeforeMs - fromMs) / periodMs) * periodMs;
+}
+
+/** Sets the next run to the first tick after this time. If that passes during a run, the next begins when it ends. */
+export function scheduleRunAfter(probe: ProbeState, ms: number): void {
+  probe.nextAtMs += (Math.floor(Math.max(0, ms - probe.nextAtMs) / probe.periodMs) + 1) * probe.periodMs;
 }
 
 /** Returns the probe results that a pod's status shows for a running instance, or null if it does not show it. */
@@ -53,8 +72,7 @@ export function reportedResults(pod: Readonly<Pod>, id: string): { started: bool
 }
 
 /** Records one run's outcome. @returns whether `result` changed, or a startup or liveness probe finished */
-export function recordProbeResult(probe: ProbeState, outcome: boolean, nowMs: number): boolean {
-  probe.nextAtMs = nowMs + probe.periodMs;
+export function recordProbeResult(probe: ProbeState, outcome: boolean): boolean {
   if (probe.lastOutcome === outcome) {
     probe.run++;
   } else {
@@ -65,16 +83,11 @@ export function recordProbeResult(probe: ProbeState, outcome: boolean, nowMs: nu
   if (probe.run < threshold) return false;
   const before = probe.result;
   probe.result = outcome;
-  if (probe.kind === "startup") {
-    // Either outcome ends a startup probe. After a failure, the restarted container gets a new one.
-    probe.done = true;
-    return true;
-  }
-  if (probe.kind === "liveness" && !outcome) {
-    probe.done = true;
-    return true;
-  }
-  return before !== outcome;
+  if (probe.kind === "readiness" || (probe.kind === "liveness" && outcome)) return before !== outcome;
+  // Either outcome ends a startup probe. After a failure, the restarted container gets a new one.
+  probe.done = true;
+  probe.run = 0;
+  return true;
 }
 
 /** Returns whether the next failure should emit an Event. @param isQuiet the pod has `quietStartupAnnotation` */
@@ -88,9 +101,4 @@ const earlyRetriesMs = 3_000;
 /** Returns the delay before an uncounted retry of a failed run, or null if the failure counts. */
 export function earlyRetryDelayMs({ kind }: ProbeState, isQuiet: boolean, containerAgeMs: number): number | null {
   return isQuiet && kind === "startup" && containerAgeMs < earlyRetriesMs ? Math.max(50, containerAgeMs / 10) : null;
-}
-
-/** Returns whether a probe may run. Liveness and readiness probes wait for the startup probe to succeed. */
-export function mayRun(probe: ProbeState, started: boolean): boolean {
-  return !probe.done && (probe.kind === "startup" ? !started : started);
 }

@@ -6,7 +6,7 @@ Deno.test("shouldEmitFailureEvent() suppresses early startup probe failure Event
     const probe = createProbe(kind, { failureThreshold: 6 }, 0);
     return [1, 2, 3, 4].filter(() => {
       const isWorth = shouldEmitFailureEvent(probe, isQuiet);
-      recordProbeResult(probe, false, 0);
+      recordProbeResult(probe, false);
       return isWorth;
     });
   };

@@ -1,7 +1,7 @@
 import type { Container, ContainerStatus, Node, Pod, PodCondition, ResourceRequirements } from "../../api/gen/types.ts";
 import { isSidecar, podRequests } from "../../api/pods.ts";
 import { compareQuantities, integerValue, milliValue, parseQuantity } from "../../api/quantity.ts";
-import { admit } from "./admission.ts";
+import { checkResources } from "./admission.ts";
 import { currentSandbox, latestInstance } from "./containers.ts";
 import type {
   Effect,
@@ -30,9 +30,8 @@ export function checkResize(
     const amounts = `requested: ${value(requestedAmount)}, capacity: ${value(total)}`;
     return { reason: "Infeasible", message: `Node didn't have enough capacity: ${name}, ${amounts}` };
   }
-  const rejection = admit(pod, others, node);
-  // Only resource failures matter: host ports and affinity were checked at admission.
-  return rejection?.reason.startsWith("OutOf") ? { reason: "Deferred", message: rejection.message } : null;
+  const rejection = checkResources(pod, others, node);
+  return rejection === null ? null : { reason: "Deferred", message: rejection.message };
 }
 
 /** Fills in the allocated resources of containers that this kubelet sees for the first time. */

@@ -2,7 +2,7 @@ import type { Container, Pod, Probe } from "../../api/gen/types.ts";
 import { allContainers } from "../../api/pods.ts";
 import { goDurationMs } from "../../base/go_duration.ts";
 import { runsToCompletion } from "./containers.ts";
-import { createProbe } from "./probes.ts";
+import { createProbe, type ProbeKind, scheduleFirstRun } from "./probes.ts";
 
 /** The annotations that script a simulated pod (docs/testing.md). Real containers ignore them. */
 type Annotation = "ready-after" | "never-ready" | "exit-code" | "exit-after" | "crash" | "start-time" | "stop-time";
@@ -55,7 +55,8 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number 
   const { startupProbe, readinessProbe } = container ?? {};
   const hasUnknownPort = [startupProbe, readinessProbe].some((probe) => unknownPortOf(container, probe) !== undefined);
   if (hasUnknownPort || simulatedProbeKill(pod, name) !== undefined) return Infinity;
-  return Math.max(afterMs, passesAtMs(readinessProbe, passesAtMs(startupProbe, 0, startMs), startMs));
+  const startedMs = passesAtMs("startup", startupProbe, 0, startMs);
+  return Math.max(afterMs, passesAtMs("readiness", readinessProbe, startedMs, startMs));
 }
 
 /** Returns the name of a probe's port if the container has no port of that name. Such a probe never has a result. */
@@ -71,14 +72,14 @@ export interface ProbeKill {
   readonly afterMs: number;
 }
 
-/** Returns the probe that restarts a container which does not serve, at the latest time that it can do so. */
+/** Returns the probe that restarts a container which does not serve. */
 export function probeKillOf(container: Container | undefined): ProbeKill | undefined {
   const kind = container?.startupProbe === undefined ? "liveness" : "startup";
   const probe = container?.startupProbe ?? container?.livenessProbe;
   if (probe === undefined || unknownPortOf(container, probe) !== undefined) return undefined;
-  // Kubernetes begins the probes at a random point of their period.
-  const { nextAtMs, periodMs, failureThreshold } = createProbe(kind, probe, 0);
-  return { kind, afterMs: nextAtMs + periodMs * failureThreshold };
+  const state = createProbe(kind, probe, 0);
+  scheduleFirstRun(state, 0);
+  return { kind, afterMs: state.nextAtMs + state.periodMs * (state.failureThreshold - 1) };
 }
 
 /** Returns the probe that restarts a container before it serves. @throws Error for a bad annotation */
@@ -99,10 +100,11 @@ function containerNamed({ spec }: Readonly<Pod>, name: string): Container | unde
 }
 
 /** Returns when a probe that may run from `fromMs` on has passed, for a container that serves from `servingMs` on. */
-function passesAtMs(probe: Probe | undefined, fromMs: number, servingMs: number): number {
+function passesAtMs(kind: ProbeKind, probe: Probe | undefined, fromMs: number, servingMs: number): number {
   if (probe === undefined) return fromMs;
-  const { nextAtMs, periodMs, successThreshold } = createProbe("readiness", probe, 0);
-  const firstMs = Math.max(fromMs, nextAtMs);
+  const state = createProbe(kind, probe, 0);
+  scheduleFirstRun(state, fromMs);
+  const { nextAtMs: firstMs, periodMs, successThreshold } = state;
   return firstMs + periodMs * (Math.ceil(Math.max(0, servingMs - firstMs) / periodMs) + successThreshold - 1);
 }
 

@@ -6,7 +6,7 @@ import { formatGoDuration } from "./backoff.ts";
 import { formatLog, parseLogLine } from "./cri_log.ts";
 import { buildEnv, type EnvSources, expand } from "./env.ts";
 import { parseImage, pullPolicyOf, shouldPull } from "./image.ts";
-import { createProbe, mayRun, recordProbeResult } from "./probes.ts";
+import { createProbe, recordProbeResult, scheduleFirstRun } from "./probes.ts";
 import { resourceFieldText } from "./resources.ts";
 import { statusPatch } from "./status_patch.ts";
 
@@ -39,29 +39,26 @@ Deno.test("formatGoDuration() formats durations like Go's Duration.String(), suc
 
 Deno.test("a readiness probe's result changes only after successThreshold or failureThreshold consecutive results", () => {
   const probe = createProbe("readiness", { periodSeconds: 2, failureThreshold: 2, successThreshold: 2 }, 1000);
-  assert.equal(probe.nextAtMs, 1000);
-  assert.equal(recordProbeResult(probe, true, 1000), false);
-  assert.equal(recordProbeResult(probe, false, 3000), false);
-  assert.equal(recordProbeResult(probe, true, 5000), false);
-  assert.equal(recordProbeResult(probe, true, 7000), true);
+  assert.equal(recordProbeResult(probe, true), false);
+  assert.equal(recordProbeResult(probe, false), false);
+  assert.equal(recordProbeResult(probe, true), false);
+  assert.equal(recordProbeResult(probe, true), true);
   assert.equal(probe.result, true);
-  assert.equal(probe.nextAtMs, 9000);
-  assert.equal(recordProbeResult(probe, false, 9000), false);
-  assert.equal(recordProbeResult(probe, false, 11_000), true);
+  assert.equal(recordProbeResult(probe, false), false);
+  assert.equal(recordProbeResult(probe, false), true);
   assert.equal(probe.result, false);
 });
 
-Deno.test("a liveness probe runs only after the startup probe has passed, and fails at its failureThreshold", () => {
-  const live = createProbe("liveness", { failureThreshold: 1, initialDelaySeconds: 5 }, 0);
-  assert.equal(live.nextAtMs, 5000);
-  assert.equal(mayRun(live, false), false);
-  assert.equal(mayRun(live, true), true);
-  assert.equal(recordProbeResult(live, false, 5000), true);
-  assert.deepEqual([live.result, live.done], [false, true]);
-  const startup = createProbe("startup", { failureThreshold: 3 }, 0);
-  assert.equal(mayRun(startup, false), true);
-  assert.equal(recordProbeResult(startup, true, 1), true);
-  assert.equal(mayRun(startup, true), false);
+// In pkg/kubelet/prober/worker.go, the initial delay only makes doProbe() skip the ticks that come before its end.
+Deno.test("a probe first runs at a tick of its period, and only a readiness probe runs as its container starts", () => {
+  const firstRuns = (["startup", "liveness", "readiness"] as const).map((kind) =>
+    [0, 5, 10].map((initialDelaySeconds) => {
+      const probe = createProbe(kind, { initialDelaySeconds, periodSeconds: 10 }, 0);
+      scheduleFirstRun(probe, 0);
+      return probe.nextAtMs / 1000;
+    })
+  );
+  assert.deepEqual(firstRuns, [[10, 10, 20], [10, 10, 20], [0, 10, 10]]);
 });
 
 const pod: Pod = {

@@ -14,7 +14,7 @@ import { podQosClass } from "../../api/qos.ts";
 import { allContainers, hasRestartAllRule, isSidecar, mayLeaveTerminated } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
-import { formatGoDuration, retryAt } from "./backoff.ts";
+import { formatGoDuration } from "./backoff.ts";
 import {
   currentSandbox,
   formatPodRef,
@@ -24,8 +24,8 @@ import {
   previousInstance,
   shouldRestart,
 } from "./containers.ts";
-import { isReplaced } from "./image_change.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
+import { crashRetryAt, finishedAt, isReplaced } from "./restarts.ts";
 import type { ObservedContainer, PodWorkerState, StepInput } from "./types.ts";
 
 /** How long the status shows a pull or start error before it changes to the back-off reason. */
@@ -72,17 +72,6 @@ function waitingState(input: StepInput, memory: PodWorkerState, spec: Readonly<C
     return waiting(failure.reason, failure.message);
   }
   return waiting((input.pod.spec?.initContainers ?? []).length === 0 ? "ContainerCreating" : "PodInitializing");
-}
-
-/** Returns the earliest time at which a crashed container may restart. */
-export function crashRetryAt(input: StepInput, memory: PodWorkerState, container: ObservedContainer): number {
-  const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
-  return retryAt(memory.crashBackoff.get(container.name), finishedAt(input, container), { initialMs, maxMs });
-}
-
-/** Returns a container's exit time, adjusted for any clock step since then. */
-export function finishedAt({ rebase }: StepInput, { finishedAtMs }: ObservedContainer): number {
-  return rebase?.(finishedAtMs) ?? finishedAtMs;
 }
 
 /** Returns the time until which the status shows a StartError instead of CrashLoopBackOff. */
@@ -185,9 +174,14 @@ function containerStatus(
     status.state = memory.startFailures.has(spec.name)
       ? waitingState(input, memory, spec)
       : waiting("RestartingAllContainers", "The container is removed because RestartAllContainers in place");
-  } else if (!role.ending && (isReplaced(memory, latest.id) || awaitsInit(input, spec, role, latest))) {
+  } else if (!role.ending && awaitsInit(input, spec, role, latest)) {
     status.lastState = terminatedState(input, latest);
     status.state = waitingState(input, memory, spec);
+  } else if (!role.ending && isReplaced(memory, latest.id)) {
+    // The API does not let a container leave the state `terminated` unless its exit code calls for a restart.
+    status.lastState = terminatedState(input, latest);
+    const isWaiting = memory.startFailures.has(spec.name) || !isBackingOff(input, memory, latest);
+    status.state = isWaiting ? waitingState(input, memory, spec) : crashLoop(input, memory, spec);
   } else {
     status.state = terminatedState(input, latest);
     if (isInit) status.ready = latest.exitCode === 0;
@@ -265,7 +259,7 @@ function list(names: readonly string[]): string {
   return `[${names.join(" ")}]`;
 }
 
-function containersReady(spec: Readonly<PodSpec>, status: PodStatus): Condition {
+function containersReady(spec: Readonly<PodSpec>, status: PodStatus, { failure }: PodWorkerState): Condition {
   const type = "ContainersReady";
   const unready: string[] = [];
   (spec.initContainers ?? []).forEach((container, i) => {
@@ -273,7 +267,7 @@ function containersReady(spec: Readonly<PodSpec>, status: PodStatus): Condition 
   });
   for (const each of status.containerStatuses ?? []) if (!each.ready) unready.push(each.name);
   if (status.phase === "Succeeded") return { type, status: "False", reason: "PodCompleted" };
-  if (status.phase === "Failed") return { type, status: "False", reason: "PodFailed" };
+  if (status.phase === "Failed" || failure?.isUnreadyAtOnce) return { type, status: "False", reason: "PodFailed" };
   if (unready.length === 0) return { type, status: "True" };
   return {
     type,
@@ -394,7 +388,7 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   if (ephemeral.length > 0) status.ephemeralContainerStatuses = ephemeral;
   // A pod that was never admitted has no container statuses.
   if (memory.failure === null || observed.containers.length > 0) status.containerStatuses = containers;
-  const ready = containersReady(spec, status);
+  const ready = containersReady(spec, status, memory);
   status.conditions = withTransitionTimes(input, memory, [
     { type: "PodReadyToStartContainers", status: sandbox === undefined ? "False" : "True" },
     initializedCondition(spec, status, isInitialized),

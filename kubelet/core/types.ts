@@ -60,8 +60,14 @@ export interface ProbeResults {
   readonly ready: ReadonlyMap<string, boolean>;
   /** True once the startup probe has succeeded. */
   readonly started: ReadonlyMap<string, boolean>;
-  /** The containers to kill, with the failed probe's kind and its `terminationGracePeriodSeconds`, if set. */
-  readonly unhealthy: ReadonlyMap<string, { readonly kind: "liveness" | "startup"; readonly graceSeconds?: number }>;
+  /** The containers to kill. */
+  readonly unhealthy: ReadonlyMap<string, ProbeFailure>;
+}
+
+export interface ProbeFailure {
+  readonly kind: "liveness" | "startup";
+  /** The probe's `terminationGracePeriodSeconds`, if set. */
+  readonly graceSeconds?: number;
 }
 
 export interface PodFailure {
@@ -73,6 +79,8 @@ export interface PodFailure {
   readonly disruption?: string;
   /** Lets the pod end as Succeeded if all its containers exit with 0. */
   readonly maySucceed?: boolean;
+  /** Makes the pod unready at once. Otherwise it stays as ready as it was until its containers have ended. */
+  readonly isUnreadyAtOnce?: boolean;
 }
 
 /** The kubelet's per-pod state between steps. `step` mutates it, and the pod worker records effect results in it. */
@@ -110,6 +118,8 @@ export interface PodWorkerState {
   readonly specImages: Map<string, string>;
   /** The IDs of the instances that are replaced because their container's image changed. */
   readonly withOldImage: Set<string>;
+  /** The IDs of the instances that are replaced because they failed a probe, or lost their sandbox. */
+  readonly stoppedToRestart: Set<string>;
   /** The resources allocated to each container, which differ from the spec during a resize. */
   readonly allocated: Map<string, ResourceRequirements>;
   readonly resize: {
@@ -216,6 +226,7 @@ export function createPodWorkerState(nowMs: number): PodWorkerState {
     isRestartingAll: false,
     specImages: new Map(),
     withOldImage: new Set(),
+    stoppedToRestart: new Set(),
     allocated: new Map(),
     resize: { pending: null, error: null, retryAtMs: 0, outdated: new Map(), isSandboxOutdated: false },
   };

@@ -1,6 +1,6 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { isMirrorPod, mirrorAnnotation } from "../../api/pods.ts";
+import { isMirrorPod, isPodTerminal, mirrorAnnotation } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../../client/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -11,6 +11,8 @@ type PodObject = Pod & KubeObject;
 
 export interface StaticPodWorker {
   readonly uid: string;
+  /** Whether the kubelet has decided that the pod ends. */
+  readonly isEnding?: boolean;
   /** Sets the mirror pod to which status is written, or null if there is none. */
   mirrored(mirror: Readonly<PodObject> | null): void;
   /** Terminates the pod, because its manifest was removed or changed. */
@@ -127,9 +129,13 @@ export class StaticPods {
     if (isEmpty) this.#states.delete(`${state.namespace}/${state.name}`);
   }
 
-  /** Whether the mirror pod belongs to the running pod. */
+  /**
+   * Whether the mirror pod belongs to the running pod. Nothing in the API ends a static pod, so a mirror pod is replaced
+   * that an earlier kubelet or the garbage collector of pods has given a terminal phase.
+   */
   #isMirrorCurrent({ mirror, worker }: StaticPodState): boolean {
-    return mirror !== null && mirror.metadata?.deletionTimestamp === undefined &&
+    if (mirror === null || (isPodTerminal(mirror) && worker?.isEnding === false)) return false;
+    return mirror.metadata?.deletionTimestamp === undefined &&
       mirror.metadata?.annotations?.[mirrorAnnotation] === worker?.uid;
   }
 

@@ -61,6 +61,7 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
       }));
     },
     recent: () => null,
+    mounted: () => null,
     subPath: async (volume, subPath) => `${volume}/${subPath}`,
     isStale: () => false,
     expireCredentials: () => {},

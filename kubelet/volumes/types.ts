@@ -52,6 +52,8 @@ export interface Volumes {
    * the same volumes. Null means that `setUp` has to be called.
    */
   recent(pod: Readonly<Pod>): ReadonlyMap<string, ReadyVolume> | null;
+  /** Returns the result of the last {@linkcode setUp} that succeeded, however old, or null if there is none. */
+  mounted(podUid: string): ReadonlyMap<string, ReadyVolume> | null;
   /** Resolves a mount's `subPath`, creating it if missing and allowed. @throws Error with a user-facing message */
   subPath(volume: string, subPath: string, limits?: PathRestrictions): Promise<string>;
   /** Returns whether the pod's volumes that are built from API objects need a refresh. */

@@ -286,6 +286,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
       return clock.monotonic() - at < limits.volumeReuseMs && !projectsStatusFields(pod) ? volumes : null;
     },
+    mounted: (podUid) => known.get(podUid)?.volumes ?? null,
     subPath: (volume, subPath, pathLimits) => resolveSubPath(disk, volume, subPath, pathLimits),
     isStale(pod) {
       const last = known.get(pod.metadata?.uid ?? "");

@@ -25,7 +25,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: "gives a deleted pod the grace period of its spec",
     symptom: /outlived its grace period/,
-    seed: 8,
+    seed: 11,
     plant: () =>
       replace(PodWorker.prototype, "update", function (this: PodWorker, pod) {
         const { deletionGracePeriodSeconds: _, ...metadata } = pod.metadata ?? {};
@@ -44,7 +44,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: "gives a pod that it evicts the grace period of its spec",
     symptom: /outlived its grace period/,
-    seed: 3,
+    seed: 4,
     plant: () =>
       replace(PodWorker.prototype, "evict", function (this: PodWorker, { graceSeconds: _, ...failure }: PodFailure) {
         return evict.call(this, failure);

@@ -1,0 +1,153 @@
+/** These tests cover the failures that the model in tests/sim/pod_life does not generate. */
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
+import type { Probe } from "../api/gen/types.ts";
+import { mirrorAnnotation } from "../api/pods.ts";
+import { simulatedProbeKill, simulatedReadyAfterMs } from "./core/simulation.ts";
+import * as limits from "./limits.ts";
+import { podOf, TestNode } from "./testing.ts";
+import { createSimulatedVolumes } from "./volumes/simulated.ts";
+import { readingClient } from "./volumes/testing.ts";
+import { createVolumes } from "./volumes/volumes.ts";
+
+const tcpSocket = { port: 80 };
+
+function containerOf(node: TestNode, name = "p") {
+  return node.pods.get(name)?.status?.containerStatuses?.[0];
+}
+
+for (const failure of ["is refused", "hangs"]) {
+  Deno.test(`a container restarts with the volumes and variables that it had when a read of the API ${failure}`, async () => {
+    using node = new TestNode();
+    const { disk, clock } = node.platform;
+    const working = readingClient({ "configmaps/settings": { data: { key: "value" } } });
+    node.get = working.get;
+    node.volumes = createVolumes("/node", {
+      client: { ...working, get: (...args) => node.get(...args) },
+      disk,
+      clock,
+      hasOwners: false,
+    });
+    node.restartKubelet();
+    const container = { name: "c", image: "i", envFrom: [{ configMapRef: { name: "settings" } }] };
+    const volumes = [{ name: "v", configMap: { name: "settings" } }];
+    node.put(podOf("p", { volumes, containers: [{ ...container, volumeMounts: [{ name: "v", mountPath: "/v" }] }] }));
+    await node.pass(60_000);
+    node.get = () => failure === "hangs" ? new Promise(() => {}) : Promise.reject(new Error("connection refused"));
+    node.runtime.killContainers("p");
+    await node.pass(3_000);
+    deepEqual([containerOf(node)?.restartCount, containerOf(node)?.ready], [1, true]);
+  });
+}
+
+Deno.test("postStart hooks that hang do not keep other pods from starting", async () => {
+  using node = new TestNode();
+  const containers = [{ name: "c", image: "i", lifecycle: { postStart: { sleep: { seconds: 3_600 } } } }];
+  for (let i = 0; i < limits.maxStartsAtOnce; i++) node.put(podOf(`hanging-${i}`, { containers }));
+  await node.pass(1_000);
+  node.put(podOf("p"));
+  await node.pass(1_000);
+  equal(containerOf(node)?.ready, true);
+});
+
+Deno.test("a restarted kubelet still restarts a container that exited with 0 after it had failed its liveness probe", async () => {
+  using node = new TestNode();
+  const list = node.runtime.listContainers.bind(node.runtime);
+  node.runtime.listContainers = async (uid) => (await list(uid)).map((each) => ({ ...each, exitCode: 0 }));
+  node.accepts = () => false;
+  const livenessProbe = { tcpSocket, periodSeconds: 1, failureThreshold: 1 };
+  node.put(podOf("p", { restartPolicy: "OnFailure", containers: [{ name: "c", image: "i", livenessProbe }] }));
+  await node.pass(5_000);
+  equal(containerOf(node)?.state?.waiting?.reason, "CrashLoopBackOff");
+  node.restartKubelet(() => node.accepts = () => true);
+  await node.pass(20_000);
+  deepEqual([node.pods.get("p")?.status?.phase, containerOf(node)?.ready], ["Running", true]);
+});
+
+Deno.test("a probe's command has its variables expanded, and fails at its timeout if the runtime never begins it", async () => {
+  using node = new TestNode();
+  const commands: unknown[] = [];
+  node.runtime.exec = (...[, options]: unknown[]) => new Promise(() => commands.push(options));
+  const livenessProbe = { exec: { command: ["check", "$(PORT)"] }, failureThreshold: 1 };
+  node.put(
+    podOf("p", { containers: [{ name: "c", image: "i", env: [{ name: "PORT", value: "80" }], livenessProbe }] }),
+  );
+  await node.pass(12_000);
+  deepEqual(commands, [{ command: ["check", "80"], stdin: false, tty: false }]);
+  equal(containerOf(node)?.restartCount, 1);
+});
+
+Deno.test("a lost sandbox is stopped before the pod gets a new one, so that its address is free", async () => {
+  using node = new TestNode();
+  node.put(podOf("p"));
+  await node.pass(1_000);
+  const list = node.runtime.listPodSandboxes.bind(node.runtime);
+  node.runtime.listPodSandboxes = async (uid) =>
+    (await list(uid)).map((each) => each.attempt === 0 ? { ...each, state: "notReady" } : each);
+  node.runtime.onChange("p");
+  await node.pass(1_000);
+  deepEqual((await list("p")).map(({ state }) => state), ["ready", "notReady"]);
+});
+
+Deno.test("a shutdown ends the critical pods only once the volumes of the others are released", async () => {
+  using node = new TestNode();
+  const simulated = createSimulatedVolumes(readingClient({}));
+  node.volumes = { ...simulated, release: (uid) => node.platform.timers.sleep(uid === "p" ? 5_000 : 0) };
+  node.restartKubelet();
+  node.put(podOf("p", { volumes: [{ name: "v", csi: { driver: "d" } }] }));
+  node.put(podOf("driver", { priority: 2_000_001_000 }));
+  await node.pass(1_000);
+  node.agent.shutdown.set({ regularMs: 20_000, criticalMs: 10_000 }, () => {});
+  await node.pass(4_000);
+  deepEqual([await node.running("p"), await node.running("driver")], [[], ["c"]]);
+  await node.pass(2_000);
+  deepEqual(await node.running("driver"), []);
+});
+
+Deno.test("a static pod runs on when something else marks its mirror pod as failed", async () => {
+  using node = new TestNode();
+  const pod = podOf("p");
+  const metadata = { ...pod.metadata, annotations: { "kubernetes.io/config.source": "file" } };
+  node.agent.staticPodsChanged([{ ...pod, metadata }]);
+  await node.pass(1_000);
+  const annotations = { ...metadata.annotations, [mirrorAnnotation]: "p" };
+  node.put({ ...pod, metadata: { ...metadata, uid: "mirror", annotations }, status: { phase: "Failed" } });
+  await node.pass(5_000);
+  deepEqual([await node.running("p"), node.pods.has("p")], [["c"], false]);
+});
+
+/** Returns when a container that serves from `startMs` on is ready, or is first restarted, under real probes. */
+async function probedTimes(probes: object, startMs: number): Promise<{ readyMs: number; killedMs?: number }> {
+  using node = new TestNode();
+  const { clock } = node.platform;
+  const zeroMs = clock.monotonic();
+  const elapsedMs = () => Math.round((clock.monotonic() - zeroMs) / 1000) * 1000;
+  const times: { readyMs: number; killedMs?: number } = { readyMs: Infinity };
+  node.accepts = () => times.killedMs === undefined && elapsedMs() >= startMs;
+  node.runtime.onStart = ({ attempt }) => attempt === 1 && (times.killedMs = elapsedMs());
+  node.onStatus = () => containerOf(node)?.ready && (times.readyMs = Math.min(times.readyMs, elapsedMs()));
+  node.put(podOf("p", { containers: [{ name: "c", image: "i", ...probes }] }));
+  await node.pass(60_000);
+  return times;
+}
+
+Deno.test("a simulated container is ready, or is restarted, when real probes would make it so", async () => {
+  const probes: Probe[] = [{ tcpSocket }, { tcpSocket, initialDelaySeconds: 5 }, {
+    tcpSocket,
+    initialDelaySeconds: 8,
+    periodSeconds: 4,
+  }];
+  for (const startMs of [0, 7_000, 25_000, 33_000]) {
+    for (const readinessProbe of probes) {
+      for (const other of probes.flatMap((probe) => [{ startupProbe: probe }, { livenessProbe: probe }])) {
+        const container = { name: "c", readinessProbe, ...other };
+        const pod = {
+          metadata: { annotations: { "sauropod.dev/start-time": `${startMs}ms` } },
+          spec: { containers: [container] },
+        };
+        const { readyMs, killedMs } = await probedTimes(container, startMs);
+        const simulated = [simulatedReadyAfterMs(pod, "c"), simulatedProbeKill(pod, "c")?.afterMs];
+        deepEqual(simulated, [readyMs, killedMs], JSON.stringify(pod));
+      }
+    }
+  }
+});
