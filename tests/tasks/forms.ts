@@ -32,6 +32,10 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:counters": { args: ["--faults", "0"], prints: /Usage: deno task soak:counters/, exitCodes: [2] },
   "soak:scheduling": oneSeed,
   "soak:pods": oneSeed,
+  "soak:pod-life": { args: ["1", "2"], prints: /^0 of 2 lives of pods differ/m },
+  // The shortest run of this task takes half a minute, so it is only loaded.
+  "soak:pod-life-real": onlyLoaded,
+  "soak:service-flows": { args: ["--filter", "userspace"], env: { SERVICE_SEEDS: "1" }, prints: passed },
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,
   "soak:federation-users": oneSeed,

@@ -1,5 +1,5 @@
 /**
- * Which pods Kubernetes's kubelet admits, and which it preempts for them. It follows `Admit` in
+ * The model of the pods that Kubernetes's kubelet admits, and of those that it preempts. It follows `Admit` in
  * pkg/kubelet/lifecycle/predicate.go and pkg/kubelet/preemption/preemption.go.
  */
 
@@ -28,12 +28,12 @@ export interface AdmittingNode {
   readonly isTainted: boolean;
 }
 
-export type Verdict = { readonly reason: string } | { readonly victims: readonly Applicant[] };
+export type AdmissionDecision = { readonly reason: string } | { readonly victims: readonly Applicant[] };
 type Shortage = readonly (readonly [keyof Amounts, number])[];
 
 const criticalPriority = 2_000_000_000;
 
-export function admit(node: AdmittingNode, running: readonly Applicant[], pod: Applicant): Verdict {
+export function admit(node: AdmittingNode, running: readonly Applicant[], pod: Applicant): AdmissionDecision {
   if ((pod.osLabel ?? "linux") !== "linux") return { reason: "PodOSSelectorNodeLabelDoesNotMatch" };
   if ((pod.os ?? "linux") !== "linux") return { reason: "PodOSNotSupported" };
   const shortage: Shortage = resourceNames.flatMap((name) => {
@@ -80,7 +80,8 @@ function choose(candidates: readonly Applicant[], shortage: Shortage): Applicant
   const distance = (pod: Applicant) =>
     shortage.reduce((sum, [name, amount]) => sum + (Math.max(0, amount - amountOf(pod, name)) / amount) ** 2, 0);
   const [best, ...others] = candidates.toSorted((a, b) =>
-    distance(a) - distance(b) || amountOf(a, "memory") - amountOf(b, "memory") || amountOf(a, "cpu") - amountOf(b, "cpu")
+    distance(a) - distance(b) || amountOf(a, "memory") - amountOf(b, "memory") ||
+    amountOf(a, "cpu") - amountOf(b, "cpu")
   );
   return best === undefined || shortage.length === 0 ? [] : [best, ...choose(others, remaining(shortage, [best]))];
 }

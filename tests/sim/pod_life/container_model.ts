@@ -1,4 +1,4 @@
-/** What Kubernetes knows of one container of a pod: its latest instance, its probes and its back-off. */
+/** The model of one container of a pod: its latest instance, its probes and its back-off. */
 import { ProbeModel } from "./probe_model.ts";
 import { type ContainerStory, type ProbeKind, probeKinds, type RestartPolicy } from "./story.ts";
 

@@ -28,7 +28,9 @@ export function judge(story: PodStory, record: readonly Entry[], slackMs: number
     if (entry.type === "status") reported = fieldsOf(entry.status);
     model.apply(entry);
     windows = advance(windows, model.nextActions(), atMs);
-    const wrong = Object.entries(model.status()).filter(([field, value]) => reported[field] !== value).map(([it]) => it);
+    const wrong = Object.entries(model.status()).filter(([field, value]) => reported[field] !== value).map(([it]) =>
+      it
+    );
     for (const field of wrongSinceMs.keys()) if (!wrong.includes(field)) wrongSinceMs.delete(field);
     for (const field of wrong) if (!wrongSinceMs.has(field)) wrongSinceMs.set(field, atMs);
   }
@@ -41,17 +43,21 @@ function isAction(entry: Entry): entry is Entry & Action {
 
 /** An action that is already due keeps the time at which it became so. */
 function advance(old: Map<string, Window>, next: Map<string, Window>, atMs: number): Map<string, Window> {
-  return new Map(next.entries().map(([action, { fromMs, byMs }]) => {
-    const dueMs = Math.min(atMs, old.get(action)?.byMs ?? atMs);
-    return [action, { fromMs, byMs: Math.max(byMs, dueMs) }];
-  }));
+  return new Map(
+    next.entries().map(([action, { fromMs, byMs }]) => {
+      const dueMs = Math.min(atMs, old.get(action)?.byMs ?? atMs);
+      return [action, { fromMs, byMs: Math.max(byMs, dueMs) }];
+    }),
+  );
 }
 
 function findOverdue(model: PodModel, windows: Map<string, Window>, beforeMs: number): string | null {
   for (const [action, { byMs }] of windows) if (byMs < beforeMs) return `at ${byMs} ms there is no ${action}`;
   for (const { story, probes } of model.containers) {
     for (const [kind, probe] of probes) {
-      if (probe.dueMs() < beforeMs) return `at ${probe.dueMs()} ms there is no ${kind} probe of ${story.name}`;
+      if (probe.dueMs() < beforeMs) {
+        return `at ${probe.dueMs()} ms there is no start or end of a ${kind} probe of ${story.name}`;
+      }
     }
   }
   return null;
@@ -59,9 +65,12 @@ function findOverdue(model: PodModel, windows: Map<string, Window>, beforeMs: nu
 
 function checkAction(model: PodModel, windows: Map<string, Window>, entry: Entry & Action, slackMs: number) {
   const { atMs } = entry;
+  // The kubelet may have decided on a probe or a start just before the pod began to end.
+  const isRace = atMs <= model.endingMs + slackMs;
+  if (isRace && entry.type === "start") return null;
   if (entry.type === "probe") {
     const isAllowed = model.container(entry.name).probes.get(entry.kind)?.begin(atMs);
-    return isAllowed ? null : `at ${atMs} ms there is an unexpected ${entry.kind} probe of ${entry.name}`;
+    return isAllowed || isRace ? null : `at ${atMs} ms there is an unexpected ${entry.kind} probe of ${entry.name}`;
   }
   const action = entry.type === "sandbox" ? entry.type : `${entry.type} ${entry.name}`;
   const kill = entry.type === "stop" ? model.container(entry.name).kill : null;

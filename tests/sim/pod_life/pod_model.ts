@@ -1,5 +1,5 @@
 /**
- * What Kubernetes's kubelet does next with a pod, and which status it reports. It follows `computePodActions`,
+ * The model of the next actions of Kubernetes's kubelet for a pod, and of its status. It follows `computePodActions`,
  * `computeInitContainerActions` and `killContainer` in pkg/kubelet/kuberuntime, `getPhase` in kubelet_pods.go, and
  * `SyncTerminatingPod` in kubelet.go, and shares no code with our kubelet. tests/README.md lists what it leaves open.
  */
@@ -19,11 +19,13 @@ const atOnce: Window = { fromMs: 0, byMs: 0 };
 
 export class PodModel {
   readonly containers: readonly ContainerModel[];
+  /** When the pod last got a reason to stop for good. */
+  endingMs = -Infinity;
   readonly #story: PodStory;
   readonly #inits: readonly ContainerModel[];
   readonly #mains: readonly ContainerModel[];
   #sandboxes = 0;
-  #hasSandbox = false;
+  #sandbox: "none" | "starting" | "ready" = "none";
   /** The number of init containers that have completed, or as sidecars started, in this sandbox. */
   #initialized = 0;
   #ending: Ending | null = null;
@@ -45,11 +47,6 @@ export class PodModel {
     return found;
   }
 
-  /** Whether the pod should have stopped, but has not. */
-  get isEnding(): boolean {
-    return this.#ending !== null && this.#isAnyRunning;
-  }
-
   get #isAnyRunning(): boolean {
     return this.containers.some((each) => each.isRunning);
   }
@@ -58,17 +55,19 @@ export class PodModel {
     const { atMs } = entry;
     if ("name" in entry) this.#applyToContainer(this.container(entry.name), entry);
     else if (entry.type === "sandbox") {
-      if (this.#sandboxes++ === 0) this.containers.forEach(({ probes }) => probes.forEach((it) => it.startTicker(atMs)));
-      else this.#inits.forEach((each) => each.purge(atMs));
-      this.#hasSandbox = true;
+      if (this.#sandboxes++ > 0) this.#inits.forEach((each) => each.purge(atMs));
+      this.#sandbox = "starting";
       this.#initialized = 0;
-    } else if (entry.type === "sandboxLost") this.#loseSandbox(atMs);
+    } else if (entry.type === "sandboxReady") this.#sandbox = "ready";
+    else if (entry.type === "sandboxLost") this.#loseSandbox(atMs);
     else if (entry.type === "delete") this.#end("delete", entry.graceSeconds, atMs);
     else if (entry.type === "deadline") this.#end("deadline", this.#story.terminationGracePeriodSeconds, atMs);
     else if (entry.type === "shutdown") {
       this.#end("shutdown", Math.min(entry.graceSeconds, this.#story.terminationGracePeriodSeconds), atMs);
     }
-    if (this.#ending === null && this.#hasSandbox) this.#sync(atMs);
+    if (this.#ending === null && this.#sandbox === "ready") this.#sync(atMs);
+    // A start that was under way when the pod began to end is killed too.
+    if (this.#ending !== null && entry.type === "start") this.#killLateStart(this.container(entry.name), atMs);
     if (this.containers.every(({ kill }) => kill === null)) this.#isStatusStale = false;
   }
 
@@ -79,7 +78,8 @@ export class PodModel {
       if (each.kill !== null && !each.kill.isSignalled) actions.set(...this.#nextStepOfKill(each, each.kill));
     }
     if (this.#ending !== null) return actions;
-    if (!this.#hasSandbox) return this.#isAnyRunning ? actions : actions.set("sandbox", atOnce);
+    if (this.#sandbox === "none" && !this.#isAnyRunning) return actions.set("sandbox", atOnce);
+    if (this.#sandbox !== "ready") return actions;
     const isBlocked = this.containers.some(({ kill }) => kill !== null);
     for (const each of this.containers.filter((each) => this.#needsStart(each))) {
       const { fromMs, byMs } = each.restartWindow;
@@ -128,7 +128,7 @@ export class PodModel {
     else if (entry.type === "stop" && kill !== null) kill.isSignalled = true;
     else if (entry.type === "exit") {
       // In a new sandbox, the sync of the kill starts only the first init container.
-      const isSameSync = kill?.restarts === true && !(kill.isOfPod && this.#inits.length > 0);
+      const isSameSync = kill?.restarts === true && (this.#sandbox === "ready" || this.#inits.length === 0);
       container.exit(entry.code, isSameSync, entry.atMs);
       this.#isStatusStale = true;
     } else if (entry.type === "probeEnd") {
@@ -140,6 +140,9 @@ export class PodModel {
 
   #sync(atMs: number): void {
     const graceSeconds = this.#story.terminationGracePeriodSeconds;
+    // The latest container in the sandbox decides, so a sidecar that has ended holds up a successor that has not begun.
+    const latest = this.containers.findLastIndex(({ sandbox }) => sandbox === this.#sandboxes);
+    if (latest < this.#inits.length) this.#initialized = Math.max(0, latest);
     for (const each of this.#inits.slice(this.#initialized)) {
       if (each.sandbox !== this.#sandboxes) break;
       const isInit = each.story.role === "init";
@@ -157,8 +160,9 @@ export class PodModel {
     for (const each of this.containers) {
       if (!each.isRunning || each.kill !== null || each.story.role === "init") continue;
       const probe = each.failedProbe?.story;
-      if (each.hasOldImage && (each.story.role === "main" || each.isStarted)) this.#kill(each, graceSeconds, true, atMs);
-      else if (probe !== undefined) {
+      if (each.hasOldImage && (each.story.role === "main" || each.isStarted)) {
+        this.#kill(each, graceSeconds, true, atMs);
+      } else if (probe !== undefined) {
         this.#kill(each, probe.terminationGracePeriodSeconds ?? graceSeconds, each.policy !== "Never", atMs);
       }
     }
@@ -174,8 +178,8 @@ export class PodModel {
   }
 
   #loseSandbox(atMs: number): void {
-    if (this.#ending !== null || !this.#hasSandbox) return;
-    this.#hasSandbox = false;
+    if (this.#ending !== null || this.#sandbox !== "ready") return;
+    this.#sandbox = "none";
     const graceSeconds = this.#story.terminationGracePeriodSeconds;
     if (this.#story.restartPolicy === "Never") this.#end("done", graceSeconds, atMs);
     else this.#killPod(graceSeconds, true, atMs);
@@ -187,6 +191,7 @@ export class PodModel {
     const hidesSuccess = ending === "shutdown" && this.#mains.some((each) => each.exitCode === 0 && each.restarts);
     this.#isOutcomeOpen = this.#ending !== null || hidesSuccess;
     this.#ending = ending;
+    this.endingMs = atMs;
     // A terminating pod gets at least a second (`calculateEffectiveGracePeriod`); one that is done is not terminating yet.
     this.#killPod(ending === "done" ? graceSeconds : Math.max(1, graceSeconds), false, atMs);
     for (const { probes } of this.containers) {
@@ -206,6 +211,12 @@ export class PodModel {
     }
   }
 
+  #killLateStart(container: ContainerModel, atMs: number): void {
+    for (const probe of container.probes.values()) probe.close();
+    container.kill = { ...killOf(container, 1, false, atMs), mayBeLate: true };
+    this.#isOutcomeOpen = true;
+  }
+
   #kill(container: ContainerModel, graceSeconds: number, restarts: boolean, atMs: number): void {
     const mayBeLate = this.containers.some(({ kill }) => kill !== null);
     container.kill = { ...killOf(container, graceSeconds, restarts, atMs), mayBeLate };
@@ -217,7 +228,8 @@ export class PodModel {
     const after = (fromMs: number) => ({ fromMs, byMs: kill.mayBeLate ? Infinity : fromMs });
     if (kill.hook === "due") return [`preStop ${name}`, after(0)];
     const later = this.containers.slice(this.containers.indexOf(container) + 1);
-    const waitsForTurn = kill.isOfPod && role === "sidecar" && later.some((it) => it.isRunning && it.story.role !== "init");
+    const waitsForTurn = kill.isOfPod && role === "sidecar" &&
+      later.some((it) => it.isRunning && it.story.role !== "init");
     return [`stop ${name}`, after(kill.hook === "running" || waitsForTurn ? kill.endsMs : 0)];
   }
 }

@@ -1,4 +1,4 @@
-/** When Kubernetes runs one probe of one container, and what it concludes (pkg/kubelet/prober: worker.go, prober.go). */
+/** The model of the times and the conclusion of one probe of one container (pkg/kubelet/prober: worker.go, prober.go). */
 import type { Outcome, ProbeKind, ProbeStory } from "./story.ts";
 
 /** A probe that cannot be run is tried this often in a row (`maxProbeRetries`). */
@@ -10,13 +10,18 @@ export class ProbeModel {
   readonly story: ProbeStory;
   readonly #kind: ProbeKind;
   readonly #slackMs: number;
-  /** The worker's ticker began at this time. It belongs to the pod, so it runs on when the container restarts. */
-  #tickerMs = 0;
+  /**
+   * The time of one tick of the worker's ticker. That of a liveness or startup probe begins before the sandbox and the
+   * image pulls, which take other times in Kubernetes than here. So an instance's first probe tells its phase.
+   */
+  #tickerMs: number | null = null;
+  #containerStartMs = 0;
   #opensMs = Infinity;
   #triggeredMs: number | null = null;
   #beganMs = -Infinity;
   #endedMs = -Infinity;
   #isUnderWay = false;
+  #timeoutMs = 0;
   #errors = 0;
   /** The run of equal results also outlasts an instance. */
   #lastPassed: boolean | null = null;
@@ -28,18 +33,13 @@ export class ProbeModel {
     this.#slackMs = slackMs;
   }
 
-  /** The kubelet adds a pod's probe workers just before it creates the first sandbox (`SyncPod` in kubelet.go). */
-  startTicker(atMs: number): void {
-    this.#tickerMs = atMs;
-  }
-
   /** Lets probes run. The sync that finds a container started triggers its readiness probe, which resets that ticker. */
   open(containerStartMs: number, atMs: number): void {
     if (this.story.hasUnknownPort) return;
     this.#opensMs = Math.max(atMs, containerStartMs + this.story.initialDelaySeconds * 1000);
-    if (this.#kind !== "readiness") return;
-    this.#tickerMs = atMs;
-    if (this.#opensMs === atMs) this.#triggeredMs = atMs;
+    this.#containerStartMs = containerStartMs;
+    this.#tickerMs = this.#kind === "readiness" ? atMs : null;
+    if (this.#kind === "readiness" && this.#opensMs === atMs) this.#triggeredMs = atMs;
   }
 
   /** Ends the probing of an instance. A probe under way has no result. */
@@ -51,10 +51,12 @@ export class ProbeModel {
     this.#errors = 0;
   }
 
-  /** Returns the time by which the next probe begins. */
+  /** Returns the time by which the probe under way ends, or else the next begins. */
   dueMs(): number {
-    if (this.#opensMs === Infinity || this.#isUnderWay) return Infinity;
+    if (this.#opensMs === Infinity) return Infinity;
+    if (this.#isUnderWay) return this.#timeoutMs;
     if (this.#errors > 0) return this.#endedMs;
+    if (this.#tickerMs === null) return this.#opensMs + this.story.periodSeconds * 1000;
     // A ticker keeps one tick that passes during a probe.
     const tickMs = this.#tickAfter(Math.max(this.#beganMs, this.#opensMs) + this.#slackMs);
     return this.#triggeredMs ?? Math.max(tickMs, this.#endedMs);
@@ -64,6 +66,9 @@ export class ProbeModel {
   begin(atMs: number): boolean {
     const slackMs = this.#slackMs;
     if (this.#isUnderWay || atMs < this.#opensMs - slackMs) return false;
+    // Nothing but chance lets a tick coincide with the start of a container.
+    if (this.#tickerMs === null && atMs < this.#containerStartMs + slackMs) return false;
+    this.#tickerMs ??= atMs;
     const isRetry = this.#errors > 0;
     const tickMs = this.#tickAfter(Math.max(this.#beganMs, atMs - slackMs));
     const missedTick = this.#tickAfter(this.#beganMs) <= atMs && atMs <= this.#endedMs + slackMs;
@@ -71,6 +76,7 @@ export class ProbeModel {
     if (!isRetry) this.#beganMs = atMs;
     this.#triggeredMs = null;
     this.#isUnderWay = true;
+    this.#timeoutMs = atMs + this.story.timeoutSeconds * 1000;
     return isAllowed;
   }
 
@@ -92,6 +98,7 @@ export class ProbeModel {
 
   #tickAfter(ms: number): number {
     const periodMs = this.story.periodSeconds * 1000;
-    return this.#tickerMs + (Math.floor((ms - this.#tickerMs) / periodMs) + 1) * periodMs;
+    const tickerMs = this.#tickerMs ?? 0;
+    return tickerMs + (Math.floor((ms - tickerMs) / periodMs) + 1) * periodMs;
   }
 }

@@ -1,4 +1,4 @@
-/** A generated pod, what its containers do, and the record of its life that the model judges. */
+/** The types of a generated pod, what its containers do, and the record of its life that the model judges. */
 import type { PodStatus } from "../../../api/gen/types.ts";
 
 export type RestartPolicy = "Always" | "OnFailure" | "Never";
@@ -59,6 +59,9 @@ export interface PodStory {
   /** The incidents are sorted by time. */
   readonly incidents: readonly (Incident & { readonly atMs: number })[];
   readonly lastsMs: number;
+  /** How long a simulated runtime takes to create a sandbox, and to return a list. */
+  readonly sandboxMs: number;
+  readonly listMs: number;
 }
 
 /** A call of the kubelet to its runtime, which the model must have predicted. */
@@ -68,14 +71,14 @@ export type Action =
   | { readonly type: "stop"; readonly name: string; readonly graceMs: number }
   | { readonly type: "probe"; readonly name: string; readonly kind: ProbeKind };
 
-export type Happening =
+export type PodEvent =
   | Action
   | Incident
   | { readonly type: "exit"; readonly name: string; readonly code: number }
   | { readonly type: "preStopEnd"; readonly name: string }
   | { readonly type: "probeEnd"; readonly name: string; readonly kind: ProbeKind; readonly outcome: Outcome }
   | { readonly type: "status"; readonly status: PodStatus }
-  | { readonly type: "end" };
+  | { readonly type: "sandboxReady" | "end" };
 
 /** The time counts from the pod's arrival at the kubelet. */
-export type Entry = Happening & { readonly atMs: number };
+export type Entry = PodEvent & { readonly atMs: number };

@@ -1,5 +1,5 @@
 /**
- * Where kube-proxy sends a new flow, and which open flows it leaves alone. It follows endpointslicecache.go, topology.go
+ * The model of kube-proxy's choices for new flows, and for open ones. It follows endpointslicecache.go, topology.go
  * and conntrack/cleanup.go in pkg/proxy, and shares no code with our proxy.
  */
 
