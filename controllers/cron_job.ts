@@ -22,7 +22,13 @@ export function cronJobController({ cronJobs, jobs }: Informers, clock: Clock): 
         added: (cronJob) => enqueue(keyOf(cronJob)),
         updated: (old, cronJob) => enqueue(keyOf(cronJob), delayAfterUpdateMs(old, cronJob, clock.now())),
       });
-      onLatestState(jobs, enqueueFor, enqueueFor);
+      onLatestState(jobs, enqueueFor, (job) => {
+        enqueueFor(job);
+        // An orphaned Job may still be listed as active.
+        for (const cronJob of cronJobs.byIndex(index.namespace, job.metadata?.namespace ?? "")) {
+          if (cronJob.status?.active?.some(({ name }) => name === job.metadata?.name)) enqueue(keyOf(cronJob));
+        }
+      });
     },
     async sync(key, context) {
       const cronJob = cronJobs.get(key);

@@ -27,7 +27,7 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const { cronJob, jobs } = view;
   const actions: Action[] = [];
   const surplus = surplusHistory(cronJob, jobs, now);
-  const known = statusFromJobs(cronJob, jobs, surplus, actions, now);
+  const known = statusFromJobs(view, surplus, actions, now);
   const start = cronJob.metadata?.deletionTimestamp === undefined
     ? startDue({ ...cronJob, status: known }, view, now)
     : { actions: [] };
@@ -58,8 +58,7 @@ export function delayAfterUpdateMs(old: Readonly<CronJob>, cronJob: Readonly<Cro
 
 /** Computes the status from the existing Jobs. Appends events to `actions`, except for the `surplus` Jobs. */
 function statusFromJobs(
-  cronJob: Readonly<CronJob>,
-  jobs: readonly Readonly<Job>[],
+  { cronJob, jobs, isTaken }: CronJobView,
   surplus: readonly Readonly<Job>[],
   actions: Action[],
   now: number,
@@ -78,7 +77,9 @@ function statusFromJobs(
   for (const reference of before) {
     const job = byUid.get(reference.uid ?? "");
     const end = job === undefined ? undefined : endOf(job);
-    if (job === undefined) recordEvent("Normal", "MissingJob", `Active job went missing: ${reference.name}`);
+    // As upstream, a Job that has been orphaned stays active for as long as it exists.
+    if (job === undefined && isTaken(reference.name ?? "")) active.push(reference);
+    else if (job === undefined) recordEvent("Normal", "MissingJob", `Active job went missing: ${reference.name}`);
     else if (end === undefined) active.push(reference);
     else if (!surplus.includes(job)) {
       recordEvent("Normal", "SawCompletedJob", `Saw completed job: ${reference.name}, condition: ${end}`);

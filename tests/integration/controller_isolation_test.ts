@@ -1,6 +1,6 @@
 /** These tests check that an object which is refused, held or terminating does not hold up the controllers' other work. */
 import assert from "node:assert/strict";
-import type { EndpointSlice, Job, Pod } from "../../api/gen/types.ts";
+import type { CronJob, EndpointSlice, Job, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as r from "../../api/resources.ts";
 import { web, World } from "./controllers_world.ts";
@@ -122,6 +122,22 @@ Deno.test("a CronJob starts its next Job although an old one cannot be deleted",
     status?.completionTime === undefined ? "running" : "done"
   );
   assert.deepEqual(jobs, ["running", "done"]);
+});
+
+Deno.test("a CronJob keeps an orphaned Job among its active ones until that is deleted", async () => {
+  await using world = await World.begin();
+  await make(world, r.cronJobs, "cron", { spec: { schedule: "0 0 1 7 *", jobTemplate: { spec: jobSpec } } });
+  await change(world, r.cronJobs, "cron", { status: { lastScheduleTime: "2020-07-01T00:00:00Z" } }, "status");
+  await world.pass(500);
+  const [job = ""] = await names(world, r.jobs);
+  const active = async () => (await world.list<CronJob>(r.cronJobs))[0]?.status?.active?.map(({ name }) => name);
+  await change(world, r.jobs, job, { metadata: { ownerReferences: null } });
+  await change(world, r.cronJobs, "cron", { metadata: { labels: { changed: "yes" } } });
+  await world.pass(500);
+  assert.deepEqual(await active(), [job]);
+  await world.client.delete(r.jobs, job, "default");
+  await world.pass(500);
+  assert.equal(await active(), undefined);
 });
 
 Deno.test("a Parallel StatefulSet creates its other pods although one is refused", async () => {
