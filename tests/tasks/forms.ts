@@ -27,6 +27,10 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "sim": oneSeed,
   "soak": { args: ["--seeds", "1", "--processes", "1"], prints: passed },
   "soak:controllers": oneSeed,
+  "soak:stories": {
+    args: ["--plays", "0", "--answers", "tests/differential/controllers/stories/recorded.json", "1"],
+    prints: passed,
+  },
   "soak:failover": oneSeed,
   // The shortest run of this task starts a whole cluster, so it is only loaded, and refuses an argument.
   "soak:counters": { args: ["--faults", "0"], prints: /Usage: deno task soak:counters/, exitCodes: [2] },

@@ -174,8 +174,8 @@ export async function compareLostNodes({ only, target }: SuiteOptions): Promise<
   if (waves.flat().length === 0) return [];
   await using stack = new AsyncDisposableStack();
   const clusters = [
-    await startTheirCluster(target, stack, graceMs),
-    await startOurCluster(stack.use(await startSauropod(target)), featuresOf(target), stack, graceMs),
+    await startTheirCluster(target, stack, { nodeGraceMs: graceMs }),
+    await startOurCluster(stack.use(await startSauropod(target)), featuresOf(target), stack, { nodeGraceMs: graceMs }),
   ] as const;
   for (const cluster of clusters) stack.use(sendHeartbeats(cluster));
   const results: Result[] = [];

@@ -1,15 +1,16 @@
-import type { Pod } from "../../../api/gen/types.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
 import { getPath, text } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { controllerOf } from "../../../api/pods.ts";
-import { events, pods, preferred, type ResourceInfo } from "../../../api/resources.ts";
+import { controllerOf, podCondition } from "../../../api/pods.ts";
+import { events, nodes, pods, preferred, type ResourceInfo } from "../../../api/resources.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { isServed } from "../../../api/versions/apis.ts";
 import { must } from "../../../base/assert.ts";
 import { atLeast, createInformer, type Informer, type InformerDeps, type RestClient } from "../../../client/mod.ts";
+import type { Clock } from "../../../platform/mod.ts";
 
 const comparedKinds = `CertificateSigningRequest ClusterRole ConfigMap ControllerRevision CronJob DaemonSet
-  Deployment DeviceClass Endpoints EndpointSlice HorizontalPodAutoscaler Job Namespace Node PersistentVolume
+  Deployment DeviceClass Endpoints EndpointSlice HorizontalPodAutoscaler Job Namespace PersistentVolume
   PersistentVolumeClaim PodDisruptionBudget ReplicaSet ReplicationController ResourceClaim ResourceQuota ResourceSlice
   Secret Service ServiceAccount ServiceCIDR StatefulSet StorageClass VolumeAttachment VolumeAttributesClass`.split(
   /\s+/,
@@ -27,13 +28,25 @@ export class Scope {
   readonly events = new Map<string, KubeObject>();
   /** Template hashes, which the two sides compute differently, and their placeholders in order of appearance. */
   readonly hashes = new Map<string, string>();
+  /** Each pod that has had the condition DisruptionTarget, by UID, as it was when it got its first. */
+  readonly disrupted = new Map<string, Readonly<Pod>>();
   readonly #revisions = new Map<string, number>();
+  readonly #clock: Clock;
+  /** The monotonic time of the last change of an object, and of the last new Event. */
   changedAt = 0;
+  announcedAt = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   set(kind: string, object: Readonly<KubeObject>): void {
     const { managedFields: _, ...metadata } = object.metadata ?? {};
     this.objects.set(`${kind}/${metadata.name}`, { ...object, kind, metadata });
-    this.changedAt = performance.now();
+    this.changedAt = this.#clock.monotonic();
+    if (kind === "Pod" && podCondition(object as Pod, "DisruptionTarget")?.status === "True") {
+      this.disrupted.getOrInsert(metadata.uid ?? "", object as Pod);
+    }
     const owner = controllerOf(metadata)?.name;
     if (owner === undefined || (kind !== "ReplicaSet" && kind !== "ControllerRevision")) return;
     const hash = text(text(metadata.name).split("-").at(-1));
@@ -44,12 +57,12 @@ export class Scope {
 
   delete(kind: string, { metadata }: Readonly<KubeObject>): void {
     this.objects.delete(`${kind}/${metadata?.name}`);
-    this.changedAt = performance.now();
+    this.changedAt = this.#clock.monotonic();
   }
 
   addEvent(event: Readonly<KubeObject>): void {
     const key = [getPath(event, "involvedObject", "name"), getPath(event, "reason"), getPath(event, "message")].join();
-    if (!this.events.has(key)) this.changedAt = performance.now();
+    if (!this.events.has(key)) this.announcedAt = this.#clock.monotonic();
     this.events.set(key, event);
   }
 }
@@ -57,11 +70,16 @@ export class Scope {
 /** Watches a cluster and sorts its objects by scenario: by namespace, or by the namespace that begins their name. */
 export class Observer implements Disposable {
   readonly pods: Informer<Pod>;
+  readonly nodes: Informer<Node>;
   readonly synced: Promise<unknown>;
   readonly #informers = new Map<string, Informer<KubeObject>>();
   readonly #scopes = new Map<string, Scope>();
+  readonly #clock: Clock;
 
   constructor(client: RestClient, features: Features, deps: InformerDeps) {
+    this.#clock = deps.clock;
+    this.nodes = createInformer<Node>(client, nodes, {}, deps);
+    this.#follow("Node", this.nodes);
     this.pods = createInformer<Pod>(client, pods, {}, deps);
     this.#follow("Pod", this.pods);
     for (const info of comparedKinds.map(infoOf).filter((each) => isServed(features, each))) {
@@ -81,7 +99,7 @@ export class Observer implements Disposable {
   }
 
   scope(namespace: string): Scope {
-    const scope = this.#scopes.get(namespace) ?? new Scope();
+    const scope = this.#scopes.get(namespace) ?? new Scope(this.#clock);
     this.#scopes.set(namespace, scope);
     return scope;
   }

@@ -12,7 +12,7 @@ import { infoOf } from "./observer.ts";
 import { contains, create, has, matchesKey, type Scenario, settle, type Step, type Target } from "./scenario.ts";
 import { compareSnapshots, type Snapshot, snapshotOf } from "./snapshot.ts";
 
-type Wait = Extract<Step, { expectations: unknown }>;
+export type Wait = Extract<Step, { expectations: unknown }>;
 
 export interface Play {
   readonly group: string;
@@ -116,12 +116,13 @@ async function converge(run: Play, { verb, expectations }: Wait, forMs: number):
     if (verb === "pause") return unmet;
     return [...unmet, ...withoutRaces(run, compareSnapshots(their, our))];
   }
-  const startedAt = performance.now();
+  const { clock } = run.clusters[0].platform;
+  const startedAt = clock.monotonic();
   let comparedAt = -1;
   let differences: Difference[] = [];
   const isAlike = await until(() => {
-    const changedAt = Math.max(startedAt, theirs.changedAt, ours.changedAt);
-    if (changedAt === comparedAt || performance.now() < changedAt + forMs) return false;
+    const changedAt = Math.max(startedAt, theirs.changedAt, theirs.announcedAt, ours.changedAt, ours.announcedAt);
+    if (changedAt === comparedAt || clock.monotonic() < changedAt + forMs) return false;
     comparedAt = changedAt;
     return isExplained(run, differences = compare());
   }, run.patienceMs);
@@ -129,7 +130,11 @@ async function converge(run: Play, { verb, expectations }: Wait, forMs: number):
 }
 
 /** @returns the outcome of each request */
-async function take(step: Exclude<Step, Wait>, cluster: Cluster, run: Play): Promise<string[]> {
+export async function take(
+  step: Exclude<Step, Wait>,
+  cluster: Cluster,
+  run: Pick<Play, "namespace" | "patienceMs">,
+): Promise<string[]> {
   const { namespace, patienceMs } = run;
   const { objects } = cluster.observer.scope(namespace);
   const created = new Map<string, unknown>();
@@ -145,7 +150,8 @@ async function take(step: Exclude<Step, Wait>, cluster: Cluster, run: Play): Pro
     const { code, body } = await cluster.server.send(request);
     // Or the next step could settle on the state before this one.
     const version = text(getPath(body, "metadata", "resourceVersion"));
-    if (version !== "") await until(() => cluster.observer.hasSeen(kind, version), patienceMs);
+    const options = { timeoutMs: patienceMs, intervalMs: pollMs };
+    if (version !== "") await poll(cluster.platform, options, () => cluster.observer.hasSeen(kind, version));
     outcomes.push(code < 400 ? "ok" : step.verb === "evict" ? `${code}` : `failed: ${getPath(body, "message")}`);
     return body;
   }
