@@ -75,7 +75,9 @@ export interface Comparison {
 }
 
 /** A tie excuses only the lines on which Kubernetes differs from itself. @param theirs at least one outcome */
-export function judge(ours: Outcome, theirs: readonly Outcome[]): Comparison {
+export function judge(ourOutcome: Outcome, theirOutcomes: readonly Outcome[]): Comparison {
+  const ours = withoutKnownDifferences(ourOutcome);
+  const theirs = theirOutcomes.map(withoutKnownDifferences);
   if (theirs.some((outcome) => outcome.join("\n") === ours.join("\n"))) return { kind: "alike", lines: [] };
   const ever = new Set(theirs.flat());
   const always = [...ever].filter((line) => theirs.every((outcome) => outcome.includes(line)));
@@ -87,6 +89,14 @@ export function judge(ours: Outcome, theirs: readonly Outcome[]): Comparison {
     kind: isTie ? "tie" : "different",
     lines: [...missing.map((line) => `- ${line}`), ...surplus.map((line) => `+ ${line}`)],
   };
+}
+
+/** Leaves out the status and the revisions of a terminating StatefulSet, which docs/differences.md explains. */
+function withoutKnownDifferences(outcome: Outcome): Outcome {
+  const name = outcome.map((line) => /^StatefulSet\/(\S+) deletionTimestamp=/.exec(line)?.[1]).find(Boolean);
+  if (name === undefined) return outcome;
+  return outcome.filter((line) => !line.startsWith(`ControllerRevision/${name}-`))
+    .map((line) => subjectOf(line) === `StatefulSet/${name}` ? line.replace(/ status\.\S+/g, "") : line);
 }
 
 function subjectOf(line: string): string {
