@@ -39,7 +39,6 @@ Deno.test("a StorageVersionMigration encrypts a Secret that was stored plain; th
   });
   await assert.rejects(reopened, /Success condition cannot be set to false/);
   assert.equal(isInPhase(await client.get(info, "figs"), "Failed"), false);
-  const later = time.now() + 60_000;
-  time.now = () => later;
+  await world.pass(55_000);
   await world.until(async () => isInPhase(await client.get(info, "figs"), "Failed"), "given up");
 });
