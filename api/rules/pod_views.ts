@@ -70,9 +70,26 @@ function validateMemoryLimit(next: Container, old: Container | undefined, path: 
   return [forbidden(`${path}.limits[memory]`, `${text} RestartContainer`)];
 }
 
+function validateSameContainers(next: Pod, old: Pod): FieldError[] {
+  return (["containers", "initContainers"] as const).flatMap((list) => {
+    const now = next.spec?.[list] ?? [];
+    const before = old.spec?.[list] ?? [];
+    if (now.length !== before.length) {
+      return [forbidden(`spec.${list}`, `${list} may not be added or removed on resize`)];
+    }
+    return now.flatMap(({ name }, i) =>
+      name === before[i]?.name
+        ? []
+        : [forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`)]
+    );
+  });
+}
+
 function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
   const { requests, limits } = old.spec?.resources ?? {};
-  if ((requests ?? limits) !== undefined && !features.has("InPlacePodLevelResourcesVerticalScaling")) {
+  const isFixed = (requests ?? limits) !== undefined && !features.has("InPlacePodLevelResourcesVerticalScaling");
+  // An error that the stored pod has too is forgiven, so this one is raised only for another object.
+  if (isFixed && next !== old) {
     return [forbidden("[]", "pods with pod-level resources cannot be resized")];
   }
   const errors = [
@@ -83,6 +100,8 @@ function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
   if (podQosClass(next) !== qosClass) {
     errors.push(invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing"));
   }
+  const restructured = validateSameContainers(next, old);
+  if (restructured.length > 0) return [...errors, ...restructured];
   for (const list of ["containers", "initContainers"] as const) {
     for (const [i, container] of (next.spec?.[list] ?? []).entries()) {
       const before = old.spec?.[list]?.[i];
@@ -130,11 +149,14 @@ export function podSubresourceRules(features: Features): Record<"ephemeralcontai
       validate: (next, old) => validateEphemeral(next, old, features),
     },
     resize: {
-      prepare: (next, old) =>
+      prepare(next, old) {
+        // A pod with other containers is left as it is, for validation to refuse.
+        if (validateSameContainers(next, old).length > 0) return;
         keepAllBut(next, old, (spec, wanted) => {
           copyResources(spec.containers, wanted.containers);
           copyResources(spec.initContainers, wanted.initContainers);
-        }),
+        });
+      },
       validate: (next, old) => validateResize(next, old, features),
     },
   };

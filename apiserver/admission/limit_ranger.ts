@@ -20,8 +20,9 @@ export const limitRanger: AdmissionPluginDefinition = {
   name: "LimitRanger",
   takesPart: "by default",
   make: (objects) => ({
-    mutate({ operation, info, subresource, namespace, object }) {
+    mutate({ operation, info, subresource, namespace, object, old }) {
       if (info !== pods || !setsResources(operation, subresource) || object === null) return;
+      if (old?.metadata?.deletionTimestamp !== undefined) return;
       setDefaultLimits(limitRangesOf(objects, namespace), object);
     },
     validate({ operation, info, subresource, namespace, object, old }) {

@@ -47,6 +47,18 @@ function widgetDefinition(): Json {
   return { spec: { group: "decisions.example.com", scope: "Namespaced", names, versions } };
 }
 
+/** Kubernetes's cache of a built-in `paramKind` stops for good when its last policy is deleted, so one always stays. */
+function idlePolicy(kind: string): Call[] {
+  const path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic";
+  const policyName = `idle-${kind.toLowerCase()}`;
+  const resourceRules = [{ apiGroups: ["absent"], apiVersions: ["v1"], operations: ["*"], resources: ["*"] }];
+  const rules = { matchConstraints: { resourceRules }, validations: [{ expression: "true" }] };
+  return [
+    named(`${path}ies`, policyName, { spec: { paramKind: { apiVersion: "v1", kind }, ...rules } }),
+    named(`${path}ybindings`, policyName, { spec: { policyName, validationActions: ["Warn"] } }),
+  ];
+}
+
 /** Returns the cluster-scoped objects that all stories share, and that none of them changes. */
 export function sharedFixtures(hasDevices: boolean): Call[] {
   const selector = { matchLabels: { "example.com/aggregate": "true" } };
@@ -72,6 +84,7 @@ export function sharedFixtures(hasDevices: boolean): Call[] {
     named(`${storage}/storageclasses`, "gold", { provisioner: "a", allowVolumeExpansion: true }),
     named(`${storage}/storageclasses`, "fixed", { provisioner: "a" }),
     named(`${storage}/csidrivers`, "csi.example.com", { spec: { tokenRequests } }),
+    ...["ConfigMap", "Node"].flatMap(idlePolicy),
     named(`${rbac}/clusterroles`, "secret-reader", { rules: [rule("get", "secrets")] }),
     named(`${rbac}/clusterroles`, "aggregated", { aggregationRule: { clusterRoleSelectors: [selector] } }),
     named(`${rbac}/clusterrolebindings`, "wide", {

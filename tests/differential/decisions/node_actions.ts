@@ -1,4 +1,5 @@
 /** Draws what the kubelet of node-a asks for, about its own objects and those of others. */
+import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
 import type { Json } from "../../../api/json_value.ts";
 import { algorithm, newKey } from "../../../cluster/host/authority/mod.ts";

@@ -1,5 +1,5 @@
 /** An admission webhook on loopback that records its reviews. The URL says whose they are, and how it responds. */
-import { asRecord, getPath, items, type Json } from "../../../api/json_value.ts";
+import { asRecord, equalJson, getPath, items, type Json } from "../../../api/json_value.ts";
 import { createAuthority } from "../../../cluster/host/authority/mod.ts";
 
 function patch(...operations: readonly Json[]): Json {
@@ -10,34 +10,34 @@ function add(path: string, value: unknown): Json {
   return patch({ op: "add", path, value });
 }
 
-function onKind(kind: string, response: Json): (object: Json) => Json {
-  return (object) => object["kind"] === kind ? response : {};
-}
-
 type Behaviour = (object: Json, hook: string) => Json;
 
+/** Sends no patch if the fields have their values, since Kubernetes may take such a patch for a change. */
+function setting(kind: RegExp, fields: Json): Behaviour {
+  return (object) => {
+    const changed = Object.entries(fields).filter(([path, value]) =>
+      !equalJson(getPath(object, ...path.split("/").slice(1)) ?? [], value)
+    );
+    if (!kind.test(String(object["kind"])) || changed.length === 0) return {};
+    return patch(...changed.map(([path, value]) => ({ op: "add", path, value })));
+  };
+}
+
 export const patching: Readonly<Record<string, Behaviour>> = {
-  label: ({ metadata }, hook) =>
-    metadata === undefined ? {} : add("/metadata/labels", { ...asRecord(getPath(metadata, "labels")), [hook]: "yes" }),
+  label: (object, hook) => {
+    const labels = { ...asRecord(getPath(object, "metadata", "labels")), [hook]: "yes" };
+    return object["metadata"] === undefined ? {} : setting(/^/, { "/metadata/labels": labels })(object, hook);
+  },
   sidecar: (object) =>
     object["kind"] === "Pod" && !items(getPath(object, "spec", "containers")).some((it) => asRecord(it).name === "side")
       ? add("/spec/containers/-", { name: "side", image: "side:1" })
       : {},
-  hostPid: onKind("Pod", add("/spec/hostPID", true)),
-  account: onKind(
-    "Pod",
-    patch(
-      ...["serviceAccount", "serviceAccountName"].map((name) => ({
-        op: "add",
-        path: `/spec/${name}`,
-        value: "strict",
-      })),
-    ),
-  ),
-  overhead: onKind("Pod", add("/spec/overhead", { cpu: "7m" })),
-  replicas: (object) => /^(Scale|Deployment|Widget)$/.test(String(object["kind"])) ? add("/spec/replicas", 7) : {},
-  widen: onKind("Role", add("/rules", [{ apiGroups: [""], resources: ["secrets"], verbs: ["delete"] }])),
-  narrow: onKind("Role", add("/rules", [])),
+  hostPid: setting(/^Pod$/, { "/spec/hostPID": true }),
+  account: setting(/^Pod$/, { "/spec/serviceAccount": "strict", "/spec/serviceAccountName": "strict" }),
+  overhead: setting(/^Pod$/, { "/spec/overhead": { cpu: "7m" } }),
+  replicas: setting(/^(Scale|Deployment|Widget)$/, { "/spec/replicas": 7 }),
+  widen: setting(/^Role$/, { "/rules": [{ apiGroups: [""], resources: ["secrets"], verbs: ["delete"] }] }),
+  narrow: setting(/^Role$/, { "/rules": [] }),
   nothing: () => patch(),
 };
 
@@ -50,7 +50,7 @@ export const failing: Readonly<Record<string, Behaviour>> = {
   deny: () => ({ allowed: false, status: { code: 403, message: "not here" }, warnings: ["denied"] }),
   silent: () => ({ allowed: false }),
   stranger: () => ({ uid: "other" }),
-  blind: () => add("/metadata/annotations", { blind: "yes" }),
+  blind: setting(/^/, { "/metadata/annotations": { blind: "yes" } }),
   untyped: () => ({ patch: btoa("[]") }),
   typeOnly: () => ({ patchType: "JSONPatch" }),
   garbled: () => ({ patchType: "JSONPatch", patch: btoa("{") }),
