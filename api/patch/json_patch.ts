@@ -97,7 +97,8 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
 }
 
 function missing(op: string, path: string): PatchError {
-  return new PatchError("inapplicable", `${op} operation does not apply: doc is missing path: ${quote(path)}`);
+  const reason = `doc is missing path: ${quote(path)}: missing value`;
+  return new PatchError("inapplicable", `${op} operation does not apply: ${reason}`);
 }
 
 function tokens(path: string): string[] | undefined {

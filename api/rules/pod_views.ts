@@ -4,6 +4,7 @@
  */
 import { type FieldError, forbidden, invalid } from "../field_errors.ts";
 import type { Container, Pod, PodSpec, ResourceRequirements } from "../gen/types.ts";
+import { diffInternalForms } from "../internal_form.ts";
 import { clone, equalJson } from "../json_value.ts";
 import { podQosClass } from "../qos.ts";
 import { validateMetaUpdate } from "./meta.ts";
@@ -126,13 +127,14 @@ function validateEphemeral(next: Pod, old: Pod, features: Features): FieldError[
   ];
   const path = "spec.ephemeralContainers";
   const now = next.spec?.ephemeralContainers ?? [];
-  for (const [i, before] of (old.spec?.ephemeralContainers ?? []).entries()) {
-    const at = now.findIndex((each) => each.name === before.name);
-    if (at < 0) {
+  for (const before of old.spec?.ephemeralContainers ?? []) {
+    const after = now.find((each) => each.name === before.name);
+    if (after === undefined) {
       errors.push(forbidden(path, `existing ephemeral containers ${JSON.stringify(before.name)} may not be removed\n`));
-    } else if (!equalJson(now[at], before)) {
+    } else if (!equalJson(after, before)) {
       const text = `existing ephemeral containers ${JSON.stringify(before.name)} may not be changed\n`;
-      errors.push(forbidden(`${path}[${i}]`, text));
+      const diff = diffInternalForms(before, after, "core.v1.EphemeralContainer", undefined, features);
+      errors.push(forbidden(path, text + diff));
     }
   }
   return errors;

@@ -153,7 +153,7 @@ function applyWebhookPatch(
     reader.setDefaults(object);
   } catch (error) {
     if (!(error instanceof PatchError || error instanceof ApiError)) throw error;
-    throw webhookCallError(hook, new CallError(`failed to apply the patch: ${error.message}`));
+    throw internalServerError(error.message);
   }
   return !equalJson(before, object);
 }
