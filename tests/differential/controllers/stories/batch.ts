@@ -194,10 +194,9 @@ async function takeStoryStep(cluster: Cluster, namespace: string, step: StorySte
       await timers.sleep(Math.max(step.ms, quietMs));
       const scope = cluster.observer.scope(namespace);
       const hasPending = () => scope.objects.values().some((each) => contains(each, { status: { phase: "Pending" } }));
-      return await waitFor(
-        cluster,
-        () => clock.monotonic() - scope.changedAt >= (hasPending() ? pendingQuietMs : quietMs),
-      );
+      const isQuiet = () => clock.monotonic() - scope.changedAt >= (hasPending() ? pendingQuietMs : quietMs);
+      // The message of an unschedulable pod counts the nodes of all stories, and so may never stop changing.
+      return await waitFor(cluster, isQuiet) || hasPending();
     }
     case "touch":
       await succeeds(patch(step.key, { metadata: { annotations: { touched: `${clock.now()}` } } }));
