@@ -120,7 +120,8 @@ export function withObjects(
     if (isUpgrade && !listedKinds.has(object.kind ?? "")) unsure.push(name);
     else refusals.push(refusal);
   }
-  const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change) }));
+  const nodesByName = byKey(contents.nodes);
+  const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change, nodesByName) }));
   const added = outdated.flatMap(({ change, pods }) =>
     writes.createPods(change, [...pods.values(), ...change.missing])
   );

@@ -54,6 +54,7 @@ export function conflictsOf(given: readonly KubeObject[], cluster: readonly Kube
       "Node ports outside the default range, which the API probably refuses",
       unusualPortsOf(given, cluster),
     ),
+    ...addressRemarks(given, cluster),
     ...remarkOn("fits", lead, recreated),
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
@@ -128,6 +129,29 @@ function unusualPortsOf(given: readonly KubeObject[], cluster: readonly KubeObje
   return ofKind<Service>(given, "Service").flatMap(nodePortsOf).filter((port) => port < least || port > most).map(
     String,
   );
+}
+
+/** A dump does not show the range of cluster IPs either. An address far from all others is probably outside it. */
+function addressRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
+  const addressesIn = (objects: readonly KubeObject[]) =>
+    new Set(
+      ofKind<Service>(objects, "Service").flatMap(({ spec }) => spec?.clusterIP || []).filter((each) =>
+        each !== "None"
+      ),
+    );
+  const networkOf = (address: string) => address.split(/[.:]/, 2).join();
+  const present = addressesIn(cluster);
+  const networks = new Set(present.values().map(networkOf));
+  const isNear = (address: string) => networks.size === 0 || networks.has(networkOf(address));
+  const fixed = [...addressesIn(given).difference(present)];
+  return [
+    ...remarkOn(
+      "unknown",
+      "Cluster IPs far from those of the cluster's Services",
+      fixed.filter((each) => !isNear(each)),
+    ),
+    ...remarkOn("fits", "Cluster IPs that are taken to be in the cluster's range", fixed.filter(isNear)),
+  ];
 }
 
 /** Names what only one Service of a cluster can have. */

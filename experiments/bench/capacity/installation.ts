@@ -3,8 +3,9 @@ import type { Namespace, Node, Pod, ValidatingWebhookConfiguration } from "../..
 import type { KubeObject } from "../../../api/meta.ts";
 import { pods } from "../../../api/resources.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { isMatched } from "../../../apiserver/admission/webhooks/match.ts";
-import { keyOf } from "../../../client/cache.ts";
+import { keyOf, splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import { complete, type Input, nameOf, namespaceOf, objectText, readObjects } from "../../engine/input/mod.ts";
@@ -18,7 +19,7 @@ import { nodeSelectorsOf } from "./admission.ts";
 import { withObjects } from "./application.ts";
 import { conflictsOf } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
-import { otherReleasesOf, readAsHelmWould, releaseSecretsOf } from "./releases.ts";
+import { deletedByUpgrade, isRenderedByHelm, otherReleasesOf, readAsHelmWould, releaseSecretsOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { byKey, standInClass } from "./volumes.ts";
@@ -47,7 +48,8 @@ export async function install(
   { version, schedulerNames }: QuestionSetup,
 ): Promise<Installation> {
   const application = await readApplication(contents, options, version);
-  const read = { ...application, objects: [...await releaseSecretsOf(options), ...application.objects] };
+  const releaseSecrets = await releaseSecretsOf(options);
+  const read = { ...application, objects: [...releaseSecrets, ...application.objects] };
   const given = read.objects.map(({ object }) => object);
   const completed = complete(read, [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)], {
     schedulerNames,
@@ -71,6 +73,12 @@ export async function install(
   const customResources = given.filter((object) => !isBuiltIn(object)).length;
   const rolling = contents.pods.filter(({ owner }) => /^(Deployment|StatefulSet|DaemonSet)$/.test(owner.kind));
   const upgraded = new Set(rolling.map(({ owner }) => ownerText(owner))).intersection(names);
+  const isFromHelm = releaseSecrets.length > 0 || given.some(isRenderedByHelm);
+  const deleted = deletedByUpgrade(isFromHelm ? given : [], cluster.objects.map(({ object }) => object));
+  const missed = given.flatMap((each) =>
+    namesUsedBy({ metadata: each.metadata ?? {}, spec: podPartOf(each)?.pod.spec ?? { containers: [] } })
+  )
+    .filter((name) => deleted.has(name));
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -80,6 +88,12 @@ export async function install(
     remarks: [
       ...refusalRemarks([...conflicts.refusals, ...whole.refusals]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
+      // Manifests that Helm has not rendered here may be only a part of the release, or may go to kubectl.
+      ...remarkOn(
+        releaseSecrets.length > 0 ? "does not fit" : "unknown",
+        "helm upgrade would delete these, which the pods need",
+        missed,
+      ),
       ...conflicts.remarks,
       ...upgraded.size > 0
         ? []
@@ -169,6 +183,8 @@ function namesUsedBy(pod: Readonly<Pod>): string[] {
   const namespace = namespaceOf(pod);
   return [
     objectText("namespace", { name: namespace }),
+    objectText("priorityclass", { name: spec.priorityClassName ?? "" }),
+    ...claimKeysOf(pod).map((key) => objectText("persistentvolumeclaim", splitKey(key))),
     objectText("runtimeclass", { name: spec.runtimeClassName ?? "" }),
     objectText("serviceaccount", { namespace, name: spec.serviceAccountName ?? "" }),
     ...referencesOf(spec).map(({ kind, name }) => objectText(kind.toLowerCase(), { namespace, name })),

@@ -163,6 +163,43 @@ Deno.test("the summary doubts an unusual node port, and an object that another r
   );
 });
 
+Deno.test("an upgrade's pod needs another node if its own is cordoned or tainted", async () => {
+  const upgrade = workload("Deployment", "web", 1, requesting(5));
+  const running = [upgrade, ...podsOf("Deployment", "web", ["n0"], requesting(5))];
+  for (const spec of [{ unschedulable: true }, { taints: [{ key: "a", effect: "NoSchedule" }] }]) {
+    assert.match(await add([node("n0", { spec }), node("n1"), ...running], [upgrade]), /^fits: 1 of 1 added/);
+    assert.match(await add([node("n0", { spec }), node("n1", { cpu: 4 }), ...running], [upgrade]), /^does not fit/);
+  }
+});
+
+Deno.test("an upgrade is doubted if Helm deletes an account that its pods still name", async () => {
+  const owned = (object: KubeObject, more: object = {}) => {
+    const annotations = { "meta.helm.sh/release-name": "a", "meta.helm.sh/release-namespace": "default", ...more };
+    return { ...object, metadata: { ...object.metadata, annotations } };
+  };
+  const named = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "a" }));
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "a" };
+  const summaryWith = (account: KubeObject) =>
+    add([...nodes, owned(named), account], [{ ...named, metadata: { ...named.metadata, labels } }]);
+  const account = objectOf("v1 ServiceAccount", "a");
+  assert.match(await summaryWith(owned(account)), /^unknown: helm upgrade would delete .*: serviceaccount\/a\./);
+  assert.doesNotMatch(await summaryWith(owned(account, { "helm.sh/resource-policy": "keep" })), /delete/);
+  assert.doesNotMatch(await summaryWith(account), /delete/);
+});
+
+Deno.test("a fixed cluster IP is doubted if it is far from the cluster's", async () => {
+  const service = (name: string, clusterIP: string) =>
+    objectOf("v1 Service", name, { spec: { clusterIP, ports: [{ port: 80 }] } });
+  assert.match(
+    await add([...nodes, service("a", "10.96.0.1")], [web, service("b", "10.200.0.5")]),
+    /^unknown: Cluster IPs far/,
+  );
+  assert.match(
+    await add([...nodes, service("a", "10.96.0.1")], [web, service("b", "10.96.0.5")]),
+    /^fits.*taken to be in/,
+  );
+});
+
 Deno.test("a node port that another Service has keeps an application out", async () => {
   const service = (name: string) =>
     objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30_080 }] } });

@@ -53,6 +53,12 @@ export function managingReleaseOf({ metadata }: KubeObject): string | undefined 
   return labels["app.kubernetes.io/managed-by"] === "Helm" ? labels["app.kubernetes.io/instance"] : undefined;
 }
 
+/** A chart labels its objects, and Helm annotates them only when it installs them. */
+export function isRenderedByHelm(object: KubeObject): boolean {
+  return managingReleaseOf(object) !== undefined &&
+    object.metadata?.annotations?.["meta.helm.sh/release-name"] === undefined;
+}
+
 /** Helm stores each revision of a release in a new Secret, which counts against the namespace's quota. */
 export async function releaseSecretsOf(
   { add = [], namespace = "default" }: QuestionOptions,
@@ -66,13 +72,33 @@ export async function releaseSecretsOf(
   return secrets;
 }
 
+/**
+ * Returns the names of the cluster's objects that `helm upgrade` deletes, because they belong to the release of an
+ * upgraded workload and the chart no longer has them.
+ */
+export function deletedByUpgrade(given: readonly KubeObject[], cluster: readonly KubeObject[]): Set<string> {
+  const names = new Set(given.map(nameOf));
+  const ownerOf = ({ metadata }: KubeObject) =>
+    metadata?.annotations?.["meta.helm.sh/release-name"]?.concat(
+      " ",
+      metadata.annotations["meta.helm.sh/release-namespace"] ?? "",
+    );
+  const upgraded = new Set(
+    cluster.filter((each) => podPartOf(each) && names.has(nameOf(each))).flatMap((each) => ownerOf(each) ?? []),
+  );
+  const deleted = cluster.filter((each) =>
+    upgraded.has(ownerOf(each) ?? "") && each.metadata?.annotations?.["helm.sh/resource-policy"] !== "keep"
+  );
+  return new Set(deleted.map(nameOf)).difference(names);
+}
+
 /** Names the releases that the namespace has of an added chart, since the user may have meant to upgrade one. */
 export function otherReleasesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const own = given.flatMap((each) => releaseOf(each) ?? []);
   const charts = new Set(own.map(({ chart }) => chart));
   const names = new Set(own.map(({ name }) => name));
-  const others = cluster.flatMap((each) => releaseOf(each) ?? [])
-    .filter(({ chart, name }) => charts.has(chart) && !names.has(name)).map(({ name }) => name);
+  const present = cluster.flatMap((each) => releaseOf(each) ?? []).filter(({ chart }) => charts.has(chart));
+  const others = present.some(({ name }) => names.has(name)) ? [] : present.map(({ name }) => name);
   const lead =
     "This is a second installation, and no upgrade (--release-name) of the namespace's release of that chart";
   return remarkOn("fits", lead, others);

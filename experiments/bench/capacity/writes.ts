@@ -1,6 +1,8 @@
 /** Sends objects and the pods of their workloads through admission, in the order in which a cluster would. */
-import type { PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import type { Node, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { compileAffinity, matchesRequiredAffinity } from "../../../api/node_selector.ts";
+import { findUntoleratedTaint } from "../../../api/pods.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { nameOf, objectText } from "../../engine/input/mod.ts";
@@ -52,12 +54,12 @@ export class Writes {
 
   /**
    * Charges the renewed pods to the quotas, and returns those whose successors are not alike after all. The namespace's
-   * rules may have changed since they were admitted.
+   * rules may have changed since they were admitted, and their nodes may no longer take them.
    */
-  outdatedPodsOf({ owner, renewed }: WorkloadChange): Map<ClusterPod, Pod> {
-    const isOutdated = ([{ pod }, successor]: [ClusterPod, Pod]) => {
+  outdatedPodsOf({ owner, renewed }: WorkloadChange, nodes: ReadonlyMap<string, Node>): Map<ClusterPod, Pod> {
+    const isOutdated = ([{ pod, from }, successor]: [ClusterPod, Pod]) => {
       const next = this.#admission.prepare(successor, owner);
-      return next.refusal !== undefined || needsMore(next.pod, pod) ||
+      return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
         ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
         this.#admission.charge(withInjectedContainers(next.pod, pod)) !== undefined;
     };
@@ -82,4 +84,15 @@ export class Writes {
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
   }
+}
+
+/** Returns whether a node has been cordoned, tainted or relabelled, so that a pod cannot return to it. */
+function isKeptOff(pod: Readonly<Pod>, node: Readonly<Node> | undefined): boolean {
+  if (node === undefined || pod.spec?.nodeName) return false;
+  const cordon = node.spec?.unschedulable ? [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] : [];
+  const taint = findUntoleratedTaint([...node.spec?.taints ?? [], ...cordon], pod.spec?.tolerations, [
+    "NoSchedule",
+    "NoExecute",
+  ]);
+  return taint !== undefined || !matchesRequiredAffinity(compileAffinity(pod), node);
 }

@@ -11,8 +11,11 @@ const readAnnotations: readonly string[] = [
   "deployment.kubernetes.io/*",
   "deprecated.daemonset.template.generation",
   "helm.sh/hook",
+  "helm.sh/resource-policy",
   "kubectl.kubernetes.io/default-container",
   "kubernetes.io/config.*",
+  "meta.helm.sh/release-name",
+  "meta.helm.sh/release-namespace",
   "resource.kubernetes.io/pod-claim-name",
   // Admission.
   "container.apparmor.security.beta.kubernetes.io/*",

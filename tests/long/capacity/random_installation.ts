@@ -270,6 +270,19 @@ function loss(draft: Draft): void {
   draft.earlierShape = { ...draft.shape, cpu: "500m" };
 }
 
+function cordon({ kind, earlierShape, losesNodes, rules, nodes }: Draft): void {
+  if (earlierShape === undefined || losesNodes || kind !== "Deployment" && kind !== "StatefulSet") return;
+  for (const { metadata } of nodes.slice(1)) {
+    const cordoned: Node = {
+      apiVersion: "v1",
+      kind: "Node",
+      metadata: { name: metadata?.name ?? "" },
+      spec: { unschedulable: true },
+    };
+    rules.push(cordoned);
+  }
+}
+
 /** Each feature has the percentage of the cases that have it. */
 const features: readonly (readonly [number, (draft: Draft) => void])[] = [
   // A StatefulSet's pods have labels that are longer than its name.
@@ -285,6 +298,7 @@ const features: readonly (readonly [number, (draft: Draft) => void])[] = [
   [4, (draft) => draft.isNamespaceDeleted = draft.earlierShape === undefined],
   [12, podSecurity],
   [35, loss],
+  [40, cordon],
   [40, projectedToken],
 ];
 
