@@ -10,7 +10,7 @@ import { serviceAccountAuthenticator } from "./authn/review.ts";
 import { jwtAuthenticator } from "./authn/jwt.ts";
 import { staticTokenAuthenticator } from "./authn/static_tokens.ts";
 import { webhookAuthenticator } from "./authn/webhook.ts";
-import { type TokenAuthenticator, unionAuthenticator } from "./authn/token_authenticator.ts";
+import { onlyForAudience, type TokenAuthenticator, unionAuthenticator } from "./authn/token_authenticator.ts";
 import { ServiceAccountTokenIssuer } from "./authn/service_account_tokens.ts";
 import { Authorizer } from "./authz/authorizer.ts";
 import { ResourceCatalog } from "./catalog.ts";
@@ -80,14 +80,14 @@ export function createComponents(
     turns: new WriterQueue(deps.timers),
     tokens,
     authenticateToken: unionAuthenticator([
-      bootstrapTokenAuthenticator({ strategy, clock }),
+      onlyForAudience(tokens.issuer, bootstrapTokenAuthenticator({ strategy, clock })),
       serviceAccountAuthenticator({
         tokens,
         clock,
         find: (info, namespace, name) => findObject({ strategy, store }, info, namespace, name),
         noteUse: (secret) => recordTokenLastUsed(parts, secret, clock.now()),
       }),
-      ...configuredTokens(config, deps),
+      ...configuredTokens(config, tokens.issuer, deps),
     ]),
     counts: { historic: 0, longRunning: 0 },
     postHttps: deps.postHttps,
@@ -140,7 +140,11 @@ export function withEncryption(
   return { ...deps, store, isStale: store.isStale };
 }
 
-function configuredTokens({ authentication = {} }: ServerConfig, deps: ServerDeps): TokenAuthenticator[] {
+function configuredTokens(
+  { authentication = {} }: ServerConfig,
+  apiAudience: string,
+  deps: ServerDeps,
+): TokenAuthenticator[] {
   const { jwt = [], webhook, tokens = [] } = authentication;
   const { clock, timers, dialHttps, postHttps } = deps;
   invariant(jwt.length === 0 || dialHttps !== undefined, "issuers are configured, and there is no way to them");
@@ -149,12 +153,14 @@ function configuredTokens({ authentication = {} }: ServerConfig, deps: ServerDep
     "a token webhook is configured, and there is no way to it",
   );
   return [
-    ...(tokens.length === 0 ? [] : [staticTokenAuthenticator(tokens)]),
+    ...(tokens.length === 0 ? [] : [onlyForAudience(apiAudience, staticTokenAuthenticator(tokens))]),
     ...(dialHttps === undefined
       ? []
-      : jwt.map((issuer) => jwtAuthenticator(issuer, { clock, timers, dial: dialHttps }))),
+      : jwt.map((issuer) =>
+        onlyForAudience(apiAudience, jwtAuthenticator(issuer, { clock, timers, dial: dialHttps }))
+      )),
     ...(webhook === undefined || postHttps === undefined
       ? []
-      : [webhookAuthenticator(webhook, { clock, timers, post: postHttps })]),
+      : [webhookAuthenticator(webhook, apiAudience, { clock, timers, post: postHttps })]),
   ];
 }

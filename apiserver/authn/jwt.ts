@@ -6,7 +6,7 @@ import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
 import { loadParser, type Parser } from "../../api/cel/parse.ts";
 import { CelError, fromJson, toJson } from "../../api/cel/values.ts";
 import { loadRegexEngine, type RegexEngine } from "../../api/cel/patterns.ts";
-import { asStrings, getPath, isRecord, text } from "../../api/json_value.ts";
+import { getPath, isRecord, text } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import { fetchJson } from "./answer.ts";
 import type { CelValidationRule, ClaimMapping, JwtIssuer } from "./configuration.ts";
@@ -140,6 +140,13 @@ async function loadExpressions(issuer: JwtIssuer): Promise<Expressions | null> {
   return { parse: await loadParser(), engine: { patterns: await loadRegexEngine() } };
 }
 
+/** Reads a mapped value, which may be absent, a string or a list of strings. @throws TokenError for any other */
+function stringsOf(value: unknown, what: string): string[] {
+  const list: unknown[] = Array.isArray(value) ? value : value === undefined || value === null ? [] : [value];
+  if (list.every((it) => typeof it === "string")) return list;
+  throw new TokenError(`oidc: ${what} must be a string or a list of strings`);
+}
+
 function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions | null): User {
   const budget = new CostBudget(limits.celObjectBudget);
   const run = (expression: string, scope: Record<string, unknown>): unknown => {
@@ -177,17 +184,19 @@ function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions 
   ) {
     throw new TokenError("oidc: email not verified");
   }
-  const given = groups === null ? [] : valueOf(groups) ?? [];
-  const names = typeof given === "string" ? [given] : asStrings(given);
+  const names = groups === null
+    ? []
+    : stringsOf(valueOf(groups), "groups").filter((it) => it !== "" || "claim" in groups);
+  const id = uid === null ? "" : valueOf(uid);
+  if (typeof id !== "string") throw new TokenError("oidc: the token's uid is missing or not a string");
   const extra = Object.fromEntries(
     issuer.extra.map(({ key, expression }) => {
-      const value = run(expression, { claims });
-      return [key, typeof value === "string" ? [value] : asStrings(value)];
+      return [key, stringsOf(run(expression, { claims }), key).filter((it) => it !== "")];
     }).filter(([, values]) => (values?.length ?? 0) > 0),
   );
   const user = {
     name: prefixOf(username) + name,
-    uid: uid === null ? "" : text(valueOf(uid)),
+    uid: id,
     groups: names.map((group) => (groups === null ? "" : prefixOf(groups)) + group),
     ...(Object.keys(extra).length === 0 ? {} : { extra: extra as Record<string, string[]> }),
   };

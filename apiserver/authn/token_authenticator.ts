@@ -13,10 +13,16 @@ export class TokenError extends Error {
 
 /**
  * Authenticates a bearer token. Resolves to null if the token is unrecognized or invalid.
- * @param audiences the token must have one of these, unless its type has no audiences
+ * @param audiences the token must have one of these
  * @throws TokenError, or any error that prevented verification
  */
 export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<AuthResult | null>;
+
+/** Limits a type of token that names no audiences to the API server's, so that no other service accepts it. */
+export function onlyForAudience(apiAudience: string, authenticate: TokenAuthenticator): TokenAuthenticator {
+  return (token, audiences) =>
+    audiences.includes(apiAudience) ? authenticate(token, [apiAudience]) : Promise.resolve(null);
+}
 
 /** Returns the first success of the authenticators, in order. Without one, it throws the first error, if any. */
 export function unionAuthenticator(authenticators: readonly TokenAuthenticator[]): TokenAuthenticator {

@@ -29,6 +29,7 @@ export function parseTokenWebhook(value: unknown): TokenWebhook {
 /** Sends TokenReviews, and caches either result for two minutes (--authentication-token-webhook-cache-ttl). */
 export function webhookAuthenticator(
   webhook: TokenWebhook,
+  apiAudience: string,
   { clock, timers, post }: { readonly clock: Clock; readonly timers: Timers; readonly post: PostHttps },
 ): TokenAuthenticator {
   const cache = new Map<string, { readonly at: number; readonly proof: AuthResult | null }>();
@@ -37,7 +38,7 @@ export function webhookAuthenticator(
     const now = clock.monotonic();
     const entry = cache.get(key);
     if (entry !== undefined && now - entry.at < limits.webhookTokenMs) return entry.proof;
-    const authResult = await requestTokenReview(webhook, token, audiences, { post, timers });
+    const authResult = await requestTokenReview(webhook, apiAudience, token, audiences, { post, timers });
     cache.delete(key);
     cache.set(key, { at: now, proof: authResult });
     if (cache.size > limits.tokenCacheEntries) cache.delete(cache.keys().next().value as string);
@@ -47,6 +48,7 @@ export function webhookAuthenticator(
 
 async function requestTokenReview(
   webhook: TokenWebhook,
+  apiAudience: string,
   token: string,
   audiences: readonly string[],
   { post, timers }: { readonly post: PostHttps; readonly timers: Timers },
@@ -70,11 +72,11 @@ async function requestTokenReview(
   const user = getPath(status, "user");
   const name = text(getPath(user, "username"));
   if (name === "") throw new TokenError("the token webhook names no user");
-  // A response without audiences is valid for all requested audiences.
+  // A response without audiences is valid only for the API server's.
   const returnedAudiences = asStrings(getPath(status, "audiences"));
-  const commonAudiences = returnedAudiences.length === 0
-    ? [...audiences]
-    : audiences.filter((it) => returnedAudiences.includes(it));
+  const commonAudiences = audiences.filter((it) =>
+    returnedAudiences.length === 0 ? it === apiAudience : returnedAudiences.includes(it)
+  );
   if (commonAudiences.length === 0) return null;
   const extra = getPath(user, "extra");
   const groups = asStrings(getPath(user, "groups"));

@@ -189,3 +189,56 @@ Deno.test("anonymous requests are allowed only on the configured paths, and get 
   assert.deepEqual(await codes({ enabled: false, paths: [] }), [401, 401, 401]);
   assert.deepEqual(await codes({ enabled: true, paths: [] }), [200, 200, 403], "everywhere, with the rights of nobody");
 });
+
+Deno.test("a token that names no audience passes a TokenReview only for the API server's own", async () => {
+  const provider = new Provider();
+  await provider.rotate("k1");
+  const { jwt } = parseAuthenticationConfiguration(configurationOfFlags({ issuerUrl: url, clientId: "cluster" }));
+  const webhook = { url: "https://hook.example.com/tokens", ca: undefined };
+  await using server = await start({
+    config: { authentication: { jwt, webhook, tokens: parseTokenFile("static,jane,u1,") } },
+    dialHttps: provider.dial,
+    postHttps: ({ body }) => {
+      const { token } = JSON.parse(body).spec;
+      const status = { authenticated: token.startsWith("hooked"), user: { username: "hooked" } };
+      return Promise.resolve(
+        Response.json({ status: { ...status, audiences: token === "hooked-vault" ? ["vault"] : [] } }),
+      );
+    },
+  });
+  await server.post("/api/v1/namespaces/kube-system/secrets", {
+    metadata: { name: "bootstrap-token-abcdef" },
+    type: "bootstrap.kubernetes.io/token",
+    stringData: { "token-id": "abcdef", "token-secret": "0123456789abcdef", "usage-bootstrap-authentication": "true" },
+  });
+  const audiencesOf = async (token: string, ...audiences: string[]) =>
+    (await server.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, audiences } })).body.status
+      .audiences;
+  const [own] = await audiencesOf("static");
+  const tokens = ["static", "abcdef.0123456789abcdef", await provider.token({ sub: "jane" }), "hooked"];
+  const each = (...audiences: string[]) => Promise.all(tokens.map((token) => audiencesOf(token, ...audiences)));
+  assert.deepEqual(await each("vault"), tokens.map(() => undefined));
+  assert.deepEqual(await each("vault", own), tokens.map(() => [own]));
+  assert.deepEqual(await audiencesOf("hooked-vault", "vault"), ["vault"]);
+});
+
+Deno.test("an OIDC token is 401 if its UID is missing or its groups or extras are not strings, and empty results are dropped", () =>
+  withProvider({
+    issuer,
+    claimMappings: {
+      username: { claim: "sub", prefix: "" },
+      groups: { expression: "claims.roles" },
+      uid: { claim: "id" },
+      extra: [{ key: "example.com/tenant", valueExpression: "claims.tenant" }],
+    },
+  }, async (server, provider) => {
+    const withClaims = async (more: Record<string, unknown>) =>
+      await whoami(server, await provider.token({ sub: "jane", id: "1", roles: ["dev"], tenant: "t", ...more }));
+    const wrong = [{ id: undefined }, { id: 1 }, { roles: 1 }, { roles: ["dev", 1] }, { tenant: { a: "b" } }];
+    assert.deepEqual(await Promise.all(wrong.map(withClaims)), wrong.map(() => 401));
+    assert.deepEqual(await withClaims({ roles: ["", "dev"], tenant: "" }), {
+      username: "jane",
+      uid: "1",
+      groups: ["dev", "system:authenticated"],
+    });
+  }));
