@@ -2,6 +2,7 @@
  * Rules for the pod subresources `resize` (KEP-1287) and `ephemeralcontainers` (KEP-277), as in upstream's
  * pod/strategy.go.
  */
+import { copyField } from "../../base/objects.ts";
 import { type FieldError, forbidden, invalid } from "../field_errors.ts";
 import type { Container, Pod, PodSpec, ResourceRequirements } from "../gen/types.ts";
 import { diffInternalForms } from "../internal_form.ts";
@@ -152,8 +153,11 @@ export function podSubresourceRules(features: Features): Record<"ephemeralcontai
     },
     resize: {
       prepare(next, old) {
-        // A pod with other containers is left as it is, for validation to refuse.
-        if (validateSameContainers(next, old).length > 0) return;
+        // A pod with other containers is left for validation to refuse. It keeps its finalizers, because an update
+        // that removes the pod is forgiven the errors of its spec.
+        if (validateSameContainers(next, old).length > 0) {
+          return copyField(next.metadata ??= {}, old.metadata, "finalizers");
+        }
         keepAllBut(next, old, (spec, wanted) => {
           copyResources(spec.containers, wanted.containers);
           copyResources(spec.initContainers, wanted.initContainers);

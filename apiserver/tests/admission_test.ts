@@ -266,3 +266,13 @@ Deno.test("OwnerReferencesPermissionEnforcement requires delete on the object an
   await grant("delete", "configmaps", ["delete"]);
   assert.equal((await block()).code, 200);
 });
+
+Deno.test("a resize with other containers cannot remove the finalizers of a deleted pod", async () => {
+  await using server = await withAccount();
+  await pod(server);
+  await server.patch(`${core}/pods/p`, { metadata: { finalizers: ["example.com/keep"] } });
+  await server.delete(`${core}/pods/p`);
+  const change = { metadata: { finalizers: null }, spec: { containers: [{ name: "other", image: "i" }] } };
+  assert.equal((await server.patch(`${core}/pods/p/resize`, change)).code, 422);
+  assert.deepEqual((await server.get(`${core}/pods/p`)).body.metadata.finalizers, ["example.com/keep"]);
+});
