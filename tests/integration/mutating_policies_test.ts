@@ -216,3 +216,16 @@ Deno.test("a MutatingAdmissionPolicy can change a pod Binding's target node and 
   assert.equal(bound.code, 201, JSON.stringify(bound.body));
   assert.equal((await server.get(`${pods}/p`)).body.spec.nodeName, "chosen");
 });
+
+Deno.test("a policy's JSONPatch that leaves an undecodable object is 500, whatever its failurePolicy", async () => {
+  await using server = await start();
+  const patches = [["/imutable", "true", /unknown field "imutable"/], ["/immutable", "'yes'", /bool/]] as const;
+  for (const [i, [path, value, words]] of patches.entries()) {
+    const mutations = [json(`[JSONPatch{op: "add", path: "${path}", value: ${value}}]`)];
+    await policy(server, `p${i}`, { failurePolicy: "Ignore", mutations });
+    const { code, body } = await server.post(maps, config(`x${i}`));
+    assert.equal(code, 500, path);
+    assert.match(body.message, words);
+    await server.delete(`${group}/mutatingadmissionpolicybindings/p${i}`);
+  }
+});

@@ -4,7 +4,7 @@ import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { applyJsonPatch, PatchError } from "../../../api/patch/mod.ts";
 import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings } from "../../../api/resources.ts";
-import { ApiError } from "../../../api/status.ts";
+import { ApiError, internalServerError } from "../../../api/status.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { isList, MessageValue, toJson, typeName, type Value } from "../../../api/cel/values.ts";
 import { replaceContents } from "../../../base/objects.ts";
@@ -33,7 +33,7 @@ class MutationError extends Error {
 
 /**
  * Applies MutatingAdmissionPolicies (KEP-3962) to `it.object` in place, in the order of their names.
- * @throws ApiError 403 listing the errors of all failed policies
+ * @throws ApiError 403 listing the errors of all failed policies, or 500 if a patched object cannot be decoded
  */
 export async function mutateByPolicies(
   needs: AdmissionDeps,
@@ -89,6 +89,7 @@ function mutateOnce(
       applyMutation(mutation, value, strategy, it.object ?? {});
       isApplied = true;
     } catch (error) {
+      if (error instanceof ApiError && error.reason === "InternalError") throw error;
       if (error instanceof MutationError || error instanceof ApiError) recordFailure(problems, bound, error.message);
       else recordFailure(problems, bound, evaluationErrorText(error, expression));
     }
@@ -110,10 +111,21 @@ function denialError(it: AdmissionAttributes, problems: readonly string[]): ApiE
 
 function applyMutation(mutation: Mutation, value: Value, strategy: ObjectReader, object: KubeObject): void {
   const current = clone(object);
-  const mutated = mutation.patchType === "JSONPatch" ? patched(current, value) : merged(current, value, strategy);
-  const { object: next } = strategy.codec.decodeValue(mutated, "Ignore");
+  const next = mutation.patchType === "JSONPatch"
+    ? decodePatched(patched(current, value), strategy)
+    : strategy.codec.decodeValue(merged(current, value, strategy), "Ignore").object;
   replaceContents(object, next);
   strategy.setDefaults(object);
+}
+
+/** Only a custom resource may gain unknown fields. @throws ApiError 500, whatever the `failurePolicy` */
+function decodePatched(value: unknown, { codec, applyType }: ObjectReader): KubeObject {
+  const isCustom = applyType !== undefined;
+  try {
+    return codec.decodeValue(value, isCustom ? "Ignore" : "Strict").object;
+  } catch (error) {
+    throw error instanceof ApiError && !isCustom ? internalServerError(error.message) : error;
+  }
 }
 
 function merged(present: KubeObject, value: Value, strategy: ObjectReader): unknown {
