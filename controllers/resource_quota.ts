@@ -1,6 +1,6 @@
 import { equalJson } from "../api/json_value.ts";
 import type { KubeObject } from "../api/meta.ts";
-import { countsTowardQuota, usageOf } from "../api/quota.ts";
+import { countsTowardQuota, matchesQuotaScopes, usageOf } from "../api/quota.ts";
 import { persistentVolumeClaims, pods, type ResourceInfo, services } from "../api/resources.ts";
 import { storedResources } from "../api/versions/apis.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
@@ -58,9 +58,14 @@ export function resourceQuotaController(
         };
         informer.subscribe({
           deleted: recount,
-          updated: (old, object) =>
-            kindsWithMutableUsage.has(info) && quotasOf(object).length > 0 && hasUsageChanged(info, old, object) &&
-            recount(object),
+          updated(old, object) {
+            const quotas = kindsWithMutableUsage.has(info) ? quotasOf(object) : [];
+            if (quotas.length === 0) return;
+            const changesScope = quotas.some((quota) =>
+              matchesQuotaScopes(quota, info, old) !== matchesQuotaScopes(quota, info, object)
+            );
+            if (changesScope || hasUsageChanged(info, old, object)) recount(object);
+          },
         });
       });
     },

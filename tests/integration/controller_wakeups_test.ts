@@ -41,6 +41,21 @@ Deno.test("a ResourceQuota counts custom resources, also those whose CRD is crea
   await uses("0");
 });
 
+Deno.test("a ResourceQuota is recounted when a pod leaves its scope", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  const uses = (amount: string) =>
+    world.until(async () => (await server.get(`${base}/resourcequotas/q`)).body.status?.used?.pods === amount, amount);
+  const spec = { hard: { pods: "1" }, scopes: ["NotTerminating"] };
+  await server.post(`${base}/resourcequotas`, { metadata: { name: "q" }, spec });
+  await uses("0");
+  await server.post(`${base}/pods`, { metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "i" }] } });
+  await uses("1");
+  await world.pass(6_000); // past the recount
+  await server.patch(`${base}/pods/p`, { spec: { activeDeadlineSeconds: 600 } });
+  await uses("0");
+});
+
 Deno.test("a deleted token Secret is removed from its ServiceAccount's secrets", async () => {
   await using world = await World.begin();
   const { server } = world;
