@@ -8,8 +8,9 @@ import { isMatched } from "../../../apiserver/admission/webhooks/match.ts";
 import { keyOf, splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
-import { complete, type Input, nameOf, namespaceOf, objectText, readObjects } from "../../engine/input/mod.ts";
+import { complete, type Input, nameOf, namespaceOf, objectText } from "../../engine/input/mod.ts";
 import { infoOfObject, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { createObjectReader } from "../../engine/input/sources.ts";
 import { referencesOf } from "../../engine/input/stand_ins.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
@@ -120,12 +121,8 @@ async function readApplication(
   const { add: paths = [] } = options;
   const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
   const clusterVersion = newestKubeletOf(contents.nodes);
-  const sources = paths.map((path) => ({ path }));
-  const read = await readAsHelmWould(
-    paths,
-    contents,
-    (more) => readObjects(sources, version, { ...options, existing, clusterVersion, ...more }),
-  );
+  const readPaths = createObjectReader(paths, version);
+  const read = await readAsHelmWould(contents, (more) => readPaths({ ...options, existing, clusterVersion, ...more }));
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
     const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";

@@ -1,10 +1,8 @@
 /** Knows what Helm adds to a chart's objects, and how it marks those of a release. */
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { isStream } from "../../../cluster/system/mod.ts";
-import { type AcceptOptions, hookOmissionOf } from "../../engine/input/manifests.ts";
-import { type Input, nameOf, namespaceOf, standardInput } from "../../engine/input/mod.ts";
-import { assumption, podPartOf } from "../../engine/input/objects.ts";
+import { type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
 import { renderedAt } from "../../engine/input/sources.ts";
 import type { RenderOptions } from "../../engine/input/types.ts";
 import type { QuestionOptions } from "../input/options.ts";
@@ -16,31 +14,15 @@ import { type Remark, remarkOn } from "./remark.ts";
  * Reads an application as for `helm upgrade` if the cluster has one of its workloads, and else as for `helm install`.
  */
 export async function readAsHelmWould(
-  paths: readonly string[],
   { objects, pods }: ClusterContents,
-  read: (options: AcceptOptions & RenderOptions) => Promise<Input>,
+  read: (options: RenderOptions) => Promise<Input>,
 ): Promise<Input> {
   const present = new Set([...objects.map(nameOf), ...pods.map(({ owner }) => ownerText(owner))]);
-  // A pipe cannot be read again, so it is read with the hooks of both commands.
-  const hasPipe = (await Promise.all(paths.map(isPipe))).includes(true);
-  const input = await read({ hookedCommands: hasPipe ? ["install", "upgrade"] : ["install"] });
+  const input = await read({});
   const isUpgrade = input.objects.some(({ object }) =>
     podPartOf(object) !== undefined && !isHook(object) && present.has(nameOf(object))
   );
-  if (!hasPipe) return isUpgrade ? await read({ isUpgrade, hookedCommands: ["upgrade"] }) : input;
-  const omissionOf = ({ object }: ManifestObject) => hookOmissionOf(object, [isUpgrade ? "upgrade" : "install"]);
-  const omitted = input.objects.flatMap((each) => {
-    const omission = omissionOf(each);
-    return omission === null ? [] : assumption(each.object, "", omission);
-  });
-  return {
-    objects: input.objects.filter((each) => omissionOf(each) === null),
-    assumptions: [...input.assumptions, ...omitted],
-  };
-}
-
-async function isPipe(path: string): Promise<boolean> {
-  return path === standardInput.path || await isStream(path);
+  return isUpgrade ? await read({ isUpgrade }) : input;
 }
 
 export function isHook({ metadata }: KubeObject): boolean {

@@ -21,8 +21,8 @@ const removedKinds = /^(policy\/v1beta1 PodSecurityPolicy|extensions\/v1beta1 (P
 export interface AcceptOptions extends Pick<ManifestOptions, "namespace"> {
   /** The objects that the cluster has, whose names `generateName` must not take. */
   readonly existing?: readonly KubeObject[];
-  /** The commands of Helm whose hooks are kept. By default that is only `install`. */
-  readonly hookedCommands?: readonly ("install" | "upgrade")[];
+  /** Whether the hooks of `helm upgrade` are kept, and not those of `helm install`. */
+  readonly isUpgrade?: boolean | undefined;
 }
 
 /**
@@ -34,7 +34,7 @@ export async function acceptSources<Source extends ManifestSource>(
   sources: readonly Source[],
   readSource: (source: Source) => Promise<SourceObjects>,
   version: VersionSettings,
-  { namespace, existing = [], hookedCommands = ["install"] }: AcceptOptions = {},
+  { namespace, existing = [], isUpgrade = false }: AcceptOptions = {},
 ): Promise<Input> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
@@ -45,7 +45,7 @@ export async function acceptSources<Source extends ManifestSource>(
 
   function add(given: ManifestObject): void {
     try {
-      const object = accept(given.object, rules, assumptions, hookedCommands);
+      const object = accept(given.object, rules, assumptions, isUpgrade ? "upgrade" : "install");
       if (object === null) return;
       const key = `${groupOf(object)} ${nameOf(object)}`;
       const earlier = byName.get(key);
@@ -105,13 +105,8 @@ export function refuseProblems(problems: readonly string[]): void {
 }
 
 /** Returns the object to apply, or null if it is left out. @throws ValueError */
-function accept(
-  given: KubeObject,
-  rules: ApiRules,
-  assumptions: Assumption[],
-  commands: readonly string[],
-): KubeObject | null {
-  const omission = omissionOf(given, rules, commands);
+function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[], command: string): KubeObject | null {
+  const omission = omissionOf(given, rules, command);
   if (omission !== null) {
     assumptions.push(assumption({ ...given, metadata: asRecord(given.metadata) }, "", omission));
     return null;
@@ -134,19 +129,14 @@ function accept(
   return object;
 }
 
-function omissionOf(object: KubeObject, rules: ApiRules, commands: readonly string[]): string | null {
+function omissionOf(object: KubeObject, rules: ApiRules, command: string): string | null {
   if (removedKinds.test(`${object.apiVersion} ${object.kind}`)) {
     return `It is left out, because Kubernetes ${rules.features.version} does not serve ${object.apiVersion}.`;
   }
-  return hookOmissionOf(object, commands);
-}
-
-/** Returns why an object is left out if it is a hook that none of these commands of Helm creates, or else null. */
-export function hookOmissionOf(object: KubeObject, commands: readonly string[]): string | null {
   const hooks = text(getPath(object, "metadata", "annotations", "helm.sh/hook")).split(",").map((each) => each.trim());
-  const isCreated = hooks.some((each) => commands.some((command) => each.endsWith(`-${command}`)));
+  const isCreated = hooks.some((each) => each.endsWith(`-${command}`));
   if (hooks.join("") === "" || isCreated) return null;
-  return `It is left out, because helm ${commands[0]} does not create a hook for ${hooks.join(", ")}.`;
+  return `It is left out, because helm ${command} does not create a hook for ${hooks.join(", ")}.`;
 }
 
 /** A custom resource's group has a dot, so any other unknown kind is a mistake. @throws ValueError */

@@ -5,6 +5,7 @@ import type { ManifestSource } from "../../../cluster/model/mod.ts";
 import { filesAt } from "../../../cluster/operations/lifecycle/mod.ts";
 import {
   decodeUserText,
+  isStream,
   listDirectory,
   readStandardInputBytes,
   readUserBytes,
@@ -32,6 +33,25 @@ export async function readObjects(
   options: RenderOptions & AcceptOptions = {},
 ): Promise<Input> {
   return await acceptSources(sources, (source) => readSource(source, options), version, options);
+}
+
+/** Returns a function that reads the paths as {@linkcode readObjects} does. It keeps a pipe's bytes for its next call. */
+export function createObjectReader(
+  paths: readonly string[],
+  version: VersionSettings,
+): (options: RenderOptions & AcceptOptions) => Promise<Input> {
+  const piped = new Map<string, Parameters<FileReader>>();
+  async function read(path: string, options: RenderOptions): Promise<SourceObjects> {
+    const kept = piped.get(path);
+    if (kept !== undefined) return readManifestFile(...kept);
+    const isPipe = path === standardInput.path || await isStream(path);
+    return await readSource({ path }, options, (file, bytes) => {
+      if (isPipe) piped.set(path, [file, bytes]);
+      return readManifestFile(file, bytes);
+    });
+  }
+  const sources = paths.map((path) => ({ path }));
+  return (options) => acceptSources(sources, ({ path }) => read(path, options), version, options);
 }
 
 /** Values that no chart takes would leave the user believing that they were judged. @throws CliError */
