@@ -2,6 +2,7 @@
 import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/strict";
 import type { Probe } from "../api/gen/types.ts";
 import { mirrorAnnotation } from "../api/pods.ts";
+import { bindingAnnotations, crashTestParameter, localProvisioner } from "../api/volume_binding.ts";
 import { simulatedProbeKill, simulatedReadyAfterMs } from "./core/simulation.ts";
 import * as limits from "./limits.ts";
 import { podOf, TestNode } from "./testing.ts";
@@ -38,6 +39,56 @@ for (const failure of ["is refused", "hangs"]) {
     deepEqual([containerOf(node)?.restartCount, containerOf(node)?.ready], [1, true]);
   });
 }
+
+Deno.test("a refresh that a restart did not wait for leaves no Secret of a deleted pod on the disk", async () => {
+  using node = new TestNode();
+  const { disk, clock, timers } = node.platform;
+  const working = readingClient({ "secrets/s": { data: { key: "c2VjcmV0" } } });
+  node.get = working.get;
+  const client: typeof working = { ...working, get: (...args) => node.get(...args) };
+  node.volumes = createVolumes("/node", { client, disk, clock, hasOwners: false });
+  node.restartKubelet();
+  const volumes = ["a", "b"].map((name) => ({ name, secret: { secretName: "s" } }));
+  const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+  node.put(podOf("p", { volumes, containers: [{ name: "c", image: "i", volumeMounts }] }));
+  await node.pass(20_000);
+  const podDirectories = async () => (await Promise.all([disk.list("/node/pods"), node.pass(1_000)]))[0];
+  deepEqual(await podDirectories(), ["p"]);
+  node.get = (...args) => timers.sleep(10_000).then(() => working.get(...args));
+  node.runtime.killContainers("p");
+  await node.pass(3_000);
+  node.delete("p", 0);
+  await node.pass(60_000);
+  deepEqual(await podDirectories(), []);
+});
+
+Deno.test("a container does not restart before its crash-test volume is served again", async () => {
+  using node = new TestNode();
+  const { disk, clock, timers } = node.platform;
+  const annotations = { [bindingAnnotations.provisionedBy]: localProvisioner, [crashTestParameter]: "true" };
+  const client = readingClient({
+    "persistentvolumeclaims/data": { metadata: { uid: "u" }, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
+    "persistentvolumes/pv": {
+      metadata: { name: "pv", annotations },
+      spec: { hostPath: { path: "/volumes/pv" }, claimRef: { uid: "u" } },
+    },
+  });
+  const disks = { setUp: () => timers.sleep(5_000).then(() => "/mount"), release: async () => {} };
+  await Promise.all([disk.mkdir("/volumes/pv"), node.pass(1_000)]);
+  const deps = { client, disk, clock, disks, hasOwners: false, localVolumesDirectory: "/volumes" };
+  node.volumes = createVolumes("/node", deps);
+  node.restartKubelet();
+  const volumes = [{ name: "v", persistentVolumeClaim: { claimName: "data" } }];
+  const volumeMounts = [{ name: "v", mountPath: "/v" }];
+  node.put(podOf("p", { volumes, containers: [{ name: "c", image: "i", volumeMounts }] }));
+  await node.pass(30_000);
+  deepEqual(await node.running("p"), ["c"]);
+  node.runtime.killContainers("p");
+  await node.pass(4_000);
+  deepEqual(await node.running("p"), []);
+  await node.pass(4_000);
+  deepEqual(await node.running("p"), ["c"]);
+});
 
 Deno.test("postStart hooks that hang do not keep other pods from starting", async () => {
   using node = new TestNode();

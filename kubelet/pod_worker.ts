@@ -549,6 +549,8 @@ export class PodWorker {
     this.#prober.stop();
     await this.retry(() => removePod(this.uid, this.#node));
     await this.#release();
+    // The release has waited for any refresh of the volumes that was under way, which may have written files again.
+    await this.retry(() => this.#node.volumes.tearDown(this.uid));
     if (deleteObject && !this.#isDeleted) {
       await this.retry(async () => {
         try {

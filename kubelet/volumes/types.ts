@@ -52,7 +52,10 @@ export interface Volumes {
    * the same volumes. Null means that `setUp` has to be called.
    */
   recent(pod: Readonly<Pod>): ReadonlyMap<string, ReadyVolume> | null;
-  /** Returns the result of the last {@linkcode setUp} that succeeded, however old, or null if there is none. */
+  /**
+   * Returns the result of the last {@linkcode setUp} that succeeded, however old. It is null if there is none, or if a
+   * volume may have to be mounted again.
+   */
   mounted(podUid: string): ReadonlyMap<string, ReadyVolume> | null;
   /** Resolves a mount's `subPath`, creating it if missing and allowed. @throws Error with a user-facing message */
   subPath(volume: string, subPath: string, limits?: PathRestrictions): Promise<string>;

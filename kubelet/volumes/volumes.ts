@@ -57,7 +57,13 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   /** The volumes that were last set up for each pod, and when. */
   const known = new Map<
     string,
-    { readonly at: number; readonly marks: string; readonly volumes: ReadonlyMap<string, ReadyVolume> }
+    {
+      readonly at: number;
+      readonly marks: string;
+      readonly volumes: ReadonlyMap<string, ReadyVolume>;
+      /** Whether one is a crash-test volume, whose server may have died since. Only a setup starts another. */
+      readonly hasServer: boolean;
+    }
   >();
   const tokens = createTokens(client, clock);
   const meter = createDiskMeter(disk, clock);
@@ -260,7 +266,12 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       });
     }
     if (failure !== undefined) throw failure;
-    known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), marks: labelsAndAnnotationsOf(pod), volumes: found });
+    known.set(pod.metadata?.uid ?? "", {
+      at: clock.monotonic(),
+      marks: labelsAndAnnotationsOf(pod),
+      volumes: found,
+      hasServer: (pod.spec?.volumes ?? []).some((each) => isCrashTestVolume(bound.get(each) ?? {})),
+    });
     return found;
   }
 
@@ -286,7 +297,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
       return clock.monotonic() - at < limits.volumeReuseMs && !projectsStatusFields(pod) ? volumes : null;
     },
-    mounted: (podUid) => known.get(podUid)?.volumes ?? null,
+    mounted(podUid) {
+      const last = known.get(podUid);
+      return last === undefined || last.hasServer ? null : last.volumes;
+    },
     subPath: (volume, subPath, pathLimits) => resolveSubPath(disk, volume, subPath, pathLimits),
     isStale(pod) {
       const last = known.get(pod.metadata?.uid ?? "");
