@@ -137,3 +137,15 @@ Deno.test("a DeviceTaintRule keeps claims from the devices that it selects, unti
   await it.settle();
   assert.deepEqual(await allocated(), ["d1", "d2"]);
 });
+
+Deno.test("a device that two slices of a pool both publish is not allocated twice", async () => {
+  await using it = await withDevices({ n1: [] });
+  const pool = { name: "p", generation: 1, resourceSliceCount: 2 };
+  for (const name of ["a", "b"]) {
+    const spec = { driver, nodeName: "n1", pool, devices: [{ name: "d" }] };
+    await it.api.client.create(resourceSlices, { metadata: { name }, spec });
+  }
+  await it.ask("both", asking({ count: 2 }));
+  await it.settle();
+  assert.deepEqual([await it.devicesOf("both"), await it.where("both")], [undefined, ""]);
+});

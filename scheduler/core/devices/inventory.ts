@@ -19,7 +19,10 @@ export interface Pool {
   readonly id: string;
   readonly slices: readonly Readonly<ResourceSliceSpec>[];
   readonly offers: readonly AvailableDevice[];
-  /** False while the driver is still publishing slices. No devices are allocated from an incomplete pool. */
+  /**
+   * False while the driver is still publishing slices, or has published a device twice. No devices are allocated from
+   * such a pool.
+   */
   readonly isWhole: boolean;
 }
 
@@ -141,7 +144,10 @@ function poolOf(id: string, all: Readonly<ResourceSlice>[], rules: readonly Read
   const slices = all.sort((a, b) => `${a.metadata?.name}` < `${b.metadata?.name}` ? -1 : 1).map(({ spec }) => spec)
     .filter(({ pool }) => (pool.generation ?? 0) === generation);
   const offers: AvailableDevice[] = [];
-  const pool = { id, slices, offers, isWhole: slices.length === slices[0]?.pool.resourceSliceCount };
+  const deviceNames = slices.flatMap(({ devices = [] }) => devices.map(({ name }) => name));
+  const isWhole = slices.length === slices[0]?.pool.resourceSliceCount &&
+    new Set(deviceNames).size === deviceNames.length;
+  const pool = { id, slices, offers, isWhole };
   for (const slice of slices) {
     for (const published of slice.devices ?? []) {
       const names = { driver: slice.driver, pool: slice.pool.name, device: published.name };
