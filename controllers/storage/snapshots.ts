@@ -6,7 +6,7 @@ import { keyOf } from "../../client/mod.ts";
 import { makeDecision, setFinalizer } from "../core/action.ts";
 import { storageIndexNames } from "../core/storage/indexes.ts";
 import { claimKeyOf, dataSourceOf, finalizers, provisionerOf } from "../core/storage/objects.ts";
-import { contentNameOf, reconcileSnapshot } from "../core/storage/snapshot.ts";
+import { contentNameOf, needsSource, reconcileSnapshot } from "../core/storage/snapshot.ts";
 import { waitForInformers } from "../look_up.ts";
 import type { Controller } from "../runner.ts";
 import { createChangeEnqueuer, type StorageContext } from "./context.ts";
@@ -72,10 +72,9 @@ function ownerOf({ spec: { volumeSnapshotRef } }: Readonly<VolumeSnapshotContent
 
 /** Adds a finalizer to a claim while it is being cloned or snapshotted. Both operations wait for that finalizer. */
 export function sourceClaimProtection(storage: StorageContext): Controller {
-  const { informers: { persistentVolumeClaims: claims }, snapshots } = storage;
+  const { informers: { persistentVolumeClaims: claims }, snapshots, contents } = storage;
   const isBeingTaken = (snapshot: Readonly<VolumeSnapshot>) =>
-    storage.ownsSnapshots() && hasFinalizer(snapshot, finalizers.snapshot) &&
-    snapshot.status?.creationTime === undefined;
+    storage.ownsSnapshots() && needsSource(snapshot, contents.get(contentNameOf(snapshot)));
   return {
     name: "volume-source-protection",
     objects: claims,
@@ -84,6 +83,10 @@ export function sourceClaimProtection(storage: StorageContext): Controller {
       const wake = createChangeEnqueuer(enqueue);
       wake(claims, (claim) => [keyOf(claim), ...sourceKey(claim, "claim")]);
       wake(snapshots, (snapshot) => [claimOf(snapshot)]);
+      wake(contents, (content) => {
+        const snapshot = snapshots.get(ownerOf(content));
+        return snapshot === undefined ? [] : [claimOf(snapshot)];
+      });
     },
     async sync(key, context) {
       const claim = claims.get(key);

@@ -4,7 +4,7 @@ import { snapshotGroup, type VolumeSnapshot, type VolumeSnapshotContent } from "
 import { snapshotContentSource } from "./data_source.ts";
 import { dataSourceOf, finalizers } from "./objects.ts";
 import { resolveSecretReference } from "./parameters.ts";
-import { nextContentStep, reconcileSnapshot } from "./snapshot.ts";
+import { needsSource, nextContentStep, reconcileSnapshot } from "./snapshot.ts";
 import { allowedTopologies } from "./topology.ts";
 
 const dataSource = { apiGroup: snapshotGroup, kind: "VolumeSnapshot", name: "s" };
@@ -89,4 +89,12 @@ Deno.test("allowedTopologies() puts the selected node's topology first, and stay
   assert.deepEqual(allowedTopologies(places, storageClass, "n2", 0), [{ zone: "b" }, { zone: "a" }]);
   assert.match(String(allowedTopologies(places, storageClass, "n3", 0)), /"n3" is in no topology/);
   assert.equal(allowedTopologies(new Map(), storageClass, undefined, 0), "no available topology found");
+});
+
+Deno.test("a snapshot keeps its source claim until it is ready, and not for a content that is gone", () => {
+  const cut = { ...snapshot, status: { creationTime: "2026-01-01T00:00:00Z", readyToUse: false } };
+  assert.equal(needsSource(snapshot, undefined), true);
+  assert.equal(needsSource(cut, content({}, { readyToUse: false })), true);
+  assert.equal(needsSource(cut, content()), false);
+  assert.equal(needsSource(cut, undefined), false);
 });

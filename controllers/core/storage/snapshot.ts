@@ -49,6 +49,18 @@ export function snapshotTemplateValues(contentName: string, { namespace = "", na
   };
 }
 
+/**
+ * Returns whether a snapshot's source claim must stay. Until the snapshot is ready, its driver is polled with the
+ * source volume's handle. @see isPVCBeingUsed in kubernetes-csi/external-snapshotter
+ */
+export function needsSource(
+  snapshot: Readonly<VolumeSnapshot>,
+  content: Readonly<VolumeSnapshotContent> | undefined,
+): boolean {
+  if (!hasFinalizer(snapshot, finalizers.snapshot)) return false;
+  return snapshot.status?.creationTime === undefined || (content !== undefined && content.status?.readyToUse !== true);
+}
+
 /** Binds a snapshot to its dynamic or pre-provisioned content, and copies the content's status to it. */
 export function reconcileSnapshot(view: SnapshotView): Action[] {
   const { snapshot, content } = view;
