@@ -20,8 +20,10 @@ function helloExperiment(cluster: object, steps: object[], fields: object = {}) 
 /**
  * In replicas.yaml a `wait` may end one poll sooner or later, which puts the fault before or after a heartbeat. Returns
  * whether that is the whole difference: one run has one more heartbeat, and so its outage and its end come 10 s later.
+ * The comparison allows a heartbeat's time, so it may report the extra heartbeat alone.
  */
 function isOneHeartbeat(differences: readonly string[]): boolean {
+  if (differences.length === 1) return /^run \d+: only the \w+ run has "last heartbeat" of /.test(differences.join());
   const pattern = new RegExp(
     '^(run \\d+): only the \\w+ run has "last heartbeat" of node/\\S+ near \\d+ ms\n' +
       '\\1: only the abridged run has "last failure" of service/hello near (\\d+) ms\n' +
