@@ -86,6 +86,8 @@ export const limits = {
   /** The total time and backoff for retrying a store call that finds no leader or gets no response. */
   storeRetryForMs: 10_000,
   storeRetry: { initialMs: 20, maxMs: 250 },
+  /** The pause after the first call of unknown outcome, in which the responses that have already arrived are handled. */
+  storeFirstRetryMs: 1,
   /** The timeout of the health checks' quorum read, and the least time between two reads, as in upstream. */
   quorumCheckTimeoutMs: 2000,
   quorumCheckIntervalMs: 1000,

@@ -248,10 +248,11 @@ export class StoreAccess {
           throw uncertain ? timeout(unconfirmedText, isRead ? 1 : undefined) : statusOf(error);
         }
       }
-      // The store's client waits for the next leader by itself, so a pause would only lengthen a failover.
-      if (retries === 0 && uncertain) continue;
+      // The store's client waits for the next leader by itself, so a longer first pause would only lengthen a failover.
+      const pauseMs = retries === 0 && uncertain
+        ? limits.storeFirstRetryMs
+        : backoffMs(limits.storeRetry, retries) * (0.5 + this.#random.next() / 2);
       // Shutdown aborts the sleep, and the next attempt is then the last.
-      const pauseMs = backoffMs(limits.storeRetry, retries) * (0.5 + this.#random.next() / 2);
       await this.#timers.sleep(pauseMs, this.#shutdown.signal).catch(() => {});
     }
   }

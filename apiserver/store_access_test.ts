@@ -149,7 +149,7 @@ Deno.test("a write to a full store fails without Retry-After, so that kubectl sh
   assert.deepEqual([error.status.code, error.status.details?.retryAfterSeconds], [503, undefined]);
 });
 
-Deno.test("a write whose response was lost is settled without a pause, and only further attempts back off", async () => {
+Deno.test("a write whose response was lost is settled within a millisecond, and only further attempts back off", async () => {
   using it = world();
   const lost: Fault = { code: "Unavailable", applied: false };
   it.faults.push({ ...lost, applied: true });
