@@ -63,6 +63,8 @@ export async function stopLeftoverContainers(
   await terminateProcesses(found, endGraceMs);
   // In the host's PID namespace, a container's other processes outlive its first.
   if (contained.size > 0) await killUntilGone(findContained);
+  // A process that was forked after the listing has inherited the mark.
+  if (marked.size > 0) await killUntilGone(() => readProcessTable(name, startedIn).marked);
 }
 
 /** Kills what `find` returns until it returns nothing, since a process may fork just before it dies. */
