@@ -127,7 +127,7 @@ export function volumeMismatchReason(
 }
 
 /**
- * Picks a volume for the claim: a pre-bound one, or else the smallest available one that satisfies it.
+ * Picks a volume for the claim: a pre-bound one on any node, or else the smallest available one that satisfies it.
  * @param node the first pod's node; null ignores node affinity; `later` accepts only a pre-bound volume
  */
 export function bestVolume(
@@ -139,9 +139,8 @@ export function bestVolume(
   for (const volume of volumes) {
     if (volume.metadata?.deletionTimestamp !== undefined) continue;
     if (isReservedFor(volume, claim)) {
-      if (sizeOf(volume) < requestedSize(claim) || !sameMode(volume, claim)) continue;
-      // The claim will get this volume, so no other can serve it on a node that this one excludes.
-      return node === null || node === "later" || isAccessibleFromNode(volume, node) ? volume : undefined;
+      if (sizeOf(volume) >= requestedSize(claim) && sameMode(volume, claim)) return volume;
+      continue;
     }
     if (node === "later" || volume.spec?.claimRef !== undefined || volume.status?.phase !== "Available") continue;
     if (volumeMismatchReason(volume, claim) !== null) continue;

@@ -85,6 +85,17 @@ Deno.test("a PVC binds the PV that is reserved for it, although a smaller one is
   assert.match(words(decide(claimOf(), { candidates: [volumeOf("right", "2Gi"), kept] }).actions)[0] ?? "", /^kept /);
 });
 
+Deno.test("a PVC binds its reserved PV although the selected node cannot reach it, as with a clone", () => {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: "disk", operator: "In", values: ["other"] }] }];
+  const clone = volumeOf("clone", "2Gi", {
+    claimRef: { namespace: "d", name: "data" },
+    nodeAffinity: { required: { nodeSelectorTerms } },
+  });
+  const selectedNode: Node = { metadata: { name: "n1", labels: { disk: "own" } } };
+  const { actions } = decide(claimOf(), { storageClass: lazy, selectedNode, candidates: [clone] });
+  assert.match(words(actions).join(), /"volumeName":"clone"/);
+});
+
 Deno.test("an unbound PVC reports what it waits for, with upstream's messages", () => {
   const said = (claim: PersistentVolumeClaim, more: Partial<ClaimView>) => words(decide(claim, more).actions).at(-1);
   assert.equal(

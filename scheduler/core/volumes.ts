@@ -154,7 +154,9 @@ export function matchVolumes({ unbound }: VolumeNeeds, node: Readonly<Node>) {
   const matches = new Map<UnboundClaim, Readonly<PersistentVolume> | undefined>();
   for (const each of unbound) {
     const taken = new Set(matches.values());
-    matches.set(each, bestVolume(each.claim, each.free.filter((volume) => !taken.has(volume)), node));
+    const best = bestVolume(each.claim, each.free.filter((volume) => !taken.has(volume)), node);
+    // The claim will get its pre-bound volume, so no other can serve it on a node that this one excludes.
+    matches.set(each, best !== undefined && isAccessibleFromNode(best, node) ? best : undefined);
   }
   return matches;
 }
