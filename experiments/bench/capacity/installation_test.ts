@@ -1,6 +1,7 @@
 /** `tests/long/installation_test.ts` compares generated applications with Kubernetes. These cases need no such program. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
+import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { hostLabel } from "../input/shapes.ts";
 import {
   answerIn,
@@ -143,29 +144,33 @@ Deno.test("an upgrade has the hooks of helm upgrade, and an installation those o
   assert.match(await add(installed, [web, hook("pre-install")]), /^fits/);
 });
 
-Deno.test("in a pipe, a hook of one command of Helm does not displace the other's hook of the same name", async () => {
-  const hook = (when: string, cpus: number) =>
-    objectOf("batch/v1 Job", "", {
-      metadata: { name: "migrate", annotations: { "helm.sh/hook": when } },
-      spec: { template: { spec: requesting(cpus, { restartPolicy: "Never" }) } },
-    });
-  const directory = await Deno.makeTempDir();
-  const pipe = `${directory}/pipe`;
-  async function verdictOn(cluster: readonly object[], hooks: readonly object[]): Promise<string> {
-    const text = [web, ...hooks].map((each) => JSON.stringify(each)).join("\n---\n");
-    const [outcome] = await Promise.all([benchOn(cluster, { add: [pipe] }), Deno.writeTextFile(pipe, text)]);
-    return answerIn(outcome).verdict;
-  }
-  try {
-    await new Deno.Command("mkfifo", { args: [pipe] }).output();
-    const installed = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1))];
-    assert.equal(await verdictOn(nodes, [hook("pre-install", 9), hook("pre-upgrade", 1)]), "does not fit");
-    assert.equal(await verdictOn(installed, [hook("pre-upgrade", 9), hook("pre-install", 1)]), "does not fit");
-    assert.equal(await verdictOn(installed, [hook("pre-upgrade", 1), hook("pre-install", 9)]), "fits");
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-  }
-});
+testWith(
+  ["mkfifo"],
+  "in a pipe, a hook of one command of Helm does not displace the other's hook of the same name",
+  async () => {
+    const hook = (when: string, cpus: number) =>
+      objectOf("batch/v1 Job", "", {
+        metadata: { name: "migrate", annotations: { "helm.sh/hook": when } },
+        spec: { template: { spec: requesting(cpus, { restartPolicy: "Never" }) } },
+      });
+    const directory = await Deno.makeTempDir();
+    const pipe = `${directory}/pipe`;
+    async function verdictOn(cluster: readonly object[], hooks: readonly object[]): Promise<string> {
+      const text = [web, ...hooks].map((each) => JSON.stringify(each)).join("\n---\n");
+      const [outcome] = await Promise.all([benchOn(cluster, { add: [pipe] }), Deno.writeTextFile(pipe, text)]);
+      return answerIn(outcome).verdict;
+    }
+    try {
+      await new Deno.Command(programPath("mkfifo"), { args: [pipe] }).output();
+      const installed = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1))];
+      assert.equal(await verdictOn(nodes, [hook("pre-install", 9), hook("pre-upgrade", 1)]), "does not fit");
+      assert.equal(await verdictOn(installed, [hook("pre-upgrade", 9), hook("pre-install", 1)]), "does not fit");
+      assert.equal(await verdictOn(installed, [hook("pre-upgrade", 1), hook("pre-install", 9)]), "fits");
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);
 
 Deno.test("the summary doubts an unusual node port, and an object that another release may have", async () => {
   const service = (name: string, nodePort: number) =>
