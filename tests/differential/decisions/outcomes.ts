@@ -45,7 +45,8 @@ function isAboutContent({ category }: Difference): boolean {
 function compareReviews(theirs: Outcome, ours: Outcome): Difference[] {
   const our = firstPass(ours, Infinity);
   const their = firstPass(theirs, our.filter(({ hook }) => hook.startsWith("m")).length);
-  const [theirHooks, ourHooks] = [their, our].map((reviews) => reviews.map(({ hook }) => hook).join());
+  const theirHooks = their.map(({ hook }) => hook).join();
+  const ourHooks = our.map(({ hook }) => hook).join();
   if (theirHooks !== ourHooks) return [{ category: "reviews", detail: `called: ${theirHooks}${separator}${ourHooks}` }];
   return their.flatMap(({ hook, request }, i) => compareValues(request, asRecord(our[i]?.request), hook[0]))
     .filter(isAboutContent)
