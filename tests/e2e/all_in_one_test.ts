@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { pickPort } from "../../cluster/host/network/slices.ts";
+import { pickPort } from "../../cluster/host/network/free_ports.ts";
 import { TestHome } from "./harness.ts";
 
 /** Issue and README: at most 400 MB for a cluster of one process, the supervisor counted. */

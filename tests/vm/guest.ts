@@ -1,5 +1,5 @@
 /** A guest under qemu. It reaches no network, and its disks forget all changes when it ends. */
-import { pickPort } from "../../cluster/host/network/slices.ts";
+import { pickPort } from "../../cluster/host/network/free_ports.ts";
 import type { BaseImage } from "./base_image.ts";
 import { attempt, exists, type Output, succeeded } from "./commands.ts";
 

@@ -1,7 +1,7 @@
 import { createRestClient, createTransport, type RestClient } from "../../../client/mod.ts";
 import { pollUntil } from "../../../platform/async/mod.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
-import { pickPort } from "../../host/network/slices.ts";
+import { pickPort } from "../../host/network/free_ports.ts";
 import { createAuthority } from "../../host/authority/mod.ts";
 
 const platform = createDenoPlatform({ component: "envtest", logLevel: "error" });

@@ -17,6 +17,7 @@ export {
 } from "./host_firewall.ts";
 export { assignHostPorts, checkMappings, unavailableMappings } from "./port_mappings.ts";
 export { reflectorWorkerOf } from "./reflector.ts";
+export { pickPort } from "./free_ports.ts";
 export { reservePortBlock } from "./port_blocks.ts";
 export { applyPortMappings } from "./port_client.ts";
 export { checkRanges, cidrsOverlap, planOptionalRanges, planRanges, shadowedRangeWarnings } from "./ranges.ts";
@@ -24,7 +25,6 @@ export {
   claimGivenSlice,
   claimSubnet,
   clusterSubnetOctets,
-  pickPort,
   registerSubnet,
   releaseSlice,
   reserveSlice,

@@ -1,7 +1,7 @@
 /** Gives each portable cluster of this machine a block of ports on 127.0.0.1, whatever its home or user. */
 import { failedError } from "../../system/mod.ts";
 import { type ClusterSpec, instancesOf, portBlockSize } from "../../model/mod.ts";
-import { isFree } from "./taken_addresses.ts";
+import { isFree, tryListen } from "./taken_addresses.ts";
 
 /** The blocks end below macOS's ephemeral ports, and the first 22 below Linux's. */
 const firstPorts = Array.from({ length: 39 }, (_, i) => 10_000 + i * portBlockSize);
@@ -19,7 +19,7 @@ export interface PortBlock extends Disposable {
 export function reservePortBlock(spec: ClusterSpec): PortBlock {
   for (const firstPort of spec.firstPort === undefined ? firstPorts : [spec.firstPort, ...firstPorts]) {
     if (spec.port >= firstPort && spec.port < firstPort + portBlockSize) continue;
-    const listener = tryListen(firstPort);
+    const listener = tryListen("127.0.0.1", firstPort);
     if (listener !== null && portsOf({ ...spec, firstPort }).every((port) => isFree("127.0.0.1", port))) {
       return { firstPort, [Symbol.dispose]: () => listener.close() };
     }
@@ -35,13 +35,4 @@ function portsOf(spec: ClusterSpec): number[] {
   return instancesOf({ ...spec, storeOnly: false }).flatMap(({ address, metricsUrl }) => [address, metricsUrl ?? ""])
     .filter((url) => url.startsWith("http")).map((url) => Number(new URL(url).port))
     .filter((port) => port !== spec.port);
-}
-
-function tryListen(port: number): Deno.Listener | null {
-  try {
-    return Deno.listen({ hostname: "127.0.0.1", port });
-  } catch (error) {
-    if (error instanceof Deno.errors.AddrInUse) return null;
-    throw error;
-  }
 }

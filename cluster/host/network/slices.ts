@@ -1,4 +1,3 @@
-import { errorMessage } from "../../../base/errors.ts";
 import { writeText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { failedError, hostPlatform, readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
@@ -170,23 +169,4 @@ export function reserveSlice(slice: number): SubnetClaim | null {
   if (isUnused) return { slice, [Symbol.dispose]: () => listener?.close() };
   listener?.close();
   return null;
-}
-
-/** Returns `wanted`, or any free port, on 127.0.0.1. Throws if `wanted` is unavailable. */
-export function pickPort(wanted?: number): number {
-  try {
-    const listener = Deno.listen({ hostname: "127.0.0.1", port: wanted ?? 0 });
-    const port = (listener.addr as Deno.NetAddr).port; // A TCP listener's address is always a NetAddr.
-    listener.close();
-    return port;
-  } catch (cause) {
-    if (cause instanceof Deno.errors.AddrNotAvailable) {
-      throw failedError("This machine does not answer at 127.0.0.1", { hint: "ip link set lo up", cause });
-    }
-    const reason = cause instanceof Deno.errors.AddrInUse ? "it is in use" : errorMessage(cause);
-    throw failedError(`Cannot listen on 127.0.0.1:${wanted}: ${reason}`, {
-      hint: "choose another with --port, or leave it out to take a free one",
-      cause,
-    });
-  }
 }

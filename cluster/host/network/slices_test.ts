@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { claimSubnet as claimAndReserve, pickPort, releaseSlice } from "./slices.ts";
+import { claimSubnet as claimAndReserve, releaseSlice } from "./slices.ts";
 
 /** As after `up`: registered in the home, and no longer reserved. */
 async function claimSlice(...args: Parameters<typeof claimAndReserve>): Promise<number> {
@@ -45,15 +45,6 @@ Deno.test("claimSubnet() skips subnets that the host already uses, and names the
     assert.ok(slice > first);
     await assert.rejects(claimSlice("b", () => "10.0.0.0/8"), /No range .* this machine uses 10\.0\.0\.0\/8/);
   }));
-
-Deno.test("pickPort() returns a free port or the requested port, or explains why it is unavailable", () => {
-  const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const { port } = listener.addr as Deno.NetAddr; // a TCP listener's address
-  assert.throws(() => pickPort(port), new RegExp(`Cannot listen on 127.0.0.1:${port}: it is in use`));
-  listener.close();
-  assert.equal(pickPort(port), port);
-  assert.ok(pickPort(undefined) > 0);
-});
 
 Deno.test("claimSubnet() reads the clusters' own files when the subnet registry is corrupt", () =>
   withHome(async () => {

@@ -32,6 +32,16 @@ export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
   return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
 }
 
+/** Returns null if the port is in use. */
+export function tryListen(hostname: string, port: number): Deno.Listener | null {
+  try {
+    return Deno.listen({ hostname, port });
+  } catch (error) {
+    if (error instanceof Deno.errors.AddrInUse) return null;
+    throw error;
+  }
+}
+
 /** Returns false only if the port is in use. An address that this machine lacks counts as free. */
 export function isFree(hostname: string, port: number): boolean {
   try {

@@ -360,9 +360,9 @@ export async function provisionCluster(
   });
   const storeOptions = parseStoreFlags(request);
   const apiServer = await readApiServerOptions(request);
-  const port = pickPort(request.port);
+  const port = pickPort(request.port, claims);
   await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
-  const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
+  const registryPort = request.registry === undefined ? undefined : pickPort(request.registry, claims);
   const host = hasPodNetwork({ runtime })
     ? { used: await readUsedCidrs(), slices: clusterSubnetOctets, isRootless }
     : null;

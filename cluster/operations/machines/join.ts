@@ -96,7 +96,8 @@ export async function provisionJoiningMachine(
   claims.hold(await claimGivenSlice(name, shared.slice, () => conflictingRange, clusterRanges.join(" and ")));
   await platform.disk.mkdir(`${directory}/${clusterPaths.pki}`);
   await using onFailure = new AsyncDisposableStack();
-  const port = keys === null ? pickPort(undefined) : apiPortLike(server, address);
+  // A control plane prefers the cluster's API port, so that one DNS name or virtual IP can point to any machine.
+  const port = (keys === null ? null : freePortOf(server, address)) ?? pickPort(undefined, claims);
   let controlPlane: Partial<ClusterSpec> = {};
   if (keys !== null) {
     await installKeys(platform.disk, directory, keys);
@@ -168,11 +169,6 @@ async function registerNode(
   await write(`${node}-serving.crt`, serving.cert);
   await write(`${node}-serving.key`, serving.key);
   return workerNumberOf(podCidr);
-}
-
-/** Prefers the cluster's API port, so that one DNS name or virtual IP can point to any machine. */
-function apiPortLike(server: string, address: string): number {
-  return freePortOf(server, address) ?? pickPort(undefined);
 }
 
 function freePortOf(server: string, address: string): number | null {
