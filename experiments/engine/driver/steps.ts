@@ -272,7 +272,8 @@ export class StepRunner {
         unready = found;
         sinceMs = platform.clock.monotonic();
       }
-      return found === undefined && platform.clock.monotonic() - sinceMs >= forMs;
+      // The time is a multiple of the interval, so without rounding the error of a subtraction would decide the poll.
+      return found === undefined && Math.round(platform.clock.monotonic() - sinceMs) >= forMs;
     });
     if (isDone || unready === undefined) return;
     throw notReadyError(`${nameText(unready)} is not ready after ${timerText(timeoutMs)}${this.#whyUnready(unready)}`);

@@ -17,30 +17,11 @@ function helloExperiment(cluster: object, steps: object[], fields: object = {}) 
   return readExperiment(JSON.stringify(file), `${examples}a.yaml`);
 }
 
-/**
- * In replicas.yaml a `wait` may end one poll sooner or later, which puts the fault before or after a heartbeat. Returns
- * whether that is the whole difference: one run has one more heartbeat, and so its outage and its end come 10 s later.
- * The comparison allows a heartbeat's time, so it may report the extra heartbeat alone.
- */
-function isOneHeartbeat(differences: readonly string[]): boolean {
-  if (differences.length === 1) return /^run \d+: only the \w+ run has "last heartbeat" of /.test(differences.join());
-  const pattern = new RegExp(
-    '^(run \\d+): only the \\w+ run has "last heartbeat" of node/\\S+ near \\d+ ms\n' +
-      '\\1: only the abridged run has "last failure" of service/hello near (\\d+) ms\n' +
-      '\\1: only the full run has "last failure" of service/hello near (\\d+) ms\n' +
-      "\\1: the durations are (\\d+), but (\\d+) in full$",
-  );
-  const [, , ...times] = pattern.exec(differences.join("\n")) ?? [];
-  const pollMs = 250;
-  return [0, 2].every((i) => Math.abs(Math.abs(Number(times[i]) - Number(times[i + 1])) - 10_000) <= pollMs);
-}
-
 Deno.test("the abridged simulation agrees with the full one on every example", async () => {
   const outcomes: Record<string, string> = {};
   for (const experiment of await abridgeableExamples()) {
     const { outcome, differences } = await askOracle(experiment);
-    const isExcused = outcome === "race" && experiment.file.endsWith("/replicas.yaml") && isOneHeartbeat(differences);
-    if (!isExcused) assert.deepEqual(differences, [], experiment.file);
+    assert.deepEqual(differences, [], experiment.file);
     outcomes[experiment.file.slice(examples.length)] = outcome;
   }
   assert.equal(outcomes["experiments/node-loss.yaml"], "agrees");
