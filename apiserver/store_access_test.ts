@@ -156,6 +156,7 @@ Deno.test("a write whose response was lost is settled within a millisecond, and 
   const outcomes: string[] = [];
   void it.access.write({ key, expected: 0, value: utf8("1") }).then(({ kind }) => outcomes.push(kind));
   await settle();
+  assert.deepEqual(outcomes, [], "the retry waits for a timer, so that it overtakes no response that has arrived");
   await it.time.advance(1);
   assert.deepEqual(outcomes, ["written"]);
   it.faults.push(lost, lost, lost);
