@@ -1,4 +1,4 @@
-/** The real disk, time, randomness and process table without the network, for short-lived commands that must load few modules. */
+/** The real disk, time, randomness and process table, for short-lived commands that must load few modules. */
 export { createClock, createTimers } from "../clock.ts";
 export { createDisk } from "../disk.ts";
 export { createHostSystem } from "../host_system.ts";
