@@ -54,6 +54,7 @@ export const bench = defineVerb({
       parse: pathList,
     },
     ...manifestFlags,
+    setString: { ...manifestFlags.set, help: "a value for the chart that stays a string, as for helm; repeatable" },
     releaseName: {
       value: "<name>",
       help: "the name of the chart's release, which makes --add an upgrade if the cluster has it",
@@ -220,7 +221,7 @@ export const bench = defineVerb({
   flagGroups: {
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
-    "Charts and manifests": [...manifestFlagNames, "releaseName"],
+    "Charts and manifests": [...manifestFlagNames, "setString", "releaseName"],
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
     "A trace or another file as input": [
       "nodesFile",

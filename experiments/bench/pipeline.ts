@@ -154,6 +154,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       ...flags,
       ...flags.policy && { policy: flags.policy.map((word) => parsePolicy(word).name) },
       ...flags.set && { set: flags.set.map(redactedAssignments) },
+      ...flags.setString && { setString: flags.setString.map(redactedAssignments) },
       ...flags.rate === Infinity && { rate: "max" },
       ...flags.schedulerCommand && { schedulerCommand: schedulers.flatMap(({ command }) => command ?? []) },
     },

@@ -133,6 +133,13 @@ export class Admission {
     return messageOf(() => this.#settings.quotas.charge(pods, pod));
   }
 
+  /** Like {@linkcode charge}, for a pod that ends before the next is created. */
+  chargeBriefly(pod: Readonly<Pod>): string | undefined {
+    const refusal = this.charge(pod);
+    if (refusal === undefined) this.#settings.quotas.release(pod);
+    return refusal;
+  }
+
   #requireActiveNamespace(info: ResourceInfo, object: KubeObject): void {
     const namespace = this.#namespaces.get(namespaceOf(object));
     if (namespace !== undefined) refuseIfTerminating(namespace, info, displayName(object));

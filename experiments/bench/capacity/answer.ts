@@ -11,7 +11,7 @@ import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
 import { budgetsOf } from "./budgets.ts";
 import { judgeControlPlane } from "./control_plane.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
-import type { Remark } from "./remark.ts";
+import { type Remark, remarkOn } from "./remark.ts";
 import type { Scenario, ScenarioResult } from "./scenario.ts";
 import type { PodState } from "./simulation.ts";
 import { unreadKindsOf } from "./unread_kinds.ts";
@@ -79,7 +79,16 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const remarks = [judgeControlPlane(scenario) ?? [], scenario.remarks, simulation.provisioner.remarks].flat();
+  const remarks = [
+    judgeControlPlane(scenario) ?? [],
+    scenario.remarks,
+    simulation.provisioner.remarks,
+    remarkOn(
+      "unknown",
+      "Rollouts that end no old pod before a new one runs, and have no room for that",
+      result.stuckRollouts ?? [],
+    ),
+  ].flat();
   const textsOf = (verdict: Remark["verdict"]) => remarks.flatMap((each) => each.verdict === verdict ? each.text : []);
   const isUnfit = counts.unfit + counts.lost + textsOf("does not fit").length > 0;
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
@@ -137,7 +146,7 @@ function workloadResultsOf(
 
 function nodeResultsOf({ contents }: Scenario, { simulation, nodeBefore, poolsByNode }: Result): NodeResult[] {
   const before = Map.groupBy([...contents.pods, ...contents.replaced], nodeBefore);
-  const after = Map.groupBy(simulation.pods, ({ node }) => node);
+  const after = Map.groupBy(simulation.pods, ({ node, hasFinished }) => hasFinished ? null : node);
   const { compare } = new Intl.Collator("en", { numeric: true });
   return [...simulation.nodes].sort(([a], [b]) => compare(a, b)).map(([name, node]) => ({
     name,
@@ -211,7 +220,8 @@ function preemptedText(count: number): string {
 /** Says what may keep pods from running although the scheduler has given them nodes. */
 function warningsOf({ contents }: Scenario, { waitingForDeletion = [] }: Result, pods: readonly JudgedPod[]): string[] {
   const users = new Map<string, JudgedPod[]>();
-  for (const each of pods) for (const key of claimKeysOf(each.source.pod)) users.getOrInsert(key, []).push(each);
+  const running = pods.filter(({ hasFinished }) => !hasFinished);
+  for (const each of running) for (const key of claimKeysOf(each.source.pod)) users.getOrInsert(key, []).push(each);
   const isOnSeveral = (nodes: readonly (string | null)[]) => new Set(nodes.filter((node) => node !== null)).size > 1;
   const claims = ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim")
     .filter(({ spec }) => spec?.accessModes?.every((mode) => mode === "ReadWriteOnce")).map(keyOf).filter((key) => {

@@ -18,8 +18,10 @@ import * as limits from "../limits.ts";
 import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
+import { runsToCompletion } from "./hooks.ts";
 import { ephemeralClaimsOf, newPodsOf } from "./new_pods.ts";
 import { Quotas } from "./quotas.ts";
+import { needsSurge } from "./template_changes.ts";
 import { byKey, createClaims } from "./volumes.ts";
 import { type WorkloadChange, Writes } from "./writes.ts";
 
@@ -40,6 +42,17 @@ const placementFields = [
 export interface Manifests {
   readonly names: ReadonlySet<string>;
   readonly rules: ApiRules;
+  /** The names of the workloads whose pods stay as they are, because their templates do not change. */
+  readonly unchanged: ReadonlySet<string>;
+  /** The names of the objects that are deleted once the manifests are applied. The pods of such a workload end. */
+  readonly deleted: ReadonlySet<string>;
+}
+
+/** The extra pod without which a Deployment's rollout ends no old one. */
+export interface SurgePod {
+  readonly source: ClusterPod;
+  /** Whether the old pods are alike, so that they stand for the new ones and the extra pod comes on top of all. */
+  readonly isAlike: boolean;
 }
 
 export interface WithObjects {
@@ -48,6 +61,7 @@ export interface WithObjects {
   readonly refusals: readonly string[];
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
+  readonly surges: readonly SurgePod[];
 }
 
 /**
@@ -66,7 +80,8 @@ export function withObjects(
   const assumptions: Assumption[] = [];
   const changes: WorkloadChange[] = [];
   let podCount = 0;
-  const replaced = new Set<ClusterPod>();
+  const surging = new Map<WorkloadChange, Pod>();
+  const replaced = new Set(contents.pods.filter(({ owner }) => manifests?.deleted.has(ownerText(owner))));
   // A DaemonSet may stand before its namespace in the manifests.
   for (const object of [...ofKind(given, "Namespace"), ...given.filter(({ kind }) => kind !== "Namespace")]) {
     const before = byName.get(nameOf(object));
@@ -81,17 +96,22 @@ export function withObjects(
     if (object.kind !== "DaemonSet" && podCount + replicasOf(object) > limits.maxClusterPods) {
       throw usageError(`Too many pods with ${nameOf(object)}: the limit is ${limits.maxClusterPods}`);
     }
-    const candidates = before !== undefined && placesAlike(before, object) ? existing : [];
+    const isBrief = manifests !== undefined && runsToCompletion(object);
+    const candidates = before !== undefined && !isBrief && placesAlike(before, object) ? existing : [];
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
     const { kept, missing } = matchPods(object, candidates, fresh.pods);
     for (const each of existing) if (!kept.has(each)) replaced.add(each);
-    const owner = existing[0]?.owner ?? ownerFor(object);
+    const owner = isBrief ? ownerFor(object) : existing[0]?.owner ?? ownerFor(object);
     podCount += missing.length;
     // The pods of a Job stay as they are.
-    const renewed = object.kind?.endsWith("Job") ? new Map() : kept;
-    changes.push({ owner, missing, renewed, dependents: [...fresh.owners, ...jobsOf(object), ...fresh.claims] });
+    const staysAsItIs = object.kind?.endsWith("Job") || manifests?.unchanged.has(nameOf(object));
+    const dependents = [...fresh.owners, ...jobsOf(object), ...fresh.claims];
+    const change = { owner, missing, renewed: staysAsItIs ? new Map() : kept, dependents, isBrief };
+    changes.push(change);
+    const [successor] = fresh.claims.length === 0 && existing.length > 0 && !staysAsItIs ? fresh.pods : [];
+    if (successor !== undefined && needsSurge(object, before)) surging.set(change, successor);
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
   }
@@ -124,7 +144,13 @@ export function withObjects(
   const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change, nodesByName) }));
   const added = outdated.flatMap(({ change, pods }) =>
     writes.createPods(change, [...pods.values(), ...change.missing])
+      .map((each): ClusterPod => change.isBrief ? { ...each, hook: "post" } : each)
   );
+  const surges = outdated.flatMap(({ change, pods }) => {
+    const pod = surging.get(change);
+    const isAlike = change.renewed.size > pods.size;
+    return writes.createPods({ ...change, isBrief: true }, pod ? [pod] : []).map((source) => ({ source, isAlike }));
+  });
   for (const { change: { owner }, pods } of outdated) {
     for (const each of pods.keys()) replaced.add(each);
     const existing = podsByOwner.get(ownerText(owner)) ?? [];
@@ -136,6 +162,7 @@ export function withObjects(
   return {
     refusals,
     unsure,
+    surges,
     contents: {
       ...contents,
       pods: [...staying, ...added],

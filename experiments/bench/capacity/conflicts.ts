@@ -5,12 +5,13 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
-import { nameOf } from "../../engine/input/mod.ts";
+import { type Input, nameOf } from "../../engine/input/mod.ts";
 import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
-import { Redactor } from "../../engine/input/redact.ts";
 import { requestsOf } from "./amounts.ts";
-import { isHook, managingReleaseOf } from "./releases.ts";
+import { isHook } from "./hooks.ts";
+import { managingReleaseOf, ownerOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
+import { changedValueOf, comparable } from "./template_changes.ts";
 import { byKey } from "./volumes.ts";
 
 /** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
@@ -22,8 +23,8 @@ export interface Conflicts {
   readonly remarks: readonly Remark[];
 }
 
-/** @param cluster the input's objects, without stand-ins */
-export function conflictsOf(given: readonly KubeObject[], cluster: readonly KubeObject[], rules: ApiRules): Conflicts {
+export function conflictsOf(given: readonly KubeObject[], input: Input, rules: ApiRules): Conflicts {
+  const cluster = input.objects.map(({ object }) => object);
   const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
@@ -34,17 +35,21 @@ export function conflictsOf(given: readonly KubeObject[], cluster: readonly Kube
     const before = byName.get(nameOf(object));
     // Helm deletes a hook before it creates it again.
     if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) continue;
-    const holder = managingReleaseOf(before);
+    const holder = ownerOf(before) === undefined ? managingReleaseOf(before) : undefined;
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
       taken.push(`${nameOf(object)} (${holder})`);
     }
-    const reason = object.kind === "Pod"
+    const isFixed = object.kind === "Pod" || object.kind === "Job";
+    const changed = isFixed ? changedValueOf(object, before, input.valueHashes?.get(nameOf(object))) : undefined;
+    const reason = changed !== undefined
+      ? `an update cannot change ${changed}`
+      : object.kind === "Pod"
       ? changedRequestsOf(object as Pod, before as Pod)
       : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
         growthErrorOf(object, before, classes);
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
-    else if (object.kind === "Pod" || object.kind === "Job") recreated.push(nameOf(object));
+    else if (isFixed) recreated.push(nameOf(object));
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
   const remarks = [
@@ -85,15 +90,6 @@ function applied(object: KubeObject, before: KubeObject): KubeObject {
   }
   const isCompleted = completedKinds.includes(object.kind ?? "");
   return isCompleted ? Object.assign(fields, { spec: { ...asRecord(getPath(before, "spec")), ...spec } }) : fields;
-}
-
-/** A dump has placeholders for its free text and lacks most annotations, so those are made equal on both sides. */
-function comparable(object: KubeObject): KubeObject {
-  const text = JSON.stringify(
-    new Redactor().published(object),
-    (key, value) => key === "annotations" ? undefined : value,
-  );
-  return JSON.parse(text.replace(/redacted-\d+/g, "redacted"));
 }
 
 /** Admission has added to a running pod, so only the requests that the manifest states are compared. */

@@ -14,6 +14,7 @@ import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
 import { Owners, ownerText, type PodOwner } from "../input/owners.ts";
 import { hostLabel } from "../input/shapes.ts";
 import { requestsOf, resourcesOf } from "./amounts.ts";
+import type { HookPhase } from "./hooks.ts";
 import { type KnownObjects, standInsForStorage } from "./volumes.ts";
 
 export interface ClusterPod {
@@ -25,6 +26,8 @@ export interface ClusterPod {
   readonly isNew: boolean;
   /** The reason why it never reaches the scheduler, such as the API's refusal to create it. */
   readonly refusal?: string;
+  /** The pod of a hook runs alone, before or after the other added pods are placed, and then ends. */
+  readonly hook?: HookPhase;
 }
 
 export interface ClusterContents extends KnownObjects {

@@ -3,26 +3,31 @@ import type { Namespace, Node, Pod, ValidatingWebhookConfiguration } from "../..
 import type { KubeObject } from "../../../api/meta.ts";
 import { pods } from "../../../api/resources.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
-import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { isMatched } from "../../../apiserver/admission/webhooks/match.ts";
-import { keyOf, splitKey } from "../../../client/cache.ts";
+import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
-import { complete, type Input, nameOf, namespaceOf, objectText } from "../../engine/input/mod.ts";
-import { infoOfObject, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import type { AcceptedInput } from "../../engine/input/manifests.ts";
+import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
+import { infoOfObject, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { createObjectReader } from "../../engine/input/sources.ts";
-import { referencesOf } from "../../engine/input/stand_ins.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { ownerText } from "../input/owners.ts";
 import { nodeSelectorsOf } from "./admission.ts";
-import { withObjects } from "./application.ts";
+import type { SurgePod } from "./application.ts";
 import { conflictsOf } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
-import { deletedByUpgrade, isRenderedByHelm, otherReleasesOf, readAsHelmWould, releaseSecretsOf } from "./releases.ts";
+import { withSteps } from "./hook_stages.ts";
+import { stepsOf } from "./hooks.ts";
+import { ownershipRemarks } from "./ownership.ts";
+import { namesInUse, prerequisiteRemarks } from "./prerequisites.ts";
+import { hasHelmLabel, otherReleasesOf, type Release, releaseIn, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
+import { keepsPods } from "./template_changes.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
+import { unservedRemarks } from "./unserved.ts";
 import { byKey, standInClass } from "./volumes.ts";
 
 export interface QuestionSetup {
@@ -35,6 +40,7 @@ export interface Installation {
   readonly contents: ClusterContents;
   /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
+  readonly surges: readonly SurgePod[];
   readonly remarks: readonly Remark[];
   readonly decidingResources: ReadonlySet<string>;
 }
@@ -48,9 +54,15 @@ export async function install(
   options: QuestionOptions,
   { version, schedulerNames }: QuestionSetup,
 ): Promise<Installation> {
-  const application = await readApplication(contents, options, version);
-  const releaseSecrets = await releaseSecretsOf(options);
-  const read = { ...application, objects: [...releaseSecrets, ...application.objects] };
+  const present = cluster.objects.map(({ object }) => object);
+  const { application, release } = await readApplication(present, contents, options, version);
+  const secret = releaseSecretOf(release);
+  // Helm's output may go to kubectl, so its Secret must not take the quota of another object.
+  const last = application.fromHelm?.size ? [secret] : [];
+  const read = {
+    ...application,
+    objects: release.isRendered ? [secret, ...application.objects] : [...application.objects, ...last],
+  };
   const given = read.objects.map(({ object }) => object);
   const completed = complete(read, [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)], {
     schedulerNames,
@@ -67,34 +79,36 @@ export async function install(
   );
   const rules = new ApiRules(featuresOf(version));
   const objects = all.filter((each) => each.kind !== "ServiceAccount" || names.has(nameOf(each)));
-  const whole = withObjects({ ...contents, assumptions }, objects, rules.features, { names, rules });
-  const conflicts = conflictsOf(given, cluster.objects.map(({ object }) => object), rules);
+  const inRelease = new Set([...release.objects, ...release.isRendered ? [] : [secret.object]].map(nameOf));
+  const unchanged = unchangedWorkloadsOf(given, cluster);
+  const whole = withSteps(
+    { ...contents, assumptions },
+    stepsOf(objects, release.isUpgrade),
+    (each) => !inRelease.has(nameOf(each)),
+    { names, rules, unchanged, deleted: release.isRendered ? release.deleted : new Set() },
+  );
+  const isDoubtful = (refusal: string) => !release.isRendered && refusal.includes(`"${secret.object.metadata?.name}"`);
+  const conflicts = conflictsOf(given, cluster, rules);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
-  const customResources = given.filter((object) => !isBuiltIn(object)).length;
   const rolling = contents.pods.filter(({ owner }) => /^(Deployment|StatefulSet|DaemonSet)$/.test(owner.kind));
   const upgraded = new Set(rolling.map(({ owner }) => ownerText(owner))).intersection(names);
-  const isFromHelm = releaseSecrets.length > 0 || given.some(isRenderedByHelm);
-  const deleted = deletedByUpgrade(isFromHelm ? given : [], cluster.objects.map(({ object }) => object));
-  const missed = given.flatMap((each) =>
-    namesUsedBy({ metadata: each.metadata ?? {}, spec: podPartOf(each)?.pod.spec ?? { containers: [] } })
-  )
-    .filter((name) => deleted.has(name));
+  const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
+    .filter((name) => release.deleted.has(name) && !names.has(name));
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    decidingResources: resourcesDecidingOn(given, contents),
+    surges: whole.surges,
+    decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
-      ...refusalRemarks([...conflicts.refusals, ...whole.refusals]),
+      ...ownershipRemarks(release, present),
+      ...refusalRemarks([...conflicts.refusals, ...whole.refusals.filter((each) => !isDoubtful(each))]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
-      // Manifests that Helm has not rendered here may be only a part of the release, or may go to kubectl.
-      ...remarkOn(
-        releaseSecrets.length > 0 ? "does not fit" : "unknown",
-        "helm upgrade would delete these, which the pods need",
-        missed,
-      ),
+      ...remarkOn("unknown", "The API would refuse Helm's own Secret", whole.refusals.filter(isDoubtful)),
+      ...prerequisiteRemarks(release, given, contents),
+      ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
       ...conflicts.remarks,
       ...upgraded.size > 0
         ? []
@@ -103,26 +117,31 @@ export async function install(
       ...isRefused
         ? []
         : remarkOn("fits", "Taken to exist, although the input does not show them", unseen(standIns, contents)),
-      ...remarkOn("fits", "Whether a rollout has room for its extra pods is not checked", upgraded),
+      ...remarkOn(
+        "fits",
+        "Whether a rollout has room for its extra pods is not checked",
+        upgraded.difference(unchanged),
+      ),
       ...admissionRemarks(whole.contents.objects, contents.objects, newPods),
-      ...customResources === 0 ? [] : [
-        { verdict: "fits", text: `Added custom resources, whose pods are not counted: ${customResources}.` } as const,
-      ],
+      ...unservedRemarks(application, release, present, newestKubeletOf(contents.nodes)),
     ],
   };
 }
 
-/** @throws CliError */
+/** Reads the application as for `helm install`, or for `helm upgrade` if the cluster has it. @throws CliError */
 async function readApplication(
+  cluster: readonly KubeObject[],
   contents: ClusterContents,
   options: QuestionOptions,
   version: VersionSettings,
-): Promise<Input> {
+): Promise<{ readonly application: AcceptedInput; readonly release: Release }> {
   const { add: paths = [] } = options;
   const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
-  const clusterVersion = newestKubeletOf(contents.nodes);
+  const settings = { ...options, existing, clusterVersion: newestKubeletOf(contents.nodes), keepsEachHook: true };
   const readPaths = createObjectReader(paths, version);
-  const read = await readAsHelmWould(contents, (more) => readPaths({ ...options, existing, clusterVersion, ...more }));
+  const first = await readPaths(settings);
+  const { isUpgrade } = releaseIn(first, options, cluster, contents);
+  const read = isUpgrade ? await readPaths({ ...settings, isUpgrade }) : first;
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
     const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
@@ -133,7 +152,16 @@ async function readApplication(
   if (given.some(({ kind }) => kind === "Node")) {
     throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
   }
-  return read;
+  return { application: read, release: { ...releaseIn(read, options, cluster, contents), isUpgrade } };
+}
+
+function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHashes }: Input): Set<string> {
+  const present = new Map(objects.map(({ object }) => [nameOf(object), object]));
+  const isUnchanged = (object: KubeObject) => {
+    const before = present.get(nameOf(object));
+    return before !== undefined && keepsPods(object, before, valueHashes?.get(nameOf(object)));
+  };
+  return new Set(given.filter(isUnchanged).map(nameOf));
 }
 
 /** A dump does not have the apiserver's version, and no kubelet may be newer than that. */
@@ -163,7 +191,7 @@ function refusalRemarks([first, ...others]: readonly string[]): Remark[] {
 
 /** Returns the names of the stand-ins, except those whose originals a running pod proves to exist. */
 function unseen(standIns: readonly KubeObject[], { pods }: ClusterContents): string[] {
-  const used = new Set(pods.filter(({ from }) => from !== null).flatMap(({ pod }) => namesUsedBy(pod)));
+  const used = namesInUse(pods);
   return standIns.map(nameOf).filter((name) => !used.has(name));
 }
 
@@ -171,21 +199,8 @@ function unseen(standIns: readonly KubeObject[], { pods }: ClusterContents): str
 function unlistedClusterObjectsOf(given: readonly KubeObject[], { listedKinds }: ClusterContents): string[] {
   return given.filter((each) =>
     infoOfObject(each)?.namespaced === false && !listedKinds.has(each.kind ?? "") &&
-    each.metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm"
+    hasHelmLabel(each)
   ).map(nameOf);
-}
-
-function namesUsedBy(pod: Readonly<Pod>): string[] {
-  const { spec = { containers: [] } } = pod;
-  const namespace = namespaceOf(pod);
-  return [
-    objectText("namespace", { name: namespace }),
-    objectText("priorityclass", { name: spec.priorityClassName ?? "" }),
-    ...claimKeysOf(pod).map((key) => objectText("persistentvolumeclaim", splitKey(key))),
-    objectText("runtimeclass", { name: spec.runtimeClassName ?? "" }),
-    objectText("serviceaccount", { namespace, name: spec.serviceAccountName ?? "" }),
-    ...referencesOf(spec).map(({ kind, name }) => objectText(kind.toLowerCase(), { namespace, name })),
-  ];
 }
 
 /** Names what a real cluster's admission may do differently. @param newPods one pod of each workload */

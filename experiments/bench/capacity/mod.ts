@@ -39,8 +39,8 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const { contents, applied, remarks, decidingResources } = add.length === 0
-    ? { contents: present, applied: new Set<string>(), remarks: [], decidingResources: new Set<string>() }
+  const { contents, applied, surges, remarks, decidingResources } = add.length === 0
+    ? { contents: present, applied: new Set<string>(), surges: [], remarks: [], decidingResources: new Set<string>() }
     : await install(cluster, present, options, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
   const scenario = {
@@ -49,6 +49,7 @@ export async function readQuestion(
     decidingResources,
     added,
     applied,
+    surges,
     removedNodes,
     hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes,
   };

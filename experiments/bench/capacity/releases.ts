@@ -1,77 +1,96 @@
-/** Knows what Helm adds to a chart's objects, and how it marks those of a release. */
+/** Finds the release of Helm that an application is, and knows how Helm marks the objects of one. */
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
+import type { AcceptedInput } from "../../engine/input/manifests.ts";
+import { nameOf, namespaceOf } from "../../engine/input/mod.ts";
 import { podPartOf } from "../../engine/input/objects.ts";
-import { renderedAt } from "../../engine/input/sources.ts";
-import type { RenderOptions } from "../../engine/input/types.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { ownerText } from "../input/owners.ts";
 import type { ClusterContents } from "./contents.ts";
+import { isHook } from "./hooks.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
-/**
- * Reads an application as for `helm upgrade` if the cluster has one of its workloads, and else as for `helm install`.
- */
-export async function readAsHelmWould(
-  { objects, pods }: ClusterContents,
-  read: (options: RenderOptions) => Promise<Input>,
-): Promise<Input> {
-  const present = new Set([...objects.map(nameOf), ...pods.map(({ owner }) => ownerText(owner))]);
-  const input = await read({});
-  const isUpgrade = input.objects.some(({ object }) =>
-    podPartOf(object) !== undefined && !isHook(object) && present.has(nameOf(object))
+export interface Release {
+  /** It is undefined if Helm's output does not show it. */
+  readonly name: string | undefined;
+  readonly namespace: string;
+  /** Whether a chart was given. Helm's output may be only a part of the release, or may go to kubectl. */
+  readonly isRendered: boolean;
+  readonly isUpgrade: boolean;
+  /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
+  readonly objects: ReadonlySet<KubeObject>;
+  /** The CRDs of a chart's directory `crds`, which Helm creates first and leaves alone if they exist. */
+  readonly skippedIfPresent: ReadonlySet<KubeObject>;
+  /** The names of the cluster's objects that an upgrade deletes, because the chart no longer has them. */
+  readonly deleted: ReadonlySet<string>;
+}
+
+/** It is an upgrade if the cluster has an object of that release, or one of its workloads. */
+export function releaseIn(
+  { objects: read, fromHelm = new Map() }: AcceptedInput,
+  options: QuestionOptions,
+  cluster: readonly KubeObject[],
+  { pods }: ClusterContents,
+): Release {
+  const given = read.map(({ object }) => object);
+  const objects = given.filter((each) => fromHelm.has(each) || isRenderedByHelm(each) || isHook(each));
+  const isRendered = fromHelm.values().some((origin) => origin === "chart");
+  const workloads = given.filter((each) => podPartOf(each) !== undefined && !isHook(each));
+  const byName = new Map(cluster.map((each) => [nameOf(each), each]));
+  const [holder] = workloads.flatMap((each) => ownerOf(byName.get(nameOf(each)) ?? {}) ?? []);
+  const name = isRendered
+    ? options.releaseName ?? "release"
+    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name;
+  const namespace = options.namespace ??
+    (isRendered ? "default" : holder?.namespace ?? namespaceOf(workloads[0] ?? objects[0] ?? {}));
+  // A ReplicaSet has a copy of its Deployment's annotations.
+  const installed = objects.every(isHook) ? [] : cluster.filter((each) => {
+    const owner = ownerOf(each);
+    return owner?.namespace === namespace && owner.name === name && !each.metadata?.ownerReferences?.length;
+  });
+  const running = new Set(pods.map(({ owner }) => ownerText(owner)));
+  const isKept = ({ metadata }: KubeObject) => metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
+  const deletable = new Set(installed.filter((each) => !isKept(each)).map(nameOf));
+  const skipped = read.filter(({ object, file }) =>
+    object.kind === "CustomResourceDefinition" && !file.includes("templates/")
   );
-  return isUpgrade ? await read({ isUpgrade }) : input;
+  return {
+    name,
+    namespace,
+    isRendered,
+    // An uninstallation leaves the objects that are to be kept.
+    isUpgrade: deletable.size > 0 || workloads.map(nameOf).some((each) => byName.has(each) || running.has(each)),
+    objects: new Set(objects),
+    skippedIfPresent: new Set(skipped.map(({ object }) => object)),
+    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each)).map(nameOf))),
+  };
 }
 
-export function isHook({ metadata }: KubeObject): boolean {
-  return metadata?.annotations?.["helm.sh/hook"] !== undefined;
+/** Returns the release that has installed an object of the cluster. */
+export function ownerOf({ metadata }: KubeObject): { readonly name: string; readonly namespace: string } | undefined {
+  const name = metadata?.annotations?.["meta.helm.sh/release-name"];
+  const namespace = metadata?.annotations?.["meta.helm.sh/release-namespace"] ?? "";
+  return name === undefined ? undefined : { name, namespace };
 }
 
-/** Returns the release that an object belongs to, if Helm manages it. */
-export function managingReleaseOf({ metadata }: KubeObject): string | undefined {
-  const { labels = {} } = metadata ?? {};
-  return labels["app.kubernetes.io/managed-by"] === "Helm" ? labels["app.kubernetes.io/instance"] : undefined;
+export function hasHelmLabel({ metadata }: KubeObject): boolean {
+  return metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm";
+}
+
+/** Returns the release that an object's labels name, if Helm manages it. */
+export function managingReleaseOf(object: KubeObject): string | undefined {
+  return hasHelmLabel(object) ? object.metadata?.labels?.["app.kubernetes.io/instance"] : undefined;
 }
 
 /** A chart labels its objects, and Helm annotates them only when it installs them. */
-export function isRenderedByHelm(object: KubeObject): boolean {
-  return managingReleaseOf(object) !== undefined &&
-    object.metadata?.annotations?.["meta.helm.sh/release-name"] === undefined;
+function isRenderedByHelm(object: KubeObject): boolean {
+  return managingReleaseOf(object) !== undefined && ownerOf(object) === undefined;
 }
 
 /** Helm stores each revision of a release in a new Secret, which counts against the namespace's quota. */
-export async function releaseSecretsOf(
-  { add = [], namespace = "default" }: QuestionOptions,
-): Promise<ManifestObject[]> {
-  const secrets: ManifestObject[] = [];
-  for (const file of add) {
-    if ((await renderedAt(file))?.by !== "helm") continue;
-    const metadata = { namespace, name: `sh.helm.release.v1.new-${secrets.length + 1}` };
-    secrets.push({ file, object: { apiVersion: "v1", kind: "Secret", metadata } });
-  }
-  return secrets;
-}
-
-/**
- * Returns the names of the cluster's objects that `helm upgrade` deletes, because they belong to the release of an
- * upgraded workload and the chart no longer has them.
- */
-export function deletedByUpgrade(given: readonly KubeObject[], cluster: readonly KubeObject[]): Set<string> {
-  const names = new Set(given.map(nameOf));
-  const ownerOf = ({ metadata }: KubeObject) =>
-    metadata?.annotations?.["meta.helm.sh/release-name"]?.concat(
-      " ",
-      metadata.annotations["meta.helm.sh/release-namespace"] ?? "",
-    );
-  const upgraded = new Set(
-    cluster.filter((each) => podPartOf(each) && names.has(nameOf(each))).flatMap((each) => ownerOf(each) ?? []),
-  );
-  const deleted = cluster.filter((each) =>
-    upgraded.has(ownerOf(each) ?? "") && each.metadata?.annotations?.["helm.sh/resource-policy"] !== "keep"
-  );
-  return new Set(deleted.map(nameOf)).difference(names);
+export function releaseSecretOf({ namespace }: Release): ManifestObject {
+  const metadata = { namespace, name: "sh.helm.release.v1.new-1" };
+  return { file: "", object: { apiVersion: "v1", kind: "Secret", metadata } };
 }
 
 /** Names the releases that the namespace has of an added chart, since the user may have meant to upgrade one. */

@@ -25,7 +25,7 @@ export class Replacements {
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
-    this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each)));
+    this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each) && !each.hook));
     const present = [...this.#charged].map(({ pod }) => pod);
     const ended = [...replaced, ...pods.filter(isEnding)].map(({ pod }) => pod);
     const reported = ofKind(objects, "ResourceQuota");

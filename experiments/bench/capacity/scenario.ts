@@ -2,6 +2,7 @@
 import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { ownerText } from "../input/owners.ts";
+import type { SurgePod } from "./application.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Remark } from "./remark.ts";
 import { Replacements } from "./replacements.ts";
@@ -13,6 +14,7 @@ export interface Scenario {
   readonly added: ReadonlySet<ClusterPod>;
   /** The names of the objects of `--add`. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
+  readonly surges: readonly SurgePod[];
   /** The summary says these about the application, besides the fate of its pods. */
   readonly remarks: readonly Remark[];
   /** The resources that decide whether the API takes the application. */
@@ -30,6 +32,8 @@ export interface ScenarioResult {
   readonly nodeBefore: (pod: ClusterPod) => string | null;
   /** The evicted pods that get a node only once the removed Nodes are deleted, because their spread counts those. */
   readonly waitingForDeletion?: readonly ClusterPod[];
+  /** The names of the Deployments whose rollout has no room for the extra pod that it needs. */
+  readonly stuckRollouts?: readonly string[];
 }
 
 const unreachableTaint = { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" };
@@ -76,11 +80,8 @@ async function play(
     hasQuestion ? present.filter(({ source }) => source.isNew).map((each) => [each.source, each.node]) : [],
   );
 
-  // The controllers of several workloads create their pods at the same time, in no fixed order.
   const random = prng(deps.seed);
-  for (const pod of replaced) simulation.end(pod);
-  for (const pod of shuffled([...added], random)) simulation.addWaiting(pod);
-  await simulation.settle();
+  const stuckRollouts = await addPods(simulation, scenario, replaced, random);
   if (removedNodes.size > 0) {
     simulation.removeNodes(removedNodes, (pods) => shuffled(pods, random));
     for (const node of fate === "unreachable" ? contents.nodes : []) {
@@ -89,7 +90,35 @@ async function play(
     }
     await simulation.settle();
   }
-  return { simulation, excused, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };
+  return { simulation, excused, stuckRollouts, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };
+}
+
+/** Puts the added pods in place of the replaced ones, between their hooks. Returns the rollouts that get stuck. */
+async function addPods(
+  simulation: Simulation,
+  { added, surges }: Scenario,
+  replaced: readonly PodState[],
+  random: Prng,
+): Promise<string[]> {
+  const { pre = [], main = [], post = [] } = Object.groupBy(added, ({ hook }) => hook ?? "main");
+  const stuck: string[] = [];
+  async function trySurges(some: readonly SurgePod[]): Promise<void> {
+    for (const { source } of some) if (!await simulation.hasRoomFor(source)) stuck.push(ownerText(source.owner));
+  }
+  // Helm deletes what is left of a hook's last run.
+  const hooks = new Set(pre.map(({ owner }) => ownerText(owner)));
+  for (const pod of replaced) if (hooks.has(ownerText(pod.source.owner))) simulation.end(pod);
+  for (const pod of pre) await simulation.runToCompletion(pod);
+  await trySurges(surges.filter(({ isAlike }) => !isAlike));
+  for (const pod of replaced) simulation.end(pod);
+  // The controllers of several workloads create their pods at the same time, in no fixed order.
+  for (const pod of shuffled(main, random)) simulation.addWaiting(pod);
+  await simulation.settle();
+  await trySurges(surges.filter(({ isAlike }) => isAlike));
+  for (const pod of post) await simulation.runToCompletion(pod);
+  // A pod that a hook has preempted may return.
+  if (post.length > 0) await simulation.settle();
+  return stuck;
 }
 
 /** Ends the terminating pods that have no node, and those that a pending pod has preempted and now waits for. */

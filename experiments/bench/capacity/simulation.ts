@@ -41,6 +41,8 @@ export interface PodState {
   /** The reason why it has no node. */
   reason: string | null;
   isEvicted: boolean;
+  /** Whether it has run to its end on its node, and takes no room there any more. */
+  hasFinished?: boolean;
 }
 
 export interface Victim {
@@ -154,10 +156,29 @@ export class Simulation {
     state.reason = null;
   }
 
+  /** Schedules a pod that soon ends. If it gets a node, it frees that again. */
+  async runToCompletion(source: ClusterPod): Promise<PodState> {
+    const state = this.addWaiting(source);
+    await this.settle();
+    const { node } = state;
+    if (node === null) return state;
+    this.#withdraw(state);
+    return Object.assign(state, { node, hasFinished: true });
+  }
+
+  /** Returns whether a further pod would get a node without preempting another. The pod does not stay. */
+  async hasRoomFor(source: ClusterPod): Promise<boolean> {
+    const spec = { containers: [], ...source.pod.spec, preemptionPolicy: "Never" };
+    const state = await this.runToCompletion({ ...source, pod: { ...source.pod, spec } });
+    this.end(state);
+    this.pods.splice(this.pods.lastIndexOf(state), 1);
+    return state.hasFinished ?? false;
+  }
+
   /** Removes nodes at once. @param order decides in which order the replacements of their pods arrive */
   removeNodes(names: ReadonlySet<string>, order: (pods: PodState[]) => PodState[]): void {
     const isAffected = (each: PodState) =>
-      names.has(
+      !each.hasFinished && names.has(
         each.node ?? (each.state === "waiting" && belongsToNode(each.source) && targetNode(each.source.pod) || ""),
       );
     const affected = order(this.pods.filter(isAffected));

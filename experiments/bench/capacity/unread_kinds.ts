@@ -10,6 +10,7 @@ import { infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../engi
 import { ownerText } from "../input/owners.ts";
 import { nodePortsOf } from "./conflicts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
+import type { Release } from "./releases.ts";
 import type { Scenario } from "./scenario.ts";
 import { byKey } from "./volumes.ts";
 
@@ -71,19 +72,29 @@ export function unreadKindsOf(
 }
 
 /** Returns the resources that decide whether the API takes the manifests, or how many pods they get. */
-export function resourcesDecidingOn(given: readonly KubeObject[], { pods }: ClusterContents): Set<string> {
+export function resourcesDecidingOn(
+  given: readonly KubeObject[],
+  release: Release,
+  { pods }: ClusterContents,
+): Set<string> {
   const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
   const accounts = byKey(ofKind(given, "ServiceAccount"));
   function* decidingOn(object: KubeObject): Generator<string> {
     const account = podPartOf(object)?.pod.spec.serviceAccountName || "default";
     if (account !== "default" && !accounts.has(`${namespaceOf(object)}/${account}`)) yield "serviceaccounts";
     if (object.metadata?.namespace !== undefined) yield* onCreation;
+    if (release.objects.has(object)) {
+      // Helm refuses an object that is not the release's, and may delete a claim.
+      yield infoOfObject(object)?.resource ?? "";
+      const volumes = release.isUpgrade ? podPartOf(object)?.pod.spec.volumes : [];
+      if (volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)) yield "persistentvolumeclaims";
+    }
     // An update may change an immutable field.
     if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];
     if (object.kind === "Service" && nodePortsOf(object).length > 0) yield "services";
   }
-  return new Set(given.flatMap((each) => [...decidingOn(each)]));
+  return new Set(given.flatMap((each) => [...decidingOn(each)]).filter((resource) => resource !== ""));
 }
 
 /** Returns whether a required affinity or anti-affinity of the pod depends on the labels of namespaces. */

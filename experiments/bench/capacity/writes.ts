@@ -20,6 +20,8 @@ export interface WorkloadChange {
   readonly renewed: ReadonlyMap<ClusterPod, Pod>;
   /** The ReplicaSet or Job, and the claims, that its controllers need. */
   readonly dependents: readonly KubeObject[];
+  /** Whether its pods end soon, and so give their quota back. */
+  readonly isBrief: boolean;
 }
 
 export class Writes {
@@ -67,7 +69,7 @@ export class Writes {
   }
 
   /** Creates pods of a workload, after the ReplicaSet or Job and the claims that each needs. */
-  createPods({ owner, dependents }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
+  createPods({ owner, dependents, isBrief }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
     const absent = dependents.filter((each) => !this.#present.has(nameOf(each)));
     const byName = new Map(absent.map((each) => [nameOf(each), each]));
     const controllers = absent.filter(({ kind }) => kind !== "PersistentVolumeClaim");
@@ -80,7 +82,8 @@ export class Writes {
       const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
         this.write(each)
       ).find(Boolean) ??
-        prepared.refusal ?? this.#admission.charge(prepared.pod);
+        prepared.refusal ??
+        (isBrief ? this.#admission.chargeBriefly(prepared.pod) : this.#admission.charge(prepared.pod));
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
   }

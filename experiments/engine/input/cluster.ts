@@ -14,7 +14,8 @@ import { problemText, refuseProblems } from "./manifests.ts";
 import { withNamespaces } from "./namespaces.ts";
 import { assumption, groupOf, nameOf } from "./objects.ts";
 import { Redactor } from "./redact.ts";
-import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
+import type { Assumption, Input, ManifestOptions, SourceObjects, ValueHashes } from "./types.ts";
+import { valueHashesOf } from "./value_hashes.ts";
 
 export type ClusterSource =
   | DumpSource
@@ -31,6 +32,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   const names = new GeneratedNames();
   const redactor = new Redactor();
   const byName = new Map<string, ManifestObject>();
+  const valueHashes = new Map<string, ValueHashes>();
   const unknownFields = new Map<string, { readonly first: Assumption; others: number }>();
   const problems: string[] = [];
 
@@ -39,6 +41,8 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
       const decoded = rules.decode(given.object);
       const { object } = decoded;
       if (typeof object.metadata?.name !== "string") throw new ValueError("metadata.name: Required value");
+      const hashes = object.metadata.ownerReferences?.length ? undefined : valueHashesOf(object);
+      if (hashes !== undefined) valueHashes.set(nameOf(object), hashes);
       redactor.redact(object);
       // `kubectl get all,pods` prints each pod twice.
       byName.set(`${groupOf(object)} ${nameOf(object)}`, { ...given, object });
@@ -77,7 +81,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
     assumed: text,
   }));
   const assumptions = [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...unknown];
-  return { objects, gaps, isListed: finished?.isListed ?? false, assumptions };
+  return { objects, gaps, isListed: finished?.isListed ?? false, assumptions, valueHashes };
 }
 
 async function sourceObjectsOf(source: ClusterSource, options: ManifestOptions): Promise<SourceObjects> {

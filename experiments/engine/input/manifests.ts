@@ -23,6 +23,24 @@ export interface AcceptOptions extends Pick<ManifestOptions, "namespace"> {
   readonly existing?: readonly KubeObject[];
   /** Whether the hooks of `helm upgrade` are kept, and not those of `helm install`. */
   readonly isUpgrade?: boolean | undefined;
+  /** Whether a hook stays beside an object of its name that Helm creates at another time, instead of replacing it. */
+  readonly keepsEachHook?: boolean | undefined;
+}
+
+export interface AcceptedInput extends Input {
+  /** The objects of Helm, each with whether it was rendered from a chart or given as Helm's output. */
+  readonly fromHelm?: ReadonlyMap<KubeObject, "chart" | "output">;
+  /** Each has the name of an object and the path of a field that is ignored. */
+  readonly unknownFields?: readonly string[];
+  /** The names of the objects that are left out because Kubernetes has removed their kinds. */
+  readonly removedObjects?: readonly string[];
+}
+
+/** The reader collects these while it accepts the objects. */
+interface Findings {
+  readonly assumptions: Assumption[];
+  readonly unknownFields: string[];
+  readonly removedObjects: string[];
 }
 
 /**
@@ -34,20 +52,23 @@ export async function acceptSources<Source extends ManifestSource>(
   sources: readonly Source[],
   readSource: (source: Source) => Promise<SourceObjects>,
   version: VersionSettings,
-  { namespace, existing = [], isUpgrade = false }: AcceptOptions = {},
-): Promise<Input> {
+  { namespace, existing = [], isUpgrade = false, keepsEachHook = false }: AcceptOptions = {},
+): Promise<AcceptedInput> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
   const byName = new Map<string, ManifestObject>();
   const names = new GeneratedNames(existing);
   const assumptions: Assumption[] = [];
+  const findings: Findings = { assumptions, unknownFields: [], removedObjects: [] };
+  const originsByFile = new Map<string, "chart" | "output">();
   const problems: string[] = [];
 
   function add(given: ManifestObject): void {
     try {
-      const object = accept(given.object, rules, assumptions, isUpgrade ? "upgrade" : "install");
+      const object = accept(given.object, rules, findings, isUpgrade ? "upgrade" : "install");
       if (object === null) return;
-      const key = `${groupOf(object)} ${nameOf(object)}`;
+      const { "helm.sh/hook": events, "helm.sh/hook-weight": weight } = object.metadata?.annotations ?? {};
+      const key = `${groupOf(object)} ${nameOf(object)} ${keepsEachHook && events ? [events, weight] : ""}`;
       const earlier = byName.get(key);
       if (earlier !== undefined) {
         const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
@@ -66,6 +87,7 @@ export async function acceptSources<Source extends ManifestSource>(
     let isEmpty = true;
     for (const given of read.objects) {
       isEmpty = false;
+      if (read.isFromHelm) originsByFile.set(given.file, read.isRendered ? "chart" : "output");
       if (!names.defers(given)) add(given);
     }
     if (!isEmpty || !("path" in source)) continue;
@@ -75,7 +97,12 @@ export async function acceptSources<Source extends ManifestSource>(
   }
   names.named().forEach(add);
   refuseProblems(problems);
-  return { objects: [...byName.values()], assumptions };
+  const objects = [...byName.values()];
+  const fromHelm = new Map(objects.flatMap(({ object, file }) => {
+    const origin = originsByFile.get(file);
+    return origin === undefined ? [] : [[object, origin] as const];
+  }));
+  return { objects, fromHelm, ...findings };
 }
 
 /** Reads manifests that are no file, such as pasted ones. @param name what messages call them @throws CliError */
@@ -105,10 +132,13 @@ export function refuseProblems(problems: readonly string[]): void {
 }
 
 /** Returns the object to apply, or null if it is left out. @throws ValueError */
-function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[], command: string): KubeObject | null {
+function accept(given: KubeObject, rules: ApiRules, findings: Findings, command: string): KubeObject | null {
+  const { assumptions } = findings;
   const omission = omissionOf(given, rules, command);
   if (omission !== null) {
-    assumptions.push(assumption({ ...given, metadata: asRecord(given.metadata) }, "", omission));
+    const named = { ...given, metadata: asRecord(given.metadata) };
+    assumptions.push(assumption(named, "", omission));
+    if (otherHookOf(given, command) === null) findings.removedObjects.push(nameOf(named));
     return null;
   }
   requireKnownKind(given, rules);
@@ -126,6 +156,7 @@ function accept(given: KubeObject, rules: ApiRules, assumptions: Assumption[], c
   if (getPath(given, "spec", "replicas") === undefined) delete asRecord(getPath(object, "spec"))["replicas"];
   const unknown = `Kubernetes ${rules.features.version} has no such field, so it is ignored.`;
   assumptions.push(...unknownFields.map((field) => assumption(object, field, unknown)));
+  findings.unknownFields.push(...unknownFields.map((field) => `${field} of ${nameOf(object)}`));
   return object;
 }
 
@@ -133,6 +164,11 @@ function omissionOf(object: KubeObject, rules: ApiRules, command: string): strin
   if (removedKinds.test(`${object.apiVersion} ${object.kind}`)) {
     return `It is left out, because Kubernetes ${rules.features.version} does not serve ${object.apiVersion}.`;
   }
+  return otherHookOf(object, command);
+}
+
+/** Returns why a hook is left out, or null if the command creates the object. */
+function otherHookOf(object: KubeObject, command: string): string | null {
   const hooks = text(getPath(object, "metadata", "annotations", "helm.sh/hook")).split(",").map((each) => each.trim());
   const isCreated = hooks.some((each) => each.endsWith(`-${command}`));
   if (hooks.join("") === "" || isCreated) return null;

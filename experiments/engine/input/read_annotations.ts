@@ -11,6 +11,8 @@ const readAnnotations: readonly string[] = [
   "deployment.kubernetes.io/*",
   "deprecated.daemonset.template.generation",
   "helm.sh/hook",
+  "helm.sh/hook-delete-policy",
+  "helm.sh/hook-weight",
   "helm.sh/resource-policy",
   "kubectl.kubernetes.io/default-container",
   "kubernetes.io/config.*",

@@ -61,7 +61,7 @@ export class Redactor {
       for (const name of Object.keys(fields)) if (!/^(apiVersion|kind|metadata)$/.test(name)) delete fields[name];
       if (spec !== undefined) fields["spec"] = spec;
       this.#visit(spec);
-      delete metadata["annotations"];
+      keepOnlyRelease(metadata);
     } else if (object.kind === "Secret" || object.kind === "ConfigMap") {
       for (const name of ["data", "stringData", "binaryData"]) {
         const entries = asRecord(fields[name]);
@@ -69,7 +69,7 @@ export class Redactor {
       }
       // The API checks the values of some types, which are gone.
       delete fields["type"];
-      delete metadata["annotations"];
+      keepOnlyRelease(metadata);
     } else if (object.kind === "CustomResourceDefinition") {
       // A schema has properties with names such as `options`, which hold no values.
       this.#visit(metadata);
@@ -160,6 +160,14 @@ function readSpecOf(object: KubeObject): Json | undefined {
   // A benchmark draws pods from any workload that is shaped like a Deployment, such as Argo's Rollout.
   if (!Array.isArray(getPath(template, "spec", "containers"))) return undefined;
   return { ...typeof replicas === "number" && { replicas }, template };
+}
+
+/** Removes all annotations but those that say to which release of Helm an object belongs, and when Helm creates it. */
+function keepOnlyRelease(metadata: Json): void {
+  const kept = Object.entries(asRecord(metadata["annotations"]))
+    .filter(([name]) => name.includes("helm.sh/") && isReadAnnotation(name));
+  if (kept.length > 0) metadata["annotations"] = Object.fromEntries(kept);
+  else delete metadata["annotations"];
 }
 
 function picked(value: unknown, names: readonly string[]): Json {

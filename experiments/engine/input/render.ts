@@ -17,7 +17,8 @@ const firstMinorWithoutBetas = 26;
 
 /** @throws CliError */
 export async function renderChart(path: string, options: RenderOptions): Promise<SourceObjects> {
-  const { namespace = "default", values = [], set = [], clusterVersion, releaseName = "release" } = options;
+  const { namespace = "default", values = [], set = [], setString = [], clusterVersion, releaseName = "release" } =
+    options;
   const { files, input } = await helmValuesOf(values);
   // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
   const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
@@ -29,6 +30,7 @@ export async function renderChart(path: string, options: RenderOptions): Promise
   function renderFor(version: string): Promise<string> {
     const details = [
       ...set.map((assignments) => `--set=${assignments}`),
+      ...setString.map((assignments) => `--set-string=${assignments}`),
       ...["--kube-version", version, "--api-versions", kinds.join(",")],
     ];
     const what = `${path} is a Helm chart${
@@ -46,11 +48,11 @@ export async function renderChart(path: string, options: RenderOptions): Promise
     return objectsIn(`the output of helm template for ${file}`, () => part)
       .map(({ object }) => ({ object, file, chart: path }));
   });
-  const given = [...values, ...set.length > 0 ? ["--set"] : []];
+  const given = [...values, ...set.length > 0 ? ["--set"] : [], ...setString.length > 0 ? ["--set-string"] : []];
   const assumed = given.length === 0
     ? `The chart has its default values and the release name "${releaseName}". --values and --set give other values.`
     : `The chart has the values of ${given.join(" and ")}, and the release name "${releaseName}".`;
-  return { objects, assumptions: [{ object: path, field: "", assumed }], isFromHelm: true };
+  return { objects, assumptions: [{ object: path, field: "", assumed }], isFromHelm: true, isRendered: true };
 }
 
 /** @throws CliError */

@@ -15,7 +15,7 @@ import { maxInputBytes } from "../limits.ts";
 import { isArchive, listArchive } from "./dumps/archive.ts";
 import { objectsWithCharts } from "./helm_sources.ts";
 import { isManifestName, type Listing, listTree, mentionsObjects } from "./listing.ts";
-import { type AcceptOptions, acceptSources, readText } from "./manifests.ts";
+import { type AcceptedInput, type AcceptOptions, acceptSources, readText } from "./manifests.ts";
 import { someOf, standardInput } from "./objects.ts";
 import { renderChart, renderKustomization } from "./render.ts";
 import type { Assumption, Input, RenderOptions, SourceObjects } from "./types.ts";
@@ -39,7 +39,7 @@ export async function readObjects(
 export function createObjectReader(
   paths: readonly string[],
   version: VersionSettings,
-): (options: RenderOptions & AcceptOptions) => Promise<Input> {
+): (options: RenderOptions & AcceptOptions) => Promise<AcceptedInput> {
   const piped = new Map<string, Parameters<FileReader>>();
   async function read(path: string, options: RenderOptions): Promise<SourceObjects> {
     const kept = piped.get(path);
@@ -57,9 +57,10 @@ export function createObjectReader(
 /** Values that no chart takes would leave the user believing that they were judged. @throws CliError */
 export async function requireChartForValues(
   paths: readonly string[],
-  { values, set, releaseName }: RenderOptions,
+  { values, set, setString, releaseName }: RenderOptions,
 ): Promise<void> {
-  const flag = values?.length ? "--values" : set?.length ? "--set" : releaseName && "--release-name";
+  const flags = { "--values": values, "--set": set, "--set-string": setString, "--release-name": releaseName };
+  const [flag] = Object.entries(flags).find(([, given]) => given?.length) ?? [];
   if (flag === undefined) return;
   for (const path of paths) if ((await renderedAt(path))?.by === "helm") return;
   throw usageError(`${flag} needs a chart${paths.length === 0 ? "" : `, and there is none in ${paths.join(", ")}`}`, {

@@ -19,6 +19,9 @@ export interface Gap {
   readonly isForbidden?: boolean;
 }
 
+/** The keys are texts such as `the variable A of web`. The hashes stay in memory, and are never written. */
+export type ValueHashes = Readonly<Record<string, string>>;
+
 export interface Input {
   readonly objects: readonly ManifestObject[];
   readonly assumptions: readonly Assumption[];
@@ -26,6 +29,8 @@ export interface Input {
   readonly gaps?: readonly Gap[];
   /** Whether the API was asked for every kind, so that a kind without objects and without a gap has none. */
   readonly isListed?: boolean;
+  /** Only a cluster has these, by the name of each workload or pod that has no owner. */
+  readonly valueHashes?: ReadonlyMap<string, ValueHashes>;
 }
 
 /** These facts about a cluster cannot be told from its objects, so a written dump states them. */
@@ -39,6 +44,8 @@ export interface ManifestOptions {
   readonly values?: readonly string[] | undefined;
   /** Assignments such as `a.b=1,c=2`, which win over the files. */
   readonly set?: readonly string[] | undefined;
+  /** Assignments whose values stay strings, which win over those of `set`. */
+  readonly setString?: readonly string[] | undefined;
   /** Whether a directory is read with its subdirectories. */
   readonly recursive?: boolean | undefined;
 }
@@ -63,6 +70,8 @@ export interface SourceObjects {
   readonly assumptions: readonly Assumption[];
   /** Whether some of the objects may have a `chart`. */
   readonly isFromHelm?: boolean;
+  /** Whether the source is a chart, and not the output of Helm. */
+  readonly isRendered?: boolean;
   /** Returns what is known only when all objects have been iterated. @throws CliError */
   readonly finish?: () => Completeness & { readonly assumptions: readonly Assumption[]; readonly gaps: readonly Gap[] };
 }

@@ -1,0 +1,121 @@
+/** Finds the objects that a release's pods need at a time when Helm has not created them yet, or has deleted them. */
+import type { KubeObject } from "../../../api/meta.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { splitKey } from "../../../client/cache.ts";
+import { nameOf, namespaceOf, objectText, podPartOf } from "../../engine/input/objects.ts";
+import { mayCreate } from "../../engine/input/rights.ts";
+import { referencesOf } from "../../engine/input/stand_ins.ts";
+import { replicasOf } from "../input/manifests.ts";
+import { ownerText } from "../input/owners.ts";
+import type { ClusterContents } from "./contents.ts";
+import { isDeletedBeforeCreation, isDeletedOnSuccess, runsToCompletion, stepsOf } from "./hooks.ts";
+import type { Release } from "./releases.ts";
+import { type Remark, remarkOn } from "./remark.ts";
+
+/** Returns the names of the objects without which a pod, or the pods of a workload, do not start. */
+export function namesUsedBy(object: KubeObject): string[] {
+  const spec = podPartOf(object)?.pod.spec;
+  if (spec === undefined) return [];
+  const namespace = namespaceOf(object);
+  const claims = claimKeysOf({ metadata: object.metadata ?? {}, spec });
+  return [
+    objectText("namespace", { name: namespace }),
+    objectText("priorityclass", { name: spec.priorityClassName ?? "" }),
+    ...claims.map((key) => objectText("persistentvolumeclaim", splitKey(key))),
+    objectText("runtimeclass", { name: spec.runtimeClassName ?? "" }),
+    objectText("serviceaccount", { namespace, name: spec.serviceAccountName ?? "" }),
+    ...referencesOf(spec).map(({ kind, name }) => objectText(kind.toLowerCase(), { namespace, name })),
+  ];
+}
+
+/** Returns the names of the objects that a pod with a node shows to exist. */
+export function namesInUse(pods: ClusterContents["pods"]): Set<string> {
+  return new Set(pods.filter(({ from }) => from !== null).flatMap(({ pod }) => namesUsedBy(pod)));
+}
+
+/** @param given all objects of `--add`, of which those outside the release are taken to be applied first */
+export function prerequisiteRemarks(release: Release, given: readonly KubeObject[], contents: ClusterContents) {
+  const { pre, main, post } = stepsOf([...release.objects], release.isUpgrade);
+  const inUse = namesInUse(contents.pods);
+  const outside = given.filter((each) => !release.objects.has(each));
+  const present = new Set([...contents.objects, ...outside].map(nameOf)).union(inUse);
+  // Helm needs the release's namespace before any hook.
+  present.add(objectText("namespace", { name: release.namespace }));
+  const future = new Map([...release.objects].map((each) => [nameOf(each), each]));
+  /** The names of the objects that Helm has deleted, each with the list of such objects that a pod needs. */
+  const deleted = new Map<string, string[]>();
+  const lacking: Record<"early" | "perhapsEarly" | "afterHook" | "afterUpgrade", string[]> = {
+    early: [],
+    perhapsEarly: [],
+    afterHook: [],
+    afterUpgrade: [],
+  };
+
+  function create(object: KubeObject): void {
+    present.add(nameOf(object));
+    deleted.delete(nameOf(object));
+  }
+
+  function start(workload: KubeObject): void {
+    for (const name of replicasOf(workload) === 0 ? [] : namesUsedBy(workload)) {
+      deleted.get(name)?.push(name);
+      const kind = future.get(name)?.kind;
+      if (kind === undefined || present.has(name)) continue;
+      lacking[release.isUpgrade && !contents.listedKinds.has(kind) ? "perhapsEarly" : "early"].push(name);
+    }
+  }
+
+  function run(hooks: readonly KubeObject[]): void {
+    for (const hook of hooks) {
+      create(hook);
+      if (runsToCompletion(hook)) start(hook);
+    }
+    for (const hook of hooks.filter(isDeletedOnSuccess)) deleted.set(nameOf(hook), lacking.afterHook);
+  }
+
+  run(pre);
+  main.forEach(create);
+  for (const name of release.deleted) deleted.set(name, lacking.afterUpgrade);
+  run(post);
+  main.filter((each) => podPartOf(each) !== undefined).forEach(start);
+  const busyClaims = [...pre, ...post]
+    .filter((each) =>
+      each.kind === "PersistentVolumeClaim" && isDeletedBeforeCreation(each) && inUse.has(nameOf(each))
+    );
+  // The output of Helm may be only a part of the release, or may go to kubectl.
+  const verdict = release.isRendered ? "does not fit" : "unknown";
+  return [
+    ...remarkOn("does not fit", "A hook needs these before Helm creates them", lacking.early),
+    ...remarkOn("unknown", "A hook needs these from an earlier revision, which the input lacks", lacking.perhapsEarly),
+    ...remarkOn(verdict, "Helm would delete these hooks once they succeed, and the pods need them", lacking.afterHook),
+    ...remarkOn(verdict, "helm upgrade would delete these, which the pods need", lacking.afterUpgrade),
+    ...remarkOn(verdict, "Helm would wait to delete these hooks, which pods have mounted", busyClaims.map(nameOf)),
+    ...unlistedRemarks(release, given, contents),
+  ];
+}
+
+/** Few dumps have Secrets and ConfigMaps, so they do not show whether one that the chart lacks is the release's. */
+function unlistedRemarks(release: Release, given: readonly KubeObject[], { objects, pods }: ClusterContents): Remark[] {
+  if (!release.isUpgrade) return [];
+  const own = [...release.objects];
+  const names = new Set(own.map(nameOf));
+  const known = new Set([...objects, ...given].map(nameOf));
+  const inUse = namesInUse(pods.filter(({ owner }) => names.has(ownerText(owner))));
+  const unlisted = own.flatMap(namesUsedBy)
+    .filter((name) => /^(secret|configmap)\//.test(name) && inUse.has(name) && !known.has(name));
+  // A chart tends to give one name to its objects. If it may create Secrets, one of its pods may have made this one.
+  const chartNames = new Set(mayCreate(own, "secrets") ? [] : own.map(({ metadata }) => metadata?.name));
+  const isLikely = (name: string) => chartNames.has(name.split("/").at(-1));
+  return [
+    ...remarkOn(
+      "unknown",
+      "helm upgrade probably deletes these, which the pods need and the chart lacks",
+      unlisted.filter(isLikely),
+    ),
+    ...remarkOn(
+      "fits",
+      "Taken to stay, although helm upgrade deletes them if an earlier revision had them",
+      unlisted.filter((name) => !isLikely(name)),
+    ),
+  ];
+}

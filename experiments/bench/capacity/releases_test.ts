@@ -1,0 +1,60 @@
+/** These cases are Helm's output, so they need no Helm. `tests/long/installation_test.ts` compares charts with it. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
+
+async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
+  const text = application.map((each) => `---\n# Source: a/templates/a.yaml\n${JSON.stringify(each)}\n`).join("");
+  const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": text });
+  const { verdict, summary } = answerIn(outcome);
+  return `${verdict}: ${summary}`;
+}
+
+function job(spec: object, annotations: Record<string, string> = {}): KubeObject {
+  const fields = { spec: { template: { spec: { ...spec, restartPolicy: "Never" } } } };
+  return { apiVersion: "batch/v1", kind: "Job", metadata: { name: "task", annotations }, ...fields };
+}
+
+const withEnv = (cpu: number, env: object) => ({
+  containers: requesting(cpu).containers.map((c) => ({ ...c, ...env })),
+});
+const inMode = (value: string) => withEnv(5, { env: [{ name: "MODE", value }] });
+const web = workload("Deployment", "web", 1, inMode("a"));
+const running = [
+  { ...web, status: { replicas: 1, updatedReplicas: 1, availableReplicas: 1 } },
+  ...podsOf("Deployment", "web", ["n0"], inMode("a")),
+];
+const hook = (events: string, spec: object) => job(spec, { "helm.sh/hook": events });
+
+Deno.test("a hook runs before or after the workloads, also if another has its name", async () => {
+  assert.match(await add([node("n0")], [web, hook("pre-install", requesting(5))]), /^fits/);
+  const twins = [hook("post-install", requesting(5)), hook("pre-install", requesting(1))];
+  assert.match(await add([node("n0")], [web, ...twins]), /^does not fit/);
+});
+
+Deno.test("a hook does not fit if it needs a Secret that Helm creates later", async () => {
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "a" } };
+  const spec = withEnv(1, { envFrom: [{ secretRef: { name: "a" } }] });
+  assert.match(await add([node("n0")], [web, secret, hook("pre-install", spec)]), /^does not fit.*secret\/a/);
+  assert.match(await add([node("n0")], [web, secret, hook("post-install", spec)]), /^fits/);
+});
+
+Deno.test("only a changed template needs a node, and room for a rollout's extra pod", async () => {
+  const changed = workload("Deployment", "web", 1, inMode("b"));
+  const cordoned = node("n0", { spec: { unschedulable: true } });
+  assert.match(await add([cordoned, ...running], [web]), /^fits/);
+  assert.match(await add([cordoned, ...running], [changed]), /^does not fit/);
+  assert.match(await add([node("n0"), ...running], [changed]), /^unknown: Rollouts/);
+  assert.match(await add([node("n0"), node("n1"), ...running], [changed]), /^fits/);
+});
+
+Deno.test("a Job's variable cannot change", async () => {
+  const present = { ...job(inMode("a")), metadata: { name: "task", uid: "a" } };
+  assert.match(await add([node("n0"), present], [job(inMode("b"))]), /^does not fit.*the variable MODE/);
+});
+
+Deno.test("an object of no release, and an unknown field, are doubted", async () => {
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", uid: "a" } };
+  assert.match(await add([node("n0"), account], [web, account]), /^unknown: Helm would refuse.*serviceaccount\/a/);
+  assert.match(await add([node("n0")], [web, { ...account, colour: "red" }]), /^unknown: Unknown fields/);
+});

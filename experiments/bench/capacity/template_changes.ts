@@ -1,0 +1,70 @@
+/** Tells whether a manifest changes the pod template that the cluster has, and what rollout that starts. */
+import type { DaemonSet, Deployment } from "../../../api/gen/types.ts";
+import { clone, equalJson, getPath, isRecord } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
+import { Redactor } from "../../engine/input/redact.ts";
+import type { ValueHashes } from "../../engine/input/types.ts";
+import { valueHashesOf } from "../../engine/input/value_hashes.ts";
+import { replicasOf } from "../input/manifests.ts";
+
+/** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
+export function comparable(object: KubeObject): KubeObject {
+  const text = JSON.stringify(
+    new Redactor().published(object),
+    (key, value) => key === "annotations" ? undefined : value,
+  );
+  return JSON.parse(text.replace(/redacted-\d+/g, "redacted"));
+}
+
+/**
+ * Names a variable, command or annotation of the manifest's template that the cluster's lacks or has otherwise. A
+ * webhook may have added others. @param hashes those of `before`, if the input has its values
+ */
+export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: ValueHashes): string | undefined {
+  const changed = hashes && Object.entries(valueHashesOf(object) ?? {}).find(([key, hash]) => hashes[key] !== hash);
+  if (changed !== undefined || object.kind === "Pod") return changed?.[0];
+  const present = annotationsOf(before);
+  if ("sauropod.dev/redacted" in present) return undefined;
+  const [name] = Object.entries(annotationsOf(object)).find(([key, value]) => present[key] !== value) ?? [];
+  return name && `the annotation ${name}`;
+}
+
+/** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */
+export function keepsPods(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  const { status: replicated }: Deployment = before;
+  const { status: daemons } = before as DaemonSet;
+  const updated = replicated?.updatedReplicas ?? daemons?.updatedNumberScheduled;
+  if (updated === undefined || updated !== (replicated?.replicas ?? daemons?.currentNumberScheduled)) return false;
+  const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(comparable(each))?.pod);
+  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) &&
+    equalJson(annotationsOf(object), annotationsOf(before)) && equalJson(templateOf(object), templateOf(before));
+}
+
+/** Returns whether a Deployment that runs in the cluster ends no old pod before a new one is ready. */
+export function needsSurge(object: KubeObject, before: KubeObject | undefined): boolean {
+  if (object.kind !== "Deployment" || !getPath(before, "status", "availableReplicas")) return false;
+  const { strategy, paused }: Partial<NonNullable<Deployment["spec"]>> = (object as Deployment).spec ?? {};
+  if (paused || strategy?.type === "Recreate") return false;
+  const { maxUnavailable = "25%", maxSurge = "25%" } = strategy?.rollingUpdate ?? {};
+  const amount = parseInt(`${maxUnavailable}`);
+  const unavailable = typeof maxUnavailable === "string" ? Math.floor(amount * replicasOf(object) / 100) : amount;
+  return unavailable === 0 && parseInt(`${maxSurge}`) > 0;
+}
+
+/** Returns a template's annotations as the reader of a dump leaves them, without that of `kubectl rollout restart`. */
+function annotationsOf(workload: KubeObject): Record<string, string> {
+  const copy = clone(workload);
+  new Redactor().redact(copy);
+  const { "kubectl.kubernetes.io/restartedAt": _time, ...others } = podPartOf(copy)?.pod.metadata?.annotations ?? {};
+  return others;
+}
+
+/** The API leaves out the empty and null fields that charts often write. */
+function withoutEmpty(value: unknown): unknown {
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutEmpty);
+  if (!isRecord(value)) return value === null || value === "" ? undefined : value;
+  const entries = Object.entries(value).map(([key, field]) => [key, withoutEmpty(field)])
+    .filter(([, field]) => field !== undefined);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
