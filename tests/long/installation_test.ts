@@ -10,7 +10,9 @@ import type { CapacityAnswer } from "../../experiments/bench/report/capacity_typ
 import { dumpText } from "../../experiments/engine/input/mod.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { type Installation, newVersion, randomInstallation, unusualPort } from "./capacity/random_installation.ts";
+import { isRelease, randomRelease } from "./capacity/random_release.ts";
 import { RealCluster } from "./capacity/real_cluster.ts";
+import { RealHelm } from "./capacity/real_helm.ts";
 import { hostDrivers } from "./capacity/real_storage.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
@@ -19,6 +21,7 @@ import { upstreamPrograms } from "./upstream.ts";
  * --add` answers from kubectl's dump, and then `kubectl apply` installs the application in real Kubernetes. It fits if
  * kubectl succeeds and every pod gets a node. If it does not, no user may be told that it does, whichever kind that
  * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
+ * Every third seed is a chart, which Helm installs or upgrades. `INSTALLATION_HELM=3` takes Helm 3 instead of 4.
  */
 
 const seeds = Number(Deno.env.get("INSTALLATION_SEEDS") ?? 20);
@@ -38,10 +41,12 @@ function infoOf({ kind }: KubeObject) {
 
 class Batch {
   readonly #cluster: RealCluster;
+  readonly #helm: RealHelm;
   readonly #directory: string;
   #podsBefore: readonly Pod[] = [];
 
-  constructor(cluster: RealCluster, directory: string) {
+  constructor(cluster: RealCluster, helm: RealHelm, directory: string) {
+    this.#helm = helm;
     this.#cluster = cluster;
     this.#directory = directory;
   }
@@ -67,7 +72,11 @@ class Batch {
     for (const each of present) await cluster.client.create(infoOf(each), each);
     await cluster.settle();
     // An earlier version may be refused too, and then the cluster has a part of it.
-    if (cases.some(({ earlier }) => earlier.length > 0)) await this.#apply(cases.flatMap(({ earlier }) => earlier));
+    const earlier = cases.flatMap((each) => isRelease(each) ? [] : each.earlier);
+    await Promise.all([
+      earlier.length > 0 && this.#apply(earlier),
+      ...cases.filter(isRelease).map((each) => this.#helm.installEarlier(each)),
+    ]);
     await cluster.settle();
     const rules = cases.flatMap((each) => each.rules);
     if (rules.length > 0) assert.equal(await this.#apply(rules), null);
@@ -98,6 +107,16 @@ class Batch {
     const running = pods.filter(({ metadata, spec }) =>
       metadata?.namespace === namespace && metadata.annotations?.[newVersion] && spec?.nodeName
     );
+    for (const pod of running) {
+      if (!await this.#cluster.hasConfiguration(pod)) return "a Secret or ConfigMap of the pods is absent";
+      const claim = pod.spec?.volumes?.[0]?.persistentVolumeClaim?.claimName;
+      const needed = { ServiceAccount: pod.spec?.serviceAccountName, PersistentVolumeClaim: claim };
+      for (const [kind, name] of Object.entries(needed)) {
+        // A pod that was created just before Helm deleted these runs on, but its successor would not.
+        const found = name && await this.#cluster.client.get(infoOf({ kind }), name, namespace).catch(nullIfNotFound);
+        if (found === null || getPath(found, "metadata", "deletionTimestamp")) return `the pods' ${kind} is deleted`;
+      }
+    }
     return running.length === wanted ? null : `${running.length} of ${wanted} pods have a node`;
   }
 
@@ -106,10 +125,12 @@ class Batch {
     const dump = await this.#cluster.dump("json");
     const errors: (string | null)[] = [];
     this.#podsBefore = await this.#cluster.pods();
-    for (const { application, loss } of cases) {
-      if (loss !== undefined) await this.#cluster.removeNodes(loss.selector);
-      errors.push(loss === undefined ? await this.#apply(application) : null);
+    const started = Promise.all(cases.filter(isRelease).map((each) => this.#helm.start(each)));
+    for (const each of cases) {
+      if (each.loss !== undefined) await this.#cluster.removeNodes(each.loss.selector);
+      errors.push(each.loss === undefined && !isRelease(each) ? await this.#apply(each.application) : null);
     }
+    await started;
     let pods = await this.#cluster.settle();
     let hasWaited = false;
     const wrong: string[] = [];
@@ -119,30 +140,41 @@ class Batch {
       const question = each.loss === undefined
         ? { add: [await this.#write("application.json", listOf(each.application))] }
         : { withoutNodes: [each.loss.selector] };
-      const answerFor = async (text: string) => await ask({ input: await this.#write("dump.yaml", text), ...question });
+      const answerFor = async (text: string, isPartial = false) => {
+        const input = await this.#write("dump.yaml", text);
+        const askWith = (options: BenchOptions) => ask({ input, ...options });
+        return await (isRelease(each) ? this.#helm.ask(each, askWith, isPartial) : askWith(question));
+      };
       const answer = await answerFor(listOf(objects));
-      let failure = errors[i] ?? await this.#failureOf(each, pods);
-      if (answer.verdict !== verdictFor(failure) && !hasWaited) {
+      const failureNow = async () => errors[i] ?? this.#helm.failureOf(each) ?? await this.#failureOf(each, pods);
+      let failure = await failureNow();
+      // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
+      const mayBeUnknown = each.mayBeUnknown ||
+        each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
+        JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
+      const isRight = () =>
+        answer.verdict === verdictFor(failure) ||
+        // Helm's output may go to kubectl, which does not fail for Helm's reasons.
+        answer.verdict === "unknown" && (mayBeUnknown || isRelease(each) && each.isPiped && failure !== null);
+      if (!isRight() && !hasWaited) {
         pods = await this.#cluster.settle({ quietMs: retryMs });
         hasWaited = true;
-        failure = errors[i] ?? await this.#failureOf(each, pods);
+        failure = await failureNow();
       }
       const report = (what: string, { verdict, summary, workloads }: CapacityAnswer) =>
         wrong.push(
           `${each.namespace}${what}\n  bench: ${verdict}. ${summary} ${workloads.map(({ reason }) => reason ?? "")}` +
             `\n  Kubernetes: ${failure ?? "it fits"}`,
         );
-      // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
-      const mayBeUnknown = each.earlier.length > 0 && each.rules.some((rule) =>
-            getPath(rule, "spec", "hard", "secrets")
-          ) ||
-        JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
-      if (answer.verdict !== verdictFor(failure) && !(mayBeUnknown && answer.verdict === "unknown")) report("", answer);
+      if (!isRight()) report("", answer);
       if (failure === null) fitting++;
       if (failure === null || answer.verdict === "fits" || each.loss !== undefined) continue;
       for (const { kind, resource } of hiddenResourcesOf(objects)) {
         const gaps = [{ text: `No ${resource}.`, resource, isForbidden: true }];
-        const partial = await answerFor(dumpText(objects.filter((one) => one.kind !== kind), { gaps, isListed: true }));
+        const partial = await answerFor(
+          dumpText(objects.filter((one) => one.kind !== kind), { gaps, isListed: true }),
+          true,
+        );
         if (partial.verdict === "fits") report(`, for a user who may not list ${resource}`, partial);
       }
     }
@@ -175,22 +207,28 @@ async function ask(options: BenchOptions): Promise<CapacityAnswer> {
   return must(capacity[0], "there is an answer");
 }
 
-testWith([...upstreamPrograms(), "kubectl"], "an application fits if and only if Kubernetes runs it", async () => {
-  const wrong: string[] = [];
-  let fitting = 0;
-  for (let first = firstSeed; first < firstSeed + seeds; first += batchSize) {
-    await using stack = new AsyncDisposableStack();
-    const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
-    const batch = new Batch(stack.use(await RealCluster.start({ admits: true })), directory);
-    const length = Math.min(batchSize, firstSeed + seeds - first);
-    const cases = Array.from({ length }, (_, i) => randomInstallation(first + i));
-    await batch.prepare(cases);
-    const result = await batch.judge(cases);
-    for (const text of result.wrong) console.log(text);
-    wrong.push(...result.wrong);
-    fitting += result.fitting;
-  }
-  console.log(`${seeds} applications, of which ${fitting} fit. Wrong answers: ${wrong.length}`);
-  assert.equal(wrong.length, 0, "INSTALLATION_SEED=N INSTALLATION_SEEDS=1 repeats case-N");
-  assert.ok(seeds < 10 || fitting > 0 && fitting < seeds, "both answers occur");
-});
+testWith(
+  [...upstreamPrograms(), "kubectl", "mkfifo"],
+  "an application fits if and only if Kubernetes runs it",
+  async () => {
+    const wrong: string[] = [];
+    let fitting = 0;
+    for (let first = firstSeed; first < firstSeed + seeds; first += batchSize) {
+      await using stack = new AsyncDisposableStack();
+      const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
+      const cluster = stack.use(await RealCluster.start({ admits: true }));
+      const batch = new Batch(cluster, stack.use(await RealHelm.create(cluster, directory)), directory);
+      const length = Math.min(batchSize, firstSeed + seeds - first);
+      const cases = Array.from({ length }, (_, i) => first + i)
+        .map((seed) => seed % 3 === 0 ? randomRelease(seed) : randomInstallation(seed));
+      await batch.prepare(cases);
+      const result = await batch.judge(cases);
+      for (const text of result.wrong) console.log(text);
+      wrong.push(...result.wrong);
+      fitting += result.fitting;
+    }
+    console.log(`${seeds} applications, of which ${fitting} fit. Wrong answers: ${wrong.length}`);
+    assert.equal(wrong.length, 0, "INSTALLATION_SEED=N INSTALLATION_SEEDS=1 repeats case-N");
+    assert.ok(seeds < 10 || fitting > 0 && fitting < seeds, "both answers occur");
+  },
+);

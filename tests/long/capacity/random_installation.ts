@@ -19,6 +19,8 @@ export interface Installation {
   readonly application: readonly KubeObject[];
   /** If this is set, the question is whether the earlier version survives the loss of those nodes. */
   readonly loss: Loss | undefined;
+  /** Whether no dump shows the outcome, or `bench` checks it only roughly, so that `unknown` is a right answer too. */
+  readonly mayBeUnknown: boolean;
 }
 
 export interface Loss {
@@ -43,9 +45,11 @@ interface Shape {
   readonly replicas: number | undefined;
   readonly size: string;
   readonly app: string;
+  /** The value of a variable. */
+  readonly mode?: string;
 }
 
-class Draft {
+export class Draft {
   readonly present: KubeObject[] = [];
   readonly rules: KubeObject[] = [];
   /** The objects of the application besides its workload and its claim. */
@@ -62,18 +66,28 @@ class Draft {
   earlierShape: Shape | undefined;
   isNamespaceDeleted = false;
   losesNodes = false;
+  mayBeUnknown = false;
+  /** Otherwise a Deployment's old pods end first. */
+  surges = false;
+  /** Whether the earlier version has the annotation of the new one, so that their templates may be equal. */
+  keepsAnnotation = false;
 
-  constructor(seed: number) {
+  constructor(seed: number, zones = ["zone-a", "zone-a", "zone-b"]) {
     const random = this.random = prng(seed);
     this.namespace = `case-${seed}`;
     this.kind = pick(random, kinds);
-    this.nodes = ["zone-a", "zone-a", "zone-b"].map((zone, i) => {
+    this.nodes = zones.map((zone, i) => {
       const node = nodeOf(`${this.namespace}-${i}`, "general", zone);
       const labels = { ...node.metadata?.labels, [tenantLabel]: this.namespace };
       return { ...node, metadata: { ...node.metadata, labels } };
     });
     const cpu = pick(random, ["500m", "1", "1500m"]);
-    this.shape = { cpu, replicas: 1 + random.int(5), size: pick(random, ["2Gi", "4Gi", "6Gi"]), app: "a" };
+    this.shape = {
+      cpu,
+      replicas: 1 + random.int(2 * zones.length - 1),
+      size: pick(random, ["2Gi", "4Gi", "6Gi"]),
+      app: "a",
+    };
   }
 
   /** @param type such as `v1 Service` */
@@ -90,13 +104,13 @@ class Draft {
     };
   }
 
-  objectsOf({ cpu, replicas, size, app }: Shape, annotations: object): KubeObject[] {
+  objectsOf({ cpu, replicas, size, app, mode = "a" }: Shape, annotations: object): KubeObject[] {
     const spec = this.claimSpec(size);
     const source = this.claim === "ephemeral"
       ? { ephemeral: { volumeClaimTemplate: { spec } } }
       : { persistentVolumeClaim: { claimName: "data" } };
     const pod = {
-      containers: [{ name: "c", image: "app", resources: { requests: { cpu } } }],
+      containers: [{ name: "c", image: "app", env: [{ name: "MODE", value: mode }], resources: { requests: { cpu } } }],
       nodeSelector: { [tenantLabel]: this.namespace },
       ...this.claim && this.claim !== "template" && { volumes: [{ name: "data", ...source }] },
       ...this.kind === "Job" && { restartPolicy: "Never" },
@@ -105,9 +119,13 @@ class Draft {
     const template = { metadata: { labels: { app }, annotations }, spec: pod };
     const selector = { matchLabels: { app } };
     const volumeClaimTemplates = this.claim === "template" ? [{ metadata: { name: "data" }, spec }] : undefined;
-    // The pods of a rollout are not asked about, so the old ones end first.
     const specs: Record<string, object> = {
-      Deployment: { replicas, selector, template, strategy: { type: "Recreate" } },
+      Deployment: {
+        replicas,
+        selector,
+        template,
+        strategy: this.surges ? { rollingUpdate: { maxUnavailable: 0 } } : { type: "Recreate" },
+      },
       StatefulSet: {
         replicas,
         selector,
@@ -272,19 +290,37 @@ function loss(draft: Draft): void {
 
 function cordon({ kind, earlierShape, losesNodes, rules, nodes }: Draft): void {
   if (earlierShape === undefined || losesNodes || kind !== "Deployment" && kind !== "StatefulSet") return;
-  for (const { metadata } of nodes.slice(1)) {
-    const cordoned: Node = {
-      apiVersion: "v1",
-      kind: "Node",
-      metadata: { name: metadata?.name ?? "" },
-      spec: { unschedulable: true },
-    };
-    rules.push(cordoned);
-  }
+  rules.push(...nodes.slice(1).map(cordoned));
 }
 
-/** Each feature has the percentage of the cases that have it. */
-const features: readonly (readonly [number, (draft: Draft) => void])[] = [
+function cordoned({ metadata }: Node): Node {
+  return { apiVersion: "v1", kind: "Node", metadata: { name: metadata?.name ?? "" }, spec: { unschedulable: true } };
+}
+
+/** The earlier version differs at most in a variable and in its number of pods, and no node takes a new pod. */
+function smallChange(draft: Draft): void {
+  const { random, kind, shape, rules, nodes } = draft;
+  if (draft.earlierShape !== undefined || draft.isNamespaceDeleted || kind === "DaemonSet") return;
+  const replicas = (shape.replicas ?? 1) + (kind === "Job" ? 0 : 1);
+  draft.earlierShape = { ...shape, replicas, mode: pick(random, ["a", "b"]) };
+  draft.keepsAnnotation = true;
+  // The old pods of a StatefulSet would go on running, and be taken for new ones.
+  if (kind === "StatefulSet") draft.keepsAnnotation = draft.earlierShape.mode === "a";
+  rules.push(...nodes.map(cordoned));
+}
+
+function surge(draft: Draft): void {
+  if (draft.kind !== "Deployment" || draft.earlierShape === undefined || draft.keepsAnnotation) return;
+  draft.surges = draft.mayBeUnknown = !draft.losesNodes;
+}
+
+/** A feature has the percentage of the cases that have it. */
+export type Feature = readonly [number, (draft: Draft) => void];
+
+/** These features suit a cluster with one node too. */
+export const namespaceFeatures: readonly Feature[] = [[15, quota], [8, limitRange], [50, upgrade], [20, smallChange]];
+
+const features: readonly Feature[] = [
   // A StatefulSet's pods have labels that are longer than its name.
   [5, (draft) => draft.name = "a".repeat(58)],
   [55, storage],
@@ -300,13 +336,18 @@ const features: readonly (readonly [number, (draft: Draft) => void])[] = [
   [35, loss],
   [40, cordon],
   [40, projectedToken],
+  [25, smallChange],
+  [60, surge],
 ];
 
 export function randomInstallation(seed: number): Installation {
   const draft = new Draft(seed);
   for (const [percent, feature] of features) if (draft.random.int(100) < percent) feature(draft);
+  return installationOf(draft);
+}
+
+export function installationOf(draft: Draft): Installation {
   const { namespace, nodes, annotations, present, rules, earlierShape, isNamespaceDeleted } = draft;
-  // A dump does not keep every annotation, so only the other fields of a Job change.
   const annotated = { [newVersion]: "true" };
   const application = draft.objectsOf(draft.shape, annotated);
   const loss = {
@@ -316,10 +357,11 @@ export function randomInstallation(seed: number): Installation {
   };
   return {
     loss: draft.losesNodes ? loss : undefined,
+    mayBeUnknown: draft.mayBeUnknown,
     namespace,
     nodes,
     present: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations } }, ...present],
-    earlier: earlierShape === undefined ? [] : draft.objectsOf(earlierShape, draft.kind === "Job" ? annotated : {}),
+    earlier: earlierShape === undefined ? [] : draft.objectsOf(earlierShape, draft.keepsAnnotation ? annotated : {}),
     rules,
     isNamespaceDeleted,
     application,

@@ -39,6 +39,9 @@ const defaultQuietMs = 1_400;
 
 const graceMs = 300;
 
+/** A pod with this label succeeds as soon as it starts. */
+export const finishesLabel = "example.com/finishes";
+
 export class RealCluster implements AsyncDisposable {
   readonly client: RestClient;
   readonly #upstream: Upstream;
@@ -170,11 +173,24 @@ export class RealCluster implements AsyncDisposable {
     });
   }
 
+  /** A kubelet starts no container before the Secrets and ConfigMaps of its `envFrom` exist. */
+  async hasConfiguration({ metadata, spec }: Pod): Promise<boolean> {
+    for (const { secretRef, configMapRef } of spec?.containers.flatMap(({ envFrom = [] }) => envFrom) ?? []) {
+      const info = secretRef === undefined ? resources.configMaps : resources.secrets;
+      const { name = "" } = secretRef ?? configMapRef ?? {};
+      if (await this.client.get(info, name, metadata?.namespace).catch(nullIfNotFound) === null) return false;
+    }
+    return true;
+  }
+
   async #runPod(pod: Pod): Promise<void> {
     const { name = "", namespace = "", deletionTimestamp, resourceVersion } = pod.metadata ?? {};
     if (deletionTimestamp !== undefined || !pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
+    if (!await this.hasConfiguration(pod)) return;
     const startTime = new Date().toISOString().replace(/\.\d+/, "");
-    const status = { phase: "Running", startTime, conditions: [{ type: "Ready", status: "True" }] };
+    const status = pod.metadata?.labels?.[finishesLabel]
+      ? { phase: "Succeeded", startTime }
+      : { phase: "Running", startTime, conditions: [{ type: "Ready", status: "True" }] };
     const patch = { metadata: { resourceVersion }, status };
     await this.client.patch(resources.pods, { name, namespace, subresource: "status" }, "strategic", patch).catch(
       (error) => {
