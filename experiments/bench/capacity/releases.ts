@@ -51,9 +51,7 @@ export function releaseIn(
   const running = new Set(pods.map(({ owner }) => ownerText(owner)));
   const isKept = ({ metadata }: KubeObject) => metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
   const deletable = new Set(installed.filter((each) => !isKept(each)).map(nameOf));
-  const skipped = read.filter(({ object, file }) =>
-    object.kind === "CustomResourceDefinition" && !file.includes("templates/")
-  );
+  const skipped = read.filter(({ object, isTemplate }) => object.kind === "CustomResourceDefinition" && !isTemplate);
   return {
     name,
     namespace,

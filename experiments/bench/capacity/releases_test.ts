@@ -58,3 +58,43 @@ Deno.test("an object of no release, and an unknown field, are doubted", async ()
   assert.match(await add([node("n0"), account], [web, account]), /^unknown: Helm would refuse.*serviceaccount\/a/);
   assert.match(await add([node("n0")], [web, { ...account, colour: "red" }]), /^unknown: Unknown fields/);
 });
+
+Deno.test("a resource is doubted if its CRD is among the templates, or missing from a dump that has CRDs", async () => {
+  const definitionOf = (group: string) => ({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `widgets.${group}` },
+    spec: {
+      group,
+      scope: "Namespaced",
+      names: { plural: "widgets", kind: "Widget" },
+      versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+    },
+  });
+  const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" } };
+  const definition = definitionOf("example.com");
+  assert.match(await add([node("n0")], [web, definition, widget]), /^unknown: Kinds that Helm needs before/);
+  assert.match(await add([node("n0"), definitionOf("example.org")], [web, widget]), /^unknown: Kinds whose CRDs/);
+  assert.match(await add([node("n0")], [web, widget]), /^fits.*CRDs must exist.*Widget\.example\.com/);
+  assert.doesNotMatch(await add([node("n0"), definition], [web, widget]), /^unknown|CRDs must exist/);
+});
+
+Deno.test("a PodSecurityPolicy fits only a cluster that still serves its kind", async () => {
+  const policy = { apiVersion: "policy/v1beta1", kind: "PodSecurityPolicy", metadata: { name: "a" } };
+  const nodeAt = (kubeletVersion: string) => ({
+    ...node("n0"),
+    status: { ...node("n0").status, nodeInfo: { kubeletVersion } },
+  });
+  assert.match(await add([nodeAt("v1.25.0")], [web, policy]), /^does not fit.*no longer serves/);
+  assert.match(await add([nodeAt("v1.24.9")], [web, policy]), /^fits.*Left out/);
+});
+
+Deno.test("a hook that exists is doubted unless Helm deletes it first", async () => {
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", uid: "a" } };
+  const hookWith = (policy: string) => ({
+    ...account,
+    metadata: { name: "a", annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy } },
+  });
+  assert.match(await add([node("n0"), account], [web, hookWith("hook-failed")]), /^unknown: Hooks that exist/);
+  assert.match(await add([node("n0"), account], [web, hookWith("before-hook-creation")]), /^fits/);
+});

@@ -10,7 +10,7 @@ import { GeneratedNames } from "./generated_names.ts";
 import { objectsWithCharts } from "./helm_sources.ts";
 import { withNamespaces } from "./namespaces.ts";
 import { assumption, groupOf, isBuiltIn, nameOf, placeOf, standardInput } from "./objects.ts";
-import type { Assumption, Input, ManifestOptions, SourceObjects } from "./types.ts";
+import type { Assumption, Input, ManifestOptions, SourceObject, SourceObjects } from "./types.ts";
 import { maxInputBytes } from "../limits.ts";
 
 const maxReportedProblems = 20;
@@ -28,6 +28,7 @@ export interface AcceptOptions extends Pick<ManifestOptions, "namespace"> {
 }
 
 export interface AcceptedInput extends Input {
+  readonly objects: readonly SourceObject[];
   /** The objects of Helm, each with whether it was rendered from a chart or given as Helm's output. */
   readonly fromHelm?: ReadonlyMap<KubeObject, "chart" | "output">;
   /** Each has the name of an object and the path of a field that is ignored. */

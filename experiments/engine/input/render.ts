@@ -46,7 +46,7 @@ export async function renderChart(path: string, options: RenderOptions): Promise
     const template = /^# Source: [^/\n]+\/(.+)$/m.exec(part)?.[1]?.trim();
     const file = template === undefined ? path : join(path, template);
     return objectsIn(`the output of helm template for ${file}`, () => part)
-      .map(({ object }) => ({ object, file, chart: path }));
+      .map(({ object }) => ({ object, file, chart: path, isTemplate: /(^|\/)templates\//.test(template ?? "") }));
   });
   const given = [...values, ...set.length > 0 ? ["--set"] : [], ...setString.length > 0 ? ["--set-string"] : []];
   const assumed = given.length === 0

@@ -62,6 +62,8 @@ export interface RenderOptions extends ManifestOptions {
 export interface SourceObject extends ManifestObject {
   /** The chart that Helm's `# Source:` comment names. For a subchart's object, it is the outermost one. */
   readonly chart?: string;
+  /** Whether it is from one of that chart's templates, and not from its directory `crds`. */
+  readonly isTemplate?: boolean;
 }
 
 export interface SourceObjects {
