@@ -144,6 +144,8 @@ export class RealCluster implements AsyncDisposable {
     let state = "";
     let changedAtMs = 0;
     let lastWriteAtMs = 0;
+    const busy = () => [...this.#pods.list().filter(isUndecided), ...this.#deployments.list().filter(isScaling)];
+    const description = () => `the cluster is quiet. Undecided pods and scaling Deployments: ${busy().map(keyOf)}`;
     return await until(async () => {
       const pods = this.#pods.list();
       const claims = this.#claims.list();
@@ -152,9 +154,7 @@ export class RealCluster implements AsyncDisposable {
         lastWriteAtMs = performance.now();
         await Promise.all([...pods.map((pod) => this.#runPod(pod)), this.#storage.provision(claims)]);
       }
-      if (next !== state || pods.some(isUndecided) || this.#deployments.list().some(isScaling)) {
-        changedAtMs = performance.now();
-      }
+      if (next !== state || busy().length > 0) changedAtMs = performance.now();
       state = next;
       const terminating = pods.filter(({ metadata }) => metadata?.deletionTimestamp !== undefined);
       // A grace period outlasts the attempts of all pods that arrive together.
@@ -163,7 +163,7 @@ export class RealCluster implements AsyncDisposable {
       }
       if (terminating.length > 0) changedAtMs = performance.now();
       return performance.now() - changedAtMs > quietMs ? pods : undefined;
-    }, { description: "the cluster is quiet", timeoutMs: 180_000, intervalMs: 30 });
+    }, { description, timeoutMs: 180_000, intervalMs: 30 });
   }
 
   async #end({ metadata: { name = "", namespace = "", uid = "" } = {} }: Pod): Promise<void> {
@@ -209,7 +209,10 @@ function isScaling({ metadata, spec, status }: Deployment): boolean {
   if (status?.conditions?.some(({ type, reason }) => type === "ReplicaFailure" || reason === "ReplicaSetCreateError")) {
     return false;
   }
-  return status?.observedGeneration !== metadata?.generation || (status?.replicas ?? 0) !== spec?.replicas;
+  const { observedGeneration, replicas = 0, updatedReplicas = 0, unavailableReplicas = 0 } = status ?? {};
+  // A rollout whose extra pod finds no node keeps that pod and the old ones for good.
+  const awaitsExtraPod = replicas > (spec?.replicas ?? 1) && updatedReplicas < replicas && unavailableReplicas > 0;
+  return observedGeneration !== metadata?.generation || replicas !== spec?.replicas && !awaitsExtraPod;
 }
 
 function isUndecided(pod: Pod): boolean {
