@@ -33,7 +33,7 @@ const apiVersionText =
 const kindText = "Kind is a string value representing the REST resource this object represents.";
 
 /** The schema for a version that has none. It accepts any object. */
-const permissiveSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
+export const permissiveSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
 
 /** Keeps only a CRD's outline, because schemas are large. The rest is rebuilt on demand from the watch cache. */
 export class DefinitionSource {
@@ -122,7 +122,7 @@ export class DefinitionSource {
         const openApiSchema = schema?.openAPIV3Schema ?? permissiveSchema;
         const duplicate = compiledSchemas.find((each) => equalJson(each.given, openApiSchema));
         if (duplicate !== undefined) return [name, duplicate.compiled];
-        const compiled = compile(compileSchema(openApiSchema, matchers), () => this.engine);
+        const compiled = compileVersion(compileSchema(openApiSchema, matchers), () => this.engine);
         compiledSchemas.push({ given: openApiSchema, compiled });
         return [name, compiled];
       }),
@@ -130,7 +130,7 @@ export class DefinitionSource {
   }
 }
 
-function compile(schema: Schema, engine: () => ExpressionEngine): CompiledVersion {
+export function compileVersion(schema: Schema, engine: () => ExpressionEngine): CompiledVersion {
   let applyType: ApplyType | undefined;
   let rules: CompiledRules | undefined;
   return {

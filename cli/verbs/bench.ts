@@ -61,6 +61,7 @@ export const bench = defineVerb({
       parse: parseObjectName,
       defaultText: "release",
     },
+    resetValues: { help: "upgrade with the chart's default values instead of the release's, as for helm" },
     withoutNodes: {
       value: "<selector>",
       help:
@@ -221,7 +222,7 @@ export const bench = defineVerb({
   flagGroups: {
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
-    "Charts and manifests": [...manifestFlagNames, "setString", "releaseName"],
+    "Charts and manifests": [...manifestFlagNames, "setString", "releaseName", "resetValues"],
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
     "A trace or another file as input": [
       "nodesFile",

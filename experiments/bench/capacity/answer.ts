@@ -89,8 +89,10 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
       result.stuckRollouts ?? [],
     ),
   ].flat();
-  const textsOf = (verdict: Remark["verdict"]) => remarks.flatMap((each) => each.verdict === verdict ? each.text : []);
-  const isUnfit = counts.unfit + counts.lost + textsOf("does not fit").length > 0;
+  const isUnfit = counts.unfit + counts.lost > 0 || remarks.some(({ verdict }) => verdict === "does not fit");
+  const doubts = remarks.filter(({ verdict, doubtsRefusal }) => doubtsRefusal && (isUnfit || verdict === "unknown"));
+  const textsOf = (verdict: Remark["verdict"]) =>
+    remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? each.text : []);
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
   const isEmpty = pods.length + contents.finishedCount === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
@@ -104,6 +106,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
   // The summary begins with what decides the verdict.
   const sentences = [
+    ...doubts.map(({ text }) => text),
     ...textsOf("does not fit"),
     ...reasonsOf(scenario, counts),
     ...textsOf("unknown"),
@@ -113,7 +116,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     ...textsOf("fits"),
   ];
   return {
-    verdict: isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
+    verdict: doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
     summary: sentences.join(" "),
     ...details,
   };

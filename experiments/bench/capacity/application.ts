@@ -236,18 +236,21 @@ function updated(before: KubeObject | undefined, object: KubeObject): KubeObject
 
 /** Returns whether a scheduler treats the pods of two templates alike. A new image or variable does not matter to it. */
 function placesAlike(a: KubeObject, b: KubeObject): boolean {
-  const essence = (workload: KubeObject) => {
-    const { metadata, spec = { containers: [] } } = podPartOf(workload)?.pod ?? {};
-    const limitsOnly = spec.containers.map(({ resources }) => resources?.limits ?? {});
-    const hostPorts = spec.containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort ?? []));
-    const claims =
-      spec.volumes?.flatMap<unknown>(({ persistentVolumeClaim, ephemeral }) =>
-        persistentVolumeClaim?.claimName ?? ephemeral?.volumeClaimTemplate?.spec ?? []
-      ) ?? [];
-    const fields = placementFields.map((field) => spec[field] ?? null);
-    return [metadata?.labels ?? {}, requestsOf({ spec }), limitsOnly, hostPorts, claims, fields];
-  };
+  const essence = (workload: KubeObject) => [podPartOf(workload)?.pod.metadata?.labels ?? {}, placementOf(workload)];
   return equalJson(essence(a), essence(b));
+}
+
+/** Returns what a scheduler reads of a workload's pods, apart from their labels. */
+export function placementOf(workload: KubeObject): unknown[] {
+  const { spec = { containers: [] } } = podPartOf(workload)?.pod ?? {};
+  const limitsOnly = spec.containers.map(({ resources }) => resources?.limits ?? {});
+  const hostPorts = spec.containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort ?? []));
+  const claims =
+    spec.volumes?.flatMap<unknown>(({ persistentVolumeClaim, ephemeral }) =>
+      persistentVolumeClaim?.claimName ?? ephemeral?.volumeClaimTemplate?.spec ?? []
+    ) ?? [];
+  const fields = placementFields.map((field) => spec[field] ?? null);
+  return [requestsOf({ spec }), limitsOnly, hostPorts, claims, fields];
 }
 
 /** Pairs the pods that exist with those that are wanted: by name, by node, or else by their number. */

@@ -9,7 +9,7 @@ import { type Input, nameOf } from "../../engine/input/mod.ts";
 import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
 import { requestsOf } from "./amounts.ts";
 import { isHook } from "./hooks.ts";
-import { managingReleaseOf, ownerOf } from "./releases.ts";
+import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { changedValueOf, comparable } from "./template_changes.ts";
 import { byKey } from "./volumes.ts";
@@ -17,13 +17,16 @@ import { byKey } from "./volumes.ts";
 /** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
 const completedKinds: readonly string[] = ["Service", "PersistentVolumeClaim", "PersistentVolume"];
 
+const keptSettings =
+  "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first";
+
 export interface Conflicts {
   /** Each has the name of an object, and the API's reason. */
   readonly refusals: readonly string[];
   readonly remarks: readonly Remark[];
 }
 
-export function conflictsOf(given: readonly KubeObject[], input: Input, rules: ApiRules): Conflicts {
+export function conflictsOf(given: readonly KubeObject[], input: Input, rules: ApiRules, release: Release): Conflicts {
   const cluster = input.objects.map(({ object }) => object);
   const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
@@ -31,14 +34,18 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
   const recreated: string[] = [];
   const sketched: string[] = [];
   const taken: string[] = [];
+  const switched: KubeObject[] = [];
   for (const object of given) {
     const before = byName.get(nameOf(object));
     // Helm deletes a hook before it creates it again.
     if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) continue;
+    // `custom_resources.ts` knows which CRDs are updated.
+    if (object.kind === "CustomResourceDefinition") continue;
     const holder = ownerOf(before) === undefined ? managingReleaseOf(before) : undefined;
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
       taken.push(`${nameOf(object)} (${holder})`);
     }
+    if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
     const changed = isFixed ? changedValueOf(object, before, input.valueHashes?.get(nameOf(object))) : undefined;
     const reason = changed !== undefined
@@ -52,7 +59,11 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     else if (isFixed) recreated.push(nameOf(object));
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
+  // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
+  const isDoubtful = (object: KubeObject) => object.kind === "StatefulSet" || release.isRendered;
   const remarks = [
+    ...remarkOn("unknown", keptSettings, switched.filter(isDoubtful).map(nameOf)),
+    ...remarkOn("fits", keptSettings, switched.filter((each) => !isDoubtful(each)).map(nameOf)),
     ...remarkOn("unknown", "Labelled as another release's, which Helm would refuse to take over", taken),
     ...remarkOn(
       "unknown",
@@ -64,6 +75,15 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
   return { refusals, remarks };
+}
+
+/** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */
+function keepsRollingUpdate(object: KubeObject, before: KubeObject): boolean {
+  const field = object.kind === "Deployment" ? "strategy" : "updateStrategy";
+  const { maxSurge, maxUnavailable, partition } = asRecord(getPath(before, "spec", field, "rollingUpdate"));
+  const type = getPath(object, "spec", field, "type");
+  if (object.kind === "StatefulSet") return type === "OnDelete" && partition === 0;
+  return type === "Recreate" && (maxSurge === "25%" || maxUnavailable === "25%");
 }
 
 /** Returns whether an object was written by hand, and so briefly that no cluster can hold it as it is. */

@@ -7,7 +7,6 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { zoneOf } from "../input/nodes.ts";
-import { ownerText } from "../input/owners.ts";
 import type { Amounts } from "../input/shapes.ts";
 import * as limits from "../limits.ts";
 import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
@@ -15,7 +14,7 @@ import { belongsToNode, type ClusterPod } from "./contents.ts";
 import { lowerBoundOf } from "./lower_bound.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import { type Member, type NodeGroup, nodeGroupsOf } from "./node_groups.ts";
-import { type Scenario, type ScenarioResult, shuffled } from "./scenario.ts";
+import { pendingTestOf, type Scenario, type ScenarioResult, shuffled } from "./scenario.ts";
 import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "./simulation.ts";
 import type { FewestNodes, LowerBound, ResourceAmounts } from "../report/capacity_types.ts";
 import { createClaims } from "./volumes.ts";
@@ -39,10 +38,11 @@ const maxTieBreaks = 20;
 const minRandomOrders = 2;
 
 export async function findFewestNodes(
-  { contents, removedNodes, added, applied }: Scenario,
+  scenario: Scenario,
   shape: Partial<Amounts> | undefined,
   deps: SimulationDeps,
 ): Promise<FewestNodesResult> {
+  const { contents, removedNodes } = scenario;
   const nodes = contents.nodes.filter((node) => !removedNodes.has(keyOf(node)));
   const names = new Set(nodes.map(keyOf));
   const probe = await Simulation.create({ objects: [], listedKinds: new Set() }, deps);
@@ -85,11 +85,7 @@ export async function findFewestNodes(
   };
   return {
     simulation,
-    excused: new Set(
-      movable.filter((each) =>
-        each.from === null && !each.isNew && !added.has(each) && !applied.has(ownerText(each.owner))
-      ),
-    ),
+    excused: new Set(movable.filter(({ from }) => from === null).filter(pendingTestOf(scenario))),
     nodeBefore: ({ from }) => from,
     fewestNodes: { nodes: simulation.nodes.size, nodesBefore: contents.nodes.length, lowerBound, nodesInRandomOrder },
     boundsByPool: new Map([...byPool].map(([pool, own]) => [pool, boundFor(own)])),

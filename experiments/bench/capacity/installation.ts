@@ -1,34 +1,34 @@
 /** Reads the application of `--add`, installs it into a cluster's contents, and says what that takes for granted. */
-import type { Namespace, Node, Pod, ValidatingWebhookConfiguration } from "../../../api/gen/types.ts";
+import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { pods } from "../../../api/resources.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
-import { isMatched } from "../../../apiserver/admission/webhooks/match.ts";
-import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import type { AcceptedInput } from "../../engine/input/manifests.ts";
-import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
-import { infoOfObject, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { complete, type Input, nameOf } from "../../engine/input/mod.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
 import { createObjectReader } from "../../engine/input/sources.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { ownerText } from "../input/owners.ts";
-import { nodeSelectorsOf } from "./admission.ts";
 import type { SurgePod } from "./application.ts";
 import { conflictsOf } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
+import { apiVersionsOf, customResourceRemarks } from "./custom_resources.ts";
 import { withSteps } from "./hook_stages.ts";
 import { stepsOf } from "./hooks.ts";
 import { ownershipRemarks } from "./ownership.ts";
 import { namesInUse, prerequisiteRemarks } from "./prerequisites.ts";
-import { hasHelmLabel, otherReleasesOf, type Release, releaseIn, releaseSecretOf } from "./releases.ts";
+import { otherReleasesOf, type Release, releaseIn, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
+import { reusedValuesRemarks } from "./reused_values.ts";
 import { keepsPods } from "./template_changes.ts";
+import { admissionRemarks } from "./unmodelled_admission.ts";
+import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { unservedRemarks } from "./unserved.ts";
-import { byKey, standInClass } from "./volumes.ts";
+import { standInClass } from "./volumes.ts";
 
 export interface QuestionSetup {
   readonly version: VersionSettings;
@@ -88,13 +88,14 @@ export async function install(
     { names, rules, unchanged, deleted: release.isRendered ? release.deleted : new Set() },
   );
   const isDoubtful = (refusal: string) => !release.isRendered && refusal.includes(`"${secret.object.metadata?.name}"`);
-  const conflicts = conflictsOf(given, cluster, rules);
+  const conflicts = conflictsOf(given, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
   const rolling = contents.pods.filter(({ owner }) => /^(Deployment|StatefulSet|DaemonSet)$/.test(owner.kind));
   const upgraded = new Set(rolling.map(({ owner }) => ownerText(owner))).intersection(names);
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
+  const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -103,16 +104,14 @@ export async function install(
     surges: whole.surges,
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
-      ...ownershipRemarks(release, present),
+      ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
+      ...ownershipRemarks(release, present, contents.listedKinds),
       ...refusalRemarks([...conflicts.refusals, ...whole.refusals.filter((each) => !isDoubtful(each))]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
       ...remarkOn("unknown", "The API would refuse Helm's own Secret", whole.refusals.filter(isDoubtful)),
-      ...prerequisiteRemarks(release, given, contents),
+      ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
       ...conflicts.remarks,
-      ...upgraded.size > 0
-        ? []
-        : remarkOn("fits", "Cluster-wide objects that are taken to be new", unlistedClusterObjectsOf(given, contents)),
       ...otherReleasesOf(given, contents.objects),
       ...isRefused
         ? []
@@ -122,8 +121,12 @@ export async function install(
         "Whether a rollout has room for its extra pods is not checked",
         upgraded.difference(unchanged),
       ),
-      ...admissionRemarks(whole.contents.objects, contents.objects, newPods),
-      ...unservedRemarks(application, release, present, newestKubeletOf(contents.nodes)),
+      ...admissionRemarks([...whole.contents.objects, ...given], given, newPods),
+      ...schedulerRemarks(given, contents, schedulerNames),
+      ...storageRemarks(given, standIns, contents, whole.contents.objects),
+      ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
+      ...await customResourceRemarks(given, release, present, rules.features),
+      ...release.isRendered ? [uncheckedOf(release)] : [],
     ],
   };
 }
@@ -137,11 +140,15 @@ async function readApplication(
 ): Promise<{ readonly application: AcceptedInput; readonly release: Release }> {
   const { add: paths = [] } = options;
   const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
-  const settings = { ...options, existing, clusterVersion: newestKubeletOf(contents.nodes), keepsEachHook: true };
+  const clusterVersion = newestKubeletOf(contents.nodes);
+  const settings = { ...options, existing, clusterVersion, apiVersions: apiVersionsOf(cluster), keepsEachHook: true };
   const readPaths = createObjectReader(paths, version);
   const first = await readPaths(settings);
-  const { isUpgrade } = releaseIn(first, options, cluster, contents);
-  const read = isUpgrade ? await readPaths({ ...settings, isUpgrade }) : first;
+  const { isUpgrade, isRendered, skippedIfPresent } = releaseIn(first, options, cluster, contents);
+  // An installation creates the CRDs of the chart's directory before it renders the templates.
+  const apiVersions = apiVersionsOf([...isRendered && !isUpgrade ? skippedIfPresent : [], ...cluster]);
+  const differs = isUpgrade || apiVersions.length > settings.apiVersions.length;
+  const read = differs ? await readPaths({ ...settings, isUpgrade, apiVersions }) : first;
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
     const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
@@ -153,6 +160,11 @@ async function readApplication(
     throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
   }
   return { application: read, release: { ...releaseIn(read, options, cluster, contents), isUpgrade } };
+}
+
+function uncheckedOf({ isUpgrade }: Release): Remark {
+  const conflicts = isUpgrade ? ", nor are fields that others have changed, which Helm 4 refuses to overwrite" : "";
+  return { verdict: "fits", text: `The state and size of Helm's own Secret are not checked${conflicts}.` };
 }
 
 function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHashes }: Input): Set<string> {
@@ -193,32 +205,4 @@ function refusalRemarks([first, ...others]: readonly string[]): Remark[] {
 function unseen(standIns: readonly KubeObject[], { pods }: ClusterContents): string[] {
   const used = namesInUse(pods);
   return standIns.map(nameOf).filter((name) => !used.has(name));
-}
-
-/** Helm refuses to take over an object of another release, such as an IngressClass, and few dumps would show one. */
-function unlistedClusterObjectsOf(given: readonly KubeObject[], { listedKinds }: ClusterContents): string[] {
-  return given.filter((each) =>
-    infoOfObject(each)?.namespaced === false && !listedKinds.has(each.kind ?? "") &&
-    hasHelmLabel(each)
-  ).map(nameOf);
-}
-
-/** Names what a real cluster's admission may do differently. @param newPods one pod of each workload */
-function admissionRemarks(objects: readonly KubeObject[], cluster: readonly KubeObject[], newPods: readonly Pod[]) {
-  const namespaces = byKey(ofKind<Namespace>(objects, "Namespace"));
-  const labelsOf = (name: string) => ({
-    "kubernetes.io/metadata.name": name,
-    ...namespaces.get(name)?.metadata?.labels,
-  });
-  const creations = newPods.map((object) => (
-    { operation: "CREATE", info: pods, subresource: "", namespace: namespaceOf(object), object, old: null } as const
-  ));
-  const webhooks = ["Mutating", "Validating"]
-    .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(cluster, `${type}WebhookConfiguration`))
-    .filter(({ webhooks = [] }) => webhooks.some((hook) => creations.some((it) => isMatched(hook, it, labelsOf))));
-  const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
-  return [
-    ...remarkOn("fits", "Webhooks that may change or refuse the added pods, and are not run", webhooks.map(keyOf)),
-    ...remarkOn("fits", "Namespaces whose node selector annotation is taken to be in force", selecting),
-  ];
 }

@@ -346,3 +346,38 @@ Deno.test("a cluster IP that another Service has keeps an application out", asyn
     /^does not fit.*10\.96\.0\.9, which service\/a has/,
   );
 });
+
+Deno.test("another application's Job whose pods are refused does not count against a question", async () => {
+  const stuck = objectOf("batch/v1 Job", "", {
+    metadata: { name: "stuck", uid: "a" },
+    spec: { template: { spec: requesting(1, { serviceAccountName: "absent" }) } },
+  });
+  const cluster = [...nodes, stuck, objectOf("v1 ServiceAccount", "default")];
+  assert.match(await add(cluster, [web]), /^fits.*pending before, and still are: 1/);
+  assert.equal(answerIn(await benchOn(cluster, { fewestNodes: true })).verdict, "fits");
+});
+
+Deno.test("pods are doubted if they wait for a gate, or for a scheduler that has placed no pod", async () => {
+  const other = requesting(1, { schedulerName: "volcano" });
+  const application = [workload("Deployment", "web", 1, other)];
+  assert.match(await add(nodes, application), /^unknown: Schedulers .*volcano/);
+  assert.match(await add([...nodes, ...podsOf("Pod", "a", ["n0"], other)], application), /^fits.*not run.*volcano/);
+  const gated = workload("Deployment", "web", 1, requesting(1, { schedulingGates: [{ name: "a" }] }));
+  assert.match(await add(nodes, [gated]), /^unknown: .*gates/);
+});
+
+Deno.test("a new claim is named if the dump has no StorageClass, and doubted if the dump seems whole", async () => {
+  const priority = objectOf("scheduling.k8s.io/v1 PriorityClass", "system-node-critical", { value: 2_000_001_000 });
+  const whole = [...nodes, priority, objectOf("v1 ServiceAccount", "default")];
+  assert.match(await add(nodes, [database(1, "1Gi")]), /^fits.*need a StorageClass/);
+  assert.match(await add(whole, [database(1, "1Gi")]), /^unknown: New claims/);
+  assert.match(await add([...whole, classOf("disks.example.com")], [database(1, "1Gi")]), /^fits/);
+});
+
+Deno.test("the summary names a webhook that would see an added object other than a pod", async () => {
+  const rules = [{ operations: ["CREATE"], apiGroups: ["apps"], apiVersions: ["*"], resources: ["deployments"] }];
+  const webhook = objectOf("admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration", "policy", {
+    webhooks: [{ name: "a.example.com", rules }],
+  });
+  assert.match(await add([...nodes, webhook], [web]), /^fits.*are not run: policy/);
+});

@@ -1,18 +1,28 @@
 /** Finds the objects of a release that Helm refuses to create or take over. @see helm pkg/action/validate.go */
 import type { KubeObject } from "../../../api/meta.ts";
-import { groupOf, nameOf } from "../../engine/input/objects.ts";
+import { groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind, someOf } from "../../engine/input/objects.ts";
 import { isDeletedBeforeCreation, isHook } from "./hooks.ts";
-import { hasHelmLabel, ownerOf, type Release } from "./releases.ts";
+import { hasHelmLabel, ownerOf, type Release, siblingsOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
-export function ownershipRemarks(release: Release, cluster: readonly KubeObject[]): Remark[] {
-  const keyOf = (object: KubeObject) => `${groupOf(object)} ${nameOf(object)}`;
+/** @param listedKinds the built-in kinds of which the input has all objects */
+export function ownershipRemarks(
+  release: Release,
+  cluster: readonly KubeObject[],
+  listedKinds: ReadonlySet<string>,
+): Remark[] {
+  const keyOf = ({ metadata, ...object }: KubeObject, namespace = metadata?.namespace ?? "") =>
+    `${groupOf(object)} ${object.kind} ${namespace}/${metadata?.name}`;
+  // The reader gives a namespace to a custom resource whose CRD it lacks, unless that namespace is the default.
+  const keysOf = (
+    object: KubeObject,
+  ) => [keyOf(object), ...isBuiltIn(object) ? [] : [keyOf(object, namespaceOf(object)), keyOf(object, "")]];
   const present = new Map(cluster.map((each) => [keyOf(each), each]));
   const foreign: string[] = [];
   const unannotated: string[] = [];
   const leftHooks: string[] = [];
   for (const object of release.objects) {
-    const before = present.get(keyOf(object));
+    const before = keysOf(object).map((key) => present.get(key)).find(Boolean);
     if (before === undefined || release.skippedIfPresent.has(object)) continue;
     const name = nameOf(object);
     const owner = ownerOf(before);
@@ -40,5 +50,48 @@ export function ownershipRemarks(release: Release, cluster: readonly KubeObject[
       unannotated,
     ),
     ...remarkOn("unknown", "Hooks that exist already, which Helm 3 refuses without before-hook-creation", leftHooks),
+    ...unlistedRemarks(release, cluster, listedKinds),
+  ];
+}
+
+/** Few dumps show who owns an IngressClass or a ClusterRole, and a second release of a chart often wants the same. */
+function unlistedRemarks(release: Release, cluster: readonly KubeObject[], listedKinds: ReadonlySet<string>): Remark[] {
+  const listed = new Set([...listedKinds, ...cluster.map(({ kind }) => kind)]);
+  const unlisted = [...release.objects].filter((each) =>
+    !listed.has(each.kind) && !isHook(each) && !release.skippedIfPresent.has(each)
+  );
+  const { wide = [], local = [] } = Object.groupBy(
+    unlisted,
+    (each) => infoOfObject(each)?.namespaced === false ? "wide" : "local",
+  );
+  const siblings = release.isInstalled ? [] : siblingsOf(release, cluster);
+  const ownWords = (["name", "namespace"] as const)
+    .filter((field) => siblings.every((other) => other[field] !== release[field])).map((field) =>
+      `-${release[field]}-`
+    );
+  const hasOwnName = ({ kind, metadata }: KubeObject) =>
+    kind !== "CustomResourceDefinition" &&
+    ownWords.some((word) => `-${metadata?.name?.replace(/[.:]/g, "-")}-`.includes(word));
+  const { own = [], fixed = [] } = Object.groupBy(wide, (each) => hasOwnName(each) ? "own" : "fixed");
+  const [sibling] = siblings;
+  const resources = [...new Set(fixed.map((each) => infoOfObject(each)?.resource))];
+  const doubt = `The release ${sibling?.name} in ${sibling?.namespace} is of the same chart, and probably owns these ` +
+    `(add ${resources} to the dump's kinds)`;
+  const lead = `Cluster-wide objects that are taken to be new${release.isUpgrade ? " or the release's" : ""}`;
+  // An object without the release's name is the likelier to be another's, so it comes first.
+  const named = [...sibling === undefined ? fixed : [], ...own].map(nameOf);
+  const namespaces = new Set(ofKind(cluster, "Namespace").map(({ metadata }) => metadata?.name));
+  const mayExist = (object: KubeObject) =>
+    namespaces.size === 0 || !isBuiltIn(object) || namespaces.has(namespaceOf(object));
+  const kinds = [...new Set(local.filter(mayExist).map(({ kind }) => kind))].sort();
+  return [
+    ...remarkOn("unknown", doubt, sibling === undefined ? [] : fixed.map(nameOf)),
+    ...named.length === 0 ? [] : [{ verdict: "fits", text: `${lead}: ${someOf(named, 3)}.` } as const],
+    ...kinds.length === 0 ? [] : [
+      {
+        verdict: "fits",
+        text: `Kinds whose owners are not checked, since the input has none: ${kinds.join(", ")}.`,
+      } as const,
+    ],
   ];
 }

@@ -1,8 +1,9 @@
 /** Finds the objects that a release's pods need at a time when Helm has not created them yet, or has deleted them. */
+import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
-import { nameOf, namespaceOf, objectText, podPartOf } from "../../engine/input/objects.ts";
+import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { mayCreate } from "../../engine/input/rights.ts";
 import { referencesOf } from "../../engine/input/stand_ins.ts";
 import { replicasOf } from "../input/manifests.ts";
@@ -34,7 +35,12 @@ export function namesInUse(pods: ClusterContents["pods"]): Set<string> {
 }
 
 /** @param given all objects of `--add`, of which those outside the release are taken to be applied first */
-export function prerequisiteRemarks(release: Release, given: readonly KubeObject[], contents: ClusterContents) {
+export function prerequisiteRemarks(
+  release: Release,
+  given: readonly KubeObject[],
+  contents: ClusterContents,
+  cluster: readonly KubeObject[],
+) {
   const { pre, main, post } = stepsOf([...release.objects], release.isUpgrade);
   const inUse = namesInUse(contents.pods);
   const outside = given.filter((each) => !release.objects.has(each));
@@ -78,10 +84,13 @@ export function prerequisiteRemarks(release: Release, given: readonly KubeObject
   for (const name of release.deleted) deleted.set(name, lacking.afterUpgrade);
   run(post);
   main.filter((each) => podPartOf(each) !== undefined).forEach(start);
-  const busyClaims = [...pre, ...post]
-    .filter((each) =>
-      each.kind === "PersistentVolumeClaim" && isDeletedBeforeCreation(each) && inUse.has(nameOf(each))
-    );
+  // A claim is not deleted while a pod with a node has it, even one that has finished.
+  const heldBefore = new Set(ofKind<Pod>(cluster, "Pod").filter(({ spec }) => spec?.nodeName).flatMap(namesUsedBy));
+  const heldAfter = new Set([...pre, ...post].filter((each) => !isDeletedOnSuccess(each)).flatMap(namesUsedBy));
+  const busyClaims = ofKind([...pre, ...post], "PersistentVolumeClaim").filter((each) =>
+    isDeletedBeforeCreation(each) && heldBefore.has(nameOf(each)) ||
+    isDeletedOnSuccess(each) && heldAfter.has(nameOf(each))
+  );
   // The output of Helm may be only a part of the release, or may go to kubectl.
   const verdict = release.isRendered ? "does not fit" : "unknown";
   return [

@@ -53,17 +53,17 @@ export class Quotas {
     this.#byNamespace = Map.groupBy(quotas, namespaceOf);
   }
 
-  /** Gives back what a pod has used. */
-  release(pod: KubeObject): void {
-    const quotas = this.#byNamespace.get(namespaceOf(pod))?.map((quota) => {
-      const freed = usageIn(quota, [pod]);
+  /** Gives back what a pod or its claim has used. */
+  release(object: KubeObject): void {
+    const quotas = this.#byNamespace.get(namespaceOf(object))?.map((quota) => {
+      const freed = usageIn(quota, [object]);
       const used = Object.entries(quota.status?.used ?? {}).map(([name, amount]) => [
         name,
         formatQuantity(subtractQuantities(parseQuantity(amount), freed.get(name) ?? zero)),
       ]);
       return { ...quota, status: { ...quota.status, used: Object.fromEntries(used) } };
     });
-    if (quotas !== undefined) this.#byNamespace.set(namespaceOf(pod), quotas);
+    if (quotas !== undefined) this.#byNamespace.set(namespaceOf(object), quotas);
   }
 
   /** @param before the object that it updates @throws ApiError 403 if a quota would be exceeded */

@@ -17,9 +17,13 @@ export interface Release {
   /** Whether a chart was given. Helm's output may be only a part of the release, or may go to kubectl. */
   readonly isRendered: boolean;
   readonly isUpgrade: boolean;
+  /** Whether it is an upgrade of a release that the cluster has or may have, and not of another's workloads. */
+  readonly isInstalled: boolean;
+  /** Whether the labels of the cluster's workloads fail to show that they come from this version of the chart. */
+  readonly changesChart: boolean;
   /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
   readonly objects: ReadonlySet<KubeObject>;
-  /** The CRDs of a chart's directory `crds`, which Helm creates first and leaves alone if they exist. */
+  /** The CRDs of a chart's directory `crds`, which `helm install` creates first, and `helm upgrade` ignores. */
   readonly skippedIfPresent: ReadonlySet<KubeObject>;
   /** The names of the cluster's objects that an upgrade deletes, because the chart no longer has them. */
   readonly deleted: ReadonlySet<string>;
@@ -51,13 +55,19 @@ export function releaseIn(
   const running = new Set(pods.map(({ owner }) => ownerText(owner)));
   const isKept = ({ metadata }: KubeObject) => metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
   const deletable = new Set(installed.filter((each) => !isKept(each)).map(nameOf));
-  const skipped = read.filter(({ object, isTemplate }) => object.kind === "CustomResourceDefinition" && !isTemplate);
+  const skipped = read.filter(({ object, isTemplate }) =>
+    object.kind === "CustomResourceDefinition" && fromHelm.has(object) && !isTemplate
+  );
+  const isSameChart = (object: KubeObject) =>
+    chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
     name,
     namespace,
     isRendered,
     // An uninstallation leaves the objects that are to be kept.
     isUpgrade: deletable.size > 0 || workloads.map(nameOf).some((each) => byName.has(each) || running.has(each)),
+    isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
+    changesChart: workloads.length === 0 || !workloads.every(isSameChart),
     objects: new Set(objects),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
     deleted: deletable.difference(new Set(given.filter((each) => !isHook(each)).map(nameOf))),
@@ -103,10 +113,23 @@ export function otherReleasesOf(given: readonly KubeObject[], cluster: readonly 
   return remarkOn("fits", lead, others);
 }
 
+/** Returns the releases of the application's chart that the cluster has in any namespace, besides its own. */
+export function siblingsOf({ name, namespace, objects }: Release, cluster: readonly KubeObject[]) {
+  const charts = new Set([...objects].flatMap((each) => releaseOf(each)?.chart.split("/")[1] ?? []));
+  const owners = cluster.filter((each) => charts.has(releaseOf(each)?.chart.split("/")[1] ?? "")).map(ownerOf);
+  return owners.filter((owner) => owner !== undefined)
+    .filter((owner) => owner.name !== name || owner.namespace !== namespace);
+}
+
+/** Returns the name and version of an object's chart. */
+function chartOf({ metadata }: KubeObject): string | undefined {
+  return metadata?.labels?.["helm.sh/chart"] ?? metadata?.labels?.["chart"];
+}
+
 /** Reads a workload's labels, in Helm's present or earlier convention. A chart is named with its namespace. */
 function releaseOf(object: KubeObject): { readonly chart: string; readonly name: string } | undefined {
   const { labels = {} } = object.metadata ?? {};
-  const chart = (labels["helm.sh/chart"] ?? labels["chart"])?.replace(/-v?\d+\.\d+.*/, "") ??
+  const chart = chartOf(object)?.replace(/-v?\d+\.\d+.*/, "") ??
     labels["app.kubernetes.io/name"];
   const name = labels["app.kubernetes.io/instance"] ?? labels["release"];
   const isKnown = podPartOf(object) !== undefined && chart !== undefined && name !== undefined;

@@ -5,6 +5,8 @@ import type { CapacityAnswer } from "../report/capacity_types.ts";
 export interface Remark {
   readonly verdict: CapacityAnswer["verdict"];
   readonly text: string;
+  /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
+  readonly doubtsRefusal?: boolean;
 }
 
 /** Returns one remark that names some things, or none if there are none. @param lead the text before the names */

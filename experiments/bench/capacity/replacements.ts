@@ -8,7 +8,7 @@ import { nameOf, objectText } from "../../engine/input/mod.ts";
 import { ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
 import { Admission, type AdmittedPod } from "./admission.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
-import { needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
+import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
 import { Quotas } from "./quotas.ts";
 
 /** This is the API's default. */
@@ -39,7 +39,8 @@ export class Replacements {
 
   /** Gives back the quota of a pod that ends. @param pod the source's present pod, which may be a replacement */
   release(source: ClusterPod, pod: Readonly<Pod>): void {
-    if (this.#charged.delete(source)) this.#quotas.release(pod);
+    if (!this.#charged.delete(source)) return;
+    for (const each of [pod, ...ephemeralClaimsOf(pod)]) this.#quotas.release(each);
   }
 
   /**
@@ -62,7 +63,9 @@ export class Replacements {
       ? same
       : this.#admission.prepare(withInjectedContainers(successor ?? pod, pod), owner);
     if (pod.spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= pod.spec.overhead;
-    const refusal = next.refusal ?? this.#admission.charge(next.pod);
+    const refusal = next.refusal ??
+      ephemeralClaimsOf(next.pod).values().map((each) => this.#admission.refusalOf(each)).find(Boolean) ??
+      this.#admission.charge(next.pod);
     if (refusal !== undefined) return { pod: next.pod, refusal };
     this.#charged.add(source);
     return next;

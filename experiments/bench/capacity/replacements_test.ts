@@ -143,3 +143,12 @@ Deno.test("an index that has used its retries is not run again", async () => {
   assert.match(await lose(...podsAfter("0"), job), /^fits/);
   assert.match(await lose(...podsAfter("1"), job), /^does not fit.*backoffLimitPerIndex of 1/);
 });
+
+Deno.test("a replacement needs quota for its ephemeral claim", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "data", ephemeral: { volumeClaimTemplate: { spec } } }];
+  const pods = podsOf("Deployment", "web", ["n0", "n1"], requesting(1, { volumes }));
+  const quota = (count: string) => quotaOf({ persistentvolumeclaims: count }, { persistentvolumeclaims: "2" });
+  assert.doesNotMatch(await lose(...pods, quota("2")), /exceeded quota/);
+  assert.match(await lose(...pods, quota("1")), /^does not fit.*exceeded quota/);
+});

@@ -42,6 +42,15 @@ export function shuffled<T>(items: readonly T[], random: Prng): T[] {
   return items.map((item) => ({ item, key: random.next() })).sort((a, b) => a.key - b.key).map(({ item }) => item);
 }
 
+/** Returns a test of whether a pod without a node lacked one before, so that it does not count against the question. */
+export function pendingTestOf({ contents, added, applied }: Scenario): (pod: ClusterPod) => boolean {
+  const hasPods = contents.finishedCount > 0 || contents.pods.some(({ isNew }) => !isNew);
+  // The pods that are made for a real cluster's workload stand for running ones only if the input leaves pods out.
+  const isAbsent = ({ owner, refusal }: ClusterPod) =>
+    owner.object?.metadata?.uid !== undefined && (hasPods || refusal !== undefined);
+  return (pod) => (!pod.isNew || isAbsent(pod)) && !added.has(pod) && !applied.has(ownerText(pod.owner));
+}
+
 export async function playScenario(scenario: Scenario, deps: SimulationDeps): Promise<ScenarioResult> {
   const result = await play(scenario, deps, "deleted");
   const spreading = new Set(
@@ -71,8 +80,9 @@ async function play(
   const replaced = contents.replaced.map(load);
   endTerminating(simulation, present);
   await simulation.settle();
+  const wasPending = pendingTestOf(scenario);
   const stillPending = present.filter(({ source, state, isEvicted }) =>
-    state !== "bound" && !isEvicted && !source.isNew && !scenario.applied.has(ownerText(source.owner))
+    state !== "bound" && !isEvicted && wasPending(source)
   );
   const excused = new Set(hasQuestion ? stillPending.map(({ source }) => source) : []);
   // The pods that stand in for those which the input lacks count as running where they have just been placed.

@@ -67,6 +67,10 @@ export async function readInputFile(path: string, isTable = false, options: Mani
 }
 
 /** Lists the objects of a running cluster. @throws CliError */
-export function readKubeconfigCluster(kubeconfig: string | undefined, context: string | undefined): Promise<InputFile> {
-  return readManifests(kubeconfigNameOf({ kubeconfig, context }), { kubeconfig, context });
+export function readKubeconfigCluster(
+  kubeconfig: string | undefined,
+  context: string | undefined,
+  isForInstallation: boolean,
+): Promise<InputFile> {
+  return readManifests(kubeconfigNameOf({ kubeconfig, context }), { kubeconfig, context, isForInstallation });
 }

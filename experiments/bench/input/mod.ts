@@ -80,7 +80,7 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   }
   const manifestOptions = await manifestOptionsOfInput(options);
   const input = clusterFlag !== undefined
-    ? await readKubeconfigCluster(kubeconfig, context)
+    ? await readKubeconfigCluster(kubeconfig, context, Boolean(options.add?.length))
     : options.input === undefined
     ? null
     : await readInputFile(options.input, (options.format ?? options.header) !== undefined, manifestOptions);
@@ -189,8 +189,8 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
 
 /** Returns the options that apply to the input rather than to `--add`. @throws CliError if they apply to neither */
 async function manifestOptionsOfInput(options: InputOptions): Promise<ManifestOptions> {
-  const { add = [], input, values, set, setString, releaseName, recursive } = options;
-  if ((values ?? set ?? setString ?? releaseName) !== undefined) {
+  const { add = [], input, values, set, setString, releaseName, resetValues, recursive } = options;
+  if ((values ?? set ?? setString ?? releaseName) !== undefined || resetValues) {
     const { requireChartForValues } = await import("../../engine/input/mod.ts");
     await requireChartForValues(add.length > 0 || input === undefined ? add : [input], options);
   }

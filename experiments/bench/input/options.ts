@@ -9,6 +9,8 @@ export interface QuestionOptions extends ManifestOptions {
   readonly add?: readonly string[] | undefined;
   /** The name of the release of a chart among those. */
   readonly releaseName?: string | undefined;
+  /** Whether an upgrade without values has the chart's defaults, and not the values of the release. */
+  readonly resetValues?: boolean | undefined;
   /** Label selectors, or lists of names. */
   readonly withoutNodes?: readonly string[] | undefined;
   readonly fewestNodes?: boolean | undefined;

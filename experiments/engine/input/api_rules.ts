@@ -18,6 +18,11 @@ export interface DecodedObject {
 
 type KindRules = ReturnType<typeof kindStrategy>;
 
+/** Returns the path that a codec's warning names. */
+export function unknownFieldOf(warning: string): string {
+  return /^unknown field "(.*)"$/s.exec(warning)?.[1] ?? warning;
+}
+
 export class ApiRules {
   readonly features: Features;
   readonly #byKind: ReadonlyMap<string, KindRules>;
@@ -58,7 +63,7 @@ export class ApiRules {
       if (rules.info.namespaced) metadata.namespace ||= "default";
       else delete metadata.namespace;
       rules.setDefaults(object);
-      return { object, unknownFields: warnings.map((each) => /^unknown field "(.*)"$/s.exec(each)?.[1] ?? each) };
+      return { object, unknownFields: warnings.map(unknownFieldOf) };
     } catch (cause) {
       if (!(cause instanceof ApiError)) throw cause;
       throw new ValueError(cause.message.replace(/^.*? cannot be handled as a \w+: /, ""));

@@ -10,6 +10,7 @@ import { inKubectlOrder } from "./dumps/order.ts";
 import { GeneratedNames } from "./generated_names.ts";
 import { listKubeconfig } from "./kubeconfig.ts";
 import { kubeconfigNameOf } from "./kubeconfig_source.ts";
+import type { ListOptions } from "./live_cluster.ts";
 import { problemText, refuseProblems } from "./manifests.ts";
 import { withNamespaces } from "./namespaces.ts";
 import { assumption, groupOf, nameOf } from "./objects.ts";
@@ -19,7 +20,7 @@ import { valueHashesOf } from "./value_hashes.ts";
 
 export type ClusterSource =
   | DumpSource
-  | { readonly kubeconfig: string | undefined; readonly context?: string | undefined };
+  | ListOptions & { readonly kubeconfig: string | undefined; readonly context?: string | undefined };
 
 /**
  * Returns the objects with their status, owners and UIDs, and without the values that may be passwords. They are not
@@ -86,7 +87,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
 
 async function sourceObjectsOf(source: ClusterSource, options: ManifestOptions): Promise<SourceObjects> {
   if ("file" in source) return await readDump(source, options);
-  const { objects, assumptions, gaps, isListed } = await listKubeconfig(source.kubeconfig, source.context);
+  const { objects, assumptions, gaps, isListed } = await listKubeconfig(source.kubeconfig, source.context, source);
   return {
     objects: objects.map((object) => ({ object, file: kubeconfigNameOf(source) })),
     assumptions: assumptions.filter(({ assumed }) => !gaps.some(({ text }) => text === assumed)),

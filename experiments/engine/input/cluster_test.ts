@@ -97,6 +97,16 @@ Deno.test("listCluster() only lists, follows pages, asks for no Secret, and name
   assert.deepEqual(requests.filter((each) => !/^GET .*limit=500/.test(each) || /secrets|configmaps/.test(each)), []);
 });
 
+Deno.test("listCluster() asks for CRDs and roles only for an installation, and has no gap without them", async () => {
+  const client = createRestClient(async (path) => {
+    if (path.includes("/clusterroles")) return Response.json({ kind: "Status", code: 403 }, { status: 403 });
+    return Response.json({ items: path.includes("/customresourcedefinitions") ? [{ metadata: { name: "a" } }] : [] });
+  }, { encoding: "json", userAgent: "test" });
+  assert.deepEqual((await listCluster(client)).objects, []);
+  const { objects, gaps } = await listCluster(client, { isForInstallation: true });
+  assert.deepEqual([objects.map(nameOf), gaps], [["customresourcedefinition/a"], []]);
+});
+
 Deno.test("listCluster() reads webhooks, and Gateway routes in an older version, and names the routes without a CRD", async () => {
   const client = createRestClient(async (path) => {
     const hasOne = /validatingwebhookconfigurations|v1beta1\/httproutes/.test(path);

@@ -4,7 +4,7 @@ import { CredentialPluginError, KubeconfigError, openKubeconfig } from "../../..
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
 import { failedError, mayExist, readUserFileIfPresent, usageError } from "../../../cluster/system/mod.ts";
 import { kubeconfigHost } from "../../../platform/node/mod.ts";
-import { listCluster, type ListedCluster } from "./live_cluster.ts";
+import { listCluster, type ListedCluster, type ListOptions } from "./live_cluster.ts";
 
 /** Finds a cluster as kubectl does. @throws CliError */
 export async function accessFor(
@@ -22,11 +22,15 @@ export async function accessFor(
 }
 
 /** @throws CliError if the cluster does not respond, or refuses its nodes or pods */
-export async function listKubeconfig(path: string | undefined, context: string | undefined): Promise<ListedCluster> {
+export async function listKubeconfig(
+  path: string | undefined,
+  context: string | undefined,
+  options: ListOptions = {},
+): Promise<ListedCluster> {
   const access = await accessFor(path, context);
   const transport = createTransport(access, cliPlatform());
   try {
-    return await listCluster(createRestClient(transport, { encoding: "json", userAgent: "sauropod-reader" }));
+    return await listCluster(createRestClient(transport, { encoding: "json", userAgent: "sauropod-reader" }), options);
   } catch (cause) {
     throw readFailure(`the cluster at ${access.endpoints[0]}`, cause);
   } finally {

@@ -39,6 +39,21 @@ const listedResources: readonly resources.ResourceInfo[] = [
   resources.pods,
 ];
 
+/** Only an added application depends on these. They are large, and its summary names what it assumes without them. */
+const resourcesForInstallation: readonly resources.ResourceInfo[] = [
+  resources.customResourceDefinitions,
+  resources.clusterRoles,
+  resources.clusterRoleBindings,
+  resources.ingressClasses,
+  resources.apiServices,
+  resources.validatingAdmissionPolicyBindings,
+];
+
+export interface ListOptions {
+  /** Whether the question is if an application can be installed. */
+  readonly isForInstallation?: boolean | undefined;
+}
+
 const gatewayGroup = "gateway.networking.k8s.io";
 
 /** Each route of the Gateway API, in the versions that releases of its CRD have served, newest first. */
@@ -66,7 +81,7 @@ export interface ListedCluster {
 }
 
 /** @throws ApiError or TransportError, unless a kind other than nodes and pods is forbidden or not served */
-export async function listCluster(client: RestClient): Promise<ListedCluster> {
+export async function listCluster(client: RestClient, { isForInstallation }: ListOptions = {}): Promise<ListedCluster> {
   const lists: KubeObject[][] = [];
   const assumptions: Assumption[] = [];
   const gaps: Gap[] = [];
@@ -80,11 +95,13 @@ export async function listCluster(client: RestClient): Promise<ListedCluster> {
       if (error.code === 404) return false;
       const assumed = `The kubeconfig's user may not list ${info.resource}, so none were read.`;
       assumptions.push({ object: info.resource, field: "", assumed });
-      gaps.push({ text: assumed, resource: info.resource, isForbidden: true });
+      if (!resourcesForInstallation.includes(info)) {
+        gaps.push({ text: assumed, resource: info.resource, isForbidden: true });
+      }
     }
     return true;
   }
-  for (const info of listedResources) await read(info);
+  for (const info of [...isForInstallation ? resourcesForInstallation : [], ...listedResources]) await read(info);
   const unserved: string[] = [];
   for (const versions of routeResources) {
     let isServed = false;

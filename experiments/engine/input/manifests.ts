@@ -31,6 +31,8 @@ export interface AcceptedInput extends Input {
   readonly objects: readonly SourceObject[];
   /** The objects of Helm, each with whether it was rendered from a chart or given as Helm's output. */
   readonly fromHelm?: ReadonlyMap<KubeObject, "chart" | "output">;
+  /** Whether there is a chart, and it was given no values. */
+  readonly hasDefaultValues?: boolean;
   /** Each has the name of an object and the path of a field that is ignored. */
   readonly unknownFields?: readonly string[];
   /** The names of the objects that are left out because Kubernetes has removed their kinds. */
@@ -63,6 +65,7 @@ export async function acceptSources<Source extends ManifestSource>(
   const findings: Findings = { assumptions, unknownFields: [], removedObjects: [] };
   const originsByFile = new Map<string, "chart" | "output">();
   const problems: string[] = [];
+  let hasDefaultValues = false;
 
   function add(given: ManifestObject): void {
     try {
@@ -85,6 +88,7 @@ export async function acceptSources<Source extends ManifestSource>(
   for (const source of sources) {
     const read = withNamespaces(await readSource(source), namespace, rules);
     assumptions.push(...read.assumptions);
+    hasDefaultValues ||= read.hasDefaultValues === true;
     let isEmpty = true;
     for (const given of read.objects) {
       isEmpty = false;
@@ -103,7 +107,7 @@ export async function acceptSources<Source extends ManifestSource>(
     const origin = originsByFile.get(file);
     return origin === undefined ? [] : [[object, origin] as const];
   }));
-  return { objects, fromHelm, ...findings };
+  return { objects, fromHelm, hasDefaultValues, ...findings };
 }
 
 /** Reads manifests that are no file, such as pasted ones. @param name what messages call them @throws CliError */

@@ -19,7 +19,7 @@ const firstMinorWithoutBetas = 26;
 export async function renderChart(path: string, options: RenderOptions): Promise<SourceObjects> {
   const { namespace = "default", values = [], set = [], setString = [], clusterVersion, releaseName = "release" } =
     options;
-  const { files, input } = await helmValuesOf(values);
+  const { files, input, isBlank } = await helmValuesOf(values);
   // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
   const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
   const args = [
@@ -32,6 +32,7 @@ export async function renderChart(path: string, options: RenderOptions): Promise
       ...set.map((assignments) => `--set=${assignments}`),
       ...setString.map((assignments) => `--set-string=${assignments}`),
       ...["--kube-version", version, "--api-versions", kinds.join(",")],
+      ...options.apiVersions?.map((each) => `--api-versions=${asCsvField(each)}`) ?? [],
     ];
     const what = `${path} is a Helm chart${
       version === clusterVersion ? ` for a cluster whose kubelets run ${version}` : ""
@@ -52,7 +53,14 @@ export async function renderChart(path: string, options: RenderOptions): Promise
   const assumed = given.length === 0
     ? `The chart has its default values and the release name "${releaseName}". --values and --set give other values.`
     : `The chart has the values of ${given.join(" and ")}, and the release name "${releaseName}".`;
-  return { objects, assumptions: [{ object: path, field: "", assumed }], isFromHelm: true, isRendered: true };
+  const hasDefaultValues = isBlank && set.length + setString.length === 0;
+  return {
+    objects,
+    assumptions: [{ object: path, field: "", assumed }],
+    isFromHelm: true,
+    isRendered: true,
+    hasDefaultValues,
+  };
 }
 
 /** @throws CliError */

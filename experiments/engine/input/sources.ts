@@ -57,10 +57,16 @@ export function createObjectReader(
 /** Values that no chart takes would leave the user believing that they were judged. @throws CliError */
 export async function requireChartForValues(
   paths: readonly string[],
-  { values, set, setString, releaseName }: RenderOptions,
+  { values, set, setString, releaseName, resetValues }: RenderOptions & { readonly resetValues?: boolean | undefined },
 ): Promise<void> {
-  const flags = { "--values": values, "--set": set, "--set-string": setString, "--release-name": releaseName };
-  const [flag] = Object.entries(flags).find(([, given]) => given?.length) ?? [];
+  const flags = {
+    "--values": values,
+    "--set": set,
+    "--set-string": setString,
+    "--release-name": releaseName,
+    "--reset-values": resetValues,
+  };
+  const [flag] = Object.entries(flags).find(([, given]) => Array.isArray(given) ? given.length > 0 : given) ?? [];
   if (flag === undefined) return;
   for (const path of paths) if ((await renderedAt(path))?.by === "helm") return;
   throw usageError(`${flag} needs a chart${paths.length === 0 ? "" : `, and there is none in ${paths.join(", ")}`}`, {

@@ -57,6 +57,8 @@ export interface RenderOptions extends ManifestOptions {
   readonly releaseName?: string | undefined;
   /** The version of the cluster into which a chart would be installed, such as `v1.29.3-eks-1`. */
   readonly clusterVersion?: string | undefined;
+  /** The API versions and kinds that the cluster has besides the built-in ones, as `helm template` takes them. */
+  readonly apiVersions?: readonly string[] | undefined;
 }
 
 export interface SourceObject extends ManifestObject {
@@ -74,6 +76,8 @@ export interface SourceObjects {
   readonly isFromHelm?: boolean;
   /** Whether the source is a chart, and not the output of Helm. */
   readonly isRendered?: boolean;
+  /** Whether it is a chart that was given no values. */
+  readonly hasDefaultValues?: boolean;
   /** Returns what is known only when all objects have been iterated. @throws CliError */
   readonly finish?: () => Completeness & { readonly assumptions: readonly Assumption[]; readonly gaps: readonly Gap[] };
 }

@@ -8,6 +8,8 @@ export interface HelmValues {
   /** The files that helm must read, in which `-` is its standard input. */
   readonly files: readonly string[];
   readonly input?: string;
+  /** Whether the files have nothing but comments. The `null` that `helm get values` may print says more than that. */
+  readonly isBlank: boolean;
 }
 
 /** A pipe is empty at the second read, and every chart and variant needs its values. */
@@ -22,14 +24,15 @@ export async function helmValuesOf(paths: readonly string[]): Promise<HelmValues
     const text = await (isPiped ? streamTexts.getOrInsertComputed(path, readStream) : readUserFile(path));
     all.push({ path, text, isPiped });
   }
+  const isBlank = all.every(({ text }) => text.split("\n").every((line) => /^(#|---$|$)/.test(line.trim())));
   const [stream, ...otherStreams] = all.filter(({ isPiped }) => isPiped);
   if (otherStreams.length === 0) {
     const files = all.map(({ path, isPiped }) => isPiped ? "-" : path === "-" ? "./-" : path);
-    return { files, ...stream && { input: stream.text } };
+    return { files, isBlank, ...stream && { input: stream.text } };
   }
   // Helm has one standard input, and its older releases read only the first document there.
   const values = all.flatMap(({ path, text }) => documentsOf(path, text)).reduce(merged, {});
-  return { files: ["-"], input: stringifyWithBigints(values) ?? "" };
+  return { files: ["-"], isBlank, input: stringifyWithBigints(values) ?? "" };
 }
 
 async function readStream(path: string): Promise<string> {

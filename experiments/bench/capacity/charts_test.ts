@@ -1,0 +1,162 @@
+/** A script stands in for Helm here, and prints given objects. `tests/long/installation_test.ts` has the real one. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import type { BenchOptions } from "../pipeline.ts";
+import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
+
+interface Chart {
+  readonly templates: readonly object[];
+  readonly crds?: readonly object[];
+  /** The chart has these only if `.Capabilities` has widgets. */
+  readonly optional?: readonly object[];
+}
+
+async function add(
+  cluster: readonly object[],
+  chart: Chart,
+  options: BenchOptions = {},
+  values?: string,
+): Promise<string> {
+  const print = (directory: string, objects: readonly object[] = []) =>
+    objects.map((each) => `printf '%s\\n' --- '# Source: a/${directory}/a.yaml' '${JSON.stringify(each)}'\n`).join("");
+  const script = `#!/bin/sh\n${print("crds", chart.crds)}${print("templates", chart.templates)}` +
+    `case "$*" in *example.com/v1/Widget*) ${print("templates", chart.optional)};; esac\n`;
+  const root = await Deno.makeTempDir();
+  const path = Deno.env.get("PATH") ?? "";
+  try {
+    await Deno.writeTextFile(`${root}/Chart.yaml`, "");
+    await Deno.writeTextFile(`${root}/given.yaml`, values ?? "");
+    await Deno.writeTextFile(`${root}/helm`, script, { mode: 0o755 });
+    Deno.env.set("PATH", `${root}:${path}`);
+    const given = {
+      add: [root],
+      releaseName: "a",
+      ...values !== undefined && { values: [`${root}/given.yaml`] },
+      ...options,
+    };
+    const { verdict, summary } = answerIn(await benchOn([node("n0"), node("n1"), ...cluster], given));
+    return `${verdict}: ${summary}`;
+  } finally {
+    Deno.env.set("PATH", path);
+    await Deno.remove(root, { recursive: true });
+  }
+}
+
+function withMetadata(object: KubeObject, more: object): KubeObject {
+  return { ...object, metadata: { ...object.metadata, ...more } };
+}
+
+function ownedBy(name: string, object: KubeObject, namespace = "default"): KubeObject {
+  const annotations = { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace };
+  return withMetadata(object, { uid: "a", annotations });
+}
+
+function webOf(cpu: number, version = "1.0.0", more: object = {}): KubeObject {
+  const labels = { "helm.sh/chart": `a-${version}`, "app.kubernetes.io/instance": "a" };
+  return withMetadata(workload("Deployment", "web", 1, requesting(cpu), more), { labels });
+}
+
+const web = webOf(1);
+const installed = [ownedBy("a", web), ...podsOf("Deployment", "web", ["n0"], requesting(1))];
+const reset = { resetValues: true };
+
+function definitionOf(maximum: number, more: object = {}, name = "v1"): KubeObject {
+  const size = { type: "integer", "x-kubernetes-validations": [{ rule: `self <= ${maximum}` }] };
+  const spec = { type: "object", properties: { size, ...more } };
+  const schema = { openAPIV3Schema: { type: "object", properties: { spec } } };
+  const versions = [{ name, served: true, storage: true, schema }];
+  const fields = {
+    spec: { group: "example.com", scope: "Namespaced", names: { plural: "widgets", kind: "Widget" }, versions },
+    // Many generated CRDs have such a status.
+    status: { acceptedNames: { kind: "", plural: "" }, storedVersions: [name] },
+  };
+  const metadata = { name: "widgets.example.com" };
+  return { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata, ...fields };
+}
+
+const widget = (spec: object) => ({ apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec });
+
+Deno.test("an upgrade without values is doubted, unless the cluster's workloads are those of the defaults", async () => {
+  assert.match(await add(installed, { templates: [web] }), /^fits.*helm get values a -n default/);
+  for (const cpu of [2, 9]) {
+    assert.match(await add(installed, { templates: [webOf(cpu)] }), /^unknown: .*--reset-values/);
+  }
+  assert.match(await add(installed, { templates: [webOf(2)] }, {}, "# None.\n"), /^unknown/);
+  assert.match(await add(installed, { templates: [webOf(2)] }, {}, "null\n"), /^fits/);
+  assert.match(await add(installed, { templates: [webOf(9)] }, reset), /^does not fit/);
+  assert.match(await add([], { templates: [webOf(9)] }), /^does not fit/);
+  assert.match(await add([ownedBy("b", web)], { templates: [webOf(2)] }), /^does not fit: Helm would refuse/);
+});
+
+Deno.test("a cluster-wide object is named without Helm's label, and doubted beside a release of its chart", async () => {
+  const role = (name: string) => ({
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "ClusterRole",
+    metadata: { name },
+  });
+  const sibling = ownedBy("b", withMetadata(web, { namespace: "other" }), "other");
+  assert.match(await add([], { templates: [web, role("reader")] }), /^fits.*taken to be new: clusterrole\/reader/);
+  assert.match(
+    await add([sibling], { templates: [web, role("reader")] }),
+    /^unknown: The release b .*clusterrole\/reader/,
+  );
+  assert.match(await add([sibling], { templates: [web, role("a-reader")] }), /^fits.*clusterrole\/a-reader/);
+  assert.match(await add([sibling, role("view")], { templates: [web, role("reader")] }), /^fits/);
+});
+
+Deno.test("a custom resource is checked against the CRD that will be in force", async () => {
+  const old = definitionOf(3);
+  const crds = [definitionOf(9, { colour: { type: "string" } })];
+  const chartWith = (spec: object) => ({ crds, templates: [webOf(1, "2.0.0"), widget(spec)] });
+  assert.match(await add([], chartWith({ size: 5 })), /^fits.*may keep older ones: Widget/);
+  assert.match(await add([], chartWith({ size: 10 })), /^does not fit.*widget\/a \(spec.size: Invalid value\)/);
+  assert.match(await add([], chartWith({ colour: null })), /^unknown.*spec.colour of widget\/a/);
+  assert.match(await add([old], chartWith({ size: 5 })), /^unknown: The API may refuse/);
+  assert.match(await add([old, ...installed], chartWith({ size: 1 }), reset), /^fits/);
+  assert.match(await add([old, ...installed], chartWith({ size: 5 }), reset), /^does not fit.*helm upgrade keeps/);
+  assert.match(await add([old, ...installed], chartWith({ colour: "red" }), reset), /^unknown.*spec.colour/);
+  assert.match(await add(installed, chartWith({ size: 1 }), reset), /^unknown.*add crd to the dump/);
+  assert.match(await add(installed, { crds, templates: [web, widget({})] }, reset), /^fits.*Widget/);
+  assert.match(
+    await add([definitionOf(3, {}, "v2")], { templates: [web, widget({})] }),
+    /^does not fit.*does not serve/,
+  );
+});
+
+Deno.test("a CRD does not fit if it is invalid, or drops a version that is stored", async () => {
+  assert.match(await add([], { templates: [web, definitionOf(3, { untyped: {} })] }), /^does not fit.*Required value/);
+  const cluster = [ownedBy("a", definitionOf(3)), ...installed];
+  assert.match(await add(cluster, { templates: [web, definitionOf(9)] }, reset), /^fits/);
+  assert.match(
+    await add(cluster, { templates: [web, definitionOf(3, {}, "v2")] }, reset),
+    /^does not fit.*storedVersions/,
+  );
+});
+
+Deno.test("a chart's capabilities have the CRDs of the cluster, and in an installation its own", async () => {
+  const chart = { templates: [web], optional: [workload("Deployment", "large", 1, requesting(9))] };
+  assert.match(await add([], chart), /^fits/);
+  assert.match(await add([definitionOf(3)], chart), /^does not fit/);
+  assert.match(await add([], { ...chart, crds: [definitionOf(3)] }), /^does not fit/);
+});
+
+Deno.test("a change to Recreate is doubted while the Deployment has the defaults of a rolling update", async () => {
+  const recreating = webOf(1, "2.0.0", { strategy: { type: "Recreate" } });
+  assert.match(await add(installed, { templates: [recreating] }, reset), /^unknown: Server-side apply/);
+  assert.match(await add([ownedBy("a", recreating)], { templates: [recreating] }, reset), /^fits/);
+});
+
+Deno.test("Helm cannot delete a hook's claim while a finished pod has it", async () => {
+  const hook = (policy: string) => ({
+    name: "a",
+    annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy },
+  });
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: hook("hook-succeeded"), spec };
+  const volumes = [{ name: "a", persistentVolumeClaim: { claimName: "a" } }];
+  const task = (policy: string) => (
+    { apiVersion: "v1", kind: "Pod", metadata: hook(policy), spec: requesting(1, { volumes, restartPolicy: "Never" }) }
+  );
+  assert.match(await add([], { templates: [web, claim, task("hook-failed")] }), /^does not fit: Helm would wait/);
+  assert.match(await add([], { templates: [web, claim, task("hook-succeeded")] }), /^fits/);
+});

@@ -1,0 +1,46 @@
+/** Without values of its own, `helm upgrade` reuses those of the release, which no dump has. */
+import { equalJson, getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { claimsOf, nameOf, podPartOf } from "../../engine/input/objects.ts";
+import { ownerText } from "../input/owners.ts";
+import { placementOf } from "./application.ts";
+import type { ClusterContents } from "./contents.ts";
+import { isHook } from "./hooks.ts";
+import type { Release } from "./releases.ts";
+import type { Remark } from "./remark.ts";
+
+/**
+ * The answer for the chart's defaults stands only if it is that the chart fits, and the workloads that run have the
+ * size and placement that those defaults give.
+ */
+export function reusedValuesRemarks(
+  release: Release,
+  cluster: readonly KubeObject[],
+  { pods }: ClusterContents,
+): Remark[] {
+  const present = new Map(cluster.map((each) => [nameOf(each), each]));
+  const running = new Set(pods.map(({ owner }) => ownerText(owner)));
+  const differs = (object: KubeObject) => {
+    const before = present.get(nameOf(object));
+    if (before === undefined) return running.has(nameOf(object));
+    const replicas = getPath(object, "spec", "replicas");
+    return replicas !== undefined && replicas !== getPath(before, "spec", "replicas") ||
+      !equalJson(demandsOf(object), demandsOf(before));
+  };
+  const isAlike = release.deleted.size === 0 &&
+    !release.objects.values().some((each) => !isHook(each) && differs(each));
+  const text = "This answer is for the chart's defaults, but helm upgrade without values reuses the release's: " +
+    `give --values <(helm get values ${release.name} -n ${release.namespace} -o yaml), or --reset-values.`;
+  return [{ verdict: isAlike ? "fits" : "unknown", text, doubtsRefusal: true }];
+}
+
+function demandsOf(object: KubeObject): unknown[] {
+  const sizes = claimsOf(object).map(({ spec }) => spec?.resources?.requests ?? {});
+  if (podPartOf(object) === undefined) return [sizes, getPath(object, "spec", "minReplicas") ?? null];
+  return [
+    sizes,
+    placementOf(object),
+    getPath(object, "spec", "strategy") ?? null,
+    getPath(object, "spec", "parallelism") ?? null,
+  ];
+}
