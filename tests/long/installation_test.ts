@@ -7,10 +7,10 @@ import { must } from "../../base/assert.ts";
 import { nullIfNotFound } from "../../client/mod.ts";
 import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts";
 import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
-import { dumpText } from "../../experiments/engine/input/mod.ts";
+import { dumpText, nameOf } from "../../experiments/engine/input/mod.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { type Installation, newVersion, randomInstallation, unusualPort } from "./capacity/random_installation.ts";
-import { isRelease, randomRelease } from "./capacity/random_release.ts";
+import { definitionOf, isRelease, randomRelease } from "./capacity/random_release.ts";
 import { RealCluster } from "./capacity/real_cluster.ts";
 import { RealHelm } from "./capacity/real_helm.ts";
 import { hostDrivers } from "./capacity/real_storage.ts";
@@ -21,15 +21,23 @@ import { upstreamPrograms } from "./upstream.ts";
  * --add` answers from kubectl's dump, and then `kubectl apply` installs the application in real Kubernetes. It fits if
  * kubectl succeeds and every pod gets a node. If it does not, no user may be told that it does, whichever kind that
  * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
- * Every third seed is a chart, which Helm installs or upgrades. `INSTALLATION_HELM=3` takes Helm 3 instead of 4.
+ * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
+ * `INSTALLATION_HELM=3` takes Helm 3 instead of 4.
  */
 
 const seeds = Number(Deno.env.get("INSTALLATION_SEEDS") ?? 20);
 const firstSeed = Number(Deno.env.get("INSTALLATION_SEED") ?? 1);
+const chartPeriod = Number(Deno.env.get("INSTALLATION_CHART_PERIOD") ?? 3);
 /** The cases of one batch share a control plane. */
 const batchSize = 40;
 /** Quotas and refused pods are retried with a back-off, so a case that differs gets this long to catch up. */
 const retryMs = 6_000;
+
+/** A dump may lack these kinds without a gap. The summary must then name the objects that depend on them. */
+const optionalKinds: Readonly<Record<string, { readonly resource: string; readonly named: RegExp }>> = {
+  ClusterRole: { resource: "clusterroles", named: /clusterrole\/case-/ },
+  CustomResourceDefinition: { resource: "crd", named: /Widget\.case-|definition\/widgets/ },
+};
 
 function listOf(items: readonly KubeObject[]): string {
   return JSON.stringify({ apiVersion: "v1", kind: "List", items });
@@ -66,6 +74,7 @@ class Batch {
     const cluster = this.#cluster;
     const driver = { metadata: { name: hostDrivers.limited }, spec: { storageCapacity: true } };
     const present = [
+      definitionOf("example.com", false),
       { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", ...driver },
       ...cases.flatMap(({ nodes, present }) => [...nodes, ...present]),
     ];
@@ -122,21 +131,27 @@ class Batch {
 
   /** Returns a text for each wrong answer, and the number of the cases that fit. */
   async judge(cases: readonly Installation[]): Promise<{ wrong: string[]; fitting: number }> {
-    const dump = await this.#cluster.dump("json");
+    const dump = await this.#cluster.dump("json", ...Object.values(optionalKinds).map(({ resource }) => resource));
+    const dumped: readonly KubeObject[] = JSON.parse(dump).items;
     const errors: (string | null)[] = [];
     this.#podsBefore = await this.#cluster.pods();
-    const started = Promise.all(cases.filter(isRelease).map((each) => this.#helm.start(each)));
-    for (const each of cases) {
-      if (each.loss !== undefined) await this.#cluster.removeNodes(each.loss.selector);
-      errors.push(each.loss === undefined && !isRelease(each) ? await this.#apply(each.application) : null);
-    }
-    await started;
+    const startCharts = async () => {
+      // Dozens of Helms that start at once would starve the apiserver.
+      for (const each of cases.filter(isRelease)) await this.#helm.start(each);
+    };
+    const changeOthers = async () => {
+      for (const each of cases) {
+        if (each.loss !== undefined) await this.#cluster.removeNodes(each.loss.selector);
+        errors.push(each.loss === undefined && !isRelease(each) ? await this.#apply(each.application) : null);
+      }
+    };
+    await Promise.all([startCharts(), changeOthers()]);
     let pods = await this.#cluster.settle();
     let hasWaited = false;
     const wrong: string[] = [];
     let fitting = 0;
     for (const [i, each] of cases.entries()) {
-      const objects = objectsAbout(each, JSON.parse(dump).items);
+      const objects = objectsAbout(each, dumped);
       const question = each.loss === undefined
         ? { add: [await this.#write("application.json", listOf(each.application))] }
         : { withoutNodes: [each.loss.selector] };
@@ -169,13 +184,16 @@ class Batch {
       if (!isRight()) report("", answer);
       if (failure === null) fitting++;
       if (failure === null || answer.verdict === "fits" || each.loss !== undefined) continue;
-      for (const { kind, resource } of hiddenResourcesOf(objects)) {
-        const gaps = [{ text: `No ${resource}.`, resource, isForbidden: true }];
+      for (const { kind, resource } of hiddenResourcesOf(each, objects)) {
+        const named = optionalKinds[kind]?.named;
+        const gaps = named === undefined ? [{ text: `No ${resource}.`, resource, isForbidden: true }] : [];
         const partial = await answerFor(
           dumpText(objects.filter((one) => one.kind !== kind), { gaps, isListed: true }),
           true,
         );
-        if (partial.verdict === "fits") report(`, for a user who may not list ${resource}`, partial);
+        if (partial.verdict === "fits" && !named?.test(partial.summary)) {
+          report(`, for a user who may not list ${resource}`, partial);
+        }
       }
     }
     return { wrong, fitting };
@@ -188,7 +206,10 @@ function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
 
 /** Leaves out the objects of the other cases, each of which has its namespace in its name. Some stay, to show that their kinds were listed. */
 function objectsAbout({ namespace }: Installation, all: readonly KubeObject[]): KubeObject[] {
-  const isOwn = (each: KubeObject) => [namespace, undefined].includes(/case-\d+/.exec(JSON.stringify(each))?.[0]);
+  const isOwn = (each: KubeObject) => {
+    const found = /case-\d+/.exec(JSON.stringify(each))?.[0];
+    return found === undefined ? each.kind !== "ClusterRole" : found === namespace;
+  };
   const others = ["StorageClass", "PersistentVolumeClaim", "Pod"].flatMap((kind) =>
     all.find((each) => each.kind === kind && !isOwn(each) && (kind !== "Pod" || getPath(each, "spec", "nodeName"))) ??
       []
@@ -197,8 +218,13 @@ function objectsAbout({ namespace }: Installation, all: readonly KubeObject[]): 
 }
 
 /** Returns the resources of the objects that a user can do without. */
-function hiddenResourcesOf(objects: readonly KubeObject[]) {
-  return [...new Set(objects.map(infoOf))].filter(({ kind }) => kind !== "Node" && kind !== "Pod");
+function hiddenResourcesOf(installation: Installation, objects: readonly KubeObject[]) {
+  // Helm's output cannot stand in for a chart with a directory of CRDs, and rendering it for every kind would be slow.
+  const isSlow = isRelease(installation) && installation.hasCrdDirectory;
+  const relevant = objects.filter((each) =>
+    (each.kind ?? "") in optionalKinds ? nameOf(each).includes(installation.namespace) : !isSlow
+  );
+  return [...new Set(relevant.map(infoOf))].filter(({ kind }) => kind !== "Node" && kind !== "Pod");
 }
 
 async function ask(options: BenchOptions): Promise<CapacityAnswer> {
@@ -220,7 +246,7 @@ testWith(
       const batch = new Batch(cluster, stack.use(await RealHelm.create(cluster, directory)), directory);
       const length = Math.min(batchSize, firstSeed + seeds - first);
       const cases = Array.from({ length }, (_, i) => first + i)
-        .map((seed) => seed % 3 === 0 ? randomRelease(seed) : randomInstallation(seed));
+        .map((seed) => seed % chartPeriod === 0 ? randomRelease(seed) : randomInstallation(seed));
       await batch.prepare(cases);
       const result = await batch.judge(cases);
       for (const text of result.wrong) console.log(text);

@@ -1,5 +1,6 @@
 /** Generates a release of Helm with hooks, and with objects that an upgrade deletes or that belong to another. */
 import type { PodSpec } from "../../../api/gen/types.ts";
+import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podPartOf } from "../../../experiments/engine/input/objects.ts";
 import { pick } from "./random_cluster.ts";
@@ -11,6 +12,10 @@ export interface Release extends Installation {
   readonly hooks: readonly KubeObject[];
   /** Whether `bench` gets the output of `helm template`, and not the chart. */
   readonly isPiped: boolean;
+  /** Whether the chart has its CRDs in the directory `crds`, and not among its templates. */
+  readonly hasCrdDirectory: boolean;
+  /** Whether the upgrade gets no values, so that Helm reuses those of the installation. */
+  readonly reusesValues: boolean;
   /** The option that gives the workload's request to the chart. */
   readonly valueOption: "values" | "set" | "setString";
   readonly cpu: string;
@@ -32,6 +37,12 @@ class ReleaseDraft extends Draft {
   readonly dropped: KubeObject[] = [];
   /** The objects that the workload's pods need. */
   readonly needs: KubeObject[] = [];
+  /** The objects that only the new version has. */
+  readonly added: KubeObject[] = [];
+  hasCrdDirectory = false;
+  reusesValues = false;
+  changesStrategy = false;
+  isNeverPiped = false;
 
   constructor(seed: number) {
     super(seed, ["zone-a"]);
@@ -151,6 +162,82 @@ function droppedWorkload(draft: ReleaseDraft): void {
   draft.shape = { ...draft.shape, cpu: "2" };
 }
 
+/** Another release, whose workloads are not in the cluster, may own a cluster-wide object of the chart. */
+function clusterWideObject(draft: ReleaseDraft): void {
+  const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: draft.namespace } };
+  const owner = { "meta.helm.sh/release-name": "other", "meta.helm.sh/release-namespace": "other" };
+  if (draft.random.int(2) === 0) draft.present.push(annotated(role, owner));
+  draft.added.push(role);
+}
+
+/** The later CRD has a further field and a further version, and allows a larger size. */
+export function definitionOf(group: string, isLater: boolean): KubeObject {
+  const size = { type: "integer", "x-kubernetes-validations": [{ rule: `self <= ${isLater ? 9 : 3}` }] };
+  const properties = { size, shape: { type: "object" }, ...isLater && { colour: { type: "string" } } };
+  const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } };
+  const versions = ["v1", ...isLater ? ["v2"] : []].map((name) => ({
+    name,
+    served: true,
+    storage: name === "v1",
+    schema,
+  }));
+  const spec = { group, scope: "Namespaced", names: { plural: "widgets", kind: "Widget" }, versions };
+  const metadata = { name: `widgets.${group}` };
+  return Object.assign({ apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata }, { spec });
+}
+
+function customResource(draft: ReleaseDraft): void {
+  const { random, command } = draft;
+  const group = `${draft.namespace}.example.com`;
+  const place = pick(random, ["crds", "crds", "templates", "cluster"]);
+  const hadOlder = place === "cluster" || random.int(4) > 0 && (command === "upgrade" || place === "crds");
+  const isOwn = place !== "cluster" && command === "upgrade";
+  if (hadOlder) (isOwn ? draft.dropped : draft.present).push(definitionOf(group, false));
+  if (place !== "cluster") draft.added.push(definitionOf(group, true));
+  draft.hasCrdDirectory = place === "crds";
+  const [version, spec] = pick<[string, object]>(random, [
+    ["v1", { size: 1 }],
+    ["v1", { size: 1 }],
+    ["v1", { size: 5 }],
+    ["v1", { size: 10 }],
+    ["v1", { colour: "red" }],
+    ["v1", { shape: null }],
+    ["v2", { size: 1 }],
+  ]);
+  draft.added.push(draft.object(`${group}/${version} Widget`, "a", { spec }));
+  // Helm 3 and Helm 4 differ in these, and the apiserver takes a moment to serve a changed CRD.
+  const isPlain = version === "v1" && getPath(spec, "size") === 1;
+  const isKept = place === "cluster" || place === "crds" && command === "upgrade";
+  draft.mayBeUnknown ||= !("size" in spec) || !isKept && (!isPlain || place === "templates" && !hadOlder);
+  // The output of Helm does not show whether the directory's CRDs are applied.
+  draft.isNeverPiped = place === "crds";
+}
+
+function reusedValues(draft: ReleaseDraft): void {
+  draft.reusesValues = draft.command === "upgrade";
+  draft.mayBeUnknown ||= draft.reusesValues;
+}
+
+/** The earlier version leaves the strategy to the API, and the new one turns rolling updates off. */
+function changedStrategy(draft: ReleaseDraft): void {
+  draft.changesStrategy = draft.command === "upgrade" && (draft.kind === "Deployment" || draft.kind === "StatefulSet");
+  draft.mayBeUnknown ||= draft.changesStrategy;
+  draft.isNeverPiped ||= draft.changesStrategy;
+}
+
+function absentScheduler(draft: ReleaseDraft): void {
+  if (draft.command === "upgrade") return;
+  draft.pod.schedulerName = "absent";
+  draft.mayBeUnknown = true;
+}
+
+/** A Job of another application has no pod, because the API refuses it. */
+function unrelatedJob(draft: ReleaseDraft): void {
+  const job = podPartOf(draft.task("unrelated", "100m"))?.pod.spec;
+  const template = { spec: { ...job, serviceAccountName: "absent" } };
+  draft.present.push(draft.object("batch/v1 Job", "unrelated", { spec: { template } }));
+}
+
 const features: readonly (readonly [number, (draft: ReleaseDraft) => void])[] = [
   ...namespaceFeatures,
   [35, hooksThatNeedRoom],
@@ -161,21 +248,49 @@ const features: readonly (readonly [number, (draft: ReleaseDraft) => void])[] = 
   [20, droppedWorkload],
 ];
 
+/** Each of these is a case's only difficulty, since a case that fails for another reason would not show a wrong "Fits". */
+const soleFeatures = [
+  clusterWideObject,
+  customResource,
+  customResource,
+  customResource,
+  customResource,
+  reusedValues,
+  changedStrategy,
+  absentScheduler,
+  unrelatedJob,
+];
+
 export function randomRelease(seed: number): Release {
   const draft = new ReleaseDraft(seed);
   const { random, hooks, dropped } = draft;
-  for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);
+  if (random.int(5) < 2) {
+    const feature = pick(random, soleFeatures);
+    const isUpgrade = feature === reusedValues || feature === changedStrategy || random.int(2) === 0;
+    if (isUpgrade && draft.kind !== "Job" && draft.kind !== "Pod") draft.earlierShape = { ...draft.shape, cpu: "250m" };
+    feature(draft);
+  } else for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);
   const installation = installationOf(draft);
   const { application, earlier } = installation;
   for (const workload of [...application, ...earlier]) {
     for (const needed of draft.needs) use(podPartOf(workload)?.pod.spec, needed);
   }
+  if (draft.changesStrategy) {
+    delete asRecord(getPath(earlier.at(-1), "spec"))["strategy"];
+    if (draft.kind === "StatefulSet") {
+      asRecord(getPath(application.at(-1), "spec"))["updateStrategy"] = { type: "OnDelete" };
+    }
+  }
   return {
     ...installation,
     earlier: [...dropped, ...earlier],
+    application: [...draft.added, ...application],
     hooks,
+    hasCrdDirectory: draft.hasCrdDirectory,
+    reusesValues: draft.reusesValues,
     // The output of Helm may be only a part of a release, so `bench` leaves the room to the workloads that it lacks.
-    isPiped: random.int(2) === 0 && !dropped.some(({ kind }) => kind === "Deployment"),
+    isPiped: random.int(2) === 0 && !draft.isNeverPiped && !draft.reusesValues &&
+      !dropped.some(({ kind }) => kind === "Deployment"),
     valueOption: pick(random, ["values", "set", "setString"] as const),
     cpu: draft.shape.cpu,
   };

@@ -98,8 +98,8 @@ export class RealCluster implements AsyncDisposable {
     );
   }
 
-  dump(format = "yaml"): Promise<string> {
-    return this.kubectl("get", dumpedKinds, "-A", "-o", format);
+  dump(format = "yaml", ...furtherKinds: string[]): Promise<string> {
+    return this.kubectl("get", [dumpedKinds, ...furtherKinds].join(), "-A", "-o", format);
   }
 
   async pods(): Promise<readonly Pod[]> {

@@ -48,7 +48,15 @@ export class RealHelm implements AsyncDisposable {
     await Deno.writeTextFile(`${path}/Chart.yaml`, "apiVersion: v2\nname: app\nversion: 1.0.0\n");
     await Deno.writeTextFile(`${path}/values.yaml`, "cpu: 1m\n");
     await Deno.writeTextFile(`${this.#chartOf(release)}.yaml`, `cpu: "${release.cpu}"\n`);
-    const texts = objects.map(({ metadata: { namespace: _namespace, ...metadata } = {}, ...object }) => {
+    const definition = objects.find(({ kind }) => release.hasCrdDirectory && kind === "CustomResourceDefinition");
+    if (definition !== undefined) {
+      await Deno.mkdir(`${path}/crds`);
+      await Deno.writeTextFile(`${path}/crds/all.yaml`, JSON.stringify(definition));
+    }
+    const templates = objects.filter((each) => each !== definition);
+    const texts = templates.map(({ metadata: { namespace: _namespace, ...metadata } = {}, ...object }) => {
+      // Many charts leave it to Helm to label an object.
+      if (object.kind === "ClusterRole") return JSON.stringify({ ...object, metadata });
       const labels = {
         ...metadata.labels,
         "app.kubernetes.io/managed-by": "{{ .Release.Service }}",
@@ -66,8 +74,9 @@ export class RealHelm implements AsyncDisposable {
 
   #spawn(release: Release, verb: string, chart: string, ...flags: string[]): Deno.ChildProcess {
     const value = `--${kebabCase(release.valueOption)}=${this.#valueOf(release)}`;
+    const values = verb === "upgrade" && release.reusesValues ? [] : [value];
     return new Deno.Command(`${this.#directory}/bin/helm`, {
-      args: [verb, releaseName, chart, `--namespace=${release.namespace}`, value, ...flags],
+      args: [verb, releaseName, chart, `--namespace=${release.namespace}`, ...values, ...flags],
       clearEnv: true,
       env: { HOME: this.#directory, KUBECONFIG: verb === "template" ? "/dev/null" : this.#cluster.kubeconfig },
       stdin: "null",
@@ -99,7 +108,7 @@ export class RealHelm implements AsyncDisposable {
       async () =>
         run.result !== undefined ||
         (await this.#cluster.client.list(secrets, { namespace, labelSelector })).items.length > 0,
-      { description: `helm has begun in ${namespace}`, timeoutMs: 120_000, intervalMs: 200 },
+      { description: `helm has begun in ${namespace}`, timeoutMs: 120_000, intervalMs: 100 },
     );
   }
 
@@ -114,8 +123,9 @@ export class RealHelm implements AsyncDisposable {
   async ask<T>(release: Release, bench: (options: BenchOptions) => Promise<T>, reusesOutput: boolean): Promise<T> {
     const { namespace, valueOption, isPiped } = release;
     const chart = this.#chartOf(release);
-    if (!isPiped && !reusesOutput) {
-      return await bench({ add: [chart], namespace, releaseName, [valueOption]: [this.#valueOf(release)] });
+    if (!isPiped && (!reusesOutput || release.hasCrdDirectory)) {
+      const values = release.reusesValues ? {} : { [valueOption]: [this.#valueOf(release)] };
+      return await bench({ add: [chart], namespace, releaseName, ...values });
     }
     const { stdout } = await this.#outputs.getOrInsertComputed(
       release,
