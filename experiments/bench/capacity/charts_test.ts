@@ -160,3 +160,9 @@ Deno.test("Helm cannot delete a hook's claim while a finished pod has it", async
   assert.match(await add([], { templates: [web, claim, task("hook-failed")] }), /^does not fit: Helm would wait/);
   assert.match(await add([], { templates: [web, claim, task("hook-succeeded")] }), /^fits/);
 });
+
+Deno.test("a variable that is set twice is doubted", async () => {
+  const env = [{ name: "A", value: "1" }, { name: "A", value: "2" }];
+  const repeating = workload("Deployment", "web", 1, { containers: [{ name: "c", image: "app", env }] });
+  assert.match(await add([], { templates: [repeating] }), /^unknown: Lists with a repeated.*env of deployment\/web/);
+});

@@ -70,7 +70,17 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       "Node ports outside the default range, which the API probably refuses",
       unusualPortsOf(given, cluster),
     ),
+    ...remarkOn(
+      release.isRendered ? "unknown" : "fits",
+      "Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses",
+      given.flatMap((each) => rules.unappliablePaths(each).map((path) => `${path} of ${nameOf(each)}`)),
+    ),
     ...addressRemarks(given, cluster),
+    ...remarkOn(
+      "unknown",
+      "Services that require an IP family which no Service of the cluster has",
+      foreignFamiliesOf(given, cluster),
+    ),
     ...remarkOn("fits", lead, recreated),
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
@@ -168,6 +178,19 @@ function addressRemarks(given: readonly KubeObject[], cluster: readonly KubeObje
     ),
     ...remarkOn("fits", "Cluster IPs that are taken to be in the cluster's range", fixed.filter(isNear)),
   ];
+}
+
+function foreignFamiliesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
+  const present = new Set(ofKind<Service>(cluster, "Service").flatMap(({ spec }) => spec?.ipFamilies ?? []));
+  const requiredBy = ({ spec }: Service) =>
+    spec?.ipFamilyPolicy === "RequireDualStack" ? ["IPv4", "IPv6"] : spec?.ipFamilies ?? [];
+  // A headless Service without a selector may have any family.
+  const services = ofKind<Service>(given, "Service").filter(({ spec }) =>
+    spec?.clusterIP !== "None" || spec.selector !== undefined
+  );
+  return services.filter((each) => present.size > 0 && requiredBy(each).some((family) => !present.has(family))).map(
+    nameOf,
+  );
 }
 
 /** Names what only one Service of a cluster can have. */

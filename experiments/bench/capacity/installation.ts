@@ -23,7 +23,7 @@ import { namesInUse, prerequisiteRemarks } from "./prerequisites.ts";
 import { otherReleasesOf, type Release, releaseIn, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
-import { keepsPods } from "./template_changes.ts";
+import { keepsPendingPod, keepsPods } from "./template_changes.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
@@ -95,6 +95,11 @@ export async function install(
   const upgraded = new Set(rolling.map(({ owner }) => ownerText(owner))).intersection(names);
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
+  const byName = new Map(objects.map((each) => [nameOf(each), each]));
+  const stuck = whole.contents.replaced
+    .filter(({ pod, owner, from, isNew }) =>
+      from === null && !isNew && keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod)
+    );
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
@@ -111,6 +116,11 @@ export async function install(
       ...remarkOn("unknown", "The API would refuse Helm's own Secret", whole.refusals.filter(isDoubtful)),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
+      ...remarkOn(
+        "unknown",
+        "Pending pods that the update replaces only if you delete them",
+        stuck.map(({ pod }) => nameOf(pod)),
+      ),
       ...conflicts.remarks,
       ...otherReleasesOf(given, contents.objects),
       ...isRefused
@@ -126,7 +136,7 @@ export async function install(
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
       ...await customResourceRemarks(given, release, present, rules.features),
-      ...release.isRendered ? [uncheckedOf(release)] : [],
+      ...release.isRendered ? uncheckedOf(release, present) : [],
     ],
   };
 }
@@ -162,9 +172,18 @@ async function readApplication(
   return { application: read, release: { ...releaseIn(read, options, cluster, contents), isUpgrade } };
 }
 
-function uncheckedOf({ isUpgrade }: Release): Remark {
-  const conflicts = isUpgrade ? ", nor are fields that others have changed, which Helm 4 refuses to overwrite" : "";
-  return { verdict: "fits", text: `The state and size of Helm's own Secret are not checked${conflicts}.` };
+/** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
+function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
+  const conflicts = isUpgrade ? "fields that others have changed, which Helm 4 does not overwrite, " : "";
+  const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
+  const isLate = objects.values().some(isOwnNamespace) && !cluster.some(isOwnNamespace);
+  return [
+    ...remarkOn("fits", "Helm needs the release's namespace before the chart creates it", isLate ? [namespace] : []),
+    {
+      verdict: "fits",
+      text: `Not checked are ${conflicts}the templates' lookups, and Helm's own record of the release.`,
+    },
+  ];
 }
 
 function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHashes }: Input): Set<string> {

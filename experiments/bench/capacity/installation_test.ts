@@ -381,3 +381,20 @@ Deno.test("the summary names a webhook that would see an added object other than
   });
   assert.match(await add([...nodes, webhook], [web]), /^fits.*are not run: policy/);
 });
+
+Deno.test("an update is doubted if an ordered StatefulSet waits for its pending pod", async () => {
+  const setOf = (cpu: number, podManagementPolicy: string) =>
+    workload("StatefulSet", "db", 1, requesting(cpu), { podManagementPolicy });
+  const update = (policy: string) =>
+    add([...nodes, setOf(9, policy), ...podsOf("StatefulSet", "db", [""], requesting(9))], [setOf(1, policy)]);
+  assert.match(await update("OrderedReady"), /^unknown: Pending pods .*pod\/db-0/);
+  assert.match(await update("Parallel"), /^fits/);
+});
+
+Deno.test("a Service is doubted if it requires an IP family that the cluster's Services lack", async () => {
+  const service = (name: string, fields: object) =>
+    objectOf("v1 Service", name, { spec: { ports: [{ port: 80 }], ...fields } });
+  const cluster = [...nodes, service("a", { ipFamilies: ["IPv4"] })];
+  assert.match(await add(cluster, [web, service("b", { ipFamilyPolicy: "RequireDualStack" })]), /^unknown: Services/);
+  assert.match(await add(cluster, [web, service("b", { ipFamilyPolicy: "PreferDualStack" })]), /^fits/);
+});

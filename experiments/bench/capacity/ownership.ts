@@ -77,7 +77,9 @@ function unlistedRemarks(release: Release, cluster: readonly KubeObject[], liste
   const resources = [...new Set(fixed.map((each) => infoOfObject(each)?.resource))];
   const doubt = `The release ${sibling?.name} in ${sibling?.namespace} is of the same chart, and probably owns these ` +
     `(add ${resources} to the dump's kinds)`;
-  const lead = `Cluster-wide objects that are taken to be new${release.isUpgrade ? " or the release's" : ""}`;
+  const lead = `Cluster-wide objects that are taken to be new${
+    release.isUpgrade ? ", or the release's and free to change" : ""
+  }`;
   // An object without the release's name is the likelier to be another's, so it comes first.
   const named = [...sibling === undefined ? fixed : [], ...own].map(nameOf);
   const namespaces = new Set(ofKind(cluster, "Namespace").map(({ metadata }) => metadata?.name));
@@ -90,7 +92,9 @@ function unlistedRemarks(release: Release, cluster: readonly KubeObject[], liste
     ...kinds.length === 0 ? [] : [
       {
         verdict: "fits",
-        text: `Kinds whose owners are not checked, since the input has none: ${kinds.join(", ")}.`,
+        text: `Kinds whose owners${
+          release.isUpgrade ? " and immutable fields" : ""
+        } are not checked, since the input has none: ${kinds.join(", ")}.`,
       } as const,
     ],
   ];

@@ -1,7 +1,8 @@
 /** Tells whether a manifest changes the pod template that the cluster has, and what rollout that starts. */
-import type { DaemonSet, Deployment } from "../../../api/gen/types.ts";
+import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/types.ts";
 import { clone, equalJson, getPath, isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
@@ -50,6 +51,16 @@ export function needsSurge(object: KubeObject, before: KubeObject | undefined): 
   const amount = parseInt(`${maxUnavailable}`);
   const unavailable = typeof maxUnavailable === "string" ? Math.floor(amount * replicasOf(object) / 100) : amount;
   return unavailable === 0 && parseInt(`${maxSurge}`) > 0;
+}
+
+/** Returns whether a pending pod of a workload stays after an update, until somebody deletes it. */
+export function keepsPendingPod(workload: KubeObject, pod: Readonly<Pod>): boolean {
+  const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
+  if (workload.kind !== "StatefulSet") return isManual;
+  const set = workload as StatefulSet;
+  const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? Infinity;
+  // An ordered StatefulSet replaces no pod until all are ready.
+  return ordinal < firstOrdinal(set) + replicasOf(set) && (isManual || set.spec?.podManagementPolicy !== "Parallel");
 }
 
 /** Returns a template's annotations as the reader of a dump leaves them, without that of `kubectl rollout restart`. */

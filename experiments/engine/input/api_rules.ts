@@ -1,4 +1,5 @@
 /** Decodes, defaults and validates objects with the apiserver's own code, without a cluster. */
+import { applyTypeOf, configProblems } from "../../../api/apply/mod.ts";
 import { kindsOf } from "../../../api/kinds/gated.ts";
 import { joinFieldErrors } from "../../../api/field_errors.ts";
 import { asRecord, clone, getPath } from "../../../api/json_value.ts";
@@ -81,6 +82,13 @@ export class ApiRules {
     rules.prepareForCreate(object);
     const errors = rules.validateCreate(object);
     if (errors.length > 0) throw new ValueError(joinFieldErrors(errors));
+  }
+
+  /** Returns the paths of the lists of a decoded object that only server-side apply refuses, as for a repeated key. */
+  unappliablePaths(decoded: KubeObject): string[] {
+    const rules = this.#rulesOf(decoded);
+    const problems = rules === undefined ? [] : configProblems(decoded, applyTypeOf(rules.info.type, this.features));
+    return problems.map((problem) => problem.slice(1, problem.indexOf(": ")));
   }
 
   /** Returns what makes an update invalid although the new object is valid by itself, such as an immutable field. */

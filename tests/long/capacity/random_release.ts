@@ -42,6 +42,7 @@ class ReleaseDraft extends Draft {
   hasCrdDirectory = false;
   reusesValues = false;
   changesStrategy = false;
+  isOrdered = false;
   isNeverPiped = false;
 
   constructor(seed: number) {
@@ -231,6 +232,25 @@ function absentScheduler(draft: ReleaseDraft): void {
   draft.mayBeUnknown = true;
 }
 
+/** The earlier version's pod is too large, and an ordered StatefulSet waits for it even after an update. */
+function pendingPod(draft: ReleaseDraft): void {
+  if (draft.earlierShape === undefined) return;
+  draft.earlierShape = { ...draft.earlierShape, cpu: "5" };
+  draft.isOrdered = draft.mayBeUnknown = draft.kind === "StatefulSet";
+}
+
+function repeatedVariable(draft: ReleaseDraft): void {
+  const env = ["a", "b"].map((value) => ({ name: "MODE", value }));
+  draft.pod.initContainers = [{ name: "init", image: "app", env }];
+  draft.isNeverPiped = draft.mayBeUnknown = true;
+}
+
+function dualStackService(draft: ReleaseDraft): void {
+  const spec = { ports: [{ port: 80 }], ipFamilyPolicy: pick(draft.random, ["RequireDualStack", "PreferDualStack"]) };
+  draft.added.push(draft.object("v1 Service", "dual", { spec }));
+  draft.mayBeUnknown = spec.ipFamilyPolicy === "RequireDualStack";
+}
+
 /** A Job of another application has no pod, because the API refuses it. */
 function unrelatedJob(draft: ReleaseDraft): void {
   const job = podPartOf(draft.task("unrelated", "100m"))?.pod.spec;
@@ -259,6 +279,9 @@ const soleFeatures = [
   changedStrategy,
   absentScheduler,
   unrelatedJob,
+  pendingPod,
+  repeatedVariable,
+  dualStackService,
 ];
 
 export function randomRelease(seed: number): Release {
@@ -266,7 +289,7 @@ export function randomRelease(seed: number): Release {
   const { random, hooks, dropped } = draft;
   if (random.int(5) < 2) {
     const feature = pick(random, soleFeatures);
-    const isUpgrade = feature === reusedValues || feature === changedStrategy || random.int(2) === 0;
+    const isUpgrade = [reusedValues, changedStrategy, pendingPod].includes(feature) || random.int(2) === 0;
     if (isUpgrade && draft.kind !== "Job" && draft.kind !== "Pod") draft.earlierShape = { ...draft.shape, cpu: "250m" };
     feature(draft);
   } else for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);
@@ -274,6 +297,9 @@ export function randomRelease(seed: number): Release {
   const { application, earlier } = installation;
   for (const workload of [...application, ...earlier]) {
     for (const needed of draft.needs) use(podPartOf(workload)?.pod.spec, needed);
+  }
+  for (const set of draft.isOrdered ? [...application, ...earlier] : []) {
+    delete asRecord(getPath(set, "spec"))["podManagementPolicy"];
   }
   if (draft.changesStrategy) {
     delete asRecord(getPath(earlier.at(-1), "spec"))["strategy"];
