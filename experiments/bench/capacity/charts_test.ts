@@ -112,6 +112,8 @@ Deno.test("a custom resource is checked against the CRD that will be in force", 
   assert.match(await add([], chartWith({ size: 10 })), /^does not fit.*widget\/a \(spec.size: Invalid value\)/);
   assert.match(await add([], chartWith({ colour: null })), /^unknown.*spec.colour of widget\/a/);
   assert.match(await add([old], chartWith({ size: 5 })), /^unknown: The API may refuse/);
+  assert.match(await add([old], chartWith({ size: 1 })), /^unknown: CRDs that differ/);
+  assert.match(await add(crds, chartWith({ size: 1 })), /^fits/);
   assert.match(await add([old, ...installed], chartWith({ size: 1 }), reset), /^fits/);
   assert.match(await add([old, ...installed], chartWith({ size: 5 }), reset), /^does not fit.*helm upgrade keeps/);
   assert.match(await add([old, ...installed], chartWith({ colour: "red" }), reset), /^unknown.*spec.colour/);

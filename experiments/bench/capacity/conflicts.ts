@@ -60,7 +60,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
-  const isDoubtful = (object: KubeObject) => object.kind === "StatefulSet" || release.isRendered;
+  const isDoubtful = (object: KubeObject) => object.kind === "StatefulSet" || release.objects.has(object);
   const remarks = [
     ...remarkOn("unknown", keptSettings, switched.filter(isDoubtful).map(nameOf)),
     ...remarkOn("fits", keptSettings, switched.filter((each) => !isDoubtful(each)).map(nameOf)),
@@ -71,7 +71,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       unusualPortsOf(given, cluster),
     ),
     ...remarkOn(
-      release.isRendered ? "unknown" : "fits",
+      release.objects.size > 0 ? "unknown" : "fits",
       "Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses",
       given.flatMap((each) => rules.unappliablePaths(each).map((path) => `${path} of ${nameOf(each)}`)),
     ),

@@ -1,8 +1,9 @@
 /** Checks an application's custom resources against the CRDs that will be in force, and its CRDs against the cluster's. */
 import type { CustomResourceDefinition as Definition } from "../../../api/gen/types.ts";
+import { equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
-import { CustomRules, servedVersionOf } from "../../engine/input/custom_rules.ts";
+import { CustomRules, servedVersionOf, withDecodedSchemas } from "../../engine/input/custom_rules.ts";
 import { groupOf, isBuiltIn, nameOf, ofKind } from "../../engine/input/objects.ts";
 import { mayCreate } from "../../engine/input/rights.ts";
 import { isHook } from "./hooks.ts";
@@ -16,6 +17,10 @@ const findings = {
   perhapsRefused: ["unknown", "The API may refuse these, depending on whether their CRDs are updated"],
   doubtfulFields: ["unknown", "Fields that their CRDs lack or do not allow to be null, which Helm 4 refuses"],
   keptFields: ["unknown", "helm upgrade keeps the old CRDs, so Helm 4 would refuse these fields, and Helm 3 drop them"],
+  overwritten: [
+    "unknown",
+    "CRDs that differ from the cluster's, which Helm 4 refuses to overwrite if another made them",
+  ],
   late: ["unknown", "Kinds that Helm needs before it creates or updates their CRDs"],
   absent: ["unknown", "Kinds whose CRDs must exist, although the input does not show them"],
   outdated: ["unknown", "helm upgrade keeps the old CRDs of these kinds, so add crd to the dump's kinds"],
@@ -107,6 +112,10 @@ export async function customResourceRemarks(
   ];
 }
 
+function versionsOf(definition: Definition): unknown {
+  return withDecodedSchemas(definition).spec.versions;
+}
+
 function* findingsOnDefinitions({ release, own, rules }: Subject, cluster: readonly KubeObject[]): Generator<Finding> {
   const byName = new Map(ofKind<Definition>(cluster, "CustomResourceDefinition").map((each) => [nameOf(each), each]));
   for (const definition of own.values()) {
@@ -114,7 +123,11 @@ function* findingsOnDefinitions({ release, own, rules }: Subject, cluster: reado
     const isSkipped = release.skippedIfPresent.has(definition);
     if (isSkipped && release.isRendered && release.isUpgrade) continue;
     const error = rules.definitionError(definition, isHook(definition) ? undefined : old);
-    if (error === undefined) continue;
+    if (error === undefined) {
+      const differs = old !== undefined && !equalJson(versionsOf(old), versionsOf(definition));
+      if (isSkipped && !release.isUpgrade && differs) yield ["overwritten", nameOf(definition)];
+      continue;
+    }
     yield [isSkipped && old !== undefined ? "perhapsRefused" : "refused", `${nameOf(definition)} (${error})`];
   }
 }

@@ -107,7 +107,8 @@ export class CustomRules {
   }
 }
 
-function withDecodedSchemas(given: Definition): Definition {
+/** Returns a copy whose nested schemas are as the API stores them. */
+export function withDecodedSchemas(given: Definition): Definition {
   const definition = clone(given);
   for (const { schema } of definition.spec.versions) {
     if (schema?.openAPIV3Schema !== undefined) decodeNestedSchemas(schema.openAPIV3Schema);

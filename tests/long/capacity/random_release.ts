@@ -209,7 +209,7 @@ function customResource(draft: ReleaseDraft): void {
   // Helm 3 and Helm 4 differ in these, and the apiserver takes a moment to serve a changed CRD.
   const isPlain = version === "v1" && getPath(spec, "size") === 1;
   const isKept = place === "cluster" || place === "crds" && command === "upgrade";
-  draft.mayBeUnknown ||= !("size" in spec) || !isKept && (!isPlain || place === "templates" && !hadOlder);
+  draft.mayBeUnknown ||= !("size" in spec) || !isKept && (!isPlain || (place === "templates" ? !hadOlder : hadOlder));
   // The output of Helm does not show whether the directory's CRDs are applied.
   draft.isNeverPiped = place === "crds";
 }
