@@ -3,6 +3,7 @@ import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert/
 import type { Probe } from "../api/gen/types.ts";
 import { mirrorAnnotation } from "../api/pods.ts";
 import { bindingAnnotations, crashTestParameter, localProvisioner } from "../api/volume_binding.ts";
+import { prng } from "../base/prng.ts";
 import { simulatedProbeKill, simulatedReadyAfterMs } from "./core/simulation.ts";
 import * as limits from "./limits.ts";
 import { podOf, TestNode } from "./testing.ts";
@@ -60,6 +61,53 @@ Deno.test("a refresh that a restart did not wait for leaves no Secret of a delet
   node.delete("p", 0);
   await node.pass(60_000);
   deepEqual(await podDirectories(), []);
+});
+
+Deno.test("however slow its volumes are, a pod runs only on served ones, and leaves no file when it is deleted", async () => {
+  const annotations = { [bindingAnnotations.provisionedBy]: localProvisioner, [crashTestParameter]: "true" };
+  const working = readingClient({
+    "secrets/s": { data: { key: "c2VjcmV0" } },
+    "persistentvolumeclaims/data": { metadata: { uid: "u" }, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
+    "persistentvolumes/pv": {
+      metadata: { name: "pv", annotations },
+      spec: { hostPath: { path: "/volumes/pv" }, claimRef: { uid: "u" } },
+    },
+  });
+  for (let seed = 1; seed <= 40; seed++) {
+    const random = prng(seed);
+    using node = new TestNode();
+    const { disk, clock, timers } = node.platform;
+    const delay = () => timers.sleep(random.int(2) * random.int(12_000));
+    const client: typeof working = { ...working, get: (...args) => delay().then(() => working.get(...args)) };
+    let isServed = false;
+    const setUp = async () => {
+      await delay();
+      isServed = true;
+      return "/mount";
+    };
+    const deps = { client, disk, clock, hasOwners: false, localVolumesDirectory: "/volumes" };
+    await Promise.all([disk.mkdir("/volumes/pv"), node.pass(1_000)]);
+    node.volumes = createVolumes("/node", { ...deps, disks: { setUp, release: async () => {} } });
+    node.restartKubelet();
+    const hasClaim = random.int(2) === 0;
+    let unservedStarts = 0;
+    node.runtime.onStart = () => void (hasClaim && !isServed && unservedStarts++);
+    const volumes = [
+      ...["a", "b"].map((name) => ({ name, secret: { secretName: "s" } })),
+      ...hasClaim ? [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] : [],
+    ];
+    const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+    node.put(podOf("p", { volumes, containers: [{ name: "c", image: "i", volumeMounts }] }));
+    await node.pass(80_000);
+    deepEqual(await node.running("p"), ["c"], `seed ${seed}`);
+    isServed = false;
+    node.runtime.killContainers("p");
+    await node.pass(random.int(8_000));
+    node.delete("p", random.int(2));
+    await node.pass(90_000);
+    const [left] = await Promise.all([disk.list("/node/pods"), node.pass(1_000)]);
+    deepEqual({ unservedStarts, left }, { unservedStarts: 0, left: [] }, `seed ${seed}`);
+  }
 });
 
 Deno.test("a container does not restart before its crash-test volume is served again", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Device, DeviceClaim, ExactDeviceRequest } from "../api/gen/types.ts";
 import { deviceClasses, deviceTaintRules, resourceClaims, resourceSlices } from "../api/resources.ts";
 import { defaultFeatures, featuresOf } from "../api/versions/mod.ts";
+import { prng } from "../base/prng.ts";
 import type { Claim } from "./core/devices/inventory.ts";
 import { setUp } from "./test_cluster.ts";
 
@@ -148,4 +149,28 @@ Deno.test("a device that two slices of a pool both publish is not allocated twic
   await it.ask("both", asking({ count: 2 }));
   await it.settle();
   assert.deepEqual([await it.devicesOf("both"), await it.where("both")], [undefined, ""]);
+});
+
+Deno.test("of generated pools, claims get each device once, and just from those that are complete and valid", async () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const random = prng(seed);
+    await using it = await withDevices({ n1: [] });
+    const usable: string[] = [];
+    for (const name of ["p", "q"]) {
+      const current = Array.from({ length: 1 + random.int(2) }, () => `${name}${random.int(3)}`);
+      const resourceSliceCount = current.length + (random.int(4) === 0 ? 1 : 0);
+      const slices = [...current.map((device) => ({ device, generation: 2 })), { device: `${name}0`, generation: 1 }];
+      for (const [i, { device, generation }] of slices.entries()) {
+        const pool = { name, generation, resourceSliceCount };
+        const spec = { driver, nodeName: "n1", pool, devices: [{ name: device }] };
+        await it.api.client.create(resourceSlices, { metadata: { name: `${name}-${i}` }, spec });
+      }
+      if (new Set(current).size === resourceSliceCount) usable.push(...current);
+    }
+    const claims = ["a", "b", "c", "d"];
+    for (const name of claims) await it.ask(name);
+    await it.settle();
+    const allocated = (await Promise.all(claims.map(it.devicesOf))).flatMap((each) => each ?? []);
+    assert.deepEqual(allocated.sort(), usable.sort(), `seed ${seed}`);
+  }
 });

@@ -34,6 +34,7 @@ export const stories: Readonly<Record<string, Story>> = {
   attachments,
   copies,
   bundles,
+  scopes,
 };
 
 async function quota({ truth, client, make, reach, end, insist }: Stage): Promise<void> {
@@ -57,6 +58,28 @@ async function quota({ truth, client, make, reach, end, insist }: Stage): Promis
   }
   await client.delete(r.namespaces, "team");
   await end("what is left", () => r.preferred.flatMap((info) => truth.list(info, "team")).length, 0);
+}
+
+/** Pods move from one quota's scope to another's by an update, long after admission has charged them. */
+async function scopes({ truth, client, make, reach, end }: Stage): Promise<void> {
+  const namespace = "scoped";
+  const names = ["NotTerminating", "Terminating"].map((scope) => ({ scope, name: scope.toLowerCase() }));
+  const used = () =>
+    names.map(({ name }) => getPath(truth.get(r.resourceQuotas, `${namespace}/${name}`), "status", "used", "pods"));
+  await make(r.namespaces, namespace);
+  for (const { scope, name } of names) {
+    await make(r.resourceQuotas, "", { metadata: { name, namespace }, spec: { hard: { pods: "9" }, scopes: [scope] } });
+  }
+  await reach("quotas", used, ["0", "0"]);
+  const metadata = { name: "timed", namespace };
+  await make(r.replicaSets, "", { metadata, spec: { replicas: 2, minReadySeconds: 10, ...workload("timed") } });
+  const available = () => getPath(truth.get(r.replicaSets, `${namespace}/timed`), "status", "availableReplicas");
+  await reach("pods", available, 2);
+  await reach("quotas", used, ["2", "0"]);
+  const name = podsOf(truth, "timed").find(isPodActive)?.metadata?.name ?? "";
+  await client.patch(r.pods, { name, namespace }, "merge", { spec: { activeDeadlineSeconds: 86_400 } });
+  // The story does not wait for the recount, which the periodic one would provide in the end.
+  await end("the new scope", () => used()[1], "1");
 }
 
 async function orphans({ truth, client, make, reach, end, insist }: Stage): Promise<void> {
