@@ -168,3 +168,12 @@ Deno.test("a variable that is set twice is doubted", async () => {
   const repeating = workload("Deployment", "web", 1, { containers: [{ name: "c", image: "app", env }] });
   assert.match(await add([], { templates: [repeating] }), /^unknown: Lists with a repeated.*env of deployment\/web/);
 });
+
+Deno.test("an upgrade cannot change an IngressClass's controller, and names the class if the dump lacks it", async () => {
+  const classOf = (controller: string) => (
+    { apiVersion: "networking.k8s.io/v1", kind: "IngressClass", metadata: { name: "web" }, spec: { controller } }
+  );
+  const chart = { templates: [web, classOf("example.com/b")] };
+  assert.match(await add(installed, chart, reset), /^fits.*immutable fields are not checked: ingressclass\/web/);
+  assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
+});

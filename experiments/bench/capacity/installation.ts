@@ -100,6 +100,9 @@ export async function install(
     .filter(({ pod, owner, from, isNew }) =>
       from === null && !isNew && keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod)
     );
+  const redacted = present.filter((each) =>
+    upgraded.has(nameOf(each)) && cluster.valueHashes?.has(nameOf(each)) === false
+  );
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
@@ -130,6 +133,11 @@ export async function install(
         "fits",
         "Whether a rollout has room for its extra pods is not checked",
         upgraded.difference(unchanged),
+      ),
+      ...remarkOn(
+        "fits",
+        "Taken to roll out, because the dump is redacted and may hide that nothing changes",
+        redacted.map(nameOf),
       ),
       ...admissionRemarks([...whole.contents.objects, ...given], given, newPods),
       ...schedulerRemarks(given, contents, schedulerNames),

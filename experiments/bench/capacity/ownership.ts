@@ -74,21 +74,22 @@ function unlistedRemarks(release: Release, cluster: readonly KubeObject[], liste
     ownWords.some((word) => `-${metadata?.name?.replace(/[.:]/g, "-")}-`.includes(word));
   const { own = [], fixed = [] } = Object.groupBy(wide, (each) => hasOwnName(each) ? "own" : "fixed");
   const [sibling] = siblings;
-  const resources = [...new Set(fixed.map((each) => infoOfObject(each)?.resource))];
+  const resourcesOf = (some: readonly KubeObject[]) => [...new Set(some.map((each) => infoOfObject(each)?.resource))];
   const doubt = `The release ${sibling?.name} in ${sibling?.namespace} is of the same chart, and probably owns these ` +
-    `(add ${resources} to the dump's kinds)`;
-  const lead = `Cluster-wide objects that are taken to be new${
-    release.isUpgrade ? ", or the release's and free to change" : ""
-  }`;
+    `(add ${resourcesOf(fixed)} to the dump's kinds)`;
+  const lead = release.isUpgrade
+    ? "Cluster-wide objects whose owners and immutable fields are not checked"
+    : "Cluster-wide objects that are taken to be new";
   // An object without the release's name is the likelier to be another's, so it comes first.
-  const named = [...sibling === undefined ? fixed : [], ...own].map(nameOf);
+  const named = [...sibling === undefined ? fixed : [], ...own];
+  const text = `${lead}: ${someOf(named.map(nameOf), 3)} (add ${resourcesOf(named)} to the dump's kinds).`;
   const namespaces = new Set(ofKind(cluster, "Namespace").map(({ metadata }) => metadata?.name));
   const mayExist = (object: KubeObject) =>
     namespaces.size === 0 || !isBuiltIn(object) || namespaces.has(namespaceOf(object));
   const kinds = [...new Set(local.filter(mayExist).map(({ kind }) => kind))].sort();
   return [
     ...remarkOn("unknown", doubt, sibling === undefined ? [] : fixed.map(nameOf)),
-    ...named.length === 0 ? [] : [{ verdict: "fits", text: `${lead}: ${someOf(named, 3)}.` } as const],
+    ...named.length === 0 ? [] : [{ verdict: "fits", text } as const],
     ...kinds.length === 0 ? [] : [
       {
         verdict: "fits",

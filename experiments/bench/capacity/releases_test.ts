@@ -1,6 +1,7 @@
 /** These cases are Helm's output, so they need no Helm. `tests/long/installation_test.ts` compares charts with it. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
+import { Redactor } from "../../engine/input/redact.ts";
 import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
@@ -97,4 +98,10 @@ Deno.test("a hook that exists is doubted unless Helm deletes it first", async ()
   });
   assert.match(await add([node("n0"), account], [web, hookWith("hook-failed")]), /^unknown: Hooks that exist/);
   assert.match(await add([node("n0"), account], [web, hookWith("before-hook-creation")]), /^fits/);
+});
+
+Deno.test("the summary says that a redacted dump is why an unchanged workload is taken to roll out", async () => {
+  const redacted = running.map((each) => new Redactor().published(each));
+  assert.match(await add([node("n0"), ...redacted], [web]), /^unknown.*dump is redacted.*deployment\/web/);
+  assert.doesNotMatch(await add([node("n0"), ...running], [web]), /redacted/);
 });
