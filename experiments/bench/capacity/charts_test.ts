@@ -159,7 +159,7 @@ Deno.test("Helm cannot delete a hook's claim while a finished pod has it", async
   const task = (policy: string) => (
     { apiVersion: "v1", kind: "Pod", metadata: hook(policy), spec: requesting(1, { volumes, restartPolicy: "Never" }) }
   );
-  assert.match(await add([], { templates: [web, claim, task("hook-failed")] }), /^does not fit: Helm would wait/);
+  assert.match(await add([], { templates: [web, claim, task("hook-failed")] }), /^unknown: With --wait/);
   assert.match(await add([], { templates: [web, claim, task("hook-succeeded")] }), /^fits/);
 });
 
@@ -175,5 +175,9 @@ Deno.test("an upgrade cannot change an IngressClass's controller, and names the 
   );
   const chart = { templates: [web, classOf("example.com/b")] };
   assert.match(await add(installed, chart, reset), /^fits.*immutable fields are not checked: ingressclass\/web/);
+  assert.match(
+    await add(installed, chart, reset),
+    /not compared with the cluster's: ingressclass\/web.*--dry-run=server/,
+  );
   assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
 });

@@ -6,7 +6,7 @@ import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.t
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { type Input, nameOf } from "../../engine/input/mod.ts";
-import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
+import { isBuiltIn, ofKind, someOf } from "../../engine/input/objects.ts";
 import { requestsOf } from "./amounts.ts";
 import { isHook } from "./hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
@@ -85,6 +85,21 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
   return { refusals, remarks };
+}
+
+/** The API refuses updates for more reasons than are modelled, so the summary of one says how to ask the API. */
+export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluster: readonly KubeObject[]): Remark[] {
+  const given = objects.map(({ object }) => object).filter((each) => !isHook(each));
+  const names = new Set(cluster.map(nameOf));
+  if (!isUpgrade && !given.some((each) => names.has(nameOf(each)))) return [];
+  // The reader removes the contents of these kinds, and of custom resources.
+  const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
+  const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
+  const uncompared = others.length === 0
+    ? ""
+    : `, and these were not compared with the cluster's: ${someOf(others, 3)}`;
+  const advice = "kubectl apply --server-side --force-conflicts --dry-run=server asks the API itself";
+  return [{ verdict: "fits", text: `Not every reason to refuse an update is checked${uncompared}; ${advice}.` }];
 }
 
 /** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */

@@ -13,7 +13,7 @@ import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { ownerText } from "../input/owners.ts";
 import type { SurgePod } from "./application.ts";
-import { conflictsOf } from "./conflicts.ts";
+import { conflictsOf, updateRemarks } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
 import { apiVersionsOf, customResourceRemarks } from "./custom_resources.ts";
 import { withSteps } from "./hook_stages.ts";
@@ -132,7 +132,7 @@ export async function install(
       ...remarkOn(
         "fits",
         "Whether a rollout has room for its extra pods is not checked",
-        upgraded.difference(unchanged),
+        upgraded.difference(unchanged).difference(new Set(whole.surges.map(({ source }) => ownerText(source.owner)))),
       ),
       ...remarkOn(
         "fits",
@@ -144,6 +144,7 @@ export async function install(
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
       ...await customResourceRemarks(given, release, present, rules.features),
+      ...updateRemarks(application, release, present),
       ...release.isRendered ? uncheckedOf(release, present) : [],
     ],
   };

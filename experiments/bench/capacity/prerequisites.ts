@@ -87,10 +87,9 @@ export function prerequisiteRemarks(
   // A claim is not deleted while a pod with a node has it, even one that has finished.
   const heldBefore = new Set(ofKind<Pod>(cluster, "Pod").filter(({ spec }) => spec?.nodeName).flatMap(namesUsedBy));
   const heldAfter = new Set([...pre, ...post].filter((each) => !isDeletedOnSuccess(each)).flatMap(namesUsedBy));
-  const busyClaims = ofKind([...pre, ...post], "PersistentVolumeClaim").filter((each) =>
-    isDeletedBeforeCreation(each) && heldBefore.has(nameOf(each)) ||
-    isDeletedOnSuccess(each) && heldAfter.has(nameOf(each))
-  );
+  const claims = ofKind([...pre, ...post], "PersistentVolumeClaim");
+  const busyClaims = claims.filter((each) => isDeletedBeforeCreation(each) && heldBefore.has(nameOf(each)));
+  const lastingClaims = claims.filter((each) => isDeletedOnSuccess(each) && heldAfter.has(nameOf(each)));
   // The output of Helm may be only a part of the release, or may go to kubectl.
   const verdict = release.isRendered ? "does not fit" : "unknown";
   return [
@@ -99,6 +98,11 @@ export function prerequisiteRemarks(
     ...remarkOn(verdict, "Helm would delete these hooks once they succeed, and the pods need them", lacking.afterHook),
     ...remarkOn(verdict, "helm upgrade would delete these, which the pods need", lacking.afterUpgrade),
     ...remarkOn(verdict, "Helm would wait to delete these hooks, which pods have mounted", busyClaims.map(nameOf)),
+    ...remarkOn(
+      "unknown",
+      "With --wait, Helm would wait to delete these, which finished hooks hold",
+      lastingClaims.map(nameOf),
+    ),
     ...unlistedRemarks(release, given, contents),
   ];
 }
@@ -111,7 +115,9 @@ function unlistedRemarks(release: Release, given: readonly KubeObject[], { objec
   const known = new Set([...objects, ...given].map(nameOf));
   const inUse = namesInUse(pods.filter(({ owner }) => names.has(ownerText(owner))));
   const unlisted = own.flatMap(namesUsedBy)
-    .filter((name) => /^(secret|configmap)\//.test(name) && inUse.has(name) && !known.has(name));
+    .filter((name) => /^(secret|configmap)\//.test(name) && inUse.has(name) && !known.has(name))
+    // Kubernetes puts this ConfigMap into every namespace.
+    .filter((name) => !name.endsWith("/kube-root-ca.crt"));
   // A chart tends to give one name to its objects. If it may create Secrets, one of its pods may have made this one.
   const chartNames = new Set(mayCreate(own, "secrets") ? [] : own.map(({ metadata }) => metadata?.name));
   const isLikely = (name: string) => chartNames.has(name.split("/").at(-1));

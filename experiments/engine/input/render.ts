@@ -104,7 +104,9 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
     if (code === 0) return stdout;
     const flags = program === "helm" ? "--values and --set give it values; for other flags" : "to give it flags";
     throw usageError(`${what}, and ${program} ${args[0]} fails: ${withoutQuotedValues(stderr.trim())}`, {
-      hint: `${flags}, pipe it in and give - as the file: ${commandText({ program, args })} | ...`,
+      hint: /requires kubeVersion/.test(stderr)
+        ? "choose a version of the chart that supports this version of Kubernetes"
+        : `${flags}, pipe it in and give - as the file: ${commandText({ program, args })} | ...`,
     });
   }
   const [first] = commands;

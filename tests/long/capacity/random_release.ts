@@ -120,6 +120,7 @@ function hookThatNeedsAnObject(draft: ReleaseDraft): void {
   // With --wait, Helm would wait for a claim of the release that only a later hook uses.
   const isHook = random.int(3) > 0 || needed.kind === "PersistentVolumeClaim" && events.startsWith("post");
   const policy = pick(random, ["before-hook-creation", "hook-succeeded"]);
+  draft.mayBeUnknown ||= isHook && needed.kind === "PersistentVolumeClaim" && policy === "hook-succeeded";
   if (isHook) draft.hooks.push(asHook(needed, events, pick(random, [-1, 0, 0, 1]), policy));
   else if (needed.kind !== "PersistentVolumeClaim") draft.others.push(needed);
   else draft.present.push(needed);
