@@ -1,5 +1,7 @@
 /** The flags with which the verbs that read manifests take them as `helm install` and `kubectl apply` do. */
 import type { Flags } from "../cluster/model/mod.ts";
+import { ValueError } from "../base/values/mod.ts";
+import { usageError } from "../cluster/system/mod.ts";
 import { parseAssignments, parseNamespace } from "../experiments/engine/input/option_values.ts";
 import { path } from "./flags.ts";
 
@@ -24,9 +26,18 @@ export const manifestFlags = {
   set: {
     value: "<key=value>",
     help: "a value for the chart, as for helm; repeatable",
-    parse: (text: string, before: readonly string[] = []) => [...before, parseAssignments(text)],
+    parse: (text: string, before: readonly string[] = []) => [...before, assignmentsOf(text)],
   },
   recursive: { short: "-R", help: "read a directory of manifests with its subdirectories" },
 } as const satisfies Flags;
 
 export const manifestFlagNames = ["namespace", "values", "set", "recursive"] as const;
+
+/** The message for a flag's ValueError quotes the argument, which may be a password here. @throws CliError */
+function assignmentsOf(text: string): string {
+  try {
+    return parseAssignments(text);
+  } catch (cause) {
+    throw cause instanceof ValueError ? usageError(`Invalid --set or --set-string: ${cause.message}`) : cause;
+  }
+}
