@@ -8,11 +8,15 @@ const platform = createDenoPlatform({ component: "envtest", logLevel: "error" })
 
 /** Starts an `etcd` and a `kube-apiserver`, real ones or stand-ins, with the files and flags that envtest gives them. */
 export class EnvtestDriver implements AsyncDisposable {
-  readonly url = `https://127.0.0.1:${pickPort()}`;
-  readonly #etcdUrl = `http://127.0.0.1:${pickPort()}`;
-  readonly #directory = Deno.makeTempDirSync({ prefix: "envtest-driver-" });
   readonly #stack = new AsyncDisposableStack();
+  readonly url = `https://127.0.0.1:${this.#pickPort()}`;
+  readonly #etcdUrl = `http://127.0.0.1:${this.#pickPort()}`;
+  readonly #directory = Deno.makeTempDirSync({ prefix: "envtest-driver-" });
   #serverCa = "";
+
+  #pickPort(): number {
+    return pickPort(undefined, { hold: (reservation) => this.#stack.use(reservation) });
+  }
 
   /** Writes the keys and certificates, and returns an administrator's client. */
   async writeKeys(): Promise<RestClient> {
@@ -40,7 +44,7 @@ export class EnvtestDriver implements AsyncDisposable {
       `--data-dir=${this.#directory}/etcd`,
       `--listen-client-urls=${this.#etcdUrl}`,
       `--advertise-client-urls=${this.#etcdUrl}`,
-      `--listen-peer-urls=http://127.0.0.1:${pickPort()}`,
+      `--listen-peer-urls=http://127.0.0.1:${this.#pickPort()}`,
     ]);
   }
 
