@@ -42,8 +42,10 @@ export class Scope {
 
   set(kind: string, object: Readonly<KubeObject>): void {
     const { managedFields: _, ...metadata } = object.metadata ?? {};
-    this.objects.set(`${kind}/${metadata.name}`, { ...object, kind, metadata });
-    this.changedAt = this.#clock.monotonic();
+    const key = `${kind}/${metadata.name}`;
+    const stored = { ...object, kind, metadata };
+    if (kind !== "Node" || !isRetaintedOnly(this.objects.get(key), stored)) this.changedAt = this.#clock.monotonic();
+    this.objects.set(key, stored);
     if (kind === "Pod" && podCondition(object as Pod, "DisruptionTarget")?.status === "True") {
       this.disrupted.getOrInsert(metadata.uid ?? "", object as Pod);
     }
@@ -124,4 +126,11 @@ export class Observer implements Disposable {
   [Symbol.dispose](): void {
     for (const informer of this.#informers.values()) informer.stop();
   }
+}
+
+/** If all nodes of a zone are excluded from disruption, Kubernetes renews their NoExecute taints in every pass. */
+function isRetaintedOnly(before: Readonly<KubeObject> | undefined, after: Readonly<KubeObject>): boolean {
+  const textOf = (node: unknown) =>
+    JSON.stringify(node, (key, value) => key === "timeAdded" || key === "resourceVersion" ? undefined : value);
+  return textOf(before) === textOf(after);
 }

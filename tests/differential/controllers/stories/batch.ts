@@ -167,10 +167,11 @@ async function playStory(cluster: Cluster, { setting, moves }: Story, namespace:
     storyNode("a", setting, {}, { "example.com/slot": "1" }),
     storyNode("b", setting, { taints: [{ key: "spare", effect: "PreferNoSchedule" }] }),
   ]);
-  // Kubernetes leaves a budget's status stale when only its pods' owner changes, and a DaemonSet's when no pod must move.
+  // Kubernetes leaves a budget's status stale when only its pods' owner changes, a DaemonSet's when no pod must move, and
+  // a Service's endpoints when only a pod's phase changes or its Node is deleted.
   const closing = {
     name: "the end",
-    steps: [{ verb: "touch", key: "(PodDisruptionBudget|DaemonSet)/*" } as const, rest()],
+    steps: [{ verb: "touch", key: "(PodDisruptionBudget|DaemonSet|Service)/*" } as const, rest()],
   };
   const refusals: string[] = [];
   for (const { name, steps } of [...moves, closing]) {
