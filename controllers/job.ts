@@ -4,10 +4,9 @@ import { jobs as info } from "../api/resources.ts";
 import { keyOf } from "../client/mod.ts";
 import { makeDecision } from "./core/action.ts";
 import { isOrphanedJobPod, reconcileJob } from "./core/job.ts";
-import { type BackoffRecord, noFailures } from "./core/job_failures.ts";
+import { type JobBackoff, noFailures } from "./core/job_failures.ts";
 import { hasTrackingFinalizer } from "./core/job_observation.ts";
 import { removeTrackingFinalizer } from "./core/job_pods.ts";
-import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { claimableChildren, onLatestState, ownerEnqueuer, watchOwned } from "./owned.ts";
@@ -18,7 +17,7 @@ const strayPrefix = "stray pod ";
 
 export function jobController(informers: Informers): Controller {
   const { jobs, pods } = informers;
-  const backoffs = new Map<string, BackoffRecord>();
+  const backoffs = new Map<string, JobBackoff>();
 
   function ownerOf(pod: Readonly<Pod>): { readonly uid: string | undefined; readonly job: Readonly<Job> | undefined } {
     const owner = controllerOf(pod.metadata);
@@ -69,17 +68,8 @@ export function jobController(informers: Informers): Controller {
         uncountedMax: limits.maxUncountedPods,
         rebase: context.rebase,
       }, context.now);
-      let isStored = true;
-      try {
-        await context.execute(decision);
-      } catch (error) {
-        // Keep the old record if the status write failed, or the retry would count the same failures twice.
-        const kind = error instanceof ActionError ? error.action.kind : "updateStatus";
-        isStored = kind !== "updateStatus";
-        throw error;
-      } finally {
-        if (isStored) backoffs.set(key, decision.backoff);
-      }
+      backoffs.set(key, decision.backoff);
+      await context.execute(decision);
     },
   };
 }

@@ -13,7 +13,7 @@ import {
   omitZeroFields,
 } from "./action.ts";
 import { claimChildren, workloadSelector } from "./claim.ts";
-import { type BackoffRecord, updateBackoffRecord } from "./job_failures.ts";
+import { type BackoffRecord, type JobBackoff, updateBackoffRecord } from "./job_failures.ts";
 import { accountForPods } from "./job_accounting.ts";
 import { formatIndexes } from "./job_indexes.ts";
 import {
@@ -37,8 +37,8 @@ export interface JobView {
   readonly job: Readonly<Job>;
   /** The namespace's pods that the Job controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
-  /** The back-off record from the last decision that was applied. */
-  readonly backoff: BackoffRecord;
+  /** The back-off record from the last decision. */
+  readonly backoff: JobBackoff;
   /** The maximum number of pods to create or delete per sync. */
   readonly burst: number;
   readonly uncountedMax: number;
@@ -46,7 +46,7 @@ export interface JobView {
 }
 
 export interface JobDecision extends Decision {
-  readonly backoff: BackoffRecord;
+  readonly backoff: JobBackoff;
 }
 
 /**
@@ -120,7 +120,8 @@ function planOf(view: JobView, seen: JobObservation, record: BackoffRecord, now:
       managed: false,
     };
   }
-  return { target, ...changes, managed: true };
+  // A Job that completes once its last pods are deleted is not reported as suspended first.
+  return { target, ...changes, managed: !hasEnoughSuccesses || job.spec?.suspend !== true };
 }
 
 function statusOf(

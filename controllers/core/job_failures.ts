@@ -1,9 +1,10 @@
 /** Applies a Job's pod failure policy and computes the back-off before a failed pod is replaced. */
 import type { Job, Pod, PodFailurePolicyRule } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
-import { type ClockJumpCorrection, isFromTheFuture, noClockJumpCorrection, parseTime } from "../../api/time.ts";
+import { type ClockJumpCorrection, noClockJumpCorrection, parseTime } from "../../api/time.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { failureCountKey, ignoredFailureCountKey } from "./job_indexes.ts";
+import { sidecarStatuses } from "./pod_ranking.ts";
 
 /** The maximum is upstream's constant, although its documentation still says six minutes. */
 const backoff = { initialMs: 10_000, maxMs: 600_000 };
@@ -15,22 +16,34 @@ export interface BackoffRecord {
   readonly lastFailureMs: number;
 }
 
-export const noFailures: BackoffRecord = { failures: 0, lastFailureMs: 0 };
+export interface JobBackoff extends BackoffRecord {
+  /**
+   * The UIDs of the finished pods that the record includes and the Job's status does not. An ignored failure never
+   * enters the status, so it looks new in every sync until its finalizer is gone.
+   */
+  readonly included: ReadonlySet<string>;
+}
 
+export const noFailures: JobBackoff = { failures: 0, lastFailureMs: 0, included: new Set() };
+
+/** Adds the finished pods that the Job's status does not list, each only once. */
 export function updateBackoffRecord(
-  record: BackoffRecord,
+  record: JobBackoff,
   succeeded: readonly Readonly<Pod>[],
   failed: readonly Readonly<Pod>[],
-): BackoffRecord {
-  if (succeeded.length === 0 && failed.length === 0) return record;
-  const lastSuccessMs = Math.max(-Infinity, ...succeeded.map(finishedAt));
-  const after = failed.map(finishedAt).filter((time) => time > lastSuccessMs);
-  const before = succeeded.length === 0 ? record : noFailures;
-  if (after.length === 0) return before;
-  const latestMs = Math.max(...after);
-  const wasSetBack = isFromTheFuture(before.lastFailureMs, latestMs);
-  const lastFailureMs = wasSetBack ? latestMs : Math.max(latestMs, before.lastFailureMs);
-  return { failures: before.failures + after.length, lastFailureMs };
+): JobBackoff {
+  const uidOf = (pod: Readonly<Pod>) => pod.metadata?.uid ?? "";
+  const newEnds = (pods: readonly Readonly<Pod>[]) =>
+    pods.filter((pod) => !record.included.has(uidOf(pod))).map(finishedAt);
+  const successes = newEnds(succeeded);
+  const lastSuccessMs = Math.max(-Infinity, ...successes);
+  const after = newEnds(failed).filter((time) => time > lastSuccessMs);
+  const before = successes.length === 0 ? record : noFailures;
+  return {
+    failures: before.failures + after.length,
+    lastFailureMs: after.length === 0 ? before.lastFailureMs : Math.max(...after),
+    included: new Set([...succeeded, ...failed].map(uidOf)),
+  };
 }
 
 /** Returns the remaining back-off in ms. It starts at 10 s and doubles per failure. @param now ms since the epoch */
@@ -43,9 +56,10 @@ export function remainingBackoffMs(
   return Math.max(0, rebase(lastFailureMs) + backoffMs(backoff, failures - 1) - now);
 }
 
-/** Returns the epoch ms at which the pod's last container ended, or else at which it became unready or was deleted. */
+/** Returns the epoch ms at which the pod's last container or sidecar ended, or else it became unready or was deleted. */
 export function finishedAt(pod: Readonly<Pod>): number {
-  const ends = (pod.status?.containerStatuses ?? []).map((each) => each.state?.terminated?.finishedAt);
+  const statuses = [...pod.status?.containerStatuses ?? [], ...sidecarStatuses(pod)];
+  const ends = statuses.map((each) => each.state?.terminated?.finishedAt);
   const times = ends.map((text) => parseTime(text ?? "")).filter((time) => time !== undefined);
   if (ends.length > 0 && times.length === ends.length) return Math.max(...times);
   const ready = podCondition(pod, "Ready");

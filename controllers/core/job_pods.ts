@@ -24,7 +24,7 @@ import {
   type JobObservation,
   trackingFinalizer,
 } from "./job_observation.ts";
-import { podsToDelete } from "./pod_ranking.ts";
+import { jobPodsToDelete } from "./pod_ranking.ts";
 import { createPodsAction, deletePodsAction, podFromTemplate } from "./replica_pods.ts";
 import { type ClockJumpCorrection } from "../../api/time.ts";
 
@@ -42,7 +42,7 @@ export function managePods(
   { burst, now, rebase }: { readonly burst: number; readonly now: number; readonly rebase: ClockJumpCorrection },
 ): PodChanges {
   const desiredCount = job.spec?.suspend === true ? 0 : desiredActive(job, seen);
-  const surplus = removable(seen, desiredCount, now).slice(0, burst);
+  const surplus = removable(seen, desiredCount).slice(0, burst);
   if (surplus.length > 0) return { actions: deleteSurplusPods(job, surplus) };
   if (job.spec?.suspend === true) return { actions: [] };
   const waiting = replacesOnlyFailed(job) ? seen.terminating.length : 0;
@@ -57,27 +57,27 @@ export function managePods(
   return createIndexed(job, seen, seen.indexes, { count: Math.min(missing, burst), now, rebase });
 }
 
-function desiredActive({ spec }: Readonly<Job>, { active, succeeded, indexes }: JobObservation): number {
+function desiredActive({ spec }: Readonly<Job>, { active, succeeded }: JobObservation): number {
   const parallelism = spec?.parallelism ?? 1;
   // Without `completions`, one success means that the work is done, so only let the running pods finish.
-  if (spec?.completions === undefined) return succeeded > 0 ? Math.min(active.length, parallelism) : parallelism;
-  return Math.max(0, Math.min(spec.completions - succeeded - (indexes?.failed.size ?? 0), parallelism));
+  if (spec?.completions === undefined) return succeeded > 0 ? active.length : parallelism;
+  return Math.max(0, Math.min(spec.completions - succeeded, parallelism));
 }
 
 /** Picks the pods to delete: first those with an invalid or duplicate index, then those with the least progress. */
-function removable(seen: JobObservation, wanted: number, now: number): Readonly<Pod>[] {
+function removable(seen: JobObservation, wanted: number): Readonly<Pod>[] {
   const { active, indexes } = seen;
   const atLeast = Math.max(0, active.length - wanted);
-  if (indexes === null) return podsToDelete(active, atLeast, new Map(), now);
+  if (indexes === null) return jobPodsToDelete(active, atLeast);
   const removed: Readonly<Pod>[] = [];
   const remaining: Readonly<Pod>[] = [];
   for (const group of Map.groupBy(active, completionIndexOf).values()) {
     const valid = group[0] !== undefined && hasValidIndex(group[0], indexes);
-    const surplus = podsToDelete(group, valid ? group.length - 1 : group.length, new Map(), now);
+    const surplus = jobPodsToDelete(group, valid ? group.length - 1 : group.length);
     removed.push(...surplus);
     remaining.push(...group.filter((pod) => !surplus.includes(pod)));
   }
-  return [...removed, ...podsToDelete(remaining, atLeast - removed.length, new Map(), now)];
+  return [...removed, ...jobPodsToDelete(remaining, atLeast - removed.length)];
 }
 
 function createIndexed(
@@ -90,18 +90,23 @@ function createIndexed(
     new Set(pods.map(completionIndexOf).filter((index) => index !== undefined));
   const taken = [indexes.succeeded, indexes.failed, indexesOf(seen.active)];
   if (replacesOnlyFailed(job)) taken.push(indexesOf(seen.terminating));
-  const waits = new Map<number, number>();
-  for (const [index, pod] of indexes.delayed) {
-    const { counted, ignored } = priorIndexFailures(pod);
-    const left = remainingBackoffMs({ failures: counted + ignored + 1, lastFailureMs: finishedAt(pod) }, now, rebase);
-    if (left > 0) waits.set(index, left);
-  }
-  const delayedIndexes = new Set(waits.keys());
   const name = job.metadata?.name ?? "";
-  const pods = firstPendingIndexes([...taken, delayedIndexes], count, indexes.completions)
-    .map((index) => withCompletionIndex(podOf(job), name, index, failureCounts(job, indexes.delayed.get(index))));
+  const pods: Pod[] = [];
+  const waits: number[] = [];
+  // An index that backs off keeps its place, so no later index starts instead of it.
+  for (const index of firstPendingIndexes(taken, count, indexes.completions)) {
+    const last = indexes.delayed.get(index);
+    const waitMs = last === undefined ? 0 : remainingBackoffMs(indexBackoff(last), now, rebase);
+    if (waitMs > 0) waits.push(waitMs);
+    else pods.push(withCompletionIndex(podOf(job), name, index, failureCounts(job, last)));
+  }
   const changes = create(job, pods);
-  return waits.size === 0 ? changes : { ...changes, waitMs: Math.min(...waits.values()) };
+  return waits.length === 0 ? changes : { ...changes, waitMs: Math.min(...waits) };
+}
+
+function indexBackoff(lastFailed: Readonly<Pod>): BackoffRecord {
+  const { counted, ignored } = priorIndexFailures(lastFailed);
+  return { failures: counted + ignored + 1, lastFailureMs: finishedAt(lastFailed) };
 }
 
 /** Returns the annotations that carry an index's failure counts over to its next pod. */

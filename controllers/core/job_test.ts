@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import type { JobSpec } from "../../api/gen/types.ts";
+import { formatTime } from "../../api/time.ts";
 import { prng } from "../../base/prng.ts";
 import { isOrphanedJobPod } from "./job.ts";
-import { remainingBackoffMs } from "./job_failures.ts";
+import { finishedAt, remainingBackoffMs } from "./job_failures.ts";
 import { firstPendingIndexes, formatIndexes, parseIndexes } from "./job_indexes.ts";
 import { JobSimulator } from "./job_testing.ts";
 import { expireJob } from "./ttl_after_finished.ts";
@@ -370,4 +371,68 @@ Deno.test("reconcileJob() clears the start time of a Job that is suspended", () 
   world.edit((spec) => spec.suspend = true);
   world.rest();
   assert.deepEqual([world.conditions(), world.job.status?.startTime], [["Suspended=True JobSuspended"], undefined]);
+});
+
+Deno.test("reconcileJob() backs off once for an ignored failure, however often it sees the pod", () => {
+  const rules = [{ action: "Ignore", onExitCodes: { operator: "In", values: [1] } }];
+  const world = new JobSimulator({ podFailurePolicy: { rules } });
+  world.rest();
+  world.finish(only(world.running), "Failed");
+  for (let sync = 0; sync < 3; sync++) world.backoff = world.decide().backoff;
+  world.rest();
+  assert.equal(world.decide().requeueAfterMs, 10_000);
+});
+
+Deno.test("reconcileJob() starts no later index in the place of one that backs off", () => {
+  const world = new JobSimulator({ completionMode: "Indexed", completions: 3, backoffLimitPerIndex: 1 });
+  world.rest();
+  world.finish(only(world.running), "Failed");
+  world.rest();
+  assert.equal(world.running.length, 0);
+  world.now += 10_000;
+  world.rest();
+  assert.equal(only(world.running).spec?.hostname, "work-0");
+});
+
+Deno.test("reconcileJob() lets a work queue's pods finish after a success, and completes it if it is suspended", () => {
+  const world = new JobSimulator({ parallelism: 3 });
+  world.rest();
+  world.finish(only(world.running.slice(0, 1)), "Succeeded");
+  world.edit((spec) => spec.parallelism = 1);
+  world.rest();
+  assert.equal(world.running.length, 2);
+  world.edit((spec) => spec.suspend = true);
+  world.rest();
+  assert.deepEqual(world.job.status?.conditions?.map(({ type }) => type), ["SuccessCriteriaMet", "Complete"]);
+});
+
+Deno.test("finishedAt() is the end of a pod's last sidecar, and not that of an init container", () => {
+  const ended = (name: string, seconds: number) => {
+    const state = { terminated: { exitCode: 1, finishedAt: formatTime(seconds * 1_000) } };
+    return { name, image: "i", imageID: "", ready: false, restartCount: 0, state };
+  };
+  const spec = { containers: [], initContainers: [{ name: "init" }, { name: "sidecar", restartPolicy: "Always" }] };
+  const status = { containerStatuses: [ended("c", 1)], initContainerStatuses: [ended("init", 9), ended("sidecar", 5)] };
+  assert.equal(finishedAt({ spec, status }), 5_000);
+});
+
+Deno.test("reconcileJob() backs off by the failures since the last success, whichever of its writes fail (random walks)", () => {
+  for (let seed = 1; seed <= 40; seed++) {
+    const random = prng(seed);
+    const rules = [{ action: "Ignore", onExitCodes: { operator: "In", values: [42] } }];
+    const completionMode = random.int(2) === 0 ? "Indexed" : "NonIndexed";
+    const spec = { completions: 99, parallelism: 6, backoffLimit: 99, completionMode, podFailurePolicy: { rules } };
+    const world = new JobSimulator(spec);
+    world.rest();
+    let failures = 0;
+    for (const pod of world.running) {
+      world.now += 1_000;
+      const exitCode = [0, 1, 42][random.int(3)];
+      world.finish(pod, exitCode === 0 ? "Succeeded" : "Failed", exitCode);
+      failures = exitCode === 0 ? 0 : failures + 1;
+      // Unlike a crash, a failed write leaves the controller its record.
+      for (let syncs = 1 + random.int(3); syncs > 0; syncs--) world.backoff = world.sync(random.int(3)).backoff;
+      assert.equal(world.backoff.failures, failures, `seed ${seed}`);
+    }
+  }
 });
