@@ -35,7 +35,7 @@ export interface DaemonPodPlan extends DaemonPodChanges {
 
 /**
  * Creates pods on eligible nodes that have none, and deletes misplaced, finished and duplicate pods. A terminating pod
- * blocks its replacement until it is gone.
+ * blocks its replacement until it is gone, unless the DaemonSet may surge.
  */
 export function planDaemonPods(state: DaemonState, failed: ReadonlyMap<string, FailedPodBackoff>): DaemonPodPlan {
   const { verdicts, podsByNode } = state;
@@ -71,6 +71,11 @@ export function planDaemonPods(state: DaemonState, failed: ReadonlyMap<string, F
       }
     }
     found.remove.push(...surplus(state, running));
+    // Upstream surges during a back-off too, and so creates pods without end on a node that rejects them.
+    const isBackingOff = waitMs > 0 && nonTerminating.some(({ status }) => status?.phase === "Failed");
+    if (running.length === 0 && verdict === "run" && !isBackingOff && allowsSurge(state.daemonSet)) {
+      found.createOn.push(name);
+    }
   }
   // Delete unscheduled pods whose node is gone. The scheduler cannot bind them, and nothing else removes them.
   for (const [name, pods] of podsByNode) {

@@ -86,8 +86,8 @@ function replace(state: DaemonState, maxUnavailable: number): DaemonPodChanges {
 
 /**
  * Creates new pods next to old ones on at most `maxSurge` nodes, and deletes each old pod once the new one is
- * available. A node whose old pod is unavailable is exempt from the limit. An old pod on a node that is no longer
- * eligible is kept until the desired number of pods is available without it.
+ * available. A node whose old pod is unavailable is exempt from the limit. An available old pod on a node that is no
+ * longer eligible is kept until the desired number of pods is available without it.
  */
 function surge(state: DaemonState, maxSurge: number, desired: number): DaemonPodChanges {
   let surging = 0;
@@ -107,14 +107,10 @@ function surge(state: DaemonState, maxSurge: number, desired: number): DaemonPod
     if (old === undefined ? newAvailable : oldAvailable) available++;
     if (old === undefined) continue;
     if (now === undefined) {
-      if (state.verdicts.get(name) !== "run") misplaced.push(old);
+      if (state.verdicts.get(name) !== "run") (oldAvailable ? misplaced : remove).push(old);
       else (oldAvailable ? candidates : nodesWithUnavailablePod).push(name);
-    } else if (!oldAvailable) {
-      remove.push(old);
-    } else {
-      surging++;
-      if (newAvailable) remove.push(old);
-    }
+    } else if (newAvailable) remove.push(old);
+    else surging++;
   }
   const spare = Math.max(0, available - desired);
   const budget = Math.max(0, maxSurge - surging);

@@ -353,3 +353,21 @@ Deno.test("reconcileDaemonSet() creates and deletes at most the burst limit of p
   }, 0);
   assert.deepEqual(actions.map((each) => each.kind === "createMany" ? each.objects.length : 0), [0, 0, 4]);
 });
+
+Deno.test("a DaemonSet that may surge replaces a terminating pod at once, but a failed one only after its back-off", () => {
+  const updateStrategy = { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+  const world = new DaemonSetSimulator(daemonSet({ updateStrategy }), [node("n1")]);
+  world.settle();
+  const pod = podOf(world, "n1");
+  const deletionTimestamp = formatTime(world.now);
+  world.pods.set(pod.metadata?.name ?? "", { ...pod, metadata: { ...pod.metadata, deletionTimestamp } });
+  world.reconcile();
+  assert.deepEqual(world.show(), ["n1: (v1)", "n1: v1"]);
+  world.settle();
+  for (let failure = 0; failure < 2; failure++) {
+    world.set(podOf(world, "n1"), "Failed");
+    world.reconcile();
+    for (const each of [...world.pods.values()]) world.advance(each);
+  }
+  assert.deepEqual([...world.pods.values()].map(({ status }) => status?.phase), ["Failed"]);
+});
