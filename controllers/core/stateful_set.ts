@@ -4,6 +4,7 @@ import type {
   PersistentVolumeClaim,
   Pod,
   StatefulSet,
+  StatefulSetSpec,
   StatefulSetStatus,
 } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady } from "../../api/pods.ts";
@@ -63,12 +64,15 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
     view.revisionNamed,
   );
   const members = claimed.owned.map((pod) => [ordinalOf(statefulSet, pod) ?? -1, pod] as const);
+  const { features = defaultFeatures } = view;
+  const current = revisions.owned.find((each) => each.metadata?.name === status?.currentRevision) ?? history.current;
   const state: StatefulState = {
-    features: view.features ?? defaultFeatures,
+    features,
     set: statefulSet,
     pods: new Map(members.sort(([a], [b]) => a - b)),
-    current: revisions.owned.find((each) => each.metadata?.name === status?.currentRevision) ?? history.current,
+    current,
     update: history.current,
+    partition: partitionOf(spec, countOfRevision(claimed.owned, current.metadata?.name), features),
     claimNamed: view.claimNamed,
     burst: view.burst,
     now,
@@ -83,6 +87,20 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
     ...withoutOldHistory(state, history),
   ];
   return makeDecision(actions, msUntilNextAvailable(claimed.owned, spec.minReadySeconds ?? 0, now));
+}
+
+/**
+ * `type: RollingUpdate` without `rollingUpdate` has no partition, and the number of current pods stands in for it
+ * (newVersionedStatefulSetPod). A parallel update with a budget would delete each such pod again before it is ready.
+ */
+function partitionOf(spec: Readonly<StatefulSetSpec>, currentReplicas: number, features: Features): number {
+  const { type, rollingUpdate } = spec.updateStrategy ?? {};
+  if (type !== "RollingUpdate" || rollingUpdate !== undefined) return rollingUpdate?.partition ?? 0;
+  return spec.podManagementPolicy === "Parallel" && features.has("MaxUnavailableStatefulSet") ? 0 : currentReplicas;
+}
+
+function countOfRevision(pods: readonly Readonly<Pod>[], name: string | undefined): number {
+  return pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && revisionOf(pod) === name).length;
 }
 
 function ordinalOf(set: Readonly<StatefulSet>, pod: Readonly<Pod>): number | undefined {
@@ -109,13 +127,11 @@ function statusOf(state: StatefulState, collisionCount: number | undefined): Sta
   const current = state.current.metadata?.name ?? "";
   const update = state.update.metadata?.name ?? "";
   const ready = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
-  const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
-  const ofRevision = (name: string) => nonTerminating.filter((pod) => revisionOf(pod) === name).length;
   const counts = {
     replicas: pods.length,
     readyReplicas: ready.length,
     availableReplicas: ready.filter((pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now)).length,
-    updatedReplicas: ofRevision(update),
+    updatedReplicas: countOfRevision(pods, update),
   };
   const canComplete = set.spec?.updateStrategy?.type === "RollingUpdate" ||
     state.features.has("onDeleteUpdatesComplete");
@@ -124,7 +140,7 @@ function statusOf(state: StatefulState, collisionCount: number | undefined): Sta
   const status: StatefulSetStatus = {
     ...set.status,
     ...counts,
-    currentReplicas: isComplete ? counts.updatedReplicas : ofRevision(current),
+    currentReplicas: isComplete ? counts.updatedReplicas : countOfRevision(pods, current),
     currentRevision: isComplete ? update : current,
     updateRevision: update,
     observedGeneration: set.metadata?.generation ?? 0,

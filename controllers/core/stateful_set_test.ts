@@ -396,3 +396,37 @@ Deno.test("reconcileStatefulSet() gives its pods a generateName beside their nam
   ok(creation?.kind === "create");
   deepEqual([creation.object.metadata?.name, creation.object.metadata?.generateName], ["web-0", "web-"]);
 });
+
+Deno.test("a Parallel StatefulSet takes a terminating pod's claim back when it grows again or its policy changes", () => {
+  const world = new StatefulSetSimulator(statefulSet({
+    podManagementPolicy: "Parallel",
+    volumeClaimTemplates: [data],
+    persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" },
+  }));
+  world.settle();
+  const history = [
+    () => world.edit((spec) => spec.replicas = 2),
+    () => world.edit((spec) => spec.replicas = 3),
+    () => world.edit((spec) => spec.persistentVolumeClaimRetentionPolicy = {}),
+  ].map((change) => {
+    change();
+    world.reconcile();
+    return owners(world, "data-web-2");
+  });
+  deepEqual(history, [["Pod/web-2"], ["StatefulSet/web"], []]);
+});
+
+Deno.test("a StatefulSet without `rollingUpdate` recreates a pod that its update has not reached from the old template", () => {
+  const world = new StatefulSetSimulator(statefulSet({ updateStrategy: { type: "RollingUpdate" } }));
+  world.settle();
+  world.broken.add("v2");
+  world.setImage("v2");
+  world.settle();
+  world.delete("web-0");
+  world.settle();
+  deepEqual(world.show(), ["web-0: v1", "web-1: v1", "web-2: v2?"]);
+  world.broken.clear();
+  world.setPhase("web-2", "Running");
+  world.settle();
+  deepEqual(world.show(), ["web-0: v2", "web-1: v2", "web-2: v2"]);
+});

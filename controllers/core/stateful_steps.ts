@@ -26,6 +26,8 @@ export interface StatefulState {
   /** `current` is the revision for pods below the partition, and `update` for the others. */
   readonly current: Readonly<ControllerRevision>;
   readonly update: Readonly<ControllerRevision>;
+  /** So many of the lowest ordinals are created from `current`. */
+  readonly partition: number;
   readonly claimNamed: (name: string) => Readonly<PersistentVolumeClaim> | undefined;
   readonly burst: number;
   /** The current time in ms since the epoch. */
@@ -177,9 +179,9 @@ function creation(state: StatefulState, ordinal: number): Action[] {
 }
 
 /** Builds a pod. Below the partition it is recreated from the current revision, not the update revision. */
-function newPod({ set, current, update }: StatefulState, ordinal: number): Pod {
-  const partition = set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0;
-  const revision = ordinal < firstOrdinal(set) + partition ? current : update;
+function newPod(state: StatefulState, ordinal: number): Pod {
+  const { set, current, update } = state;
+  const revision = ordinal < firstOrdinal(set) + state.partition ? current : update;
   const template = templateOf(revision) ?? set.spec?.template ?? {};
   return statefulPod(set, ordinal, template, revision.metadata?.name ?? "");
 }
@@ -189,8 +191,8 @@ function deletion(state: StatefulState, doomed: readonly Readonly<Pod>[]): Actio
   return objects.length === 0 ? [] : [{ kind: "delete", info: pods, objects, ...podEvents(state, "Delete") }];
 }
 
+/** A terminating pod is repaired too: if the set has grown again, its claims must no longer be deleted with it. */
 function repairPod(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action[] {
-  if (isBeingDeleted(pod)) return [];
   const patch = missingIdentityPatch(state.set, ordinal, pod);
   const claims = syncClaims(state, ordinal, pod, isPending(pod) || patch?.["spec"] !== undefined);
   if (patch === undefined) {
