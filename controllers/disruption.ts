@@ -1,11 +1,4 @@
-import type {
-  Deployment,
-  Pod,
-  PodDisruptionBudget,
-  ReplicaSet,
-  ReplicationController,
-  StatefulSet,
-} from "../api/gen/types.ts";
+import type { Pod, PodDisruptionBudget } from "../api/gen/types.ts";
 import { matchesLabelSelector } from "../api/labels.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { type ControllerScale, needsControllerScales, reconcileBudget } from "./core/disruption.ts";
@@ -16,11 +9,12 @@ import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Controller } from "./runner.ts";
 
-type Replicated = Deployment | ReplicaSet | ReplicationController | StatefulSet;
-
-/** Maintains the status of PodDisruptionBudgets, which the eviction API checks. */
+/**
+ * Maintains the status of PodDisruptionBudgets, which the eviction API checks. As upstream, it does not watch the pods'
+ * owners, so a new replica count takes effect when a pod or the budget next changes.
+ */
 export function disruptionController(informers: Informers, client: RestClient): Controller {
-  const { deployments, podDisruptionBudgets, pods, replicaSets, replicationControllers, statefulSets } = informers;
+  const { podDisruptionBudgets, pods } = informers;
 
   function podsOf(budget: Readonly<PodDisruptionBudget>): Readonly<Pod>[] {
     return pods.byIndex(index.namespace, budget.metadata?.namespace ?? "").filter((pod) => isSelected(budget, pod));
@@ -29,10 +23,8 @@ export function disruptionController(informers: Informers, client: RestClient): 
   return controllerFor(podDisruptionBudgets, {
     name: "disruption",
     subscribe(enqueue) {
-      const inNamespace = (namespace: string | undefined) =>
-        podDisruptionBudgets.byIndex(index.namespace, namespace ?? "");
       const enqueueForPod = (pod: Readonly<Pod>) => {
-        for (const budget of inNamespace(pod.metadata?.namespace)) {
+        for (const budget of podDisruptionBudgets.byIndex(index.namespace, pod.metadata?.namespace ?? "")) {
           if (isSelected(budget, pod)) enqueue(keyOf(budget), limits.batchDelayMs);
         }
       };
@@ -44,14 +36,6 @@ export function disruptionController(informers: Informers, client: RestClient): 
         },
         deleted: enqueueForPod,
       });
-      const rescaled = (old: Readonly<Replicated>, set: Readonly<Replicated>) => {
-        if (old.spec?.replicas === set.spec?.replicas) return;
-        for (const budget of inNamespace(set.metadata?.namespace)) enqueue(keyOf(budget), limits.batchDelayMs);
-      };
-      deployments.subscribe({ updated: rescaled });
-      replicaSets.subscribe({ updated: rescaled });
-      replicationControllers.subscribe({ updated: rescaled });
-      statefulSets.subscribe({ updated: rescaled });
     },
     async reconcile(budget, context) {
       const namespace = budget.metadata?.namespace ?? "";
