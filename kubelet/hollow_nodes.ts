@@ -14,13 +14,13 @@ import {
   type KubeletConfig,
   type KubeletDeps,
   type KubeletTimers,
-  podHandlers,
   statusTimersOf,
   timingsOf,
 } from "./kubelet.ts";
 import * as limits from "./limits.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
+import { admitAtStart, followPods, podHandlers } from "./pod_handlers.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import { createKubeletHandler } from "./server/server.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
@@ -188,12 +188,12 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       updated: (_, node) => agents.get(node.metadata?.name ?? "")?.nodeChanged(node),
       deleted: (node) => agents.get(node.metadata?.name ?? "")?.nodeDeleted(),
     });
-    const handlers = podHandlers((pod) => agents.get(pod.spec?.nodeName ?? ""));
-    podInformer.subscribe(handlers);
+    const agentOf = (pod: Readonly<PodObject>) => agents.get(pod.spec?.nodeName ?? "");
     closers.push(() => nodeInformer.stop(), () => podInformer.stop());
     nodeInformer.start();
-    podInformer.start();
-    await Promise.all([nodeInformer.synced, podInformer.synced]);
+    await Promise.all([nodeInformer.synced, followPods(podInformer, agentOf)]);
+    /** The nodes that have lost power since they were last heard of. Only their kubelets really start again. */
+    const rebooting = new Set<string>();
 
     /** A node that was silent has missed events, so it gets a new agent, which starts from the informers' state. */
     async function revive(node: SimulatedNode, own: readonly Readonly<PodObject>[]): Promise<void> {
@@ -202,7 +202,8 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
       agent.start();
       const object = nodeInformer.get(node.name);
       if (object !== undefined) agent.nodeChanged(object);
-      own.forEach(handlers.added);
+      if (rebooting.delete(node.name)) admitAtStart(own, agentOf);
+      own.forEach(podHandlers(agentOf).added);
       await agent.removeLeftovers();
     }
     const unfollow = deps.simulatedFaults?.follow(({ silentNodes, nodesWithoutPower, killedPods }) => {
@@ -210,7 +211,10 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
         agents.get(name)?.stop();
         agents.delete(name);
       }
-      for (const name of nodesWithoutPower) simulated.get(name)?.runtime.losePower();
+      for (const name of nodesWithoutPower) {
+        simulated.get(name)?.runtime.losePower();
+        rebooting.add(name);
+      }
       for (const uid of killedPods) for (const { runtime } of simulated.values()) runtime.killContainers(uid);
       const returning = [...simulated.values()].filter(({ name }) => !agents.has(name) && !silentNodes.has(name));
       const byNode = Map.groupBy(returning.length === 0 ? [] : podInformer.list(), (pod) => pod.spec?.nodeName);

@@ -1,7 +1,6 @@
 import { alignedDelayMs } from "../base/aligned_delay.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { Node, Pod, Service, Taint } from "../api/gen/types.ts";
-import { isMirrorPod } from "../api/pods.ts";
 import { nodes, pods, services } from "../api/resources.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
@@ -11,7 +10,6 @@ import type { NodeDescription } from "./core/node.ts";
 import type { NodeMount } from "./core/node_mounts.ts";
 import { hasSizeLimit, type NodeSize, quantitiesOf, sizedNodeSignals, sizedNodeUsage } from "./core/node_size.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
-import { podParseError } from "./core/readable.ts";
 import type { LifecycleTimings } from "./core/types.ts";
 import { type ConnectCsi, openCsi } from "./volumes/csi/mod.ts";
 import type { EvictionConfig } from "./eviction/eviction_manager.ts";
@@ -25,6 +23,7 @@ import type { ShutdownRequests } from "./node_shutdown.ts";
 import { NodeAgent, type PodObject } from "./node_agent.ts";
 import type { NodeStatusTimers } from "./node_status_manager.ts";
 import { createPodFiles } from "./pod_files.ts";
+import { followPods } from "./pod_handlers.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import { measuredRuntime } from "./runtime/measured.ts";
 import { openRuntime, type RuntimeConfig, type RuntimeDeps } from "./runtime/open.ts";
@@ -302,8 +301,8 @@ class Kubelet {
     if (runtime.reachable) serviceInformer.start();
     this.#watchNode(agent);
     if (runtime.reachable) await serviceInformer.synced;
-    const informer = this.#watchPods(agent);
-    await informer.synced;
+    const fieldSelector = `spec.nodeName=${this.#config.nodeName}`;
+    await followPods(this.#informer<PodObject>(pods, { fieldSelector }), () => this.#stopped ? undefined : agent);
     if (this.#stopped) return;
     this.#followShutdownRequests(agent);
     await agent.removeLeftovers();
@@ -425,14 +424,6 @@ class Kubelet {
     informer.start();
   }
 
-  #watchPods(agent: NodeAgent): Informer<PodObject> {
-    const fieldSelector = `spec.nodeName=${this.#config.nodeName}`;
-    const informer = this.#informer<Pod & KubeObject>(pods, { fieldSelector });
-    informer.subscribe(podHandlers(() => agent));
-    informer.start();
-    return informer;
-  }
-
   /** Runs `work` periodically until the kubelet stops. Runs never overlap. */
   #every(periodMs: number, work: () => Promise<void>): void {
     let timer: Timer | null = null;
@@ -449,29 +440,4 @@ class Kubelet {
     next();
     this.#closers.push(() => timer?.cancel());
   }
-}
-
-/** Returns informer handlers that route pods to their node's agent. A UID change is treated as delete plus add. */
-export function podHandlers(agentOf: (pod: Readonly<PodObject>) => NodeAgent | undefined) {
-  function changed(pod: Readonly<PodObject>): void {
-    const agent = agentOf(pod);
-    if (agent === undefined) return;
-    if (agent.runtime instanceof HollowRuntime && !isMirrorPod(pod) && podParseError(pod) === null) {
-      agent.runtime.restore(pod);
-    }
-    agent.podChanged(pod);
-  }
-  return {
-    added: changed,
-    updated(old: Readonly<PodObject>, pod: Readonly<PodObject>): void {
-      // A restore can undo a bind, and the pod may then go to another of the nodes that share this informer.
-      const hasMoved = old.spec?.nodeName !== pod.spec?.nodeName;
-      if (hasMoved || old.metadata?.uid !== pod.metadata?.uid) agentOf(old)?.podDeleted(old);
-      changed(pod);
-    },
-    deleted: (pod: Readonly<PodObject>) => agentOf(pod)?.podDeleted(pod),
-    relisted(pod: Readonly<PodObject>, listVersion: string): void {
-      if (agentOf(pod)?.podRelisted(pod, listVersion) === false) changed(pod);
-    },
-  };
 }

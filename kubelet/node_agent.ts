@@ -26,7 +26,7 @@ import type { NodeContext } from "./node_context.ts";
 import { NodeEvents } from "./node_events.ts";
 import { NodeShutdown } from "./node_shutdown.ts";
 import { NodeStatusManager, type NodeStatusTimers } from "./node_status_manager.ts";
-import { admitPod } from "./pod_admission.ts";
+import { admitPod, isNewPod } from "./pod_admission.ts";
 import type { PodFiles } from "./pod_files.ts";
 import { PodWorker } from "./pod_worker.ts";
 import type { Observations } from "./core/eviction/thresholds.ts";
@@ -242,10 +242,11 @@ export class NodeAgent {
     this.#statusManager.nodeDeleted();
   }
 
-  podChanged(pod: Readonly<PodObject>): void {
+  /** @param isAtStart whether the kubelet has found the pod at its start, and so admits it even if it runs */
+  podChanged(pod: Readonly<PodObject>, isAtStart = false): void {
     if (isMirrorPod(pod)) return this.#static.mirrorChanged(pod);
     const known = this.#workers.get(pod.metadata?.uid ?? "");
-    if (known === undefined) this.#run(pod);
+    if (known === undefined) this.#run(pod, isAtStart);
     else if (known.isDeleted) this.#returnedPods.set(known.uid, pod);
     else known.update(pod);
   }
@@ -270,14 +271,14 @@ export class NodeAgent {
     this.#events.event(referenceTo(nodes, this.#statusManager.node), "Warning", reason, message);
   }
 
-  #run(pod: Readonly<PodObject>): PodWorker {
+  #run(pod: Readonly<PodObject>, isAtStart = false): PodWorker {
     const worker = new PodWorker(this.#context, pod, (done) => {
       this.#workers.delete(done);
       this.#static.ended(done);
       const returned = this.#returnedPods.get(done);
       if (this.#returnedPods.delete(done) && returned !== undefined) this.#run(returned);
     });
-    const rejection = this.#isNew(pod) ? this.#checkAdmission(pod) : null;
+    const rejection = isNewPod(pod) || isAtStart ? this.#checkAdmission(worker) : null;
     this.#workers.set(worker.uid, worker);
     const parseError = podParseError(pod);
     if (rejection !== null) worker.reject(rejection.reason, rejection.message);
@@ -347,17 +348,21 @@ export class NodeAgent {
     this.#events.event(referenceTo(pods, pod), type, reason, message);
   }
 
-  #checkAdmission(pod: Readonly<PodObject>): Rejection | null {
+  #checkAdmission(worker: PodWorker): Rejection | null {
+    const { pod } = worker;
+    if (isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined) return null;
+    const isNew = isNewPod(pod);
     const unexpected = (why: unknown) => ({
       reason: "UnexpectedAdmissionError",
       message: `cannot read the pod: ${why}`,
     });
-    if (this.shutdown.rejection !== null && !isStaticPod(pod)) return this.shutdown.rejection;
-    if (podParseError(pod) !== null) return unexpected(podParseError(pod));
+    if (isNew && this.shutdown.rejection !== null && !isStaticPod(pod)) return this.shutdown.rejection;
+    if (podParseError(pod) !== null) return isNew ? unexpected(podParseError(pod)) : null;
     try {
-      return admitPod(pod, {
+      return admitPod(worker.admitted ?? pod, {
         node: this.#statusManager.node,
-        pressures: this.#eviction?.pressures ?? [],
+        // Whether upstream's kubelet has seen a pressure when it admits its running pods is a race.
+        pressures: isNew ? this.#eviction?.pressures ?? [] : [],
         others: this.#admitted(),
         evict: (victim, failure) => this.#workers.get(victim.metadata?.uid ?? "")?.preempt(failure),
       });
@@ -416,12 +421,6 @@ export class NodeAgent {
 
   findPod(namespace: string, name: string): Readonly<PodObject> | undefined {
     return this.pods().find((pod) => pod.metadata?.namespace === namespace && pod.metadata.name === name);
-  }
-
-  /** Returns whether the pod has not been started yet. Only such pods go through admission. */
-  #isNew(pod: Readonly<PodObject>): boolean {
-    return (pod.status?.phase ?? "Pending") === "Pending" && pod.status?.podIP === undefined &&
-      pod.metadata?.deletionTimestamp === undefined;
   }
 
   /** Yields the images that pods need, also for containers that have not started yet and for image volumes. */

@@ -59,3 +59,33 @@ Deno.test("an evicted pod's containers are removed but its status is kept; other
     equal((await runtime.listContainers(reason)).length, reason === "Evicted" ? 0 : 2, reason);
   }
 });
+
+Deno.test("a restarted kubelet admits running pods by their granted resources, and fails one that its node no longer fits", async () => {
+  using node = new TestNode();
+  const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });
+  node.put(podOf("grown", requesting("2")));
+  node.put(podOf("steady", requesting("2")));
+  node.put(podOf("picky", { nodeSelector: { "kubernetes.io/hostname": "node" } }));
+  await node.pass(1_000);
+  deepEqual(await node.running("picky"), ["c"]);
+  node.nodeObject = { ...node.agent.node, metadata: { name: "node", labels: {} } };
+  const { status } = node.pods.get("grown") ?? {};
+  node.restartKubelet(() => node.pods.set("grown", podOf("grown", requesting("3"), { status })));
+  await node.pass(5_000);
+  const outcomes = [...node.pods.values()].map(({ status }) => status?.reason ?? status?.phase);
+  deepEqual(outcomes, ["Running", "Running", "NodeAffinity"]);
+  deepEqual(await node.running("picky"), []);
+});
+
+Deno.test("a pod whose deadline passes before it has a container reports that as lost, and a rejected pod reports none", async () => {
+  using node = new TestNode();
+  node.runtime.createContainer = () => Promise.reject(new Error("no room"));
+  node.put(podOf("late", { activeDeadlineSeconds: 5 }));
+  node.put(podOf("rejected", { nodeSelector: { disk: "ssd" } }));
+  await node.pass(20_000);
+  const reported = [...node.pods.values()].map(({ status }) => [
+    status?.reason,
+    status?.containerStatuses?.map(({ state }) => state?.terminated?.reason),
+  ]);
+  deepEqual(reported, [["DeadlineExceeded", ["ContainerStatusUnknown"]], ["NodeAffinity", undefined]]);
+});

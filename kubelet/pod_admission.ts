@@ -1,4 +1,5 @@
 import type { Node, Pod } from "../api/gen/types.ts";
+import { compareStrings } from "../api/go_text.ts";
 import { isCriticalPod } from "../api/pods.ts";
 import { admit, admitWithoutResources, type Rejection } from "./core/admission.ts";
 import { pressureRejection } from "./core/eviction/messages.ts";
@@ -36,4 +37,15 @@ export function admitPod<T extends Readonly<Pod>>(
   if (victims === null) return preemptionFailure(pod, others, node);
   for (const victim of victims) evict(victim, preempted);
   return null;
+}
+
+/** Returns whether no kubelet has started the pod yet. */
+export function isNewPod({ status }: Readonly<Pod>): boolean {
+  return (status?.phase ?? "Pending") === "Pending" && status?.podIP === undefined;
+}
+
+/** Orders the pods that a starting kubelet admits: the oldest first, as upstream, and within a second those that run. */
+export function compareForAdmission(a: Readonly<Pod>, b: Readonly<Pod>): number {
+  return compareStrings(a.metadata?.creationTimestamp ?? "", b.metadata?.creationTimestamp ?? "") ||
+    Number(isNewPod(a)) - Number(isNewPod(b));
 }

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Pod, PodStatus } from "../api/gen/types.ts";
-import { allContainers, isPodTerminal, isStaticPod, podCondition } from "../api/pods.ts";
+import { allContainers, isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { nextDelayMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
@@ -122,17 +122,23 @@ export class PodWorker {
   get admitted(): Readonly<Pod> | null {
     if (this.#isRejected || isPodTerminal(this.#pod) || (this.#isDeleted && !isStaticPod(this.#pod))) return null;
     if (this.#state.resize.pending !== null) return withAllocatedResources(this.#pod, this.#state);
-    if (this.#state.allocated.size > 0 || podCondition(this.#pod, "PodResizePending") === undefined) return this.#pod;
-    // Before its first step, a restarted kubelet knows only from the status that a resize was not granted.
+    if (this.#state.allocated.size > 0 || this.#pod.status?.containerStatuses === undefined) return this.#pod;
+    // Before its first step, a restarted kubelet knows only from the status which resources were granted.
     const recovered = createPodWorkerState(0);
     recoverAllocated(this.#pod, recovered);
     return withAllocatedResources(this.#pod, recovered);
   }
 
-  /** Rejects the pod at admission, which makes it Failed. */
+  /** Rejects the pod at admission, which makes it Failed. If it ran before this kubelet started, it is killed. */
   reject(reason: string, message: string): void {
     this.#isRejected = true;
-    this.#state.failure = { reason, message: `Pod was rejected: ${message}` };
+    this.#state.failure = {
+      reason,
+      message: `Pod was rejected: ${message}`,
+      graceSeconds: 1,
+      isUnreadyAtOnce: true,
+      isRejection: true,
+    };
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", reason, message);
   }
 

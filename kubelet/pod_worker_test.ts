@@ -5,7 +5,7 @@ import { allContainers } from "../api/pods.ts";
 import { validatePodStatusUpdate } from "../api/rules/pod_status.ts";
 import type { RuleContext } from "../api/rules/types.ts";
 import { defaultFeatures } from "../api/versions/mod.ts";
-import { podHandlers } from "./kubelet.ts";
+import { podHandlers } from "./pod_handlers.ts";
 import { podOf, TestNode } from "./testing.ts";
 
 const initContainers = [

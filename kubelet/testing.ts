@@ -1,5 +1,5 @@
 /** A node agent in the simulator, with a minimal API, for tests of what pods go through. */
-import type { PodCondition, PodStatus } from "../api/gen/types.ts";
+import type { Node, PodCondition, PodStatus } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { ApiError, failure } from "../api/status.ts";
 import { formatTime } from "../api/time.ts";
@@ -10,9 +10,10 @@ import type { Platform } from "../platform/mod.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import type { EvictionConfig } from "./eviction/eviction_manager.ts";
 import type { HandlerDeps } from "./handlers.ts";
-import { podHandlers, timingsOf } from "./kubelet.ts";
+import { timingsOf } from "./kubelet.ts";
 import { kubeletMetrics } from "./metrics.ts";
 import { NodeAgent, type NodeAgentConfig, type NodeAgentDeps, type PodObject } from "./node_agent.ts";
+import { admitAtStart, podHandlers } from "./pod_handlers.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import type { ContainerRuntime, RuntimeContainer } from "./runtime/types.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
@@ -108,6 +109,8 @@ export class TestKubelet<Runtime extends ContainerRuntime> {
   get: RestClient["get"] = () => Promise.reject(new Error("the test's API serves no reads"));
   /** Replaces the simulated volumes from the next restart of the kubelet on. */
   volumes: NodeAgentDeps["volumes"] | undefined;
+  /** The Node that a restarted kubelet finds, if it is not the one that it would register. */
+  nodeObject: Node | undefined;
   onStatus: (pod: PodObject, before: PodObject) => void = () => {};
   agent: NodeAgent;
   readonly #informer = podHandlers(() => this.agent);
@@ -147,7 +150,8 @@ export class TestKubelet<Runtime extends ContainerRuntime> {
     this.agent.stop();
     meanwhile();
     this.agent = this.#createAgent();
-    for (const pod of this.pods.values()) this.#informer.added(pod);
+    if (this.nodeObject !== undefined) this.agent.nodeChanged(this.nodeObject);
+    admitAtStart([...this.pods.values()], () => this.agent);
     void this.agent.removeLeftovers();
   }
 

@@ -387,7 +387,7 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   if (init.length > 0) status.initContainerStatuses = init;
   if (ephemeral.length > 0) status.ephemeralContainerStatuses = ephemeral;
   // A pod that was never admitted has no container statuses.
-  if (memory.failure === null || observed.containers.length > 0) status.containerStatuses = containers;
+  if (memory.failure?.isRejection !== true || observed.containers.length > 0) status.containerStatuses = containers;
   const ready = containersReady(spec, status, memory);
   status.conditions = withTransitionTimes(input, memory, [
     { type: "PodReadyToStartContainers", status: sandbox === undefined ? "False" : "True" },

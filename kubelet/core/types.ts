@@ -81,6 +81,8 @@ export interface PodFailure {
   readonly maySucceed?: boolean;
   /** Makes the pod unready at once. Otherwise it stays as ready as it was until its containers have ended. */
   readonly isUnreadyAtOnce?: boolean;
+  /** Set if admission has refused the pod. */
+  readonly isRejection?: boolean;
 }
 
 /** The kubelet's per-pod state between steps. `step` mutates it, and the pod worker records effect results in it. */

@@ -218,7 +218,7 @@ Deno.test("startHollowNodes() runs pods of any image on many nodes; their logs s
     await hollow.stop();
   }));
 
-Deno.test("a simulated node that lost power records its reboot and gets a new boot ID, and one that was paused does not", () =>
+Deno.test("a simulated node that lost power records its reboot, gets a new boot ID and admits its pods again, and one that was paused does not", () =>
   withWorld(async (world) => {
     const healthy = {
       silentNodes: new Set<string>(),
@@ -251,6 +251,19 @@ Deno.test("a simulated node that lost power records its reboot and gets a new bo
     const bootIds = async () =>
       (await world.client.list<Node>(nodes)).items.map(({ status }) => status?.nodeInfo?.bootID);
     const before = await bootIds();
+    for (const name of ["hollow-1", "hollow-2"]) {
+      const containers = [{ name: "c", image: "pause" }];
+      await world.client.create(pods, podOf(name, { nodeName: name, containers }));
+      await until(() => getPod(world, name), (pod) => condition(pod, "Ready") === "True");
+      // This label makes the pod inadmissible, which only a kubelet that starts again notices.
+      const labels = { "kubernetes.io/os": "windows" };
+      await world.client.patch(pods, { name, namespace: "default" }, "merge", { metadata: { labels } });
+    }
+    await world.client.create(
+      pods,
+      podOf("last", { nodeName: "hollow-2", containers: [{ name: "c", image: "pause" }] }),
+    );
+    await until(() => getPod(world, "last"), (pod) => condition(pod, "Ready") === "True");
 
     powerLostAtMs.set("hollow-1", world.platform.clock.now());
     publish({ ...healthy, silentNodes: new Set(["hollow-1", "hollow-2"]), nodesWithoutPower: new Set(["hollow-1"]) });
@@ -267,6 +280,8 @@ Deno.test("a simulated node that lost power records its reboot and gets a new bo
       "p SandboxChanged 1",
     ]);
     assert.deepEqual((await bootIds()).map((id, i) => id === before[i]), [false, true]);
+    await until(() => getPod(world, "hollow-1"), ({ status }) => status?.phase === "Failed");
+    assert.equal((await getPod(world, "hollow-2")).status?.phase, "Running");
     await hollow.stop();
   }));
 

@@ -9,6 +9,8 @@ export type Amounts = Readonly<Partial<Record<typeof resourceNames[number], numb
 
 export interface Applicant {
   readonly name: string;
+  /** A pod may be bound to the node long after its creation. */
+  readonly createdAtMs: number;
   readonly priority: number;
   readonly requests: Amounts;
   /** Whether the limits equal the requests. */

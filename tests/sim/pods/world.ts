@@ -8,7 +8,7 @@ import { silentLog, type TestServer } from "../../../apiserver/testing.ts";
 import { createInformer, createRestClient, type RestClient } from "../../../client/mod.ts";
 import { startControllerManager } from "../../../controllers/mod.ts";
 import type { Observations } from "../../../kubelet/core/eviction/thresholds.ts";
-import { podHandlers } from "../../../kubelet/kubelet.ts";
+import { followPods } from "../../../kubelet/pod_handlers.ts";
 import { kubeletMetrics } from "../../../kubelet/metrics.ts";
 import type { PodObject } from "../../../kubelet/node_agent.ts";
 import { createTestAgent, TestRuntime } from "../../../kubelet/testing.ts";
@@ -110,10 +110,9 @@ export class PodWorld implements AsyncDisposable {
     const nodeInformer = createInformer(client, nodes, {}, platform);
     nodeInformer.subscribe({ added: (node) => agent.nodeChanged(node), updated: (_, node) => agent.nodeChanged(node) });
     const podInformer = createInformer<PodObject>(client, pods, { fieldSelector: "spec.nodeName=node" }, platform);
-    podInformer.subscribe(podHandlers(() => agent));
     this.stopKubelet = () => [nodeInformer, podInformer, agent].forEach((each) => each.stop());
-    for (const each of [agent, nodeInformer, podInformer]) each.start();
-    await podInformer.synced;
+    for (const each of [agent, nodeInformer]) each.start();
+    await followPods(podInformer, () => agent);
     void agent.removeLeftovers();
   }
 
