@@ -8,6 +8,7 @@ import { create, patch, remove } from "../scenario.ts";
 import * as cast from "./cast.ts";
 import { barePod, brokenTaint, hastySeconds, move, storyPodSpec, tolerating } from "./cast.ts";
 import { chance, pick, sample } from "./draw.ts";
+import { replacementMoves } from "./replacements.ts";
 import { type Move, type NodeName, rest, type Setting, type Story, type StoryStep, wait } from "./story.ts";
 
 /** So many consecutive seeds have the same setting. */
@@ -28,6 +29,8 @@ const evictionMs = hastySeconds * 1_000 + 3_000;
 export function generateStory(seed: number): Story {
   const random = prng(seed);
   const setting = must(settings[Math.floor(seed / batchSize) % settings.length], "seeds are not negative");
+  // Every sixth batch, from seed 500 on, is about the replacement of pods.
+  if (Math.floor(seed / batchSize) % 6 === 5) return { seed, setting, moves: replacementMoves(random) };
   const isLimited = chance(random, 0.2);
   const workloads = sample(random, cast.workloads, 1 + random.int(2))
     .map((draw, i) => draw(random, isLimited && i === 0 ? { priorityClassName: "limited" } : {}));

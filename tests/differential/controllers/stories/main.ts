@@ -17,7 +17,7 @@ const command = new Command("soak:stories")
   .description("Plays generated stories under Kubernetes 1.34 and under Sauropod, and compares how they end.")
   .argument("[seeds...]", "these seeds instead of a range", (text, all: number[]) => [...all, wholeNumber(text)], [])
   .option("--from <seed>", "the first seed", wholeNumber, 0)
-  .option("--seeds <count>", "the number of stories", wholeNumber, 500)
+  .option("--seeds <count>", "the number of stories", wholeNumber, 600)
   .option("--answers <file>", "where Kubernetes's answers are kept between runs", ".cache/story-answers.json")
   .option(
     "--plays <count>",
