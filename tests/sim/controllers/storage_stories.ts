@@ -138,10 +138,11 @@ export async function copies(stage: Stage): Promise<void> {
   for (const [info, object] of snapshotObjects()) {
     if (info === r.customResourceDefinitions) await client.create(info, object);
   }
+  let wasReady = false;
+  truth.on(volumeSnapshotContents, (_, content) => wasReady ||= getPath(content, "status", "readyToUse") === true);
   truth.on(r.persistentVolumeClaims, (before, after) => {
     if (after !== undefined || before?.metadata?.name !== "nas-clone") return;
-    const isCutting = truth.list(volumeSnapshotContents).some((each) => getPath(each, "status", "readyToUse") !== true);
-    stage.insist(!isCutting, "a source claim stays until its snapshot is ready");
+    stage.insist(wasReady, "a source claim stays until its snapshot is ready");
   });
   onceHeld("nas-regret", "sauropod.dev/provisioning", () => drop("nas-regret"));
   onceHeld("nas-first", "sauropod.dev/source-protection", () => drop("nas-first"));

@@ -78,7 +78,7 @@ async function scopes({ truth, client, make, reach, end }: Stage): Promise<void>
   await reach("quotas", used, ["2", "0"]);
   const name = podsOf(truth, "timed").find(isPodActive)?.metadata?.name ?? "";
   await client.patch(r.pods, { name, namespace }, "merge", { spec: { activeDeadlineSeconds: 86_400 } });
-  // The story does not wait for the recount, which the periodic one would provide in the end.
+  // The old scope is left to the restart at rest. Waiting for it here would pass with the periodic recount too.
   await end("the new scope", () => used()[1], "1");
 }
 
