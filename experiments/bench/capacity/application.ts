@@ -3,7 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
-import { storageClassNameOf } from "../../../api/volume_binding.ts";
+import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
@@ -139,6 +139,12 @@ export function withObjects(
     if (refusal === undefined) continue;
     if (isUpgrade && !listedKinds.has(object.kind ?? "")) unsure.push(name);
     else refusals.push(refusal);
+  }
+  // Helm deletes after it has created, and the controllers retry what a quota has refused until then.
+  const deleted = [...manifests?.deleted ?? []].flatMap((name) => present.get(name) ?? []);
+  const mounted = new Set(contents.pods.filter((each) => !replaced.has(each)).flatMap(({ pod }) => claimKeysOf(pod)));
+  for (const each of deleted) {
+    if (each.kind !== "PersistentVolumeClaim" || !mounted.has(keyOf(each))) quotas.release(each);
   }
   const nodesByName = byKey(contents.nodes);
   const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change, nodesByName) }));

@@ -181,3 +181,15 @@ Deno.test("an upgrade cannot change an IngressClass's controller, and names the 
   );
   assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
 });
+
+Deno.test("what an upgrade deletes frees its quota for the controllers, but not for Helm, which creates first", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claimOf = (name: string) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec });
+  const hard = { persistentvolumeclaims: "1" };
+  const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard } };
+  const cluster = [...installed, quota, ownedBy("a", claimOf("old"))];
+  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec }];
+  const database = workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates });
+  assert.match(await add(cluster, { templates: [web, database] }, reset), /^fits/);
+  assert.match(await add(cluster, { templates: [web, claimOf("new")] }, reset), /^does not fit.*exceeded quota/);
+});

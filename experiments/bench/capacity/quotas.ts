@@ -53,7 +53,7 @@ export class Quotas {
     this.#byNamespace = Map.groupBy(quotas, namespaceOf);
   }
 
-  /** Gives back what a pod or its claim has used. */
+  /** Gives back what an object has used. */
   release(object: KubeObject): void {
     const quotas = this.#byNamespace.get(namespaceOf(object))?.map((quota) => {
       const freed = usageIn(quota, [object]);

@@ -164,6 +164,19 @@ function droppedWorkload(draft: ReleaseDraft): void {
   draft.shape = { ...draft.shape, cpu: "2" };
 }
 
+/** The upgrade deletes a claim and needs another, under a full quota. Helm creates first, but a controller tries again. */
+function droppedClaim(draft: ReleaseDraft): void {
+  if (draft.earlierShape === undefined || draft.kind === "DaemonSet") return;
+  const isCreatedByHelm = draft.random.int(3) === 0;
+  draft.claim = draft.kind === "StatefulSet" ? "template" : "ephemeral";
+  draft.earlierShape = { ...draft.earlierShape, replicas: 1 };
+  draft.shape = { ...draft.shape, replicas: isCreatedByHelm ? 1 : 2 };
+  draft.dropped.push(draft.needed("PersistentVolumeClaim", "old"));
+  if (isCreatedByHelm) draft.added.push(draft.needed("PersistentVolumeClaim", "new"));
+  draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { persistentvolumeclaims: "2" } } }));
+  draft.isNeverPiped = true;
+}
+
 /** Another release, whose workloads are not in the cluster, may own a cluster-wide object of the chart. */
 function clusterWideObject(draft: ReleaseDraft): void {
   const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: draft.namespace } };
@@ -283,6 +296,7 @@ const soleFeatures = [
   pendingPod,
   repeatedVariable,
   dualStackService,
+  droppedClaim,
 ];
 
 export function randomRelease(seed: number): Release {
@@ -290,7 +304,8 @@ export function randomRelease(seed: number): Release {
   const { random, hooks, dropped } = draft;
   if (random.int(5) < 2) {
     const feature = pick(random, soleFeatures);
-    const isUpgrade = [reusedValues, changedStrategy, pendingPod].includes(feature) || random.int(2) === 0;
+    const isUpgrade = [reusedValues, changedStrategy, pendingPod, droppedClaim].includes(feature) ||
+      random.int(2) === 0;
     if (isUpgrade && draft.kind !== "Job" && draft.kind !== "Pod") draft.earlierShape = { ...draft.shape, cpu: "250m" };
     feature(draft);
   } else for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);
