@@ -131,7 +131,11 @@ export function outcomeConditionOf(
   const known = knownTarget(job);
   if (known !== undefined) return known;
   const fail = (reason: string, message: string) => newCondition("FailureTarget", reason, message, now);
-  const failJobPod = seen.pods.filter((pod) => hasFailed(job, pod)).map((pod) => matchFailurePolicy(job, pod))
+  // A deleted pod without finalizers is gone before upstream's controller, which waits a second, looks at it.
+  const stays = ({ metadata }: Readonly<Pod>) => !metadata?.deletionTimestamp || Boolean(metadata.finalizers?.length);
+  const failJobPod = seen.pods.filter((pod) => hasFailed(job, pod) && stays(pod)).map((pod) =>
+    matchFailurePolicy(job, pod)
+  )
     .find(({ action }) => action === "FailJob");
   if (failJobPod !== undefined) return fail("PodFailurePolicy", failJobPod.message);
   if (seen.failed > (job.spec?.backoffLimit ?? 6) || restartsExceed(job, seen.pods)) {

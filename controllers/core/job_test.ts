@@ -216,6 +216,18 @@ Deno.test("reconcileJob() judges failures by podFailurePolicy: ignored ones do n
   );
 });
 
+Deno.test("a deleted pod that no finalizer holds does not fail its Job by the failure policy", () => {
+  const rules = [{ action: "FailJob", onExitCodes: { operator: "In", values: [143] } }];
+  const world = new JobSimulator({ podFailurePolicy: { rules } });
+  world.rest();
+  const pod = only(world.running);
+  world.finish(pod, "Failed", 143);
+  const metadata = world.pods.get(pod.metadata?.name ?? "")?.metadata ?? assert.fail();
+  Object.assign(metadata, { finalizers: [], deletionTimestamp: formatTime(world.now) });
+  world.sync();
+  assert.deepEqual(world.conditions(), []);
+});
+
 Deno.test("reconcileJob() completes an Indexed Job early once its successPolicy is met", () => {
   const world = new JobSimulator({
     completions: 3,
