@@ -146,7 +146,7 @@ export function withAllocatedResources(pod: Readonly<Pod>, memory: PodWorkerStat
 
 export function resourceStatus(
   memory: PodWorkerState,
-  { id, name }: ObservedContainer,
+  { id, name }: Pick<ObservedContainer, "id" | "name">,
 ): Pick<ContainerStatus, "resources" | "allocatedResources"> {
   const allocated = memory.allocated.get(name) ?? {};
   const { requests, limits } = memory.resize.outdated.get(id) ?? allocated;

@@ -143,6 +143,10 @@ function containerStatus(
     state: {},
     lastState: {},
   };
+  // The status is a restarted kubelet's only record of what was granted, also to a container that has yet to start.
+  if (role.kind !== "ephemeral" && !isInit && (latest !== undefined || input.observed.sandboxes.length > 0)) {
+    Object.assign(status, resourceStatus(memory, latest ?? { id: "", name: spec.name }));
+  }
   if (latest === undefined) {
     status.state = role.ending && wasDue(input, spec, role)
       ? {
@@ -155,7 +159,6 @@ function containerStatus(
       : waitingState(input, memory, spec);
     return status;
   }
-  if (role.kind !== "ephemeral" && !isInit) Object.assign(status, resourceStatus(memory, latest));
   status.containerID = `${input.node.runtimeName}://${latest.id}`;
   const previous = previousInstance(input.observed, latest);
   if (previous !== undefined && previous.state === "exited") status.lastState = terminatedState(input, previous);
