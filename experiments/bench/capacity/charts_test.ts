@@ -182,6 +182,45 @@ Deno.test("an upgrade cannot change an IngressClass's controller, and names the 
   assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
 });
 
+Deno.test("pods keep the account that a manifest no longer names, so an upgrade must not delete it", async () => {
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "own" } };
+  const named = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "own" }));
+  const cluster = [ownedBy("a", named), ownedBy("a", account), ...installed.slice(1)];
+  assert.match(await add(cluster, { templates: [web] }, reset), /^does not fit.*serviceaccount\/own/);
+  assert.match(await add(cluster, { templates: [web, account] }, reset), /^fits/);
+});
+
+Deno.test("values that are an empty mapping are no values", async () => {
+  assert.match(await add(installed, { templates: [webOf(2)] }, {}, "{}\n"), /^unknown.*reuses the release's/);
+});
+
+Deno.test("an upgrade that leaves out an immutable field is doubted, and a headless Service keeps its type", async () => {
+  const objectOf = (kind: string, spec: object) => ({ apiVersion: "v1", kind, metadata: { name: "b" }, spec });
+  const upgrade = (kind: string, shared: object, before: object, after: object = {}, cluster: object[] = []) =>
+    add([...installed, ...cluster, ownedBy("a", objectOf(kind, { ...shared, ...before }))], {
+      templates: [web, objectOf(kind, { ...shared, ...after })],
+    }, reset);
+  const ports = [{ port: 80 }];
+  const balanced = { ports, type: "LoadBalancer" };
+  assert.match(await upgrade("Service", balanced, { loadBalancerClass: "a.io/b" }), /^unknown.*loadBalancerClass/);
+  assert.match(await upgrade("Service", { ports }, { clusterIP: "None" }, balanced), /^does not fit.*headless/);
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const metadata = { name: "usual", annotations };
+  const classes = [{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, provisioner: "a.io/b" }];
+  const inClass = (storageClassName: string) =>
+    upgrade("PersistentVolumeClaim", claim, { storageClassName }, {}, classes);
+  assert.match(await inClass("fast"), /^unknown.*storageClassName of persistentvolumeclaim\/b/);
+  assert.match(await inClass("usual"), /^fits.*storageClassName of persistentvolumeclaim\/b/);
+});
+
+Deno.test("a chart is doubted if the cluster lacks a namespace of it other than the release's", async () => {
+  const namespaces = [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } }];
+  const chart = { templates: [withMetadata(web, { namespace: "absent" })] };
+  assert.match(await add(namespaces, chart), /^unknown.*namespace\/absent/);
+  assert.match(await add(namespaces, chart, { namespace: "absent" }), /^fits.*namespace\/absent/);
+});
+
 Deno.test("what an upgrade deletes frees its quota for the controllers, but not for Helm, which creates first", async () => {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const claimOf = (name: string) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec });

@@ -9,6 +9,7 @@ import { type Input, nameOf } from "../../engine/input/mod.ts";
 import { isBuiltIn, ofKind, someOf } from "../../engine/input/objects.ts";
 import { requestsOf } from "./amounts.ts";
 import { isHook } from "./hooks.ts";
+import { droppedFieldRemarks, headlessErrorOf, type Update } from "./kept_fields.ts";
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { changedValueOf, comparable } from "./template_changes.ts";
@@ -35,6 +36,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
   const sketched: string[] = [];
   const taken: string[] = [];
   const switched: KubeObject[] = [];
+  const updates: Update[] = [];
   for (const object of given) {
     const before = byName.get(nameOf(object));
     // Helm deletes a hook before it creates it again.
@@ -45,6 +47,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
       taken.push(`${nameOf(object)} (${holder})`);
     }
+    updates.push({ object, before });
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
     const changed = isFixed ? changedValueOf(object, before, input.valueHashes?.get(nameOf(object))) : undefined;
@@ -53,7 +56,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       : object.kind === "Pod"
       ? changedRequestsOf(object as Pod, before as Pod)
       : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
-        growthErrorOf(object, before, classes);
+        growthErrorOf(object, before, classes) ?? headlessErrorOf({ object, before });
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
     else if (isFixed) recreated.push(nameOf(object));
@@ -75,6 +78,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       "Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses",
       given.flatMap((each) => rules.unappliablePaths(each).map((path) => `${path} of ${nameOf(each)}`)),
     ),
+    ...droppedFieldRemarks(updates, cluster),
     ...addressRemarks(given, cluster),
     ...remarkOn(
       "unknown",

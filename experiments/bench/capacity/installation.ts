@@ -6,7 +6,7 @@ import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import type { AcceptedInput } from "../../engine/input/manifests.ts";
 import { complete, type Input, nameOf } from "../../engine/input/mod.ts";
-import { podPartOf } from "../../engine/input/objects.ts";
+import { ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { createObjectReader } from "../../engine/input/sources.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
@@ -103,6 +103,12 @@ export async function install(
   const redacted = present.filter((each) =>
     upgraded.has(nameOf(each)) && cluster.valueHashes?.has(nameOf(each)) === false
   );
+  // Helm can create the release's own namespace.
+  const lackedNamespaces = ofKind(
+    release.isRendered && contents.listedKinds.has("Namespace") ? standIns : [],
+    "Namespace",
+  )
+    .filter(({ metadata }) => metadata?.name !== release.namespace);
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
@@ -125,6 +131,11 @@ export async function install(
         stuck.map(({ pod }) => nameOf(pod)),
       ),
       ...conflicts.remarks,
+      ...remarkOn(
+        "unknown",
+        "Namespaces that the cluster lacks, and Helm does not create",
+        lackedNamespaces.map(nameOf),
+      ),
       ...otherReleasesOf(given, contents.objects),
       ...isRefused
         ? []

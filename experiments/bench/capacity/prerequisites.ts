@@ -9,7 +9,7 @@ import { referencesOf } from "../../engine/input/stand_ins.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { ownerText } from "../input/owners.ts";
 import type { ClusterContents } from "./contents.ts";
-import { isDeletedBeforeCreation, isDeletedOnSuccess, runsToCompletion, stepsOf } from "./hooks.ts";
+import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, runsToCompletion, stepsOf } from "./hooks.ts";
 import type { Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
@@ -47,6 +47,7 @@ export function prerequisiteRemarks(
   const present = new Set([...contents.objects, ...outside].map(nameOf)).union(inUse);
   // Helm needs the release's namespace before any hook.
   present.add(objectText("namespace", { name: release.namespace }));
+  const earlier = new Map(cluster.map((each) => [nameOf(each), each]));
   const future = new Map([...release.objects].map((each) => [nameOf(each), each]));
   /** The names of the objects that Helm has deleted, each with the list of such objects that a pod needs. */
   const deleted = new Map<string, string[]>();
@@ -63,7 +64,9 @@ export function prerequisiteRemarks(
   }
 
   function start(workload: KubeObject): void {
-    for (const name of replicasOf(workload) === 0 ? [] : namesUsedBy(workload)) {
+    for (
+      const name of replicasOf(workload) === 0 ? [] : [...namesUsedBy(workload), ...keptAccountOf(workload, earlier)]
+    ) {
       deleted.get(name)?.push(name);
       const kind = future.get(name)?.kind;
       if (kind === undefined || present.has(name)) continue;
@@ -103,8 +106,21 @@ export function prerequisiteRemarks(
       "With --wait, Helm would wait to delete these, which finished hooks hold",
       lastingClaims.map(nameOf),
     ),
+    ...remarkOn(
+      "fits",
+      "CRDs that helm upgrade would delete, with all their resources",
+      ofKind(cluster, "CustomResourceDefinition").map(nameOf).filter((name) => release.deleted.has(name)),
+    ),
     ...unlistedRemarks(release, given, contents),
   ];
+}
+
+/** A template that no longer names an account keeps it, because the API has copied it to the field `serviceAccount`. */
+function keptAccountOf(workload: KubeObject, earlier: ReadonlyMap<string, KubeObject>): string[] {
+  const { serviceAccountName, serviceAccount } = podPartOf(workload)?.pod.spec ?? {};
+  const name = podPartOf(earlier.get(nameOf(workload)) ?? {})?.pod.spec.serviceAccountName;
+  if (serviceAccountName || serviceAccount || !name || isHook(workload)) return [];
+  return [objectText("serviceaccount", { namespace: namespaceOf(workload), name })];
 }
 
 /** Few dumps have Secrets and ConfigMaps, so they do not show whether one that the chart lacks is the release's. */

@@ -194,7 +194,7 @@ async function manifestOptionsOfInput(options: InputOptions): Promise<ManifestOp
     const { requireChartForValues } = await import("../../engine/input/mod.ts");
     await requireChartForValues(add.length > 0 || input === undefined ? add : [input], options);
   }
-  return add.length > 0 ? { recursive } : options;
+  return add.length > 0 ? { recursive, isForInstallation: true } : options;
 }
 
 async function readPerfCases(file: string, options: InputOptions): Promise<BenchInput> {

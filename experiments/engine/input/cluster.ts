@@ -15,7 +15,7 @@ import { problemText, refuseProblems } from "./manifests.ts";
 import { withNamespaces } from "./namespaces.ts";
 import { assumption, groupOf, nameOf } from "./objects.ts";
 import { Redactor } from "./redact.ts";
-import type { Assumption, Input, ManifestOptions, SourceObjects, ValueHashes } from "./types.ts";
+import type { Assumption, Input, ManifestOptions, SourceObject, SourceObjects, ValueHashes } from "./types.ts";
 import { valueHashesOf } from "./value_hashes.ts";
 
 export type ClusterSource =
@@ -36,8 +36,9 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   const valueHashes = new Map<string, ValueHashes>();
   const unknownFields = new Map<string, { readonly first: Assumption; others: number }>();
   const problems: string[] = [];
+  const skipped: Assumption[] = [];
 
-  function add(given: ManifestObject): void {
+  function add({ isOptional, ...given }: SourceObject): void {
     try {
       const decoded = rules.decode(given.object);
       const { object } = decoded;
@@ -55,7 +56,9 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
       }
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
-      problems.push(problemText(given, error));
+      if (isOptional) {
+        skipped.push({ object: given.file, field: "", assumed: `${problemText(given, error)}, so it is skipped.` });
+      } else problems.push(problemText(given, error));
     }
   }
 
@@ -81,7 +84,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
     field: "",
     assumed: text,
   }));
-  const assumptions = [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...unknown];
+  const assumptions = [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...skipped, ...unknown];
   return { objects, gaps, isListed: finished?.isListed ?? false, assumptions, valueHashes };
 }
 

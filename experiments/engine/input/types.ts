@@ -48,6 +48,8 @@ export interface ManifestOptions {
   readonly setString?: readonly string[] | undefined;
   /** Whether a directory is read with its subdirectories. */
   readonly recursive?: boolean | undefined;
+  /** Whether the question is if an application can be installed, which depends on more kinds of a dump. */
+  readonly isForInstallation?: boolean | undefined;
 }
 
 export interface RenderOptions extends ManifestOptions {
@@ -66,6 +68,8 @@ export interface SourceObject extends ManifestObject {
   readonly chart?: string;
   /** Whether it is from one of that chart's templates, and not from its directory `crds`. */
   readonly isTemplate?: boolean;
+  /** Whether it is left out if it cannot be decoded, because the dump can be used without it. */
+  readonly isOptional?: boolean;
 }
 
 export interface SourceObjects {

@@ -8,7 +8,7 @@ export interface HelmValues {
   /** The files that helm must read, in which `-` is its standard input. */
   readonly files: readonly string[];
   readonly input?: string;
-  /** Whether the files have nothing but comments. The `null` that `helm get values` may print says more than that. */
+  /** Whether the files have nothing but comments and empty mappings. The `null` that `helm get values` may print says more than that. */
   readonly isBlank: boolean;
 }
 
@@ -24,7 +24,9 @@ export async function helmValuesOf(paths: readonly string[]): Promise<HelmValues
     const text = await (isPiped ? streamTexts.getOrInsertComputed(path, readStream) : readUserFile(path));
     all.push({ path, text, isPiped });
   }
-  const isBlank = all.every(({ text }) => text.split("\n").every((line) => /^(#|---$|$)/.test(line.trim())));
+  const isBlank = all.every(({ text }) =>
+    text.split("\n").every((line) => /^(--- *)?(\{ *\} *)?(#|$)/.test(line.trim()))
+  );
   const [stream, ...otherStreams] = all.filter(({ isPiped }) => isPiped);
   if (otherStreams.length === 0) {
     const files = all.map(({ path, isPiped }) => isPiped ? "-" : path === "-" ? "./-" : path);

@@ -39,6 +39,8 @@ class ReleaseDraft extends Draft {
   readonly needs: KubeObject[] = [];
   /** The objects that only the new version has. */
   readonly added: KubeObject[] = [];
+  /** The account that only the earlier version's pods name. */
+  earlierAccount: KubeObject | undefined;
   hasCrdDirectory = false;
   reusesValues = false;
   changesStrategy = false;
@@ -265,6 +267,31 @@ function dualStackService(draft: ReleaseDraft): void {
   draft.mayBeUnknown = spec.ipFamilyPolicy === "RequireDualStack";
 }
 
+/** The new version leaves out a field that cannot be cleared, or that the API keeps and that does not go with the rest. */
+function droppedField(draft: ReleaseDraft): void {
+  if (draft.earlierShape === undefined) return;
+  const ports = [{ port: 80 }];
+  const balanced = { ports, type: "LoadBalancer" };
+  const { storageClassName, ...claim } = draft.claimSpec("1Gi");
+  const [type, before, after] = pick<[string, object, object]>(draft.random, [
+    ["v1 Service", { ...balanced, loadBalancerClass: "example.com/a" }, balanced],
+    ["v1 Service", { ports, clusterIP: "None" }, balanced],
+    ["v1 Service", { ports, clusterIP: "None" }, { ports }],
+    ["v1 PersistentVolumeClaim", { ...claim, storageClassName }, claim],
+  ]);
+  draft.dropped.push(draft.object(type, "kept", { spec: before }));
+  draft.added.push(draft.object(type, "kept", { spec: after }));
+  draft.mayBeUnknown = !("clusterIP" in before);
+}
+
+/** The new version neither has nor names the account of the earlier one. */
+function droppedAccount(draft: ReleaseDraft): void {
+  if (draft.earlierShape === undefined) return;
+  draft.earlierAccount = draft.needed("ServiceAccount", "own");
+  draft.dropped.push(draft.earlierAccount);
+  draft.isNeverPiped = true;
+}
+
 /** A Job of another application has no pod, because the API refuses it. */
 function unrelatedJob(draft: ReleaseDraft): void {
   const job = podPartOf(draft.task("unrelated", "100m"))?.pod.spec;
@@ -297,6 +324,8 @@ const soleFeatures = [
   repeatedVariable,
   dualStackService,
   droppedClaim,
+  droppedField,
+  droppedAccount,
 ];
 
 export function randomRelease(seed: number): Release {
@@ -304,7 +333,8 @@ export function randomRelease(seed: number): Release {
   const { random, hooks, dropped } = draft;
   if (random.int(5) < 2) {
     const feature = pick(random, soleFeatures);
-    const isUpgrade = [reusedValues, changedStrategy, pendingPod, droppedClaim].includes(feature) ||
+    const isUpgrade =
+      [reusedValues, changedStrategy, pendingPod, droppedClaim, droppedField, droppedAccount].includes(feature) ||
       random.int(2) === 0;
     if (isUpgrade && draft.kind !== "Job" && draft.kind !== "Pod") draft.earlierShape = { ...draft.shape, cpu: "250m" };
     feature(draft);
@@ -314,6 +344,7 @@ export function randomRelease(seed: number): Release {
   for (const workload of [...application, ...earlier]) {
     for (const needed of draft.needs) use(podPartOf(workload)?.pod.spec, needed);
   }
+  for (const workload of earlier) if (draft.earlierAccount) use(podPartOf(workload)?.pod.spec, draft.earlierAccount);
   for (const set of draft.isOrdered ? [...application, ...earlier] : []) {
     delete asRecord(getPath(set, "spec"))["podManagementPolicy"];
   }

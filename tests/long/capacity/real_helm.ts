@@ -27,6 +27,7 @@ export class RealHelm implements AsyncDisposable {
   static async create(cluster: RealCluster, directory: string): Promise<RealHelm> {
     const program = await fetchedTool(Deno.env.get("INSTALLATION_HELM") === "3" ? olderHelmTool : helmTool);
     await Deno.mkdir(`${directory}/bin`);
+    await Deno.writeTextFile(`${directory}/empty.yaml`, "{}\n");
     await Deno.symlink(program, `${directory}/bin/helm`);
     await new Deno.Command(programPath("mkfifo"), { args: [`${directory}/pipe`] }).output();
     return new RealHelm(cluster, directory);
@@ -72,9 +73,15 @@ export class RealHelm implements AsyncDisposable {
     return release.valueOption === "values" ? `${this.#chartOf(release)}.yaml` : `cpu=${release.cpu}`;
   }
 
+  /** A file with an empty mapping is another way to give no values. */
+  #emptyValuesOf({ valueOption }: Release): string[] {
+    return valueOption === "values" ? [`${this.#directory}/empty.yaml`] : [];
+  }
+
   #spawn(release: Release, verb: string, chart: string, ...flags: string[]): Deno.ChildProcess {
     const value = `--${kebabCase(release.valueOption)}=${this.#valueOf(release)}`;
-    const values = verb === "upgrade" && release.reusesValues ? [] : [value];
+    const none = this.#emptyValuesOf(release).map((file) => `--values=${file}`);
+    const values = verb === "upgrade" && release.reusesValues ? none : [value];
     return new Deno.Command(`${this.#directory}/bin/helm`, {
       args: [verb, releaseName, chart, `--namespace=${release.namespace}`, ...values, ...flags],
       clearEnv: true,
@@ -124,7 +131,9 @@ export class RealHelm implements AsyncDisposable {
     const { namespace, valueOption, isPiped } = release;
     const chart = this.#chartOf(release);
     if (!isPiped && (!reusesOutput || release.hasCrdDirectory)) {
-      const values = release.reusesValues ? {} : { [valueOption]: [this.#valueOf(release)] };
+      const values = release.reusesValues
+        ? { values: this.#emptyValuesOf(release) }
+        : { [valueOption]: [this.#valueOf(release)] };
       return await bench({ add: [chart], namespace, releaseName, ...values });
     }
     const { stdout } = await this.#outputs.getOrInsertComputed(

@@ -256,3 +256,34 @@ Deno.test("the refusal of a zip archive says to give the directory of its dump",
   using scratch = new Scratch();
   assert.match(await outcomeAt(scratch.write("PK\x03\x04", "dump.zip")), /unpack it, and give the dump's directory/);
 });
+
+Deno.test("an added application meets the CRDs of a support bundle and of a must-gather", async () => {
+  using scratch = new Scratch();
+  const cluster = generateCluster(1);
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+  const spec = { group: "example.com", scope: "Namespaced", names: { plural: "widgets", kind: "Widget" }, versions };
+  const definition = { metadata: { name: "widgets.example.com" }, spec };
+  const type = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition" };
+  const items = [
+    { apiVersion: "v1", kind: "Pod", metadata: { name: "a" }, spec: { containers: [{ name: "a", image: "a" }] } },
+    { apiVersion: "example.com/v2", kind: "Widget", metadata: { name: "a" } },
+  ];
+  const add = [scratch.write(JSON.stringify({ apiVersion: "v1", kind: "List", items }), "application.json")];
+  const gathered = "image/cluster-scoped-resources/apiextensions.k8s.io/customresourcedefinitions";
+  // Earlier releases skipped these files, so one that is damaged must not make the dump unusable.
+  const damaged = { metadata: { name: "b.example.com" }, spec: { versions: 1 } };
+  const dumps: Files[] = [
+    new Map([
+      ...layouts.supportBundle(cluster, "arrays"),
+      ["cluster-resources/custom-resource-definitions.json", JSON.stringify([definition, damaged])],
+    ]),
+    new Map([
+      ...layouts.mustGather(cluster),
+      [`${gathered}/widgets.example.com.yaml`, JSON.stringify({ ...type, ...definition })],
+      [`${gathered}/b.example.com.yaml`, "kind: ["],
+    ]),
+  ];
+  for (const files of dumps) {
+    assert.match(await outcomeAt(scratch.write(files), { add }), /^does not fit.*does not serve example.com\/v2/);
+  }
+});

@@ -47,7 +47,7 @@ export async function readDump(source: DumpSource, options: ManifestOptions): Pr
 async function readDirectory(path: string, options: ManifestOptions): Promise<SourceObjects> {
   const listing = await listTree(path);
   const dump = await findDump(listing);
-  if (dump !== null) return await readTree(listing, dump);
+  if (dump !== null) return await readTree(listing, dump, options);
   const read = await readSource({ path }, options, readDumpFile);
   const unread = options.recursive ? [] : await nestedFilesWithPods(listing);
   const text = `The pods in ${someOf(unread)} are not read, because they are in a subdirectory. -R reads them.`;
@@ -87,7 +87,7 @@ async function readArchive(file: string, bytes: Uint8Array, options: ManifestOpt
     ...listing,
     files: listing.files.filter(({ path }) => !basename(path).startsWith(".")),
   });
-  if (dump !== null) return await readTree(listing, dump);
+  if (dump !== null) return await readTree(listing, dump, options);
   if (isPackagedChart(listing)) return await renderChart(file, options);
   const parts: SourceObjects[] = [];
   const skipped: string[] = [];

@@ -10,7 +10,7 @@ import { CliError, decodeUserText, usageError } from "../../../../cluster/system
 import { isManifestName, type Listing, mentionsObjects, textOrNothing } from "../listing.ts";
 import { groupOf, isBuiltIn, nameOf, someOf } from "../objects.ts";
 import { skippedFiles } from "../sources.ts";
-import type { Assumption, Gap, SourceObjects } from "../types.ts";
+import type { Assumption, Gap, ManifestOptions, SourceObject, SourceObjects } from "../types.ts";
 import { clusterInfo, lacksLastLogs, noPodsError } from "./cluster_info.ts";
 import { completenessOf } from "./completeness.ts";
 import { gapsOfKinds, linkGaps, podGap, someNamespacesGap, systemNamespaces } from "./gaps.ts";
@@ -21,14 +21,23 @@ import { maskStandIn, redactionMask, replaceMaskedLabels } from "./redaction_mas
 const unneededResources =
   /^(events|secrets|configmaps|customresourcedefinitions|endpoints|endpointslices|leases|apiservices|certificatesigningrequests|serviceaccounts|(cluster)?role(binding)?s|controllerrevisions|flowschemas|prioritylevelconfigurations)$/;
 
+/** Only an added application depends on these. */
+const resourcesForInstallation = /^(customresourcedefinitions|apiservices|serviceaccounts|clusterrole(binding)?s)$/;
+
 interface DumpFile extends Place {
+  /** Whether the dump can be used without it. */
+  readonly isOptional: boolean;
   /** The path within the listing. */
   readonly path: string;
   readonly bytes: Uint8Array;
 }
 
 /** @throws CliError, also while the objects are iterated */
-export async function readTree(listing: Listing, { layout, roots }: FoundDump): Promise<SourceObjects> {
+export async function readTree(
+  listing: Listing,
+  { layout, roots }: FoundDump,
+  options: ManifestOptions,
+): Promise<SourceObjects> {
   const reading = new TreeReading(listing, layout);
   const files: DumpFile[] = [];
   for (const { path, read } of listing.files) {
@@ -38,9 +47,12 @@ export async function readTree(listing: Listing, { layout, roots }: FoundDump): 
     const place = root !== undefined && isManifestName(own) && !/(^|\/)\./.test(own) ? layout.placeOf(own) : null;
     if (place?.namespace !== undefined) reading.namespaces.add(place.namespace);
     if (root !== undefined && own.endsWith("/logs.txt")) reading.loggedPods.add(own.slice(0, -"/logs.txt".length));
+    const resource = place?.info?.resource ?? "";
+    const isOptional = options.isForInstallation === true && !place?.isErrors &&
+      resourcesForInstallation.test(resource);
     if (place === null) reading.withoutObjects.push(path);
-    else if (unneededResources.test(place.info?.resource ?? "")) reading.unneeded++;
-    else files.push({ ...place, path, bytes: await read() });
+    else if (!isOptional && unneededResources.test(resource)) reading.unneeded++;
+    else files.push({ ...place, isOptional, path, bytes: await read() });
   }
   for (const path of listing.links) {
     const root = roots.find((each) => path.startsWith(each));
@@ -88,7 +100,7 @@ class TreeReading {
   }
 
   /** Yields the objects that no earlier file has had. */
-  *objectsOf(file: DumpFile): Generator<ManifestObject> {
+  *objectsOf(file: DumpFile): Generator<SourceObject> {
     const { path, info, namespace, isList } = file;
     if (file.isErrors) return this.#readErrors(file);
     let hasList = false;
@@ -110,15 +122,17 @@ class TreeReading {
         if (each.object.kind === "Node") quoteNodeInfo(each.object);
         if (!this.#isNew(each, file)) continue;
         if (isMasked && replaceMaskedLabels(each.object)) this.#masked.push(nameOf(each.object));
-        yield each;
+        yield file.isOptional ? { ...each, isOptional: true } : each;
       }
     } catch (error) {
-      if (!(error instanceof CliError && file.isCustom)) throw error;
+      if (!(error instanceof CliError && (file.isCustom || file.isOptional))) throw error;
       return void this.#damaged.push(path);
     }
     if (!hasList && !hasObjects) {
       this.withoutObjects.push(path);
-      if (info !== undefined) this.#gaps.push({ text: `${path} is empty.`, resource: info.resource });
+      if (info !== undefined && !file.isOptional) {
+        this.#gaps.push({ text: `${path} is empty.`, resource: info.resource });
+      }
     } else if (info !== undefined) {
       this.#kinds.add(info.kind);
       if (info.kind === "Pod" && isList && namespace !== undefined) this.#pods.getOrInsert(namespace, []);
@@ -173,7 +187,9 @@ class TreeReading {
         someOf(this.#masked)
       }.`,
       this.#damaged.length > 0 &&
-      `Files of custom resources that cannot be read, and are skipped: ${someOf(this.#damaged)}.`,
+      `Files of custom resources and other optional kinds that cannot be read, and are skipped: ${
+        someOf(this.#damaged)
+      }.`,
     ];
     return {
       gaps: [
