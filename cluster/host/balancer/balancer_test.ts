@@ -4,7 +4,7 @@ import { until } from "../../../platform/deno/test_wait.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import type { HttpListener, Platform, TlsIdentity } from "../../../platform/mod.ts";
 import { idleProbeSlowdown, startBalancer } from "./balancer.ts";
-import { pickPort } from "../network/slices.ts";
+import { pickPort } from "../network/free_ports.ts";
 import { createAuthority } from "../authority/mod.ts";
 
 const timers = { healthPeriodMs: 10, healthTimeoutMs: 500 };
