@@ -188,6 +188,7 @@ Deno.test("pods keep the account that a manifest no longer names, so an upgrade 
   const cluster = [ownedBy("a", named), ownedBy("a", account), ...installed.slice(1)];
   assert.match(await add(cluster, { templates: [web] }, reset), /^does not fit.*serviceaccount\/own/);
   assert.match(await add(cluster, { templates: [web, account] }, reset), /^fits/);
+  assert.match(await add(cluster.toSpliced(1, 1), { templates: [web] }, reset), /^unknown.*serviceaccount\/own/);
 });
 
 Deno.test("values that are an empty mapping are no values", async () => {

@@ -22,10 +22,11 @@ export function headlessErrorOf({ object, before }: Update): string | undefined 
 /** An update clears a field if the earlier manifest set it, and no dump shows whether that or admission did. */
 export function droppedFieldRemarks(updates: readonly Update[], cluster: readonly KubeObject[]): Remark[] {
   const defaultClass = classDefaulterOf(cluster)({}).spec?.storageClassName;
+  const hasClasses = cluster.some(({ kind }) => kind === "StorageClass");
   const dropped = updates.flatMap((update) =>
     droppedFieldsOf(update).map((field) => {
       const { spec } = update.before as PersistentVolumeClaim;
-      const mayBeDefault = field === "storageClassName" && (!defaultClass || spec?.storageClassName === defaultClass);
+      const mayBeDefault = field === "storageClassName" && (!hasClasses || spec?.storageClassName === defaultClass);
       return { text: `spec.${field} of ${nameOf(update.object)}`, verdict: mayBeDefault ? "fits" : "unknown" };
     })
   );

@@ -93,6 +93,8 @@ export function prerequisiteRemarks(
   const claims = ofKind([...pre, ...post], "PersistentVolumeClaim");
   const busyClaims = claims.filter((each) => isDeletedBeforeCreation(each) && heldBefore.has(nameOf(each)));
   const lastingClaims = claims.filter((each) => isDeletedOnSuccess(each) && heldAfter.has(nameOf(each)));
+  const unlistedAccounts = main.flatMap((each) => keptAccountOf(each, earlier))
+    .filter((name) => !earlier.has(name) && !future.has(name) && !name.endsWith("/default"));
   // The output of Helm may be only a part of the release, or may go to kubectl.
   const verdict = release.isRendered ? "does not fit" : "unknown";
   return [
@@ -100,6 +102,7 @@ export function prerequisiteRemarks(
     ...remarkOn("unknown", "A hook needs these from an earlier revision, which the input lacks", lacking.perhapsEarly),
     ...remarkOn(verdict, "Helm would delete these hooks once they succeed, and the pods need them", lacking.afterHook),
     ...remarkOn(verdict, "helm upgrade would delete these, which the pods need", lacking.afterUpgrade),
+    ...remarkOn("unknown", "Accounts that the pods keep, and that helm upgrade may delete", unlistedAccounts),
     ...remarkOn(verdict, "Helm would wait to delete these hooks, which pods have mounted", busyClaims.map(nameOf)),
     ...remarkOn(
       "unknown",
