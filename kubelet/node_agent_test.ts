@@ -90,14 +90,16 @@ Deno.test("a pod whose deadline passes before it has a container reports that as
   deepEqual(reported, [["DeadlineExceeded", ["ContainerStatusUnknown"]], ["NodeAffinity", undefined]]);
 });
 
-Deno.test("a restarted kubelet rejects no pod for an infeasible resize of a container that has not started", async () => {
-  using node = new TestNode();
-  node.runtime.createContainer = () => Promise.reject(new Error("no room"));
-  const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });
-  for (const name of ["grown", "other"]) node.put(podOf(name, requesting("1")));
-  await node.pass(1_000);
-  const { status } = node.pods.get("grown") ?? {};
-  node.restartKubelet(() => node.pods.set("grown", podOf("grown", requesting("9"), { status })));
-  await node.pass(5_000);
-  deepEqual([...node.pods.values()].map(({ status }) => status?.phase), ["Pending", "Pending"]);
-});
+for (const failing of ["createContainer", "runPodSandbox"] as const) {
+  Deno.test(`a restarted kubelet rejects no pod for an infeasible resize while ${failing} fails`, async () => {
+    using node = new TestNode();
+    Object.assign(node.runtime, { [failing]: () => Promise.reject(new Error("no room")) });
+    const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });
+    for (const name of ["grown", "other"]) node.put(podOf(name, requesting("1")));
+    await node.pass(1_000);
+    const { status } = node.pods.get("grown") ?? {};
+    node.restartKubelet(() => node.pods.set("grown", podOf("grown", requesting("9"), { status })));
+    await node.pass(5_000);
+    deepEqual([...node.pods.values()].map(({ status }) => status?.phase), ["Pending", "Pending"]);
+  });
+}

@@ -144,7 +144,8 @@ function containerStatus(
     lastState: {},
   };
   // The status is a restarted kubelet's only record of what was granted, also to a container that has yet to start.
-  if (role.kind !== "ephemeral" && !isInit && (latest !== undefined || input.observed.sandboxes.length > 0)) {
+  const wasTried = latest !== undefined || input.observed.sandboxes.length > 0 || memory.startFailures.size > 0;
+  if (role.kind !== "ephemeral" && !isInit && wasTried) {
     Object.assign(status, resourceStatus(memory, latest ?? { id: "", name: spec.name }));
   }
   if (latest === undefined) {
