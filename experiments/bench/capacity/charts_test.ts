@@ -232,4 +232,8 @@ Deno.test("what an upgrade deletes frees its quota for the controllers, but not 
   const database = workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates });
   assert.match(await add(cluster, { templates: [web, database] }, reset), /^fits/);
   assert.match(await add(cluster, { templates: [web, claimOf("new")] }, reset), /^does not fit.*exceeded quota/);
+  const volumes = [{ name: "old", persistentVolumeClaim: { claimName: "old" } }];
+  const holder = { metadata: { name: "backup" }, spec: requesting(1, { volumes, nodeName: "n0" }) };
+  const finished = { apiVersion: "v1", kind: "Pod", ...holder, status: { phase: "Succeeded" } };
+  assert.match(await add([...cluster, finished], { templates: [web, database] }, reset), /^does not fit/);
 });

@@ -39,6 +39,8 @@ interface Subject {
   readonly kindsInUse: ReadonlySet<string>;
   /** Whether a hook may create or update CRDs, as some charts do because Helm does not. */
   readonly mayChangeDefinitions: boolean;
+  /** Whether the input has only some of the cluster's CRDs. */
+  readonly lacksDefinitions: boolean;
   readonly rules: CustomRules;
 }
 
@@ -75,6 +77,7 @@ export async function customResourceRemarks(
   release: Release,
   cluster: readonly KubeObject[],
   features: Features,
+  lacksDefinitions: boolean,
 ): Promise<Remark[]> {
   const custom = given.filter((each) => !isBuiltIn(each));
   const own = definitionsIn(given);
@@ -89,6 +92,7 @@ export async function customResourceRemarks(
     present: definitionsIn(cluster),
     kindsInUse: new Set(cluster.filter((each) => !isBuiltIn(each)).map(kindOf)),
     mayChangeDefinitions: hasEarlyTask && mayCreate(hooks, "customresourcedefinitions"),
+    lacksDefinitions,
     rules: await CustomRules.load(features),
   };
   const found = [
@@ -141,8 +145,9 @@ function* findingsOn(object: KubeObject, subject: Subject): Generator<Finding> {
   const isLeftOut = isSkipped && release.isRendered && release.isUpgrade;
   const hasAllDefinitions = subject.present.size > 0;
   if (old === undefined && (own === undefined || isLeftOut)) {
-    if (hasAllDefinitions) yield [isLeftOut && !isHook(object) ? "neverCreated" : "absent", kind];
-    else yield [isLeftOut && release.changesChart && !mayChangeDefinitions ? "outdated" : "unlisted", kind];
+    if (hasAllDefinitions) {
+      yield [isLeftOut && !isHook(object) && !subject.lacksDefinitions ? "neverCreated" : "absent", kind];
+    } else yield [isLeftOut && release.changesChart && !mayChangeDefinitions ? "outdated" : "unlisted", kind];
     return;
   }
   // Helm looks up the kinds of all templates but hooks before it creates any of them.

@@ -1,11 +1,12 @@
 /** Reads the application of `--add`, installs it into a cluster's contents, and says what that takes for granted. */
-import type { Node } from "../../../api/gen/types.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import type { AcceptedInput } from "../../engine/input/manifests.ts";
-import { complete, type Input, nameOf } from "../../engine/input/mod.ts";
+import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
 import { ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { createObjectReader } from "../../engine/input/sources.ts";
 import { counted } from "../../engine/report/tables.ts";
@@ -17,9 +18,9 @@ import { conflictsOf, updateRemarks } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
 import { apiVersionsOf, customResourceRemarks } from "./custom_resources.ts";
 import { withSteps } from "./hook_stages.ts";
-import { stepsOf } from "./hooks.ts";
+import { isHook, stepsOf } from "./hooks.ts";
 import { ownershipRemarks } from "./ownership.ts";
-import { namesInUse, prerequisiteRemarks } from "./prerequisites.ts";
+import { namesInUse, namesUsedBy, prerequisiteRemarks } from "./prerequisites.ts";
 import { otherReleasesOf, type Release, releaseIn, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
@@ -85,7 +86,12 @@ export async function install(
     { ...contents, assumptions },
     stepsOf(objects, release.isUpgrade),
     (each) => !inRelease.has(nameOf(each)),
-    { names, rules, unchanged, deleted: release.isRendered ? release.deleted : new Set() },
+    {
+      names,
+      rules,
+      unchanged,
+      deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present)) : new Set(),
+    },
   );
   const isDoubtful = (refusal: string) => !release.isRendered && refusal.includes(`"${secret.object.metadata?.name}"`);
   const conflicts = conflictsOf(given, cluster, rules, release);
@@ -104,11 +110,17 @@ export async function install(
     upgraded.has(nameOf(each)) && cluster.valueHashes?.has(nameOf(each)) === false
   );
   // Helm can create the release's own namespace.
-  const lackedNamespaces = ofKind(
-    release.isRendered && contents.listedKinds.has("Namespace") ? standIns : [],
-    "Namespace",
-  )
+  const knowsNamespaces = release.isRendered && contents.listedKinds.has("Namespace");
+  const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
     .filter(({ metadata }) => metadata?.name !== release.namespace);
+  const lacksDefinitions = cluster.gaps?.some(({ resource }) => resource === "customresourcedefinitions") ?? false;
+  // Helm creates a bare pod before it deletes a workload, whose quota the simulation has freed by then.
+  const limited = new Set(ofKind(present, "ResourceQuota").map(namespaceOf));
+  const earlyPods = ofKind(
+    release.isRendered && contents.pods.some(({ owner }) => release.deleted.has(ownerText(owner))) ? given : [],
+    "Pod",
+  )
+    .filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
@@ -130,11 +142,12 @@ export async function install(
         "Pending pods that the update replaces only if you delete them",
         stuck.map(({ pod }) => nameOf(pod)),
       ),
+      ...remarkOn("unknown", "Pods that need quota before helm upgrade deletes a workload", earlyPods.map(nameOf)),
       ...conflicts.remarks,
       ...remarkOn(
         "unknown",
         "Namespaces that the cluster lacks, and Helm does not create",
-        lackedNamespaces.map(nameOf),
+        unseen(lackedNamespaces, contents),
       ),
       ...otherReleasesOf(given, contents.objects),
       ...isRefused
@@ -154,7 +167,7 @@ export async function install(
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
-      ...await customResourceRemarks(given, release, present, rules.features),
+      ...await customResourceRemarks(given, release, present, rules.features, lacksDefinitions),
       ...updateRemarks(application, release, present),
       ...release.isRendered ? uncheckedOf(release, present) : [],
     ],
@@ -204,6 +217,12 @@ function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readon
       text: `Not checked are ${conflicts}the templates' lookups, and Helm's own record of the release.`,
     },
   ];
+}
+
+/** A claim is not deleted while a finished pod with a node has it. */
+function heldByFinishedPods(cluster: readonly KubeObject[]): Set<string> {
+  const finished = ofKind<Pod>(cluster, "Pod").filter((pod) => isPodTerminal(pod) && pod.spec?.nodeName);
+  return new Set(finished.flatMap(namesUsedBy).filter((name) => name.startsWith("persistentvolumeclaim/")));
 }
 
 function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHashes }: Input): Set<string> {

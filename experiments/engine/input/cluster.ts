@@ -5,7 +5,7 @@ import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { ApiRules } from "./api_rules.ts";
 import { configuredCluster, isConfiguration } from "./configured_cluster.ts";
 import { type DumpSource, readDump } from "./dumps/mod.ts";
-import { gapsOfObjects } from "./dumps/gaps.ts";
+import { gapsOfObjects, someDefinitionsGap } from "./dumps/gaps.ts";
 import { inKubectlOrder } from "./dumps/order.ts";
 import { GeneratedNames } from "./generated_names.ts";
 import { listKubeconfig } from "./kubeconfig.ts";
@@ -37,6 +37,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   const unknownFields = new Map<string, { readonly first: Assumption; others: number }>();
   const problems: string[] = [];
   const skipped: Assumption[] = [];
+  let skipsDefinition = false;
 
   function add({ isOptional, ...given }: SourceObject): void {
     try {
@@ -56,6 +57,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
       }
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
+      skipsDefinition ||= isOptional === true && given.object.kind === "CustomResourceDefinition";
       if (isOptional) {
         skipped.push({ object: given.file, field: "", assumed: `${problemText(given, error)}, so it is skipped.` });
       } else problems.push(problemText(given, error));
@@ -76,7 +78,11 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   }));
   const objects = inKubectlOrder([...byName.values()]);
   const file = "file" in source ? source.file : kubeconfigNameOf(source);
-  const found = [...finished?.gaps ?? [], ...("file" in source ? gapsOfObjects(objects, finished) : [])];
+  const found = [
+    ...finished?.gaps ?? [],
+    ...skipsDefinition ? [someDefinitionsGap("The dump")] : [],
+    ...("file" in source ? gapsOfObjects(objects, finished) : []),
+  ];
   // A dump that Sauropod has written also states the gaps that its objects show.
   const gaps = [...new Map(found.map((gap) => [gap.text, gap])).values()];
   const lacks = gaps.map(({ text, resource = file, isForbidden }) => ({

@@ -8,7 +8,10 @@ export interface HelmValues {
   /** The files that helm must read, in which `-` is its standard input. */
   readonly files: readonly string[];
   readonly input?: string;
-  /** Whether the files have nothing but comments and empty mappings. The `null` that `helm get values` may print says more than that. */
+  /**
+   * Whether the files have nothing but comments and empty mappings. The `null` that `helm get values` may print says
+   * more than that.
+   */
   readonly isBlank: boolean;
 }
 

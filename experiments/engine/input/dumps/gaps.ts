@@ -97,3 +97,8 @@ function gapsOfOneNamespace(objects: readonly KubeObject[], nodes: readonly Kube
     hasSystemPods && only !== "kube-system";
   return isPart ? [someNamespacesGap("The dump", [only], "kubectl get -A covers all.")] : [];
 }
+
+/** @param what the subject of a sentence about the dump */
+export function someDefinitionsGap(what: string): Gap {
+  return { text: `${what} may lack some of the cluster's CRDs.`, resource: "customresourcedefinitions" };
+}

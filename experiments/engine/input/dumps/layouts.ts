@@ -25,6 +25,10 @@ export interface Layout {
   readonly advice: string;
   /** Matches the directories that may hold objects, by their paths within the dump's directory. */
   readonly objectDirectories: RegExp;
+  /** Matches the resources that are read only for an added application. */
+  readonly resourcesForInstallation?: RegExp;
+  /** Whether the program gathers chosen CRDs, and not a list of all. */
+  readonly hasSomeDefinitions?: boolean;
   /** Whether a directory beside the dump's may be another part of it. */
   readonly hasSeveralRoots?: boolean;
   /** Returns the dump's directory, with a slash or as "", if only this layout has such a path among such others. */
@@ -75,6 +79,7 @@ const supportBundle: Layout = {
   what: "The support bundle",
   advice: "Collect clusterResources without a list of namespaces.",
   objectDirectories: /^cluster-resources(\/[^/]+)?$/,
+  resourcesForInstallation: /^(customresourcedefinitions|clusterrole(binding)?s)$/,
   rootOf: (path) =>
     /^((?:[^/]+\/)*?)cluster-resources\/(nodes|namespaces|pods-errors|pods\/[^/]+)\.json$/.exec(path)?.[1],
   placeOf(path) {
@@ -96,6 +101,8 @@ const mustGather: Layout = {
   advice: "oc adm inspect namespaces gathers all of them.",
   objectDirectories: /^(namespaces|cluster-scoped-resources)(\/[^/]+){0,3}$/,
   hasSeveralRoots: true,
+  resourcesForInstallation: /^customresourcedefinitions$/,
+  hasSomeDefinitions: true,
   rootOf: (path) =>
     /^((?:[^/]+\/)*?)(cluster-scoped-resources\/[^/]+\/|namespaces\/[^/]+\/core\/pods\.yaml$)/.exec(path)?.[1],
   placeOf(path) {

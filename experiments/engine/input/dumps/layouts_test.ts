@@ -272,10 +272,11 @@ Deno.test("an added application meets the CRDs of a support bundle and of a must
   const gathered = "image/cluster-scoped-resources/apiextensions.k8s.io/customresourcedefinitions";
   // Earlier releases skipped these files, so one that is damaged must not make the dump unusable.
   const damaged = { metadata: { name: "b.example.com" }, spec: { versions: 1 } };
+  const cutOff = { metadata: { name: "c.example.com" }, spec: { group: "example.com" } };
   const dumps: Files[] = [
     new Map([
       ...layouts.supportBundle(cluster, "arrays"),
-      ["cluster-resources/custom-resource-definitions.json", JSON.stringify([definition, damaged])],
+      ["cluster-resources/custom-resource-definitions.json", JSON.stringify([definition, damaged, cutOff])],
     ]),
     new Map([
       ...layouts.mustGather(cluster),

@@ -13,16 +13,13 @@ import { skippedFiles } from "../sources.ts";
 import type { Assumption, Gap, ManifestOptions, SourceObject, SourceObjects } from "../types.ts";
 import { clusterInfo, lacksLastLogs, noPodsError } from "./cluster_info.ts";
 import { completenessOf } from "./completeness.ts";
-import { gapsOfKinds, linkGaps, podGap, someNamespacesGap, systemNamespaces } from "./gaps.ts";
+import { gapsOfKinds, linkGaps, podGap, someDefinitionsGap, someNamespacesGap, systemNamespaces } from "./gaps.ts";
 import { clusterInfoLayout, type FoundDump, type Layout, type Place } from "./layouts.ts";
 import { maskStandIn, redactionMask, replaceMaskedLabels } from "./redaction_mask.ts";
 
 /** These resources are most of a dump's bytes, or are secret, and no answer about a running cluster depends on them. */
 const unneededResources =
   /^(events|secrets|configmaps|customresourcedefinitions|endpoints|endpointslices|leases|apiservices|certificatesigningrequests|serviceaccounts|(cluster)?role(binding)?s|controllerrevisions|flowschemas|prioritylevelconfigurations)$/;
-
-/** Only an added application depends on these. */
-const resourcesForInstallation = /^(customresourcedefinitions|apiservices|serviceaccounts|clusterrole(binding)?s)$/;
 
 interface DumpFile extends Place {
   /** Whether the dump can be used without it. */
@@ -49,10 +46,17 @@ export async function readTree(
     if (root !== undefined && own.endsWith("/logs.txt")) reading.loggedPods.add(own.slice(0, -"/logs.txt".length));
     const resource = place?.info?.resource ?? "";
     const isOptional = options.isForInstallation === true && !place?.isErrors &&
-      resourcesForInstallation.test(resource);
+      layout.resourcesForInstallation?.test(resource) === true;
     if (place === null) reading.withoutObjects.push(path);
     else if (!isOptional && unneededResources.test(resource)) reading.unneeded++;
-    else files.push({ ...place, isOptional, path, bytes: await read() });
+    else {
+      try {
+        files.push({ ...place, isOptional, path, bytes: await read() });
+      } catch (error) {
+        if (!(isOptional && error instanceof CliError)) throw error;
+        reading.damaged.push(path);
+      }
+    }
   }
   for (const path of listing.links) {
     const root = roots.find((each) => path.startsWith(each));
@@ -82,6 +86,7 @@ class TreeReading {
   /** The links that are not followed, and may lead to objects. */
   readonly links: string[] = [];
   readonly withoutObjects: string[] = [];
+  readonly damaged: string[] = [];
   unneeded = 0;
   readonly #listing: Listing;
   readonly #layout: Layout;
@@ -90,7 +95,6 @@ class TreeReading {
   /** The pods of each namespace whose pods were read. */
   readonly #pods = new Map<string, string[]>();
   readonly #gaps: Gap[] = [];
-  readonly #damaged: string[] = [];
   readonly #masked: string[] = [];
   #listsAllNamespaces = false;
 
@@ -126,7 +130,7 @@ class TreeReading {
       }
     } catch (error) {
       if (!(error instanceof CliError && (file.isCustom || file.isOptional))) throw error;
-      return void this.#damaged.push(path);
+      return void this.damaged.push(path);
     }
     if (!hasList && !hasObjects) {
       this.withoutObjects.push(path);
@@ -181,14 +185,14 @@ class TreeReading {
     const isCutOff = hasAll && this.#layout === clusterInfoLayout && lacksLastLogs(pods, this.loggedPods);
     const notes = [
       this.unneeded > 0 &&
-      `Files of kinds that no answer depends on, such as events, which are skipped: ${this.unneeded}.`,
+      `Files of kinds that the question does not depend on, such as events, which are skipped: ${this.unneeded}.`,
       this.#masked.length > 0 &&
       `Redacted values of labels, taints and selectors are all read as ${maskStandIn}, so they count as equal: ${
         someOf(this.#masked)
       }.`,
-      this.#damaged.length > 0 &&
+      this.damaged.length > 0 &&
       `Files of custom resources and other optional kinds that cannot be read, and are skipped: ${
-        someOf(this.#damaged)
+        someOf(this.damaged)
       }.`,
     ];
     return {
@@ -199,6 +203,9 @@ class TreeReading {
         ...linkGaps(this.links),
         ...isCutOff ? [clusterInfo.cutOff] : [],
         ...this.#gaps,
+        ...this.#kinds.has("CustomResourceDefinition") && this.#layout.hasSomeDefinitions
+          ? [someDefinitionsGap(what)]
+          : [],
         ...gapsOfKinds(what, this.#kinds),
       ],
       assumptions: [
