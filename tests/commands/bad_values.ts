@@ -4,6 +4,7 @@ import type { Argument } from "../../cli/verb.ts";
 import { leafVerbs } from "../../cli/verbs/testing.ts";
 import type { Flag } from "../../cluster/model/flag_types.ts";
 import { parseFlagValue, path } from "../../cluster/options/value_types.ts";
+import { CliError } from "../../cluster/system/mod.ts";
 import type { TestHome } from "../e2e/harness.ts";
 import { inputs, stateOf } from "./fixture.ts";
 
@@ -76,7 +77,7 @@ function badValues(test: TestHome, verb: string, name: string, taker: Flag | Arg
       parseFlagValue({ value: name, ...taker }, text);
       return false;
     } catch (error) {
-      if (!(error instanceof ValueError)) throw error;
+      if (!(error instanceof ValueError || error instanceof CliError)) throw error;
       return true;
     }
   };
