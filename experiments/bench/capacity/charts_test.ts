@@ -191,6 +191,18 @@ Deno.test("pods keep the account that a manifest no longer names, so an upgrade 
   assert.match(await add(cluster.toSpliced(1, 1), { templates: [web] }, reset), /^unknown.*serviceaccount\/own/);
 });
 
+Deno.test("the annotations of a StatefulSet's claim templates are doubted if they change", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const setWith = (annotations: object) =>
+    workload("StatefulSet", "db", 0, requesting(1), {
+      volumeClaimTemplates: [{ metadata: { name: "data", annotations }, spec }],
+    });
+  const upgrade = (before: object, after: object) =>
+    add([...installed, ownedBy("a", setWith(before))], { templates: [web, setWith(after)] }, reset);
+  assert.match(await upgrade({ a: "1" }, {}), /^unknown.*annotations of claim templates/);
+  assert.match(await upgrade({ a: "1", b: "2" }, { b: "2", a: "1" }), /^fits/);
+});
+
 Deno.test("values that are an empty mapping are no values", async () => {
   assert.match(await add(installed, { templates: [webOf(2)] }, {}, "{}\n"), /^unknown.*reuses the release's/);
 });

@@ -12,7 +12,7 @@ import { isHook } from "./hooks.ts";
 import { droppedFieldRemarks, headlessErrorOf, type Update } from "./kept_fields.ts";
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
-import { changedValueOf, comparable } from "./template_changes.ts";
+import { changedValueOf, changesClaimAnnotations, comparable } from "./template_changes.ts";
 import { byKey } from "./volumes.ts";
 
 /** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
@@ -77,6 +77,12 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       release.objects.size > 0 ? "unknown" : "fits",
       "Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses",
       given.flatMap((each) => rules.unappliablePaths(each).map((path) => `${path} of ${nameOf(each)}`)),
+    ),
+    ...remarkOn(
+      "unknown",
+      "The API refuses a change of the annotations of claim templates, and those of these differ from the input's",
+      updates.filter(({ object }) => changesClaimAnnotations(object, input.valueHashes?.get(nameOf(object))))
+        .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates, cluster),
     ...addressRemarks(given, cluster),

@@ -6,7 +6,7 @@ import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/statef
 import { podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
-import { valueHashesOf } from "../../engine/input/value_hashes.ts";
+import { claimAnnotationsKey, valueHashesOf } from "../../engine/input/value_hashes.ts";
 import { replicasOf } from "../input/manifests.ts";
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
@@ -29,6 +29,12 @@ export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: 
   if ("sauropod.dev/redacted" in present) return undefined;
   const [name] = Object.entries(annotationsOf(object)).find(([key, value]) => present[key] !== value) ?? [];
   return name && `the annotation ${name}`;
+}
+
+/** Returns whether the annotations of a StatefulSet's claim templates differ. A redacted dump may just lack them. */
+export function changesClaimAnnotations(object: KubeObject, hashes?: ValueHashes): boolean {
+  const [before, after] = [hashes, valueHashesOf(object)].map((each) => each?.[claimAnnotationsKey]);
+  return before !== undefined && after !== undefined && before !== after;
 }
 
 /** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */

@@ -1,6 +1,6 @@
 /** Generates a release of Helm with hooks, and with objects that an upgrade deletes or that belong to another. */
 import type { PodSpec } from "../../../api/gen/types.ts";
-import { asRecord, getPath } from "../../../api/json_value.ts";
+import { asRecord, getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podPartOf } from "../../../experiments/engine/input/objects.ts";
 import { pick } from "./random_cluster.ts";
@@ -44,6 +44,7 @@ class ReleaseDraft extends Draft {
   hasCrdDirectory = false;
   reusesValues = false;
   changesStrategy = false;
+  annotatesEarlierClaim = false;
   isOrdered = false;
   isNeverPiped = false;
 
@@ -242,6 +243,13 @@ function changedStrategy(draft: ReleaseDraft): void {
   draft.isNeverPiped ||= draft.changesStrategy;
 }
 
+/** Only the earlier version's claim template has an annotation. */
+function annotatedClaimTemplate(draft: ReleaseDraft): void {
+  if (draft.earlierShape === undefined || draft.kind !== "StatefulSet") return;
+  draft.claim = "template";
+  draft.annotatesEarlierClaim = draft.mayBeUnknown = true;
+}
+
 function absentScheduler(draft: ReleaseDraft): void {
   if (draft.command === "upgrade") return;
   draft.pod.schedulerName = "absent";
@@ -326,6 +334,7 @@ const soleFeatures = [
   droppedClaim,
   droppedField,
   droppedAccount,
+  annotatedClaimTemplate,
 ];
 
 export function randomRelease(seed: number): Release {
@@ -347,6 +356,11 @@ export function randomRelease(seed: number): Release {
   for (const workload of earlier) if (draft.earlierAccount) use(podPartOf(workload)?.pod.spec, draft.earlierAccount);
   for (const set of draft.isOrdered ? [...application, ...earlier] : []) {
     delete asRecord(getPath(set, "spec"))["podManagementPolicy"];
+  }
+  for (
+    const claim of draft.annotatesEarlierClaim ? items(getPath(earlier.at(-1), "spec", "volumeClaimTemplates")) : []
+  ) {
+    asRecord(getPath(claim, "metadata"))["annotations"] = { "example.com/backup": "daily" };
   }
   if (draft.changesStrategy) {
     delete asRecord(getPath(earlier.at(-1), "spec"))["strategy"];
