@@ -243,7 +243,7 @@ function changedStrategy(draft: ReleaseDraft): void {
   draft.isNeverPiped ||= draft.changesStrategy;
 }
 
-/** Only the earlier version's claim template has an annotation. */
+/** Only the earlier version's claim template has an annotation, which is one that a redacted dump keeps. */
 function annotatedClaimTemplate(draft: ReleaseDraft): void {
   if (draft.earlierShape === undefined || draft.kind !== "StatefulSet") return;
   draft.claim = "template";
@@ -360,7 +360,7 @@ export function randomRelease(seed: number): Release {
   for (
     const claim of draft.annotatesEarlierClaim ? items(getPath(earlier.at(-1), "spec", "volumeClaimTemplates")) : []
   ) {
-    asRecord(getPath(claim, "metadata"))["annotations"] = { "example.com/backup": "daily" };
+    asRecord(getPath(claim, "metadata"))["annotations"] = { "helm.sh/resource-policy": "keep" };
   }
   if (draft.changesStrategy) {
     delete asRecord(getPath(earlier.at(-1), "spec"))["strategy"];
