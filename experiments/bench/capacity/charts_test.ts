@@ -224,6 +224,23 @@ Deno.test("an upgrade that leaves out an immutable field is doubted, and a headl
   const inClass = (storageClassName: string) =>
     upgrade("PersistentVolumeClaim", claim, { storageClassName }, {}, classes);
   assert.match(await inClass("fast"), /^unknown.*storageClassName of persistentvolumeclaim\/b/);
+  const boundWith = (annotations: object) =>
+    add(
+      [
+        ...installed,
+        withMetadata(ownedBy("a", objectOf("PersistentVolumeClaim", { ...claim, volumeName: "v" })), {
+          annotations: {
+            ...ownedBy("a", {}).metadata?.annotations,
+            "pv.kubernetes.io/bind-completed": "yes",
+            ...annotations,
+          },
+        }),
+      ],
+      { templates: [web, objectOf("PersistentVolumeClaim", claim)] },
+      reset,
+    );
+  assert.match(await boundWith({}), /^unknown.*volumeName of persistentvolumeclaim\/b/);
+  assert.doesNotMatch(await boundWith({ "pv.kubernetes.io/bound-by-controller": "yes" }), /volumeName/);
   assert.match(await inClass("usual"), /^fits.*storageClassName of persistentvolumeclaim\/b/);
 });
 

@@ -81,7 +81,9 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ...remarkOn(
       "unknown",
       "The API refuses a change of the annotations of claim templates, and those of these differ from the input's",
-      updates.filter(({ object }) => changesClaimAnnotations(object, input.valueHashes?.get(nameOf(object))))
+      updates.filter(({ object, before }) =>
+        changesClaimAnnotations(object, before, input.valueHashes?.get(nameOf(object)))
+      )
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates, cluster),

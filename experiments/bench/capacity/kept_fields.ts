@@ -1,6 +1,7 @@
 /** Finds the fields that a manifest leaves out, although the cluster's object has them and cannot lose them. */
 import type { PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import { nameOf } from "../../engine/input/objects.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { classDefaulterOf } from "./volumes.ts";
@@ -51,5 +52,9 @@ function droppedFieldsOf({ object, before }: Update): string[] {
   // The API copies either form of the source into the other.
   const losesSource = (spec.dataSource ?? spec.dataSourceRef) === undefined &&
     (present.dataSource ?? present.dataSourceRef) !== undefined;
-  return [...fields, ...losesSource ? ["dataSource"] : []];
+  // The volume controller marks a claim whose volume it has chosen itself.
+  const marks = before.metadata?.annotations ?? {};
+  const losesVolume = !spec.volumeName && bindingAnnotations.completed in marks &&
+    !(bindingAnnotations.byController in marks);
+  return [...fields, ...losesSource ? ["dataSource"] : [], ...losesVolume ? ["volumeName"] : []];
 }

@@ -6,7 +6,7 @@ import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/statef
 import { podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
-import { claimAnnotationsKey, valueHashesOf } from "../../engine/input/value_hashes.ts";
+import { claimAnnotationsKey, claimAnnotationsOf, valueHashesOf } from "../../engine/input/value_hashes.ts";
 import { replicasOf } from "../input/manifests.ts";
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
@@ -32,9 +32,14 @@ export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: 
 }
 
 /** Returns whether the annotations of a StatefulSet's claim templates differ. A redacted dump may just lack them. */
-export function changesClaimAnnotations(object: KubeObject, hashes?: ValueHashes): boolean {
-  const [before, after] = [hashes, valueHashesOf(object)].map((each) => each?.[claimAnnotationsKey]);
-  return before !== undefined && after !== undefined && before !== after;
+export function changesClaimAnnotations(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  const [present, own] = [hashes, valueHashesOf(object)].map((each) => each?.[claimAnnotationsKey]);
+  if (present !== undefined && own !== undefined) return present !== own;
+  if (object.kind !== "StatefulSet") return false;
+  // Without the values, the annotations that a dump keeps can still be compared.
+  const copy = clone(object);
+  new Redactor().redact(copy);
+  return !equalJson(claimAnnotationsOf(copy), claimAnnotationsOf(before));
 }
 
 /** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */

@@ -10,7 +10,7 @@ const placeholder = /redacted-\d|\*\*\*HIDDEN\*\*\*/;
 
 export const claimAnnotationsKey = "the annotations of the claim templates";
 
-function claimAnnotationsOf(object: KubeObject): (readonly [string, string])[] {
+export function claimAnnotationsOf(object: KubeObject): (readonly [string, string])[] {
   const annotations = items(getPath(object, "spec", "volumeClaimTemplates"))
     .map((each) => Object.entries(asRecord(getPath(each, "metadata", "annotations"))).sort());
   return annotations.length === 0 ? [] : [[claimAnnotationsKey, JSON.stringify(annotations)]];

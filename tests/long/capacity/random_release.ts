@@ -281,12 +281,18 @@ function droppedField(draft: ReleaseDraft): void {
   const ports = [{ port: 80 }];
   const balanced = { ports, type: "LoadBalancer" };
   const { storageClassName, ...claim } = draft.claimSpec("1Gi");
+  const ofNoClass = { ...claim, storageClassName: "" };
   const [type, before, after] = pick<[string, object, object]>(draft.random, [
     ["v1 Service", { ...balanced, loadBalancerClass: "example.com/a" }, balanced],
     ["v1 Service", { ports, clusterIP: "None" }, balanced],
     ["v1 Service", { ports, clusterIP: "None" }, { ports }],
     ["v1 PersistentVolumeClaim", { ...claim, storageClassName }, claim],
+    ["v1 PersistentVolumeClaim", { ...ofNoClass, volumeName: draft.namespace }, ofNoClass],
   ]);
+  if ("volumeName" in before) {
+    const spec = { accessModes: claim.accessModes, capacity: { storage: "1Gi" }, hostPath: { path: "/kept" } };
+    draft.present.push({ ...draft.object("v1 PersistentVolume", "", { spec }), metadata: { name: draft.namespace } });
+  }
   draft.dropped.push(draft.object(type, "kept", { spec: before }));
   draft.added.push(draft.object(type, "kept", { spec: after }));
   draft.mayBeUnknown = !("clusterIP" in before);
