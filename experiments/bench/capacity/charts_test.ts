@@ -199,7 +199,7 @@ Deno.test("the annotations of a StatefulSet's claim templates are doubted if the
     });
   const upgrade = (before: object, after: object) =>
     add([...installed, ownedBy("a", setWith(before))], { templates: [web, setWith(after)] }, reset);
-  assert.match(await upgrade({ a: "1" }, {}), /^unknown.*annotations of claim templates/);
+  assert.match(await upgrade({ a: "1" }, {}), /^unknown.*claim templates have other annotations/);
   assert.match(await upgrade({ a: "1", b: "2" }, { b: "2", a: "1" }), /^fits/);
 });
 

@@ -80,7 +80,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ),
     ...remarkOn(
       "unknown",
-      "The API refuses a change of the annotations of claim templates, and those of these differ from the input's",
+      "StatefulSets whose claim templates have other annotations than in the input, a change that the API refuses",
       updates.filter(({ object, before }) =>
         changesClaimAnnotations(object, before, input.valueHashes?.get(nameOf(object)))
       )

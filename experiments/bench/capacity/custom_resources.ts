@@ -143,11 +143,10 @@ function* findingsOn(object: KubeObject, subject: Subject): Generator<Finding> {
   const old = subject.present.get(kind);
   const isSkipped = own !== undefined && release.skippedIfPresent.has(own);
   const isLeftOut = isSkipped && release.isRendered && release.isUpgrade;
-  const hasAllDefinitions = subject.present.size > 0;
+  const hasAllDefinitions = subject.present.size > 0 && !subject.lacksDefinitions;
   if (old === undefined && (own === undefined || isLeftOut)) {
-    if (hasAllDefinitions) {
-      yield [isLeftOut && !isHook(object) && !subject.lacksDefinitions ? "neverCreated" : "absent", kind];
-    } else yield [isLeftOut && release.changesChart && !mayChangeDefinitions ? "outdated" : "unlisted", kind];
+    if (hasAllDefinitions) yield [isLeftOut && !isHook(object) ? "neverCreated" : "absent", kind];
+    else yield [isLeftOut && release.changesChart && !mayChangeDefinitions ? "outdated" : "unlisted", kind];
     return;
   }
   // Helm looks up the kinds of all templates but hooks before it creates any of them.

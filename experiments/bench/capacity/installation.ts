@@ -12,7 +12,7 @@ import { createObjectReader } from "../../engine/input/sources.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
-import { ownerText } from "../input/owners.ts";
+import { Owners, ownerText } from "../input/owners.ts";
 import type { SurgePod } from "./application.ts";
 import { conflictsOf, updateRemarks } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
@@ -90,7 +90,7 @@ export async function install(
       names,
       rules,
       unchanged,
-      deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present)) : new Set(),
+      deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );
   const isDoubtful = (refusal: string) => !release.isRendered && refusal.includes(`"${secret.object.metadata?.name}"`);
@@ -115,12 +115,10 @@ export async function install(
     .filter(({ metadata }) => metadata?.name !== release.namespace);
   const lacksDefinitions = cluster.gaps?.some(({ resource }) => resource === "customresourcedefinitions") ?? false;
   // Helm creates a bare pod before it deletes a workload, whose quota the simulation has freed by then.
-  const limited = new Set(ofKind(present, "ResourceQuota").map(namespaceOf));
-  const earlyPods = ofKind(
-    release.isRendered && contents.pods.some(({ owner }) => release.deleted.has(ownerText(owner))) ? given : [],
-    "Pod",
-  )
-    .filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
+  const ending = contents.pods.filter(({ owner }) => release.isRendered && release.deleted.has(ownerText(owner)));
+  const limited = new Set(ofKind(present, "ResourceQuota").map(namespaceOf))
+    .intersection(new Set(ending.map(({ pod }) => namespaceOf(pod))));
+  const earlyPods = ofKind(given, "Pod").filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
@@ -219,9 +217,11 @@ function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readon
   ];
 }
 
-/** A claim is not deleted while a finished pod with a node has it. */
-function heldByFinishedPods(cluster: readonly KubeObject[]): Set<string> {
-  const finished = ofKind<Pod>(cluster, "Pod").filter((pod) => isPodTerminal(pod) && pod.spec?.nodeName);
+/** A claim is not deleted while a finished pod with a node has it, unless that goes with its owner. */
+function heldByFinishedPods(cluster: readonly KubeObject[], { deleted }: Release): Set<string> {
+  const owners = new Owners(cluster);
+  const finished = ofKind<Pod>(cluster, "Pod")
+    .filter((pod) => isPodTerminal(pod) && pod.spec?.nodeName && !deleted.has(ownerText(owners.of(pod))));
   return new Set(finished.flatMap(namesUsedBy).filter((name) => name.startsWith("persistentvolumeclaim/")));
 }
 

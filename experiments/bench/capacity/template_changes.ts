@@ -3,7 +3,7 @@ import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/t
 import { clone, equalJson, getPath, isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { podPartOf } from "../../engine/input/objects.ts";
+import { claimsOf, podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
 import { claimAnnotationsKey, claimAnnotationsOf, valueHashesOf } from "../../engine/input/value_hashes.ts";
@@ -33,13 +33,12 @@ export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: 
 
 /** Returns whether the annotations of a StatefulSet's claim templates differ. A redacted dump may just lack them. */
 export function changesClaimAnnotations(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  if (object.kind !== "StatefulSet" || claimsOf(object).length !== claimsOf(before).length) return false;
   const [present, own] = [hashes, valueHashesOf(object)].map((each) => each?.[claimAnnotationsKey]);
   if (present !== undefined && own !== undefined) return present !== own;
-  if (object.kind !== "StatefulSet") return false;
-  // Without the values, the annotations that a dump keeps can still be compared.
-  const copy = clone(object);
-  new Redactor().redact(copy);
-  return !equalJson(claimAnnotationsOf(copy), claimAnnotationsOf(before));
+  // Without the values, the annotations that a redacted dump keeps can still be compared.
+  const keptOf = (each: KubeObject) => claimAnnotationsOf(new Redactor().published(each));
+  return !equalJson(keptOf(object), keptOf(before));
 }
 
 /** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */

@@ -64,7 +64,9 @@ export function unreadKindsOf(
   ]);
   // The anti-affinity of a pod that stays keeps other pods away too.
   if (scheduled.length > 0 && contents.pods.some(({ pod }) => selectsNamespaces(pod))) deciding.add("namespaces");
-  const gaps = contents.gaps.filter(({ resource = "" }) => resource !== "pods" && deciding.has(resource));
+  // Missing pods and CRDs have remarks of their own.
+  for (const resource of ["pods", "customresourcedefinitions"]) deciding.delete(resource);
+  const gaps = contents.gaps.filter(({ resource = "" }) => deciding.has(resource));
   const forbidden = gaps.filter(({ isForbidden }) => isForbidden).map(({ resource }) => resource);
   if (forbidden.length < 2) return gaps.map(({ text }) => text);
   const others = gaps.filter(({ isForbidden }) => !isForbidden).map(({ text }) => text);

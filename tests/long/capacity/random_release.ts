@@ -343,14 +343,22 @@ const soleFeatures = [
   annotatedClaimTemplate,
 ];
 
+const upgradeFeatures = [
+  reusedValues,
+  changedStrategy,
+  pendingPod,
+  droppedClaim,
+  droppedField,
+  droppedAccount,
+  annotatedClaimTemplate,
+];
+
 export function randomRelease(seed: number): Release {
   const draft = new ReleaseDraft(seed);
   const { random, hooks, dropped } = draft;
   if (random.int(5) < 2) {
     const feature = pick(random, soleFeatures);
-    const isUpgrade =
-      [reusedValues, changedStrategy, pendingPod, droppedClaim, droppedField, droppedAccount].includes(feature) ||
-      random.int(2) === 0;
+    const isUpgrade = upgradeFeatures.includes(feature) || random.int(2) === 0;
     if (isUpgrade && draft.kind !== "Job" && draft.kind !== "Pod") draft.earlierShape = { ...draft.shape, cpu: "250m" };
     feature(draft);
   } else for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);

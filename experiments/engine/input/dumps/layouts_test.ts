@@ -284,7 +284,11 @@ Deno.test("an added application meets the CRDs of a support bundle and of a must
       [`${gathered}/b.example.com.yaml`, "kind: ["],
     ]),
   ];
+  const rendered = [items[0], { ...type, ...definition }]
+    .map((each) => `---\n# Source: a/templates/a.yaml\n${JSON.stringify(each)}\n`).join("");
+  const chart = { add: [scratch.write(rendered, "chart.yaml")] };
   for (const files of dumps) {
+    assert.doesNotMatch(await outcomeAt(scratch.write(files), chart), /may lack some of the cluster's CRDs/);
     assert.match(await outcomeAt(scratch.write(files), { add }), /^does not fit.*does not serve example.com\/v2/);
   }
 });
