@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { importNameLabel } from "../../api/multicluster.ts";
 import type { RestClient } from "../../client/types.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { buildQuery, type Message, rcodes, recordTypes } from "./core/message.ts";
 import { recordText } from "./core/record_text.ts";
 import { addressRecord } from "./core/records.ts";
@@ -76,9 +77,7 @@ Deno.test("startDns() answers over UDP and TCP, caches upstream answers, and rel
     reload
   }`;
   await Deno.writeTextFile(`${directory}/Corefile`, text);
-  const free = await platform.network.datagrams.bind({ host, port: 0 }, () => {});
-  const { port } = free.address;
-  await free.close();
+  const [port = 0] = freePorts(1);
   const config = { host, port, ownAddress: host, corefile: `${directory}/Corefile` };
   const dns = startDns(config, { ...platform, client: fakeClient(corefile.promise, newService.promise) });
   await dns.ready;

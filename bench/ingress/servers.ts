@@ -2,6 +2,7 @@ import { addOnPrograms } from "../../cluster/host/addons/addons.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { ownProgram } from "../../cluster/directory/program.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 
 export interface Server {
   readonly pid: number;
@@ -22,7 +23,8 @@ export async function startServers(
   await Deno.writeTextFile(`${directory}/tls.key`, key);
 
   async function start(program: string, argsOf: (ports: Server["ports"]) => string[]): Promise<Server> {
-    const ports = freePorts();
+    const [http = 0, https = 0] = freePorts(2);
+    const ports = { http, https };
     const child = stack.use(new Deno.Command(program, { args: argsOf(ports), stdin: "null", stdout: "null" }).spawn());
     for (const deadline = performance.now() + startMs; performance.now() < deadline;) {
       using connection = await Deno.connect({ hostname: "127.0.0.1", port: ports.https }).catch(() => null);
@@ -70,10 +72,4 @@ export async function startServers(
       ({ http, https }) => [...program, directory, backend, http, https, hosts].map(String),
     ),
   };
-}
-
-function freePorts(): Server["ports"] {
-  using http = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  using https = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return { http: http.addr.port, https: https.addr.port };
 }

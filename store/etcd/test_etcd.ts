@@ -1,4 +1,5 @@
 /** A real etcd cluster on loopback, for tests, experiments and benchmarks. It needs `etcd` on the PATH. */
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { findTool } from "../../platform/deno/test_tools.ts";
 
 export interface RealEtcd {
@@ -62,13 +63,6 @@ export async function startEtcd(count: number): Promise<RealEtcd> {
       await Deno.remove(directory, { recursive: true });
     },
   };
-}
-
-export function freePorts(count: number): number[] {
-  const listeners = Array.from({ length: count }, () => Deno.listen({ hostname: "127.0.0.1", port: 0 }));
-  const ports = listeners.map((listener) => (listener.addr as Deno.NetAddr).port); // TCP listeners
-  for (const listener of listeners) listener.close();
-  return ports;
 }
 
 /** Starts a single member on a restored data directory. The peer URL stored by the restore is never dialed. */

@@ -2,6 +2,7 @@
 import { errorMessage } from "../../base/errors.ts";
 import { dockerArchive, tarOf } from "../../containers/images/testing.ts";
 import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { programPath, requires } from "../../platform/deno/test_tools.ts";
 import { findKubectl, run, TestHome } from "../e2e/harness.ts";
 import { image as volumeImage, User } from "../e2e/storage_user.ts";
@@ -52,11 +53,6 @@ async function pushImage(test: TestHome, name: string): Promise<void> {
   for (const verb of ["push", "rm"]) await test.clusterOk("image", verb, name);
 }
 
-function freePort(): number {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return listener.addr.port;
-}
-
 async function runVolumeBehaviours(test: TestHome, names: readonly string[]): Promise<CheckResult[]> {
   if (names.length === 0) return [];
   const failures = new Map<string, string>();
@@ -87,7 +83,7 @@ export async function runWithContainers(
 ): Promise<CheckResult[]> {
   await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container", SAUROPOD_KUBERNETES_VERSION: version });
   await loadBusyboxImages(test);
-  const port = freePort();
+  const [port = 0] = freePorts(1);
   // With the default timers, a busy machine's nodes count as lost, and their pods are evicted in the middle of a check.
   await test.clusterOk("up", "--all-in-one", "--workers=2", "--timers=upstream", `--registry=${port}`, "--wait=150s");
   const registryImage = `localhost:${port}/volume:1`;

@@ -2,7 +2,7 @@ import { parseWithBigints, stringifyWithBigints } from "../../api/codec/json.ts"
 import { type ApiServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
-import { freePorts } from "../../store/etcd/test_etcd.ts";
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { createLocalStore } from "../../store/mod.ts";
 import { writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { startUpstream, type Upstream } from "../long/upstream.ts";

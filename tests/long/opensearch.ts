@@ -1,6 +1,6 @@
 import { askBy } from "../../addons/logging/testing.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
-import { freePorts } from "../../store/etcd/test_etcd.ts";
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { run, succeeded } from "../e2e/harness.ts";
 import { Background } from "./background.ts";
 

@@ -4,8 +4,9 @@ import { createRestClient, createTransport, type RestClient } from "../../client
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { apiServerFlags, Program, writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { until } from "../../platform/deno/test_wait.ts";
-import { freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
+import { startEtcd } from "../../store/etcd/test_etcd.ts";
 
 /** Kubernetes's own control plane on loopback, without kubelets: what our programs are tried against and compared with. */
 export interface Upstream extends AsyncDisposable {
