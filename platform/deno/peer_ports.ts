@@ -9,6 +9,7 @@ const firstPort = 21_100;
 const portCount = 3_000;
 
 /** The search starts at random, so that two processes in one network namespace seldom try the same ports. */
+// deno-lint-ignore sauropod/no-module-state -- no two callers in a process may get the same port
 let nextOffset: number | undefined;
 
 /** Returns free ports. A process gets none of them again until it has gone through the whole range. */
