@@ -1,5 +1,5 @@
 /**
- * `sauropod.dev/echo`: an HTTP server on $POD_IP:$PORT (default 8080) that responds with the pod's identity and the
+ * `sauropod.dev/echo`: an HTTP server on $POD_IP:$PORT (default 8080; 0 takes a free port) that responds with the pod's identity and the
  * request. `/healthz` returns ok, and `Accept: application/json` selects JSON. With $UPSTREAM it first asks the Service of that
  * name, and with $WORK_MS it computes for that long. It has no imports, to start fast.
  */
@@ -55,7 +55,7 @@ async function answer(request: Request, remote: string): Promise<Response> {
     pod,
     namespace: Deno.env.get("POD_NAMESPACE") ?? "",
     node: Deno.env.get("NODE_NAME") ?? "",
-    address: `${hostname}:${port}`,
+    address: `${hostname}:${server.addr.port}`,
     ...(greeting === undefined ? {} : { greeting }),
     request: { method: request.method, path: url.pathname + url.search, remote, headers, body },
   };
@@ -77,7 +77,7 @@ async function answer(request: Request, remote: string): Promise<Response> {
 const server = Deno.serve({
   hostname,
   port,
-  onListen: () => console.log(`${pod} listens on ${hostname}:${port}`),
+  onListen: ({ port }) => console.log(`${pod} listens on ${hostname}:${port}`),
 }, async (request, info) => {
   const response = await answer(request, info.remoteAddr.hostname);
   // Make keep-alive clients reconnect, so that they reach another pod.

@@ -252,15 +252,19 @@ Deno.test("the built-in echo image serves HTTP on its pod's IP, and exits with 0
       ...containerConfig(under),
       image: "sauropod.dev/echo:1",
       command: [],
-      env: { POD_IP: sandbox.ip, POD_NAME: "web-1" },
+      // Another test run on this host gives its pod the same address, so the port must be a free one.
+      env: { POD_IP: sandbox.ip, POD_NAME: "web-1", PORT: "0" },
     });
     await runtime.startContainer(id);
-    await logged(runtime, id, /listens on/);
+    const [, port] = await logged(runtime, id, /listens on \S+:(\d+)\n/);
     const client = createDenoPlatform({ component: "test" }).network.http.client({});
-    const response = await client.fetch(`http://${sandbox.ip}:8080/a?b=c`, { headers: { accept: "application/json" } });
+    const response = await client.fetch(`http://${sandbox.ip}:${port}/a?b=c`, {
+      headers: { accept: "application/json" },
+    });
     const facts = await response.json();
     client.close();
     assert.equal(facts.pod, "web-1");
+    assert.equal(facts.address, `${sandbox.ip}:${port}`);
     assert.equal(facts.request.path, "/a?b=c");
     await runtime.stopContainer(id, 10_000);
     assert.equal((await exited(runtime, id))?.exitCode, 0);
