@@ -9,6 +9,7 @@ import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { haltedProbes, minimumGraceSeconds, recordStartFailure, recordStartSuccess, step } from "./core/lifecycle.ts";
 import { currentSandbox, latestInstance } from "./core/containers.ts";
+import { isProbed } from "./core/probes.ts";
 import { recordResizeResult, recoverAllocated, resizeMessage, withAllocatedResources } from "./core/resize.ts";
 import {
   createPodWorkerState,
@@ -344,8 +345,10 @@ export class PodWorker {
     }
     // Probes are set up before the step, so that a container is not ready merely for lack of them. Containers whose
     // postStart hook is still running are not probed.
-    const started = containers.filter(({ name }) => !this.#starting.has(name));
-    this.#prober.sync(this.#pod, started, currentSandbox(this.#observed)?.ip ?? "");
+    const probed = containers.filter((each) =>
+      !this.#starting.has(each.name) && isProbed(each, this.#observed, this.#state)
+    );
+    this.#prober.sync(this.#pod, probed, currentSandbox(this.#observed)?.ip ?? "");
     const input = this.#input();
     const { status, effects, wakeAtMs } = step(input, this.#state);
     this.#prober.halt(haltedProbes(input, this.#state));

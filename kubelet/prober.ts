@@ -15,7 +15,12 @@ import {
   shouldEmitFailureEvent,
 } from "./core/probes.ts";
 import { ProbeCounts } from "./core/probe_metrics.ts";
-import { simulatedProbeKill, simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
+import {
+  simulatedProbeKill,
+  simulatedReadyAfterMs,
+  simulatedUnreadyAfterMs,
+  unlessInvalid,
+} from "./core/simulation.ts";
 import type { ObservedContainer, ProbeFailure, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerResult, type HandlerTarget, runProbe } from "./handlers.ts";
 import * as limits from "./limits.ts";
@@ -51,7 +56,7 @@ export class Prober {
   readonly #latest = new Map<string, ProbeState>();
   /** The kinds of probes that no longer run. Their results stay as they are. */
   #halted: readonly ProbeKind[] = [];
-  /** IDs of simulated containers that their annotations keep unready. */
+  /** IDs of simulated containers that are not ready yet, or no longer. */
   #unready: readonly string[] = [];
   /** The simulated containers that a probe has failed before they served, by ID. */
   #killed: readonly (readonly [string, ProbeFailure])[] = [];
@@ -68,19 +73,19 @@ export class Prober {
     this.#onFailure = onFailure;
   }
 
-  /** Starts probing newly running containers, and stops probing all others. */
+  /** Starts probing these containers, and stops probing all others. */
   sync(pod: Readonly<Pod>, containers: readonly ObservedContainer[], podIP: string): void {
     this.#podIP = podIP;
     this.#isQuiet = pod.metadata?.annotations?.[quietStartupAnnotation] === "true";
     if (this.#deps.handlers === null) return this.#simulate(pod, containers);
-    const running = new Map(containers.filter((each) => each.state === "running").map((each) => [each.id, each]));
+    const wanted = new Map(containers.map((each) => [each.id, each]));
     for (const [id, probed] of this.#probed) {
-      if (running.has(id)) continue;
+      if (wanted.has(id)) continue;
       for (const timer of probed.timers) timer.cancel();
       this.#probed.delete(id);
     }
     const specs = [...(pod.spec?.initContainers ?? []).filter(isSidecar), ...pod.spec?.containers ?? []];
-    for (const [id, container] of running) {
+    for (const [id, container] of wanted) {
       if (this.#probed.has(id)) continue;
       const spec = specs.find((each) => each.name === container.name);
       if (spec === undefined) continue;
@@ -131,7 +136,9 @@ export class Prober {
     }
     const remainingMs = (each: ObservedContainer) => this.#startedAt(each) + afterMs(each) - clock.monotonic();
     const unready = containers.filter((each) => each.state === "running" && afterMs(each) > 0 && remainingMs(each) > 0);
-    this.#unready = unready.map(({ id }) => id);
+    const ended = containers.filter(({ state }) => state === "exited")
+      .map((each) => ({ id: each.id, inMs: this.#readyForMs(pod, each) }));
+    this.#unready = [...unready, ...ended.filter(({ inMs }) => inMs <= 0)].map(({ id }) => id);
     this.#readyTimer?.cancel();
     const kills = unready.flatMap((each) => {
       const kill = unlessInvalid(() => simulatedProbeKill(pod, each.name), undefined);
@@ -141,8 +148,17 @@ export class Prober {
       return [{ id: each.id, failure, inMs: this.#startedAt(each) + kill.afterMs - clock.monotonic() }];
     });
     this.#killed = kills.filter(({ inMs }) => inMs <= 0).map(({ id, failure }) => [id, failure]);
-    const nextMs = Math.min(...unready.map(remainingMs), ...kills.map(({ inMs }) => inMs).filter((ms) => ms > 0));
+    const failuresMs = [...kills, ...ended].map(({ inMs }) => inMs).filter((ms) => ms > 0);
+    const nextMs = Math.min(...unready.map(remainingMs), ...failuresMs);
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
+  }
+
+  /** Returns how much longer a simulated container that has ended stays ready. */
+  #readyForMs(pod: Readonly<Pod>, container: ObservedContainer): number {
+    const { id, name, startedAtMs, finishedAtMs } = container;
+    if (this.#unready.includes(id)) return 0;
+    const afterMs = unlessInvalid(() => simulatedUnreadyAfterMs(pod, name, finishedAtMs - startedAtMs), 0);
+    return this.#startedAt(container) + afterMs - this.#deps.clock.monotonic();
   }
 
   /** Returns the container's start time on the monotonic clock, which all probe times use. */

@@ -70,6 +70,7 @@ const config: NodeAgentConfig = {
 interface TestAgentParts extends Pick<NodeAgentDeps, "client" | "runtime" | "metrics"> {
   /** Decides the outcome of a TCP probe. */
   readonly accepts: (port: number) => boolean;
+  readonly handlers?: null;
   readonly eviction?: EvictionConfig;
   readonly observe?: NodeAgentDeps["observe"];
   readonly volumes?: NodeAgentDeps["volumes"];
@@ -109,6 +110,8 @@ export class TestKubelet<Runtime extends ContainerRuntime> {
   get: RestClient["get"] = () => Promise.reject(new Error("the test's API serves no reads"));
   /** Replaces the simulated volumes from the next restart of the kubelet on. */
   volumes: NodeAgentDeps["volumes"] | undefined;
+  /** Whether probes and hooks are simulated from the pod's annotations, from the next restart of the kubelet on. */
+  simulatesHandlers = false;
   /** The Node that a restarted kubelet finds, if it is not the one that it would register. */
   nodeObject: Node | undefined;
   onStatus: (pod: PodObject, before: PodObject) => void = () => {};
@@ -182,7 +185,14 @@ export class TestKubelet<Runtime extends ContainerRuntime> {
     } as unknown as RestClient;
     const accepts = (port: number) => this.accepts(port);
     const { volumes } = this;
-    return createTestAgent(platform, { client, runtime, metrics: this.#metrics, accepts, ...volumes && { volumes } });
+    return createTestAgent(platform, {
+      client,
+      runtime,
+      metrics: this.#metrics,
+      accepts,
+      ...volumes && { volumes },
+      ...this.simulatesHandlers && { handlers: null },
+    });
   }
 
   #patchStatus(name: string, patch: PodStatus): PodObject {

@@ -69,13 +69,13 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
   if (isActive) trackImageChanges(input, memory);
   const outdated = isActive ? trackRestartAll(stepState.spec, input.observed, memory) : [];
   if (deleted || isFinished) {
-    if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
+    beginTermination(stepState);
     endPod(stepState, deleted);
   } else if (memory.isRestartingAll) {
     for (const each of outdated) kill(stepState, each, minimumGraceSeconds, null);
   } else if (memory.terminatingSinceMs >= 0 || isComplete(stepState)) {
     // Nothing is left to run, so stop the sidecars.
-    if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
+    beginTermination(stepState);
     endContainers(stepState);
   } else {
     runPod(stepState);
@@ -98,6 +98,16 @@ export function step(input: StepInput, memory: PodWorkerState): StepResult {
 export function haltedProbes(input: StepInput, memory: PodWorkerState): readonly ProbeKind[] {
   if (memory.terminatingSinceMs < 0) return [];
   return isFailing(input, memory) ? ["startup", "liveness", "readiness"] : ["startup", "liveness"];
+}
+
+function beginTermination({ input, memory }: StepState): void {
+  if (memory.terminatingSinceMs >= 0) return;
+  memory.terminatingSinceMs = input.now;
+  memory.runningAtTermination = input.observed.containers
+    .filter(({ id, name, state }) =>
+      state === "running" && !memory.kills.has(id) && !memory.inFlight.has(`start:${name}`)
+    )
+    .map(({ id }) => id);
 }
 
 function isDeleted({ gone, pod }: StepInput): boolean {

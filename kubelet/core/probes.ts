@@ -1,5 +1,6 @@
 import { findCondition } from "../../api/conditions.ts";
 import type { Pod, Probe } from "../../api/gen/types.ts";
+import type { ObservedContainer, ObservedPod, PodWorkerState } from "./types.ts";
 
 export type ProbeKind = "startup" | "liveness" | "readiness";
 
@@ -57,6 +58,16 @@ export function scheduleFirstRun(probe: ProbeState, fromMs: number): void {
 /** Sets the next run to the first tick after this time. If that passes during a run, the next begins when it ends. */
 export function scheduleRunAfter(probe: ProbeState, ms: number): void {
   probe.nextAtMs += (Math.floor(Math.max(0, ms - probe.nextAtMs) / probe.periodMs) + 1) * probe.periodMs;
+}
+
+/**
+ * Returns whether an instance's probes decide its readiness. Kubernetes does not notice the exits in a terminating pod
+ * until the last, so an instance that has ended stays ready unless its readiness probe fails.
+ * @see SyncTerminatingPod of kubernetes/pkg/kubelet, and kubernetes#106896
+ */
+export function isProbed({ id, state }: ObservedContainer, observed: ObservedPod, memory: PodWorkerState): boolean {
+  if (state === "running") return true;
+  return memory.runningAtTermination.includes(id) && observed.containers.some((each) => each.state === "running");
 }
 
 /** Returns the probe results that a pod's status shows for a running instance, or null if it does not show it. */

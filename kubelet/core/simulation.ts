@@ -2,7 +2,7 @@ import type { Container, Pod, Probe } from "../../api/gen/types.ts";
 import { allContainers } from "../../api/pods.ts";
 import { goDurationMs } from "../../base/go_duration.ts";
 import { runsToCompletion } from "./containers.ts";
-import { createProbe, type ProbeKind, scheduleFirstRun } from "./probes.ts";
+import { createProbe, type ProbeKind, scheduleFirstRun, scheduleRunAfter } from "./probes.ts";
 
 /** The annotations that script a simulated pod (docs/testing.md). Real containers ignore them. */
 type Annotation = "ready-after" | "never-ready" | "exit-code" | "exit-after" | "crash" | "start-time" | "stop-time";
@@ -57,6 +57,22 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number 
   if (hasUnknownPort || simulatedProbeKill(pod, name) !== undefined) return Infinity;
   const startedMs = passesAtMs("startup", startupProbe, 0, startMs);
   return Math.max(afterMs, passesAtMs("readiness", readinessProbe, startedMs, startMs));
+}
+
+/**
+ * Returns the time from a container's start until its readiness probe has failed, or Infinity for never. A command
+ * cannot be run in a container that has ended, and so has no result.
+ * @param ranMs the time from the container's start to its exit
+ * @throws Error for a bad annotation
+ */
+export function simulatedUnreadyAfterMs(pod: Readonly<Pod>, name: string, ranMs: number): number {
+  const container = containerNamed(pod, name);
+  const probe = container?.readinessProbe;
+  if (probe === undefined || probe.exec !== undefined) return Infinity;
+  const state = createProbe("readiness", probe, 0);
+  scheduleFirstRun(state, passesAtMs("startup", container?.startupProbe, 0, simulatedStartMs(pod) ?? 0));
+  if (state.nextAtMs <= ranMs) scheduleRunAfter(state, ranMs);
+  return state.nextAtMs + state.periodMs * (state.failureThreshold - 1);
 }
 
 /** Returns the name of a probe's port if the container has no port of that name. Such a probe never has a result. */

@@ -24,6 +24,7 @@ import {
   previousInstance,
   shouldRestart,
 } from "./containers.ts";
+import { isProbed } from "./probes.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
 import { crashRetryAt, finishedAt, isReplaced } from "./restarts.ts";
 import type { ObservedContainer, PodWorkerState, StepInput } from "./types.ts";
@@ -163,14 +164,19 @@ function containerStatus(
   status.containerID = `${input.node.runtimeName}://${latest.id}`;
   const previous = previousInstance(input.observed, latest);
   if (previous !== undefined && previous.state === "exited") status.lastState = terminatedState(input, previous);
+  const started = input.probes.started.get(latest.id) ?? true;
+  const passesProbes = role.kind !== "ephemeral" && !isInit && started && (input.probes.ready.get(latest.id) ?? true);
   if (latest.state === "running" && memory.inFlight.has(`start:${spec.name}`)) {
     // The container counts as waiting until its postStart hook has ended.
     status.state = waitingState(input, memory, spec);
   } else if (latest.state === "running") {
     status.state = { running: { startedAt: formatTime(latest.startedAtMs) } };
-    const started = input.probes.started.get(latest.id) ?? true;
     status.started = started;
-    status.ready = role.kind !== "ephemeral" && !isInit && started && (input.probes.ready.get(latest.id) ?? true);
+    status.ready = passesProbes;
+  } else if (!isInit && isProbed(latest, input.observed, memory)) {
+    // Unlike in Kubernetes, the state shows the exit at once, because experiments read from it whether a container serves.
+    status.state = terminatedState(input, latest);
+    status.ready = passesProbes;
   } else if (latest.state === "created") {
     status.state = waitingState(input, memory, spec);
   } else if (!role.ending && memory.superseded?.has(latest.id)) {

@@ -110,6 +110,8 @@ export interface PodWorkerState {
   readonly conditions: Map<string, Pick<PodCondition, "status" | "lastTransitionTime">>;
   /** When the kubelet first saw that the pod must terminate, or -1 until then. */
   terminatingSinceMs: number;
+  /** The IDs of the instances that ran when the termination began, and were neither starting nor being killed. */
+  runningAtTermination: readonly string[];
   /** When the grace period of a terminating pod ends. It only ever moves earlier. */
   graceEndMs: number;
   /** The IDs of instances superseded by RestartAllContainers. Null until computed, or if no rule uses it. */
@@ -223,6 +225,7 @@ export function createPodWorkerState(nowMs: number): PodWorkerState {
     startTimeMs: nowMs,
     conditions: new Map(),
     terminatingSinceMs: -1,
+    runningAtTermination: [],
     graceEndMs: Infinity,
     superseded: null,
     isRestartingAll: false,

@@ -52,6 +52,7 @@ export const promises: Readonly<Record<string, string>> = {
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
   `,
   "nodes.md": `
+    stays ready until its last container has ended => kubelet/terminating_test.ts => stays ready until its last container has ended
     never delete, change or copy the host's files => tests/long/node_options.ts => leave the host's files as they are
     read-only in every container, privileged ones too => tests/long/node_options.ts => a privileged one cannot change
   `,

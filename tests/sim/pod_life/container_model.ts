@@ -28,6 +28,10 @@ export class ContainerModel {
   /** The number of the sandbox of the latest instance. */
   sandbox = 0;
   isRunning = false;
+  /** Whether the status that was generated before `killPod` shows this instance as running, and still stands. */
+  isShownRunning = false;
+  /** When the kubelet last got a reason to stop all of this container's probes. */
+  probesClosedMs = -Infinity;
   exitCode: number | null = null;
   kill: Kill | null = null;
   hasOldImage = false;
@@ -59,7 +63,7 @@ export class ContainerModel {
   }
 
   get isReady(): boolean {
-    return this.isStarted && this.#passes("readiness");
+    return (this.isRunning || this.isShownRunning) && this.#passes("startup") && this.#passes("readiness");
   }
 
   /** Whether an instance that has ended is followed by another (`ContainerShouldRestart` in pkg/api/v1/pod/util.go). */
@@ -111,6 +115,13 @@ export class ContainerModel {
     this.isRunning = false;
     this.exitCode = code;
     this.kill = null;
+    if (!this.isShownRunning) this.reportExit(atMs);
+  }
+
+  /** A probe worker learns of an exit only from the status (`doProbe`). */
+  reportExit(atMs: number): void {
+    this.isShownRunning = false;
+    this.probesClosedMs = atMs;
     for (const probe of this.probes.values()) probe.close();
   }
 

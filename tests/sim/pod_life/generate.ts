@@ -99,6 +99,7 @@ function generateProbe(pick: Choose, kind: ProbeKind): ProbeStory {
   const bias = pick<Outcome>("success", "success", "success", "failure", "hang", "error");
   return {
     hasUnknownPort: pick(true, ...Array<boolean>(11).fill(false)),
+    isTcp: kind === "readiness" && pick(true, false),
     initialDelaySeconds: pick(0, 0, 2, 7),
     periodSeconds: pick(3, 5, 10),
     timeoutSeconds: pick(1, 2, 4, 9),

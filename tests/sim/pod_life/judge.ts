@@ -69,7 +69,8 @@ function checkAction(model: PodModel, windows: Map<string, Window>, entry: Entry
   const isRace = atMs <= model.endingMs + slackMs;
   if (isRace && entry.type === "start") return null;
   if (entry.type === "probe") {
-    const isAllowed = model.container(entry.name).probes.get(entry.kind)?.begin(atMs);
+    const { probes, isRunning, probesClosedMs } = model.container(entry.name);
+    const isAllowed = probes.get(entry.kind)?.begin(atMs) || (!isRunning && atMs <= probesClosedMs + slackMs);
     return isAllowed || isRace ? null : `at ${atMs} ms there is an unexpected ${entry.kind} probe of ${entry.name}`;
   }
   const action = entry.type === "sandbox" ? entry.type : `${entry.type} ${entry.name}`;

@@ -9,6 +9,9 @@ import { Recorder } from "./recorder.ts";
 import { ScriptedRuntime } from "./scripted_runtime.ts";
 import type { ContainerStory, Entry, Incident, PodStory, ProbeStory } from "./story.ts";
 
+/** The containers listen on consecutive ports, in the story's order. */
+const firstPort = 1000;
+
 export interface Stage {
   readonly platform: Platform;
   readonly runtime: ContainerRuntime;
@@ -43,6 +46,7 @@ export async function play(name: string, story: PodStory, stage: Stage): Promise
   using kubelet = new TestKubelet(stage.platform, recorder.runtime);
   stage.listeners.set(name, (uid) => recorder.changed(uid));
   kubelet.onStatus = ({ status = {} }) => recorder.add({ type: "status", status });
+  kubelet.accepts = (port) => recorder.connect(story.containers[port - firstPort]);
   const update = (change: (pod: PodObject) => PodObject) => {
     const pod = kubelet.pods.get(name);
     if (pod !== undefined) kubelet.put(change(pod));
@@ -85,18 +89,19 @@ function withNewImage(pod: PodObject, name: string): PodObject {
 
 function podOfStory(name: string, story: PodStory): PodObject {
   const deadline = story.incidents.find(({ type }) => type === "deadline");
+  const specOf = (each: ContainerStory) => containerOf(each, firstPort + story.containers.indexOf(each));
   return podOf(name, {
     restartPolicy: story.restartPolicy,
     terminationGracePeriodSeconds: story.terminationGracePeriodSeconds,
     ...deadline && { activeDeadlineSeconds: deadline.atMs / 1000 },
     // The runtime for real containers has only a dozen addresses.
     hostNetwork: true,
-    initContainers: story.containers.filter(({ role }) => role !== "main").map(containerOf),
-    containers: story.containers.filter(({ role }) => role === "main").map(containerOf),
+    initContainers: story.containers.filter(({ role }) => role !== "main").map(specOf),
+    containers: story.containers.filter(({ role }) => role === "main").map(specOf),
   });
 }
 
-function containerOf({ name, role, restartsOn, probes, preStopMs, ...story }: ContainerStory): Container {
+function containerOf({ name, role, restartsOn, probes, preStopMs, ...story }: ContainerStory, port: number): Container {
   const restartPolicy = role === "sidecar" ? "Always" : story.restartPolicy;
   const rule = { action: "Restart", exitCodes: { operator: "In", values: [restartsOn ?? 0] } };
   return {
@@ -106,10 +111,15 @@ function containerOf({ name, role, restartsOn, probes, preStopMs, ...story }: Co
     ...restartPolicy && { restartPolicy },
     ...restartsOn === undefined ? {} : { restartPolicyRules: [rule] },
     ...preStopMs === undefined ? {} : { lifecycle: { preStop: { exec: { command: ["preStop"] } } } },
-    ...Object.fromEntries(Object.entries(probes).map(([kind, probe]) => [`${kind}Probe`, probeOf(kind, probe)])),
+    ...Object.fromEntries(Object.entries(probes).map(([kind, probe]) => [`${kind}Probe`, probeOf(kind, port, probe)])),
   };
 }
 
-function probeOf(kind: string, { hasUnknownPort, outcomes: _, takesMs: __, ...fields }: ProbeStory): Probe {
-  return { ...fields, ...hasUnknownPort ? { tcpSocket: { port: "unknown" } } : { exec: { command: [kind] } } };
+function probeOf(
+  kind: string,
+  port: number,
+  { hasUnknownPort, isTcp, outcomes: _, takesMs: __, ...fields }: ProbeStory,
+): Probe {
+  if (hasUnknownPort) return { ...fields, tcpSocket: { port: "unknown" } };
+  return { ...fields, ...isTcp ? { tcpSocket: { port } } : { exec: { command: [kind] } } };
 }

@@ -31,7 +31,7 @@ export class PodModel {
   #ending: Ending | null = null;
   /** Whether an incident has met a pod that was already ending, or whose sandbox was being replaced. */
   #isOutcomeOpen = false;
-  /** Whether a container has ended while a sync is blocked in a kill, so that Kubernetes's status is out of date. */
+  /** Whether a container has ended during a kill that does not end the pod, so that Kubernetes's status is out of date. */
   #isStatusStale = false;
 
   constructor(story: PodStory, slackMs: number) {
@@ -130,7 +130,11 @@ export class PodModel {
       // In a new sandbox, the sync of the kill starts only the first init container.
       const isSameSync = kill?.restarts === true && (this.#sandbox === "ready" || this.#inits.length === 0);
       container.exit(entry.code, isSameSync, entry.atMs);
-      this.#isStatusStale = true;
+      if (!container.isShownRunning) this.#isStatusStale = true;
+      // `SyncTerminatingPod` generates the next status only when `killPod` has returned.
+      if (!this.#isAnyRunning) {
+        for (const each of this.containers) if (each.isShownRunning) each.reportExit(entry.atMs);
+      }
     } else if (entry.type === "probeEnd") {
       const { isStarted } = container;
       container.probes.get(entry.kind)?.end(entry.outcome, entry.atMs);
@@ -190,6 +194,9 @@ export class PodModel {
     // A container in a back-off shows as waiting, unless its pod is deleted, and then does not count as a success.
     const hidesSuccess = ending === "shutdown" && this.#mains.some((each) => each.exitCode === 0 && each.restarts);
     this.#isOutcomeOpen = this.#ending !== null || hidesSuccess;
+    if (this.#ending === null) {
+      for (const each of this.containers) each.isShownRunning = each.isRunning && each.kill === null;
+    }
     this.#ending = ending;
     this.endingMs = atMs;
     // A terminating pod gets at least a second (`calculateEffectiveGracePeriod`); one that is done is not terminating yet.

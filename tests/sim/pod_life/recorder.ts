@@ -2,7 +2,7 @@
 import type { ContainerRuntime, ExecOptions, ExecSession, RuntimeContainer } from "../../../kubelet/runtime/types.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { commandOfExec, commandOfRun, missingProgram } from "./commands.ts";
-import type { ContainerStory, Entry, PodEvent, PodStory, ProbeKind } from "./story.ts";
+import type { ContainerStory, Entry, Outcome, PodEvent, PodStory, ProbeKind } from "./story.ts";
 
 const lostRaceMs = 500;
 
@@ -18,6 +18,8 @@ export class Recorder {
   readonly #specImages = new Map<string, string>();
   /** The IDs of the instances that run, as far as the record goes. */
   readonly #running = new Set<string>();
+  /** The ID of each container's latest instance, by name. */
+  readonly #latest = new Map<string, string>();
   readonly #tries = new Map<string, number>();
 
   /** @param image the image that every container runs, whatever its spec says */
@@ -50,6 +52,7 @@ export class Recorder {
       startContainer: async (id) => {
         await inner.startContainer(id);
         this.#running.add(id);
+        this.#latest.set(this.#created.get(id)?.name ?? "", id);
         this.#addIfRunning(id, (name) => ({ type: "start", name }));
       },
       stopContainer: (id, graceMs) => {
@@ -81,6 +84,24 @@ export class Recorder {
     this.runtime.onChange(podUid);
   }
 
+  /** Answers a container's TCP readiness probe. */
+  connect(container: ContainerStory | undefined): boolean {
+    if (container === undefined) return false;
+    const { name } = container;
+    const isListening = this.#running.has(this.#latest.get(name) ?? "");
+    const isAccepted = isListening && this.#nextOutcome(container, "readiness") !== "failure";
+    this.add({ type: "probe", name, kind: "readiness" });
+    this.add({ type: "probeEnd", name, kind: "readiness", outcome: isAccepted ? "success" : "failure" });
+    return isAccepted;
+  }
+
+  #nextOutcome({ name, probes }: ContainerStory, kind: ProbeKind): Outcome {
+    const tries = this.#tries.get(`${name} ${kind}`) ?? 0;
+    this.#tries.set(`${name} ${kind}`, tries + 1);
+    const outcomes = probes[kind]?.outcomes ?? [];
+    return outcomes[tries % outcomes.length] ?? "success";
+  }
+
   #noteExits(containers: RuntimeContainer[]): RuntimeContainer[] {
     for (const { id, name, state, exitCode } of containers) {
       if (state === "exited" && this.#running.delete(id)) this.add({ type: "exit", name, code: exitCode });
@@ -97,21 +118,22 @@ export class Recorder {
     const container = this.#created.get(id);
     const kind = options.command[0] as ProbeKind;
     const probe = container?.probes[kind];
-    if (probe === undefined) {
+    if (container === undefined || probe === undefined) {
       this.#addIfRunning(id, (name) => ({ type: "preStop", name }));
       const session = await this.#inner.exec(id, { ...options, command: commandOfExec(container?.preStopMs ?? 0, 0) });
       void session.exitCode.then(() => this.#addIfRunning(id, (name) => ({ type: "preStopEnd", name })));
       return session;
     }
-    const tries = this.#tries.get(`${container?.name} ${kind}`) ?? 0;
-    this.#tries.set(`${container?.name} ${kind}`, tries + 1);
-    const planned = probe.outcomes[tries % probe.outcomes.length] ?? "success";
+    const { name } = container;
+    const planned = this.#nextOutcome(container, kind);
     const command = planned === "error"
       ? [missingProgram]
       : commandOfExec(planned === "hang" ? null : probe.takesMs, planned === "failure" ? 1 : 0);
-    this.#addIfRunning(id, (name) => ({ type: "probe", name, kind }));
-    const end = (outcome: typeof planned) =>
-      this.#addIfRunning(id, (name) => ({ type: "probeEnd", name, kind, outcome }));
+    const addIfLatest = (event: PodEvent) => {
+      if (this.#latest.get(name) === id) this.add(event);
+    };
+    addIfLatest({ type: "probe", name, kind });
+    const end = (outcome: Outcome) => addIfLatest({ type: "probeEnd", name, kind, outcome });
     function fail(error: unknown): never {
       end("error");
       throw error;

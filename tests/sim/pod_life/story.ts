@@ -8,8 +8,10 @@ export type ProbeKind = typeof probeKinds[number];
 export type Outcome = "success" | "failure" | "hang" | "error";
 
 export interface ProbeStory {
-  /** Whether the probe names a port that its container lacks. Any other probe runs a command. */
+  /** Whether the probe names a port that its container lacks. */
   readonly hasUnknownPort: boolean;
+  /** Whether a readiness probe connects to its container, and so succeeds or fails at once. Others run a command. */
+  readonly isTcp: boolean;
   readonly initialDelaySeconds: number;
   readonly periodSeconds: number;
   readonly timeoutSeconds: number;
