@@ -33,6 +33,8 @@ export class PodModel {
   #isOutcomeOpen = false;
   /** Whether a container has ended during a kill that does not end the pod, so that Kubernetes's status is out of date. */
   #isStatusStale = false;
+  /** The times at which containers have ended without a signal, or probes have had a result. */
+  readonly #changesMs = new Set<number>();
 
   constructor(story: PodStory, slackMs: number) {
     this.#story = story;
@@ -95,7 +97,9 @@ export class PodModel {
     const status: Record<string, unknown> = { isTerminal: isOver };
     if (isOver && !this.#isOutcomeOpen && !isReplacingSandbox) Object.assign(status, this.#outcome());
     if (!isOver && !isReplacingSandbox) status.phase = this.#mains.every((it) => it.starts > 0) ? "Running" : "Pending";
-    if (this.#isStatusStale) return status;
+    // A change at the very moment of the deadline may or may not be in the last status before `killPod`.
+    const isTie = this.#ending === "deadline" && this.#changesMs.has(this.endingMs) && !isOver;
+    if (this.#isStatusStale || isTie) return status;
     const hasFailed = this.#ending === "deadline" || this.#ending === "initFailed";
     const serving = this.containers.filter(({ story }) => story.role !== "init");
     if (!this.#isOutcomeOpen || isOver) status.ready = !hasFailed && serving.every((each) => each.isReady);
@@ -130,12 +134,14 @@ export class PodModel {
       // In a new sandbox, the sync of the kill starts only the first init container.
       const isSameSync = kill?.restarts === true && (this.#sandbox === "ready" || this.#inits.length === 0);
       container.exit(entry.code, isSameSync, entry.atMs);
+      if (!kill?.isSignalled) this.#changesMs.add(entry.atMs);
       if (!container.isShownRunning) this.#isStatusStale = true;
       // `SyncTerminatingPod` generates the next status only when `killPod` has returned.
       if (!this.#isAnyRunning) {
         for (const each of this.containers) if (each.isShownRunning) each.reportExit(entry.atMs);
       }
     } else if (entry.type === "probeEnd") {
+      this.#changesMs.add(entry.atMs);
       const { isStarted } = container;
       container.probes.get(entry.kind)?.end(entry.outcome, entry.atMs);
       if (container.isStarted && !isStarted) container.openProbes(entry.atMs);
