@@ -14,6 +14,7 @@ import { definitionOf, isRelease, randomRelease } from "./capacity/random_releas
 import { RealCluster } from "./capacity/real_cluster.ts";
 import { RealHelm } from "./capacity/real_helm.ts";
 import { hostDrivers } from "./capacity/real_storage.ts";
+import { defaultClassName } from "./capacity/upgrade_features.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
 /**
@@ -37,6 +38,14 @@ const retryMs = 6_000;
 const optionalKinds: Readonly<Record<string, { readonly resource: string; readonly named: RegExp }>> = {
   ClusterRole: { resource: "clusterroles", named: /clusterrole\/case-/ },
   CustomResourceDefinition: { resource: "crd", named: /Widget\.case-|definition\/widgets/ },
+};
+
+const defaultClass = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: defaultClassName, annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+  provisioner: hostDrivers.unlimited,
+  volumeBindingMode: "WaitForFirstConsumer",
 };
 
 function listOf(items: readonly KubeObject[]): string {
@@ -76,6 +85,7 @@ class Batch {
     const present = [
       definitionOf("example.com", false),
       { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", ...driver },
+      defaultClass,
       ...cases.flatMap(({ nodes, present }) => [...nodes, ...present]),
     ];
     for (const each of present) await cluster.client.create(infoOf(each), each);

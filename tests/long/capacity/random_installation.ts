@@ -56,6 +56,8 @@ export class Draft {
   readonly others: KubeObject[] = [];
   readonly random: Prng;
   readonly namespace: string;
+  /** Each case has two node ports of its own. */
+  readonly firstNodePort: number;
   readonly kind: string;
   readonly nodes: Node[];
   readonly annotations: Record<string, string> = {};
@@ -75,6 +77,7 @@ export class Draft {
   constructor(seed: number, zones = ["zone-a", "zone-a", "zone-b"]) {
     const random = this.random = prng(seed);
     this.namespace = `case-${seed}`;
+    this.firstNodePort = 30_100 + seed % 1_000 * 2;
     this.kind = pick(random, kinds);
     this.nodes = zones.map((zone, i) => {
       const node = nodeOf(`${this.namespace}-${i}`, "general", zone);
@@ -229,8 +232,7 @@ function limitRange(draft: Draft): void {
 }
 
 function service(draft: Draft): void {
-  // Each case has ports of its own.
-  const first = 30_100 + Number(/\d+$/.exec(draft.namespace)?.[0]) % 1_000 * 2;
+  const first = draft.firstNodePort;
   const on = (nodePort: number) => ({ spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
   draft.present.push(draft.object("v1 Service", "other", on(first)));
   draft.others.push(

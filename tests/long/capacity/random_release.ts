@@ -1,12 +1,12 @@
 /** Generates a release of Helm with hooks, and with objects that an upgrade deletes or that belong to another. */
-import type { PodSpec } from "../../../api/gen/types.ts";
-import { asRecord, getPath, items } from "../../../api/json_value.ts";
+import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/engine/input/objects.ts";
 import { pick } from "./random_cluster.ts";
-import { Draft, type Installation, installationOf, namespaceFeatures } from "./random_installation.ts";
-import { finishesLabel } from "./real_cluster.ts";
-import { hostDrivers } from "./real_storage.ts";
+import { type Installation, installationOf, namespaceFeatures } from "./random_installation.ts";
+import { annotated, asHook, neededKinds, ReleaseDraft, use } from "./release_draft.ts";
+import { upgradeFeatures } from "./upgrade_features.ts";
 
 export interface Release extends Installation {
   readonly hooks: readonly KubeObject[];
@@ -25,71 +25,6 @@ export const releaseName = "shop";
 
 export function isRelease(installation: Installation): installation is Release {
   return "hooks" in installation;
-}
-
-const neededKinds = ["ServiceAccount", "PersistentVolumeClaim", "Secret", "ConfigMap"] as const;
-type NeededKind = typeof neededKinds[number];
-
-/** With a single node, no outcome depends on how the scheduler breaks a tie. */
-class ReleaseDraft extends Draft {
-  readonly hooks: KubeObject[] = [];
-  /** The objects that only the earlier version has. */
-  readonly dropped: KubeObject[] = [];
-  /** The objects that the workload's pods need. */
-  readonly needs: KubeObject[] = [];
-  /** The objects that only the new version has. */
-  readonly added: KubeObject[] = [];
-  /** The account that only the earlier version's pods name. */
-  earlierAccount: KubeObject | undefined;
-  hasCrdDirectory = false;
-  reusesValues = false;
-  changesStrategy = false;
-  annotatesEarlierClaim = false;
-  isOrdered = false;
-  isNeverPiped = false;
-
-  constructor(seed: number) {
-    super(seed, ["zone-a"]);
-    const fields = { provisioner: hostDrivers.unlimited, volumeBindingMode: "WaitForFirstConsumer" };
-    const metadata = { name: this.namespace };
-    this.present.push({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, ...fields });
-  }
-
-  get command(): string {
-    return this.earlierShape === undefined ? "install" : "upgrade";
-  }
-
-  needed(kind: NeededKind, name: string): KubeObject {
-    return this.object(`v1 ${kind}`, name, kind === "PersistentVolumeClaim" ? { spec: this.claimSpec("1Gi") } : {});
-  }
-
-  /** Returns a Job or a Pod that finishes at once. */
-  task(name: string, cpu: string): KubeObject {
-    const nodeSelector = this.nodes[0]?.metadata?.labels ?? {};
-    const containers = [{ name: "c", image: "app", resources: { requests: { cpu } } }];
-    const spec = { containers, nodeSelector, restartPolicy: "Never" };
-    const labels = { [finishesLabel]: "true" };
-    return this.random.int(3) === 0
-      ? this.object("v1 Pod", name, { metadata: { name, labels }, spec })
-      : this.object("batch/v1 Job", name, { spec: { template: { metadata: { labels }, spec } } });
-  }
-}
-
-function annotated(object: KubeObject, annotations: Record<string, string>): KubeObject {
-  return { ...object, metadata: { ...object.metadata, annotations } };
-}
-
-function asHook(object: KubeObject, events: string, weight = 0, policy = "before-hook-creation"): KubeObject {
-  const annotations = { "helm.sh/hook-weight": `${weight}`, "helm.sh/hook-delete-policy": policy };
-  return annotated(object, { "helm.sh/hook": events, ...annotations });
-}
-
-function use(spec: PodSpec | undefined, { kind, metadata: { name = "" } = {} }: KubeObject): void {
-  const [container] = spec?.containers ?? [];
-  if (spec === undefined || container === undefined) return;
-  if (kind === "ServiceAccount") spec.serviceAccountName = name;
-  else if (kind === "PersistentVolumeClaim") spec.volumes = [{ name, persistentVolumeClaim: { claimName: name } }];
-  else container.envFrom = [{ [kind === "Secret" ? "secretRef" : "configMapRef"]: { name } }];
 }
 
 /** The middle size fits the node alone, but not beside a pod of the workload. */
@@ -167,19 +102,6 @@ function droppedWorkload(draft: ReleaseDraft): void {
   draft.shape = { ...draft.shape, cpu: "2" };
 }
 
-/** The upgrade deletes a claim and needs another, under a full quota. Helm creates first, but a controller tries again. */
-function droppedClaim(draft: ReleaseDraft): void {
-  if (draft.earlierShape === undefined || draft.kind === "DaemonSet") return;
-  const isCreatedByHelm = draft.random.int(3) === 0;
-  draft.claim = draft.kind === "StatefulSet" ? "template" : "ephemeral";
-  draft.earlierShape = { ...draft.earlierShape, replicas: 1 };
-  draft.shape = { ...draft.shape, replicas: isCreatedByHelm ? 1 : 2 };
-  draft.dropped.push(draft.needed("PersistentVolumeClaim", "old"));
-  if (isCreatedByHelm) draft.added.push(draft.needed("PersistentVolumeClaim", "new"));
-  draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { persistentvolumeclaims: "2" } } }));
-  draft.isNeverPiped = true;
-}
-
 /** Another release, whose workloads are not in the cluster, may own a cluster-wide object of the chart. */
 function clusterWideObject(draft: ReleaseDraft): void {
   const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: draft.namespace } };
@@ -231,36 +153,10 @@ function customResource(draft: ReleaseDraft): void {
   draft.isNeverPiped = place === "crds";
 }
 
-function reusedValues(draft: ReleaseDraft): void {
-  draft.reusesValues = draft.command === "upgrade";
-  draft.mayBeUnknown ||= draft.reusesValues;
-}
-
-/** The earlier version leaves the strategy to the API, and the new one turns rolling updates off. */
-function changedStrategy(draft: ReleaseDraft): void {
-  draft.changesStrategy = draft.command === "upgrade" && (draft.kind === "Deployment" || draft.kind === "StatefulSet");
-  draft.mayBeUnknown ||= draft.changesStrategy;
-  draft.isNeverPiped ||= draft.changesStrategy;
-}
-
-/** Only the earlier version's claim template has an annotation, which is one that a redacted dump keeps. */
-function annotatedClaimTemplate(draft: ReleaseDraft): void {
-  if (draft.earlierShape === undefined || draft.kind !== "StatefulSet") return;
-  draft.claim = "template";
-  draft.annotatesEarlierClaim = draft.mayBeUnknown = true;
-}
-
 function absentScheduler(draft: ReleaseDraft): void {
   if (draft.command === "upgrade") return;
   draft.pod.schedulerName = "absent";
   draft.mayBeUnknown = true;
-}
-
-/** The earlier version's pod is too large, and an ordered StatefulSet waits for it even after an update. */
-function pendingPod(draft: ReleaseDraft): void {
-  if (draft.earlierShape === undefined) return;
-  draft.earlierShape = { ...draft.earlierShape, cpu: "5" };
-  draft.isOrdered = draft.mayBeUnknown = draft.kind === "StatefulSet";
 }
 
 function repeatedVariable(draft: ReleaseDraft): void {
@@ -273,37 +169,6 @@ function dualStackService(draft: ReleaseDraft): void {
   const spec = { ports: [{ port: 80 }], ipFamilyPolicy: pick(draft.random, ["RequireDualStack", "PreferDualStack"]) };
   draft.added.push(draft.object("v1 Service", "dual", { spec }));
   draft.mayBeUnknown = spec.ipFamilyPolicy === "RequireDualStack";
-}
-
-/** The new version leaves out a field that cannot be cleared, or that the API keeps and that does not go with the rest. */
-function droppedField(draft: ReleaseDraft): void {
-  if (draft.earlierShape === undefined) return;
-  const ports = [{ port: 80 }];
-  const balanced = { ports, type: "LoadBalancer" };
-  const { storageClassName, ...claim } = draft.claimSpec("1Gi");
-  const ofNoClass = { ...claim, storageClassName: "" };
-  const [type, before, after] = pick<[string, object, object]>(draft.random, [
-    ["v1 Service", { ...balanced, loadBalancerClass: "example.com/a" }, balanced],
-    ["v1 Service", { ports, clusterIP: "None" }, balanced],
-    ["v1 Service", { ports, clusterIP: "None" }, { ports }],
-    ["v1 PersistentVolumeClaim", { ...claim, storageClassName }, claim],
-    ["v1 PersistentVolumeClaim", { ...ofNoClass, volumeName: draft.namespace }, ofNoClass],
-  ]);
-  if ("volumeName" in before) {
-    const spec = { accessModes: claim.accessModes, capacity: { storage: "1Gi" }, hostPath: { path: "/kept" } };
-    draft.present.push({ ...draft.object("v1 PersistentVolume", "", { spec }), metadata: { name: draft.namespace } });
-  }
-  draft.dropped.push(draft.object(type, "kept", { spec: before }));
-  draft.added.push(draft.object(type, "kept", { spec: after }));
-  draft.mayBeUnknown = !("clusterIP" in before);
-}
-
-/** The new version neither has nor names the account of the earlier one. */
-function droppedAccount(draft: ReleaseDraft): void {
-  if (draft.earlierShape === undefined) return;
-  draft.earlierAccount = draft.needed("ServiceAccount", "own");
-  draft.dropped.push(draft.earlierAccount);
-  draft.isNeverPiped = true;
 }
 
 /** A Job of another application has no pod, because the API refuses it. */
@@ -330,58 +195,26 @@ const soleFeatures = [
   customResource,
   customResource,
   customResource,
-  reusedValues,
-  changedStrategy,
   absentScheduler,
   unrelatedJob,
-  pendingPod,
   repeatedVariable,
   dualStackService,
-  droppedClaim,
-  droppedField,
-  droppedAccount,
-  annotatedClaimTemplate,
-];
-
-const upgradeFeatures = [
-  reusedValues,
-  changedStrategy,
-  pendingPod,
-  droppedClaim,
-  droppedField,
-  droppedAccount,
-  annotatedClaimTemplate,
 ];
 
 export function randomRelease(seed: number): Release {
   const draft = new ReleaseDraft(seed);
   const { random, hooks, dropped } = draft;
-  if (random.int(5) < 2) {
-    const feature = pick(random, soleFeatures);
-    const isUpgrade = upgradeFeatures.includes(feature) || random.int(2) === 0;
-    if (isUpgrade && draft.kind !== "Job" && draft.kind !== "Pod") draft.earlierShape = { ...draft.shape, cpu: "250m" };
-    feature(draft);
+  if (random.int(5) < 3) {
+    const isUpgrade = draft.kind !== "Job" && draft.kind !== "Pod" && random.int(5) > 0;
+    if (isUpgrade) draft.earlierShape = { ...draft.shape, cpu: "250m" };
+    pick(random, isUpgrade && random.int(4) > 0 ? upgradeFeatures : soleFeatures)(draft);
   } else for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);
   const installation = installationOf(draft);
   const { application, earlier } = installation;
   for (const workload of [...application, ...earlier]) {
     for (const needed of draft.needs) use(podPartOf(workload)?.pod.spec, needed);
   }
-  for (const workload of earlier) if (draft.earlierAccount) use(podPartOf(workload)?.pod.spec, draft.earlierAccount);
-  for (const set of draft.isOrdered ? [...application, ...earlier] : []) {
-    delete asRecord(getPath(set, "spec"))["podManagementPolicy"];
-  }
-  for (
-    const claim of draft.annotatesEarlierClaim ? items(getPath(earlier.at(-1), "spec", "volumeClaimTemplates")) : []
-  ) {
-    asRecord(getPath(claim, "metadata"))["annotations"] = { "helm.sh/resource-policy": "keep" };
-  }
-  if (draft.changesStrategy) {
-    delete asRecord(getPath(earlier.at(-1), "spec"))["strategy"];
-    if (draft.kind === "StatefulSet") {
-      asRecord(getPath(application.at(-1), "spec"))["updateStrategy"] = { type: "OnDelete" };
-    }
-  }
+  draft.edit?.(must(earlier.at(-1), "it is an upgrade"), must(application.at(-1), "the workload comes last"));
   return {
     ...installation,
     earlier: [...dropped, ...earlier],

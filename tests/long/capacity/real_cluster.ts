@@ -99,7 +99,7 @@ export class RealCluster implements AsyncDisposable {
   }
 
   dump(format = "yaml", ...furtherKinds: string[]): Promise<string> {
-    return this.kubectl("get", [dumpedKinds, ...furtherKinds].join(), "-A", "-o", format);
+    return this.kubectl("get", [dumpedKinds, ...furtherKinds].join(), "-A", "--show-managed-fields", "-o", format);
   }
 
   async pods(): Promise<readonly Pod[]> {
