@@ -1,6 +1,6 @@
 /** Adds the objects of manifests to a cluster's contents, as `kubectl apply` and the controllers would. */
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
-import { equalJson, getPath } from "../../../api/json_value.ts";
+import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
@@ -16,27 +16,14 @@ import { replicasOf } from "../input/manifests.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../input/owners.ts";
 import * as limits from "../limits.ts";
 import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
-import { requestsOf } from "./amounts.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { runsToCompletion } from "./hooks.ts";
 import { ephemeralClaimsOf, newPodsOf } from "./new_pods.ts";
+import { placesAlike } from "./placement.ts";
 import { Quotas } from "./quotas.ts";
 import { needsSurge } from "./template_changes.ts";
 import { byKey, createClaims } from "./volumes.ts";
 import { type WorkloadChange, Writes } from "./writes.ts";
-
-/** The fields of a pod, besides its requests and labels, by which a scheduler chooses its node. */
-const placementFields = [
-  "nodeName",
-  "nodeSelector",
-  "affinity",
-  "tolerations",
-  "topologySpreadConstraints",
-  "priorityClassName",
-  "runtimeClassName",
-  "schedulerName",
-  "hostNetwork",
-] as const;
 
 /** Manifests that are applied to a cluster, whereas other objects only stand for what the cluster has. */
 export interface Manifests {
@@ -57,8 +44,8 @@ export interface SurgePod {
 
 export interface WithObjects {
   readonly contents: ClusterContents;
-  /** The API's message for each of the manifests that it refuses. */
-  readonly refusals: readonly string[];
+  /** The API's message for each of the manifests that it refuses, by the object's name. */
+  readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
   readonly surges: readonly SurgePod[];
@@ -118,10 +105,7 @@ export function withObjects(
   const objects = [...byName.values()];
   const { listedKinds } = contents;
   const renewed = changes.flatMap((change) => [...change.renewed.keys()]);
-  // The new pod of a StatefulSet takes over the name of an ephemeral claim, and so counts as having it.
-  const unclaimed = [...renewed, ...replaced.values().filter(({ owner }) => owner.kind !== "StatefulSet")]
-    .flatMap(({ pod }) => ephemeralClaimsOf(pod).flatMap((each) => present.get(nameOf(each)) ?? []));
-  const ended = new Set<KubeObject>([...[...replaced, ...renewed].map(({ pod }) => pod), ...unclaimed]);
+  const ended = new Set<KubeObject>([...replaced, ...renewed].map(({ pod }) => pod));
   const quotas = new Quotas(objects, {
     present: [...present.values(), ...contents.pods.map(({ pod }) => pod)].filter((each) => !ended.has(each)),
     reported: manifests === undefined ? [] : ofKind(contents.objects, "ResourceQuota"),
@@ -130,7 +114,7 @@ export function withObjects(
   const knowsAccountsOf = accountKnowledgeOf(present);
   const admission = new Admission(objects, { features, listedKinds, quotas, knowsAccountsOf, rules: manifests?.rules });
   const writes = new Writes(admission, present, objects);
-  const refusals: string[] = [];
+  const refusals = new Map<string, string>();
   const unsure: string[] = [];
   const isUpgrade = given.some((each) => podsByOwner.has(nameOf(each)));
   for (const object of given.filter(({ kind }) => kind !== "Pod")) {
@@ -138,7 +122,7 @@ export function withObjects(
     const refusal = writes.write(object, !manifests?.names.has(name) || podsByOwner.has(name));
     if (refusal === undefined) continue;
     if (isUpgrade && !listedKinds.has(object.kind ?? "")) unsure.push(name);
-    else refusals.push(refusal);
+    else refusals.set(name, refusal);
   }
   // Helm deletes after it has created, and the controllers retry what a quota has refused until then.
   const deleted = [...manifests?.deleted ?? []].flatMap((name) => present.get(name) ?? []);
@@ -146,6 +130,10 @@ export function withObjects(
   for (const each of deleted) {
     if (each.kind !== "PersistentVolumeClaim" || !mounted.has(keyOf(each))) quotas.release(each);
   }
+  // The new pod of a StatefulSet takes over the name of an ephemeral claim, and so counts as having it.
+  const unclaimed = [...renewed, ...replaced.values().filter(({ owner }) => owner.kind !== "StatefulSet")]
+    .flatMap(({ pod }) => ephemeralClaimsOf(pod).flatMap((each) => present.get(nameOf(each)) ?? []));
+  for (const each of unclaimed) quotas.release(each);
   const nodesByName = byKey(contents.nodes);
   const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change, nodesByName) }));
   const added = outdated.flatMap(({ change, pods }) =>
@@ -238,25 +226,6 @@ function updated(before: KubeObject | undefined, object: KubeObject): KubeObject
     annotations: merged("annotations"),
   };
   return { ...object, metadata };
-}
-
-/** Returns whether a scheduler treats the pods of two templates alike. A new image or variable does not matter to it. */
-function placesAlike(a: KubeObject, b: KubeObject): boolean {
-  const essence = (workload: KubeObject) => [podPartOf(workload)?.pod.metadata?.labels ?? {}, placementOf(workload)];
-  return equalJson(essence(a), essence(b));
-}
-
-/** Returns what a scheduler reads of a workload's pods, apart from their labels. */
-export function placementOf(workload: KubeObject): unknown[] {
-  const { spec = { containers: [] } } = podPartOf(workload)?.pod ?? {};
-  const limitsOnly = spec.containers.map(({ resources }) => resources?.limits ?? {});
-  const hostPorts = spec.containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort ?? []));
-  const claims =
-    spec.volumes?.flatMap<unknown>(({ persistentVolumeClaim, ephemeral }) =>
-      persistentVolumeClaim?.claimName ?? ephemeral?.volumeClaimTemplate?.spec ?? []
-    ) ?? [];
-  const fields = placementFields.map((field) => spec[field] ?? null);
-  return [requestsOf({ spec }), limitsOnly, hostPorts, claims, fields];
 }
 
 /** Pairs the pods that exist with those that are wanted: by name, by node, or else by their number. */

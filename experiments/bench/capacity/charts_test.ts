@@ -1,6 +1,7 @@
 /** A script stands in for Helm here, and prints given objects. `tests/long/installation_test.ts` has the real one. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
+import { Redactor } from "../../engine/input/redact.ts";
 import type { BenchOptions } from "../pipeline.ts";
 import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
 
@@ -201,6 +202,11 @@ Deno.test("the annotations of a StatefulSet's claim templates are doubted if the
     add([...installed, ownedBy("a", setWith(before))], { templates: [web, setWith(after)] }, reset);
   assert.match(await upgrade({ a: "1" }, {}), /^unknown.*claim templates have other annotations/);
   assert.match(await upgrade({ a: "1", b: "2" }, { b: "2", a: "1" }), /^fits/);
+  const recorded = new Redactor().published(ownedBy("a", setWith({ a: "1" })));
+  assert.match(
+    await add([...installed, recorded], { templates: [web, setWith({})] }, reset),
+    /^unknown.*claim templates/,
+  );
 });
 
 Deno.test("values that are an empty mapping are no values", async () => {
@@ -241,7 +247,15 @@ Deno.test("an upgrade that leaves out an immutable field is doubted, and a headl
     );
   assert.match(await boundWith({}), /^unknown.*volumeName of persistentvolumeclaim\/b/);
   assert.doesNotMatch(await boundWith({ "pv.kubernetes.io/bound-by-controller": "yes" }), /volumeName/);
-  assert.match(await inClass("usual"), /^fits.*storageClassName of persistentvolumeclaim\/b/);
+  assert.match(await inClass("usual"), /^unknown.*--show-managed-fields.*storageClassName/);
+  const managing = (fields: object) => {
+    const managedFields = [{ manager: "helm", fieldsV1: { "f:spec": { "f:accessModes": {}, ...fields } } }];
+    const present = ownedBy("a", objectOf("PersistentVolumeClaim", { ...claim, storageClassName: "usual" }));
+    const recorded = new Redactor().published(withMetadata(present, { managedFields }));
+    return add([...installed, recorded], { templates: [web, objectOf("PersistentVolumeClaim", claim)] }, reset);
+  };
+  assert.match(await managing({}), /^fits/);
+  assert.match(await managing({ "f:storageClassName": {} }), /^unknown.*storageClassName/);
 });
 
 Deno.test("a chart is doubted if the cluster lacks a namespace of it other than the release's", async () => {

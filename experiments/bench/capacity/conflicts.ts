@@ -1,5 +1,5 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Job, Pod, Service, StorageClass } from "../../../api/gen/types.ts";
+import type { Job, Pod, StorageClass } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
@@ -12,7 +12,8 @@ import { isHook } from "./hooks.ts";
 import { droppedFieldRemarks, headlessErrorOf, type Update } from "./kept_fields.ts";
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
-import { changedValueOf, changesClaimAnnotations, comparable } from "./template_changes.ts";
+import { serviceRemarks, takenAllocationsOf } from "./services.ts";
+import { changedValueOf, changesClaimAnnotations, comparable, keepsValues } from "./template_changes.ts";
 import { byKey } from "./volumes.ts";
 
 /** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
@@ -33,6 +34,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
+  const unproven: string[] = [];
   const sketched: string[] = [];
   const taken: string[] = [];
   const switched: KubeObject[] = [];
@@ -50,7 +52,8 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     updates.push({ object, before });
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
-    const changed = isFixed ? changedValueOf(object, before, input.valueHashes?.get(nameOf(object))) : undefined;
+    const hashes = input.valueHashes?.get(nameOf(object));
+    const changed = isFixed ? changedValueOf(object, before, hashes) : undefined;
     const reason = changed !== undefined
       ? `an update cannot change ${changed}`
       : object.kind === "Pod"
@@ -59,6 +62,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
         growthErrorOf(object, before, classes) ?? headlessErrorOf({ object, before });
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
+    else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
     else if (isFixed) recreated.push(nameOf(object));
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
@@ -69,11 +73,6 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ...remarkOn("fits", keptSettings, switched.filter((each) => !isDoubtful(each)).map(nameOf)),
     ...remarkOn("unknown", "Labelled as another release's, which Helm would refuse to take over", taken),
     ...remarkOn(
-      "unknown",
-      "Node ports outside the default range, which the API probably refuses",
-      unusualPortsOf(given, cluster),
-    ),
-    ...remarkOn(
       release.objects.size > 0 ? "unknown" : "fits",
       "Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses",
       given.flatMap((each) => rules.unappliablePaths(each).map((path) => `${path} of ${nameOf(each)}`)),
@@ -81,17 +80,15 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ...remarkOn(
       "unknown",
       "StatefulSets whose claim templates have other annotations than in the input, a change that the API refuses",
-      updates.filter(({ object, before }) =>
-        changesClaimAnnotations(object, before, input.valueHashes?.get(nameOf(object)))
-      )
+      updates.filter(({ object, before }) => changesClaimAnnotations(object, before))
         .map(({ object }) => nameOf(object)),
     ),
-    ...droppedFieldRemarks(updates, cluster),
-    ...addressRemarks(given, cluster),
+    ...droppedFieldRemarks(updates),
+    ...serviceRemarks(given, cluster),
     ...remarkOn(
       "unknown",
-      "Services that require an IP family which no Service of the cluster has",
-      foreignFamiliesOf(given, cluster),
+      "Jobs whose variables, arguments or annotations may change, which the API refuses",
+      unproven,
     ),
     ...remarkOn("fits", lead, recreated),
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
@@ -111,7 +108,10 @@ export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluste
     ? ""
     : `, and these were not compared with the cluster's: ${someOf(others, 3)}`;
   const advice = "kubectl apply --server-side --force-conflicts --dry-run=server asks the API itself";
-  return [{ verdict: "fits", text: `Not every reason to refuse an update is checked${uncompared}; ${advice}.` }];
+  return [{ verdict: "fits", text: "Fields that a template leaves out are taken to be removed." }, {
+    verdict: "fits",
+    text: `Not every reason to refuse an update is checked${uncompared}; ${advice}.`,
+  }];
 }
 
 /** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */
@@ -166,82 +166,4 @@ function growthErrorOf(
   const name = storageClassNameOf(before) ?? "";
   const mayGrow = classes.size === 0 && name !== "" || classes.get(name)?.allowVolumeExpansion;
   return mayGrow ? undefined : "it grows, and its StorageClass does not allow expansion";
-}
-
-export function nodePortsOf({ spec }: Readonly<Service>): number[] {
-  return [...spec?.ports?.map(({ nodePort }) => nodePort) ?? [], spec?.healthCheckNodePort].flatMap((port) =>
-    port || []
-  );
-}
-
-/** A dump does not show the range of node ports, unless a Service has one beyond the default range. */
-function unusualPortsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
-  const used = ofKind<Service>(cluster, "Service").flatMap(nodePortsOf);
-  const least = used.reduce((a, b) => Math.min(a, b), 30_000);
-  const most = used.reduce((a, b) => Math.max(a, b), 32_767);
-  return ofKind<Service>(given, "Service").flatMap(nodePortsOf).filter((port) => port < least || port > most).map(
-    String,
-  );
-}
-
-/** A dump does not show the range of cluster IPs either. An address far from all others is probably outside it. */
-function addressRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
-  const addressesIn = (objects: readonly KubeObject[]) =>
-    new Set(
-      ofKind<Service>(objects, "Service").flatMap(({ spec }) => spec?.clusterIP || []).filter((each) =>
-        each !== "None"
-      ),
-    );
-  const networkOf = (address: string) => address.split(/[.:]/, 2).join();
-  const present = addressesIn(cluster);
-  const networks = new Set(present.values().map(networkOf));
-  const isNear = (address: string) => networks.size === 0 || networks.has(networkOf(address));
-  const fixed = [...addressesIn(given).difference(present)];
-  return [
-    ...remarkOn(
-      "unknown",
-      "Cluster IPs far from those of the cluster's Services",
-      fixed.filter((each) => !isNear(each)),
-    ),
-    ...remarkOn("fits", "Cluster IPs that are taken to be in the cluster's range", fixed.filter(isNear)),
-  ];
-}
-
-function foreignFamiliesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
-  const present = new Set(ofKind<Service>(cluster, "Service").flatMap(({ spec }) => spec?.ipFamilies ?? []));
-  const requiredBy = ({ spec }: Service) =>
-    spec?.ipFamilyPolicy === "RequireDualStack" ? ["IPv4", "IPv6"] : spec?.ipFamilies ?? [];
-  // A headless Service without a selector may have any family.
-  const services = ofKind<Service>(given, "Service").filter(({ spec }) =>
-    spec?.clusterIP !== "None" || spec.selector !== undefined
-  );
-  return services.filter((each) => present.size > 0 && requiredBy(each).some((family) => !present.has(family))).map(
-    nameOf,
-  );
-}
-
-/** Names what only one Service of a cluster can have. */
-function allocationsOf(service: Readonly<Service>): string[] {
-  const { clusterIP, clusterIPs = [] } = service.spec ?? {};
-  const addresses = [...new Set([clusterIP, ...clusterIPs])].filter((each) => each && each !== "None");
-  return [
-    ...nodePortsOf(service).map((port) => `the node port ${port}`),
-    ...addresses.map((address) => `the cluster IP ${address}`),
-  ];
-}
-
-function takenAllocationsOf(given: readonly Service[], present: readonly Service[]): string[] {
-  const names = new Set(given.map(nameOf));
-  const holders = new Map<string, string>();
-  const refusals: string[] = [];
-  for (const service of [...present.filter((each) => !names.has(nameOf(each))), ...given]) {
-    const name = nameOf(service);
-    for (const allocation of allocationsOf(service)) {
-      const holder = holders.getOrInsert(allocation, name);
-      if (holder !== name && names.has(name)) {
-        refusals.push(`${name} asks for ${allocation}, which ${holder} has`);
-      }
-    }
-  }
-  return refusals;
 }

@@ -24,7 +24,7 @@ export function withSteps(
   const names = new Set(later.contents.objects.map(nameOf));
   return {
     ...later,
-    refusals: [...new Set([...first.refusals, ...later.refusals])],
+    refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
     contents: {
       ...later.contents,

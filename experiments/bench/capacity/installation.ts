@@ -1,14 +1,11 @@
-/** Reads the application of `--add`, installs it into a cluster's contents, and says what that takes for granted. */
-import type { Node, Pod } from "../../../api/gen/types.ts";
+/** Installs the application of `--add` into a cluster's contents, and says what that takes for granted. */
+import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
-import type { AcceptedInput } from "../../engine/input/manifests.ts";
 import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
-import { ofKind, podPartOf } from "../../engine/input/objects.ts";
-import { createObjectReader } from "../../engine/input/sources.ts";
+import { ofKind } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
@@ -16,12 +13,14 @@ import { Owners, ownerText } from "../input/owners.ts";
 import type { SurgePod } from "./application.ts";
 import { conflictsOf, updateRemarks } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
-import { apiVersionsOf, customResourceRemarks } from "./custom_resources.ts";
+import { customResourceRemarks } from "./custom_resources.ts";
 import { withSteps } from "./hook_stages.ts";
 import { isHook, stepsOf } from "./hooks.ts";
+import { keptReplicasRemarks } from "./kept_fields.ts";
 import { ownershipRemarks } from "./ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "./prerequisites.ts";
-import { otherReleasesOf, type Release, releaseIn, releaseSecretOf } from "./releases.ts";
+import { newestKubeletOf, readApplication } from "./read_application.ts";
+import { otherReleasesOf, type Release, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
 import { keepsPendingPod, keepsPods } from "./template_changes.ts";
@@ -65,7 +64,8 @@ export async function install(
     objects: release.isRendered ? [secret, ...application.objects] : [...application.objects, ...last],
   };
   const given = read.objects.map(({ object }) => object);
-  const completed = complete(read, [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)], {
+  const existing = [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)];
+  const completed = complete(read, existing, {
     schedulerNames,
     listedKinds: contents.listedKinds,
     sharedClassName: standInClass.metadata?.name ?? "",
@@ -93,7 +93,10 @@ export async function install(
       deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );
-  const isDoubtful = (refusal: string) => !release.isRendered && refusal.includes(`"${secret.object.metadata?.name}"`);
+  const { doubtful = [], certain = [] } = Object.groupBy(
+    whole.refusals,
+    ([name]) => !release.isRendered && name === nameOf(secret.object) ? "doubtful" : "certain",
+  );
   const conflicts = conflictsOf(given, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
@@ -129,10 +132,11 @@ export async function install(
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
+      ...keptReplicasRemarks(given, existing),
       ...ownershipRemarks(release, present, contents.listedKinds),
-      ...refusalRemarks([...conflicts.refusals, ...whole.refusals.filter((each) => !isDoubtful(each))]),
+      ...refusalRemarks([...conflicts.refusals, ...certain.map(([, message]) => message)]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
-      ...remarkOn("unknown", "The API would refuse Helm's own Secret", whole.refusals.filter(isDoubtful)),
+      ...remarkOn("unknown", "The API would refuse Helm's own Secret", doubtful.map(([, message]) => message)),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
       ...remarkOn(
@@ -172,37 +176,6 @@ export async function install(
   };
 }
 
-/** Reads the application as for `helm install`, or for `helm upgrade` if the cluster has it. @throws CliError */
-async function readApplication(
-  cluster: readonly KubeObject[],
-  contents: ClusterContents,
-  options: QuestionOptions,
-  version: VersionSettings,
-): Promise<{ readonly application: AcceptedInput; readonly release: Release }> {
-  const { add: paths = [] } = options;
-  const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
-  const clusterVersion = newestKubeletOf(contents.nodes);
-  const settings = { ...options, existing, clusterVersion, apiVersions: apiVersionsOf(cluster), keepsEachHook: true };
-  const readPaths = createObjectReader(paths, version);
-  const first = await readPaths(settings);
-  const { isUpgrade, isRendered, skippedIfPresent } = releaseIn(first, options, cluster, contents);
-  // An installation creates the CRDs of the chart's directory before it renders the templates.
-  const apiVersions = apiVersionsOf([...isRendered && !isUpgrade ? skippedIfPresent : [], ...cluster]);
-  const differs = isUpgrade || apiVersions.length > settings.apiVersions.length;
-  const read = differs ? await readPaths({ ...settings, isUpgrade, apiVersions }) : first;
-  const given = read.objects.map(({ object }) => object);
-  if (!given.some((object) => podPartOf(object) !== undefined)) {
-    const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
-    throw usageError(`Cannot use ${paths.join(", ")}: it has no pod and no workload of a built-in kind`, {
-      hint: `it has ${kinds}`,
-    });
-  }
-  if (given.some(({ kind }) => kind === "Node")) {
-    throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
-  }
-  return { application: read, release: { ...releaseIn(read, options, cluster, contents), isUpgrade } };
-}
-
 /** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
 function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
   const conflicts = isUpgrade ? "fields that others have changed, which Helm 4 does not overwrite, " : "";
@@ -232,15 +205,6 @@ function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHash
     return before !== undefined && keepsPods(object, before, valueHashes?.get(nameOf(object)));
   };
   return new Set(given.filter(isUnchanged).map(nameOf));
-}
-
-/** A dump does not have the apiserver's version, and no kubelet may be newer than that. */
-function newestKubeletOf(nodes: readonly Node[]): string | undefined {
-  const { compare } = new Intl.Collator("en", { numeric: true });
-  return nodes.flatMap(({ status }) =>
-    /^v1\.\d+\.\d+(?:[-+][\w.+-]+)?$/.exec(status?.nodeInfo?.kubeletVersion ?? "") ?? []
-  )
-    .sort(compare).at(-1);
 }
 
 /** Returns each workload of which the input has only the pods, with their number as its replicas. */

@@ -116,7 +116,9 @@ Deno.test("an upgrade without replicas keeps the number of the pods, also under 
     objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
   const cluster = [...nodes, ...podsOf("Deployment", "web", ["n0", "n0", "n1"], requesting(1))];
   const larger = workload("Deployment", "web", 0, requesting(5), { replicas: undefined });
-  assert.match(await add(cluster, [larger, autoscaler(2)]), /^does not fit.*2 of 3 added/);
+  assert.match(await add(cluster, [larger, autoscaler(2)]), /^unknown.*becomes 1.*2 of 3 added/);
+  assert.match(await add([...cluster, autoscaler(2)], [larger]), /^does not fit.*2 of 3 added/);
+  assert.match(await add([...nodes, workload("Deployment", "web", 0, requesting(1))], [larger]), /^unknown.*becomes 1/);
   assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
 });
 
@@ -397,4 +399,36 @@ Deno.test("a Service is doubted if it requires an IP family that the cluster's S
   const cluster = [...nodes, service("a", { ipFamilies: ["IPv4"] })];
   assert.match(await add(cluster, [web, service("b", { ipFamilyPolicy: "RequireDualStack" })]), /^unknown: Services/);
   assert.match(await add(cluster, [web, service("b", { ipFamilyPolicy: "PreferDualStack" })]), /^fits/);
+});
+
+Deno.test("an upgrade does not fit if its pods on the host's network move to a taken port", async () => {
+  const at = (containerPort: number) => ({
+    hostNetwork: true,
+    containers: [{ name: "c", image: "a", ports: [{ containerPort }] }],
+  });
+  const agent = (port: number) => workload("StatefulSet", "agent", 1, at(port));
+  const cluster = [
+    node("n0"),
+    agent(81),
+    ...podsOf("StatefulSet", "agent", ["n0"], at(81)),
+    ...podsOf("Deployment", "web", ["n0"], at(80)),
+  ];
+  assert.match(await add(cluster, [agent(80)]), /^does not fit.*free ports/);
+  assert.match(await add(cluster, [agent(82)]), /^fits/);
+});
+
+Deno.test("an upgrade does not fit if its pods' rule about other pods no longer holds", async () => {
+  const pod = requesting(1, apart("web", hostLabel));
+  const set = workload("StatefulSet", "db", 1, pod);
+  const cluster = [node("n0"), set, ...podsOf("StatefulSet", "db", ["n0"], pod)];
+  assert.match(await add(cluster, [set]), /^fits/);
+  assert.match(await add([...cluster, ...podsOf("Deployment", "web", ["n0"], requesting(1))], [set]), /^does not fit/);
+});
+
+Deno.test("a node port that moves between two Services of the manifests is doubted", async () => {
+  const on = (name: string, nodePort?: number) =>
+    objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
+  const cluster = [...nodes, on("a", 30_001)];
+  assert.match(await add(cluster, [web, on("a"), on("b", 30_001)]), /^unknown.*30001 for service\/b/);
+  assert.match(await add(cluster, [web, on("a", 30_001), on("b", 30_002)]), /^fits/);
 });

@@ -1,10 +1,11 @@
-/** Finds the fields that a manifest leaves out, although the cluster's object has them and cannot lose them. */
-import type { PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
+/** Finds the fields that a manifest leaves out, although the cluster's object has them. */
+import type { HorizontalPodAutoscaler, PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
-import { nameOf } from "../../engine/input/objects.ts";
+import { classOriginOf } from "../../engine/input/class_origin.ts";
+import { isBuiltIn, nameOf, objectText, ofKind } from "../../engine/input/objects.ts";
 import { type Remark, remarkOn } from "./remark.ts";
-import { classDefaulterOf } from "./volumes.ts";
 
 export interface Update {
   readonly object: KubeObject;
@@ -20,21 +21,35 @@ export function headlessErrorOf({ object, before }: Update): string | undefined 
     : undefined;
 }
 
-/** An update clears a field if the earlier manifest set it, and no dump shows whether that or admission did. */
-export function droppedFieldRemarks(updates: readonly Update[], cluster: readonly KubeObject[]): Remark[] {
-  const defaultClass = classDefaulterOf(cluster)({}).spec?.storageClassName;
-  const hasClasses = cluster.some(({ kind }) => kind === "StorageClass");
-  const dropped = updates.flatMap((update) =>
-    droppedFieldsOf(update).map((field) => {
-      const { spec } = update.before as PersistentVolumeClaim;
-      const mayBeDefault = field === "storageClassName" && (!hasClasses || spec?.storageClassName === defaultClass);
-      return { text: `spec.${field} of ${nameOf(update.object)}`, verdict: mayBeDefault ? "fits" : "unknown" };
-    })
-  );
+/** An update clears a field if the earlier manifest set it, and few dumps show whether that or admission did. */
+export function droppedFieldRemarks(updates: readonly Update[]): Remark[] {
+  const dropped = updates.flatMap((update) => droppedFieldsOf(update).map((field) => ({ field, ...update })));
+  const advice =
+    dropped.some(({ field, before }) => field === "storageClassName" && classOriginOf(before) === undefined)
+      ? " (a dump with --show-managed-fields shows that for a class)"
+      : "";
   const lead = "Immutable fields that the manifests leave out, which the API refuses if the earlier ones had them";
-  return (["unknown", "fits"] as const).flatMap((verdict) =>
-    remarkOn(verdict, lead, dropped.filter((each) => each.verdict === verdict).map(({ text }) => text))
+  return remarkOn("unknown", lead + advice, dropped.map(({ field, object }) => `spec.${field} of ${nameOf(object)}`));
+}
+
+/**
+ * A workload without `replicas` is taken to keep its number, but falls to one if the earlier manifest stated any.
+ * That does not matter under an autoscaler of the cluster, which would return to the number that it has chosen.
+ */
+export function keptReplicasRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
+  const replicas = new Map(cluster.map((each) => [nameOf(each), getPath(each, "spec", "replicas")]));
+  const autoscaled = new Set(
+    ofKind<HorizontalPodAutoscaler>(cluster, "HorizontalPodAutoscaler").map(({ metadata, spec }) =>
+      objectText(spec?.scaleTargetRef.kind.toLowerCase() ?? "", { ...metadata, name: spec?.scaleTargetRef.name ?? "" })
+    ),
   );
+  const names = given.filter((each) => isBuiltIn(each) && getPath(each, "spec", "replicas") === undefined).map(nameOf);
+  const lead = "Taken to keep their number of replicas, which becomes 1 if the earlier manifests stated it";
+  const larger = names.filter((name) => Number(replicas.get(name)) > 1 && !autoscaled.has(name));
+  return [
+    ...remarkOn("unknown", lead, names.filter((name) => replicas.get(name) === 0)),
+    ...remarkOn("fits", lead, larger).map((each) => ({ ...each, doubtsRefusal: true })),
+  ];
 }
 
 /** The casts follow a check of the kind. */
@@ -48,7 +63,8 @@ function droppedFieldsOf({ object, before }: Update): string[] {
   const { spec = {} } = object as PersistentVolumeClaim;
   const { spec: present = {} } = before as PersistentVolumeClaim;
   const fields = (["storageClassName", "selector"] as const)
-    .filter((field) => spec[field] === undefined && present[field] !== undefined);
+    .filter((field) => spec[field] === undefined && present[field] !== undefined)
+    .filter((field) => field !== "storageClassName" || classOriginOf(before) !== "default");
   // The API copies either form of the source into the other.
   const losesSource = (spec.dataSource ?? spec.dataSourceRef) === undefined &&
     (present.dataSource ?? present.dataSourceRef) !== undefined;

@@ -23,7 +23,7 @@ export interface QuotaUsers {
    * used if the pods that it counts are being made again from their templates.
    */
   readonly reported: readonly ResourceQuota[];
-  /** The pods and claims that such a status counts, and that end. */
+  /** The pods that such a status counts, and that end. */
   readonly ended: readonly KubeObject[];
 }
 

@@ -3,9 +3,9 @@ import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimsOf, nameOf, podPartOf } from "../../engine/input/objects.ts";
 import { ownerText } from "../input/owners.ts";
-import { placementOf } from "./application.ts";
 import type { ClusterContents } from "./contents.ts";
 import { isHook } from "./hooks.ts";
+import { placementOf } from "./placement.ts";
 import type { Release } from "./releases.ts";
 import type { Remark } from "./remark.ts";
 

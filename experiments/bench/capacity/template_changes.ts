@@ -6,7 +6,7 @@ import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/statef
 import { claimsOf, podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
-import { claimAnnotationsKey, claimAnnotationsOf, valueHashesOf } from "../../engine/input/value_hashes.ts";
+import { valueHashesOf } from "../../engine/input/value_hashes.ts";
 import { replicasOf } from "../input/manifests.ts";
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
@@ -31,14 +31,17 @@ export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: 
   return name && `the annotation ${name}`;
 }
 
-/** Returns whether the annotations of a StatefulSet's claim templates differ. A redacted dump may just lack them. */
-export function changesClaimAnnotations(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+/** Returns whether the annotations of a StatefulSet's claim templates differ, as redacted ones always do. */
+export function changesClaimAnnotations(object: KubeObject, before: KubeObject): boolean {
   if (object.kind !== "StatefulSet" || claimsOf(object).length !== claimsOf(before).length) return false;
-  const [present, own] = [hashes, valueHashesOf(object)].map((each) => each?.[claimAnnotationsKey]);
-  if (present !== undefined && own !== undefined) return present !== own;
-  // Without the values, the annotations that a redacted dump keeps can still be compared.
-  const keptOf = (each: KubeObject) => claimAnnotationsOf(new Redactor().published(each));
-  return !equalJson(keptOf(object), keptOf(before));
+  const annotationsIn = (set: KubeObject) => claimsOf(asRead(set)).map(({ metadata }) => metadata?.annotations ?? {});
+  return !equalJson(annotationsIn(object), annotationsIn(before));
+}
+
+/** Returns whether the input shows that a template's variables, commands and annotations all stay. */
+export function keepsValues(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) &&
+    equalJson(annotationsOf(object), annotationsOf(before));
 }
 
 /** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */
@@ -48,8 +51,7 @@ export function keepsPods(object: KubeObject, before: KubeObject, hashes?: Value
   const updated = replicated?.updatedReplicas ?? daemons?.updatedNumberScheduled;
   if (updated === undefined || updated !== (replicated?.replicas ?? daemons?.currentNumberScheduled)) return false;
   const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(comparable(each))?.pod);
-  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) &&
-    equalJson(annotationsOf(object), annotationsOf(before)) && equalJson(templateOf(object), templateOf(before));
+  return keepsValues(object, before, hashes) && equalJson(templateOf(object), templateOf(before));
 }
 
 /** Returns whether a Deployment that runs in the cluster ends no old pod before a new one is ready. */
@@ -73,11 +75,17 @@ export function keepsPendingPod(workload: KubeObject, pod: Readonly<Pod>): boole
   return ordinal < firstOrdinal(set) + replicasOf(set) && (isManual || set.spec?.podManagementPolicy !== "Parallel");
 }
 
-/** Returns a template's annotations as the reader of a dump leaves them, without that of `kubectl rollout restart`. */
-function annotationsOf(workload: KubeObject): Record<string, string> {
-  const copy = clone(workload);
+/** Returns a copy as the reader of a dump would leave it. */
+function asRead(object: KubeObject): KubeObject {
+  const copy = clone(object);
   new Redactor().redact(copy);
-  const { "kubectl.kubernetes.io/restartedAt": _time, ...others } = podPartOf(copy)?.pod.metadata?.annotations ?? {};
+  return copy;
+}
+
+/** Returns a template's annotations without that of `kubectl rollout restart`. */
+function annotationsOf(workload: KubeObject): Record<string, string> {
+  const { "kubectl.kubernetes.io/restartedAt": _time, ...others } =
+    podPartOf(asRead(workload))?.pod.metadata?.annotations ?? {};
   return others;
 }
 

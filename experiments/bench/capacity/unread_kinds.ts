@@ -8,7 +8,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { ownerText } from "../input/owners.ts";
-import { nodePortsOf } from "./conflicts.ts";
+import { nodePortsOf } from "./services.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Release } from "./releases.ts";
 import type { Scenario } from "./scenario.ts";

@@ -1,8 +1,6 @@
 /** Sends objects and the pods of their workloads through admission, in the order in which a cluster would. */
 import type { Node, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { compileAffinity, matchesRequiredAffinity } from "../../../api/node_selector.ts";
-import { findUntoleratedTaint } from "../../../api/pods.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { nameOf, objectText } from "../../engine/input/mod.ts";
@@ -10,6 +8,7 @@ import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers } from "./new_pods.ts";
+import { dependsOnOtherPods, isKeptOff } from "./placement.ts";
 import { classDefaulterOf } from "./volumes.ts";
 
 export interface WorkloadChange {
@@ -62,6 +61,7 @@ export class Writes {
     const isOutdated = ([{ pod, from }, successor]: [ClusterPod, Pod]) => {
       const next = this.#admission.prepare(successor, owner);
       return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
+        dependsOnOtherPods(next.pod) ||
         ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
         this.#admission.charge(withInjectedContainers(next.pod, pod)) !== undefined;
     };
@@ -87,15 +87,4 @@ export class Writes {
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
   }
-}
-
-/** Returns whether a node has been cordoned, tainted or relabelled, so that a pod cannot return to it. */
-function isKeptOff(pod: Readonly<Pod>, node: Readonly<Node> | undefined): boolean {
-  if (node === undefined || pod.spec?.nodeName) return false;
-  const cordon = node.spec?.unschedulable ? [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] : [];
-  const taint = findUntoleratedTaint([...node.spec?.taints ?? [], ...cordon], pod.spec?.tolerations, [
-    "NoSchedule",
-    "NoExecute",
-  ]);
-  return taint !== undefined || !matchesRequiredAffinity(compileAffinity(pod), node);
 }

@@ -5,6 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
+import { markClassOrigin } from "./class_origin.ts";
 import { listMetadataOf } from "./dumps/completeness.ts";
 import { groupOf, isBuiltIn } from "./objects.ts";
 import { isReadAnnotation, isReadByName } from "./read_annotations.ts";
@@ -28,7 +29,7 @@ const locationFields = [
   ["csi", "volumeHandle", "%"],
   ["clientConfig", "url", "https://%.invalid/"],
 ] as const;
-/** A pod template gets this annotation in place of those that are removed, so that two templates still differ. */
+/** A template gets this annotation in place of those that are removed, so that two templates still differ. */
 const removedAnnotations = "sauropod.dev/redacted";
 
 /** Replaces values by placeholders, which are the same for equal values in all objects that it is given. */
@@ -55,6 +56,7 @@ export class Redactor {
   redact(object: KubeObject): void {
     const fields = asRecord(object);
     const metadata = asRecord(object.metadata);
+    if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
     delete metadata["managedFields"];
     if (!isBuiltIn(object)) {
       const spec = readSpecOf(object);
@@ -99,7 +101,7 @@ export class Redactor {
   }
 
   #removeFreeText(value: unknown, isTemplate = false): void {
-    for (const item of items(value)) this.#removeFreeText(item);
+    for (const item of items(value)) this.#removeFreeText(item, isTemplate);
     if (!isRecord(value)) return;
     const metadata = value["metadata"];
     if (isRecord(metadata)) this.#removeAnnotations(metadata, isTemplate);
@@ -109,7 +111,9 @@ export class Redactor {
     }
     const request = value["httpGet"];
     if (isRecord(request) && request["path"]) request["path"] = this.#placeholders.ofPath(`${request["path"]}`);
-    for (const [name, field] of Object.entries(value)) this.#removeFreeText(field, name === "template");
+    for (const [name, field] of Object.entries(value)) {
+      this.#removeFreeText(field, name === "template" || name === "volumeClaimTemplates");
+    }
   }
 
   #removeAnnotations(metadata: Json, isTemplate: boolean): void {

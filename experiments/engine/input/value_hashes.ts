@@ -1,5 +1,4 @@
 /** Lets a manifest's variables and arguments be compared with those of a cluster, whose values the reader removes. */
-import { asRecord, getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers, nameHash } from "../../../api/pods.ts";
 import { podPartOf } from "./objects.ts";
@@ -7,14 +6,6 @@ import type { ValueHashes } from "./types.ts";
 
 /** Sauropod's dumps and troubleshoot.sh's support bundles have these in place of values. */
 const placeholder = /redacted-\d|\*\*\*HIDDEN\*\*\*/;
-
-export const claimAnnotationsKey = "the annotations of the claim templates";
-
-export function claimAnnotationsOf(object: KubeObject): (readonly [string, string])[] {
-  const annotations = items(getPath(object, "spec", "volumeClaimTemplates"))
-    .map((each) => Object.entries(asRecord(getPath(each, "metadata", "annotations"))).sort());
-  return annotations.length === 0 ? [] : [[claimAnnotationsKey, JSON.stringify(annotations)]];
-}
 
 /** Returns undefined if the object has no pod template, or its values have been removed already. */
 export function valueHashesOf(object: KubeObject): ValueHashes | undefined {
@@ -25,5 +16,5 @@ export function valueHashesOf(object: KubeObject): ValueHashes | undefined {
     ...env.map((each) => [`the variable ${each.name} of ${name}`, each.value ?? ""] as const),
   ]);
   if (entries.some(([, value]) => placeholder.test(value))) return undefined;
-  return Object.fromEntries([...entries, ...claimAnnotationsOf(object)].map(([key, value]) => [key, nameHash(value)]));
+  return Object.fromEntries(entries.map(([key, value]) => [key, nameHash(value)]));
 }

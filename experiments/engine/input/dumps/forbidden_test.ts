@@ -78,6 +78,12 @@ const apartFromTeam = {
 };
 const defaultNamespace = (labels: object) => objectOf("v1 Namespace", { name: "default", labels });
 
+function autoscaler(maxReplicas: number): KubeObject {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "StatefulSet", name: "db" };
+  const spec = { scaleTargetRef, minReplicas: 2, maxReplicas };
+  return objectOf("autoscaling/v2 HorizontalPodAutoscaler", inDefault, { spec });
+}
+
 const obstacles: readonly Obstacle[] = [{
   objects: [objectOf("v1 ResourceQuota", inDefault, { spec: { hard: { pods: "0" } } })],
   add: deployment("web"),
@@ -141,7 +147,7 @@ const obstacles: readonly Obstacle[] = [{
   without: { namespaces: "unknown" },
 }, {
   // No cluster has a node for each of these six pods.
-  objects: [statefulSet("1m", { replicas: 6 }), ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i))],
+  objects: [statefulSet("1m", { replicas: 6 }), ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i)), autoscaler(9)],
   add: statefulSet("9"),
   without: { statefulsets: "does not fit" },
 }];
@@ -202,13 +208,14 @@ Deno.test("a pod does not fit if the cluster was listed and has no class of the 
 });
 
 Deno.test("an upgrade keeps the replicas to which an autoscaler has scaled", async () => {
-  const objects = [statefulSet("1m", { replicas: 6 }), ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i))];
-  const scaleTargetRef = { apiVersion: "apps/v1", kind: "StatefulSet", name: "db" };
-  const spec = { scaleTargetRef, minReplicas: 2, maxReplicas: 9 };
-  const add = [statefulSet("9"), objectOf("autoscaling/v2 HorizontalPodAutoscaler", inDefault, { spec })];
+  const objects = [
+    statefulSet("1m", { replicas: 6 }),
+    ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i)),
+    autoscaler(9),
+  ];
+  const add = [statefulSet("9"), autoscaler(9)];
   assert.match(await verdictOf(1, { objects, add }), /^does not fit.* of 6 added pods/);
-  const lowered = objectOf("autoscaling/v2 HorizontalPodAutoscaler", inDefault, { spec: { ...spec, maxReplicas: 3 } });
-  assert.match(await verdictOf(1, { objects, add: [statefulSet("5"), lowered] }), /^fits.* of 3 added pods/);
+  assert.match(await verdictOf(1, { objects, add: [statefulSet("5"), autoscaler(3)] }), /^fits.* of 3 added pods/);
 });
 
 Deno.test("a workload whose pod is pending does not fit when it is added again", async () => {
