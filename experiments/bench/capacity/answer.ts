@@ -88,9 +88,19 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
       "Rollouts that end no old pod before a new one runs, and have no room for that",
       result.stuckRollouts ?? [],
     ),
+    remarkOn(
+      "unknown",
+      "Rollouts in which the successor of a running pod may find no free node",
+      result.stuckRenewals ?? [],
+    ),
   ].flat();
-  const isUnfit = counts.unfit + counts.lost > 0 || remarks.some(({ verdict }) => verdict === "does not fit");
-  const doubts = remarks.filter(({ verdict, doubtsRefusal }) => doubtsRefusal && (isUnfit || verdict === "unknown"));
+  const isRefused = remarks.some(({ verdict }) => verdict === "does not fit");
+  const isUnfit = isRefused || counts.unfit + counts.lost > 0;
+  const takeRoom = (workloads: ReadonlySet<string>) =>
+    pods.some(({ source, node }) => node !== null && workloads.has(ownerText(source.owner)));
+  const doubts = remarks.filter(({ verdict, doubtsRefusal, mayShrink }) =>
+    doubtsRefusal && (isUnfit || verdict === "unknown") || isUnfit && !isRefused && mayShrink && takeRoom(mayShrink)
+  );
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? each.text : []);
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.

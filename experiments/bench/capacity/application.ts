@@ -18,7 +18,7 @@ import * as limits from "../limits.ts";
 import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { runsToCompletion } from "./hooks.ts";
-import { ephemeralClaimsOf, newPodsOf } from "./new_pods.ts";
+import { ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
 import { placesAlike } from "./placement.ts";
 import { Quotas } from "./quotas.ts";
 import { needsSurge } from "./template_changes.ts";
@@ -42,13 +42,22 @@ export interface SurgePod {
   readonly isAlike: boolean;
 }
 
+/** The steps of rollouts that the final placement does not show. */
+export interface Rollouts {
+  readonly surges: readonly SurgePod[];
+  /** The pods that stand for their alike successors, each of which must be scheduled in its turn. */
+  readonly renewed: ReadonlySet<ClusterPod>;
+}
+
+export const noRollouts: Rollouts = { surges: [], renewed: new Set() };
+
 export interface WithObjects {
   readonly contents: ClusterContents;
   /** The API's message for each of the manifests that it refuses, by the object's name. */
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
-  readonly surges: readonly SurgePod[];
+  readonly rollouts: Rollouts;
 }
 
 /**
@@ -88,7 +97,16 @@ export function withObjects(
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    const { kept, missing } = matchPods(object, candidates, fresh.pods);
+    const injected = injectedInto(existing.map(({ pod }) => pod), before);
+    const wanted = injected === undefined
+      ? fresh.pods
+      : fresh.pods.map((each) => withInjectedContainers(each, injected));
+    if (injected !== undefined) {
+      assumptions.push(
+        assumption(object, "", "Its new pods get the containers that were injected into the present ones."),
+      );
+    }
+    const { kept, missing } = matchPods(object, candidates, wanted);
     for (const each of existing) if (!kept.has(each)) replaced.add(each);
     const owner = isBrief ? ownerFor(object) : existing[0]?.owner ?? ownerFor(object);
     podCount += missing.length;
@@ -97,7 +115,7 @@ export function withObjects(
     const dependents = [...fresh.owners, ...jobsOf(object), ...fresh.claims];
     const change = { owner, missing, renewed: staysAsItIs ? new Map() : kept, dependents, isBrief };
     changes.push(change);
-    const [successor] = fresh.claims.length === 0 && existing.length > 0 && !staysAsItIs ? fresh.pods : [];
+    const [successor] = fresh.claims.length === 0 && existing.length > 0 && !staysAsItIs ? wanted : [];
     if (successor !== undefined && needsSurge(object, before)) surging.set(change, successor);
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
@@ -156,7 +174,7 @@ export function withObjects(
   return {
     refusals,
     unsure,
-    surges,
+    rollouts: { surges, renewed: new Set(renewed).difference(replaced) },
     contents: {
       ...contents,
       pods: [...staying, ...added],

@@ -10,7 +10,7 @@ import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { Owners, ownerText } from "../input/owners.ts";
-import type { SurgePod } from "./application.ts";
+import type { Rollouts } from "./application.ts";
 import { conflictsOf, updateRemarks } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
 import { customResourceRemarks } from "./custom_resources.ts";
@@ -40,7 +40,7 @@ export interface Installation {
   readonly contents: ClusterContents;
   /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  readonly surges: readonly SurgePod[];
+  readonly rollouts: Rollouts;
   readonly remarks: readonly Remark[];
   readonly decidingResources: ReadonlySet<string>;
 }
@@ -128,12 +128,12 @@ export async function install(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    surges: whole.surges,
+    rollouts: whole.rollouts,
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
       ...keptReplicasRemarks(given, existing),
-      ...ownershipRemarks(release, present, contents.listedKinds),
+      ...ownershipRemarks(release, present, contents.listedKinds, lacksDefinitions),
       ...refusalRemarks([...conflicts.refusals, ...certain.map(([, message]) => message)]),
       ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
       ...remarkOn("unknown", "The API would refuse Helm's own Secret", doubtful.map(([, message]) => message)),
@@ -158,7 +158,9 @@ export async function install(
       ...remarkOn(
         "fits",
         "Whether a rollout has room for its extra pods is not checked",
-        upgraded.difference(unchanged).difference(new Set(whole.surges.map(({ source }) => ownerText(source.owner)))),
+        upgraded.difference(unchanged).difference(
+          new Set(whole.rollouts.surges.map(({ source }) => ownerText(source.owner))),
+        ),
       ),
       ...remarkOn(
         "fits",

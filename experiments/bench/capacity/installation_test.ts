@@ -117,6 +117,9 @@ Deno.test("an upgrade without replicas keeps the number of the pods, also under 
   const cluster = [...nodes, ...podsOf("Deployment", "web", ["n0", "n0", "n1"], requesting(1))];
   const larger = workload("Deployment", "web", 0, requesting(5), { replicas: undefined });
   assert.match(await add(cluster, [larger, autoscaler(2)]), /^unknown.*becomes 1.*2 of 3 added/);
+  assert.match(await add(cluster, [larger, autoscaler(3)]), /^does not fit/);
+  const huge = workload("Deployment", "web", 0, requesting(100), { replicas: undefined });
+  assert.match(await add(cluster, [huge]), /^does not fit/);
   assert.match(await add([...cluster, autoscaler(2)], [larger]), /^does not fit.*2 of 3 added/);
   assert.match(await add([...nodes, workload("Deployment", "web", 0, requesting(1))], [larger]), /^unknown.*becomes 1/);
   assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
@@ -417,12 +420,15 @@ Deno.test("an upgrade does not fit if its pods on the host's network move to a t
   assert.match(await add(cluster, [agent(82)]), /^fits/);
 });
 
-Deno.test("an upgrade does not fit if its pods' rule about other pods no longer holds", async () => {
+Deno.test("an upgrade is doubted if its pods' rule about other pods no longer holds", async () => {
   const pod = requesting(1, apart("web", hostLabel));
   const set = workload("StatefulSet", "db", 1, pod);
   const cluster = [node("n0"), set, ...podsOf("StatefulSet", "db", ["n0"], pod)];
   assert.match(await add(cluster, [set]), /^fits/);
-  assert.match(await add([...cluster, ...podsOf("Deployment", "web", ["n0"], requesting(1))], [set]), /^does not fit/);
+  assert.match(
+    await add([...cluster, ...podsOf("Deployment", "web", ["n0"], requesting(1))], [set]),
+    /^unknown.*successor/,
+  );
 });
 
 Deno.test("a node port that moves between two Services of the manifests is doubted", async () => {
@@ -431,4 +437,11 @@ Deno.test("a node port that moves between two Services of the manifests is doubt
   const cluster = [...nodes, on("a", 30_001)];
   assert.match(await add(cluster, [web, on("a"), on("b", 30_001)]), /^unknown.*30001 for service\/b/);
   assert.match(await add(cluster, [web, on("a", 30_001), on("b", 30_002)]), /^fits/);
+});
+
+Deno.test("the further pods of an upgrade get the sidecar that a webhook has injected into the present ones", async () => {
+  const initContainers = requesting(3).containers.map((each) => ({ ...each, name: "proxy", restartPolicy: "Always" }));
+  const cluster = [node("n0"), database(1), ...podsOf("StatefulSet", "db", ["n0"], requesting(1, { initContainers }))];
+  assert.match(await add(cluster, [database(2)]), /^fits/);
+  assert.match(await add(cluster, [database(3)]), /^does not fit/);
 });

@@ -4,7 +4,7 @@ import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import { classOriginOf } from "../../engine/input/class_origin.ts";
-import { isBuiltIn, nameOf, objectText, ofKind } from "../../engine/input/objects.ts";
+import { isBuiltIn, nameOf, ofKind } from "../../engine/input/objects.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
 export interface Update {
@@ -38,18 +38,27 @@ export function droppedFieldRemarks(updates: readonly Update[]): Remark[] {
  */
 export function keptReplicasRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const replicas = new Map(cluster.map((each) => [nameOf(each), getPath(each, "spec", "replicas")]));
-  const autoscaled = new Set(
-    ofKind<HorizontalPodAutoscaler>(cluster, "HorizontalPodAutoscaler").map(({ metadata, spec }) =>
-      objectText(spec?.scaleTargetRef.kind.toLowerCase() ?? "", { ...metadata, name: spec?.scaleTargetRef.name ?? "" })
-    ),
-  );
+  const autoscaled = minimumsIn(cluster);
+  const minimums = minimumsIn(given);
   const names = given.filter((each) => isBuiltIn(each) && getPath(each, "spec", "replicas") === undefined).map(nameOf);
   const lead = "Taken to keep their number of replicas, which becomes 1 if the earlier manifests stated it";
-  const larger = names.filter((name) => Number(replicas.get(name)) > 1 && !autoscaled.has(name));
+  const larger = names.filter((name) =>
+    Number(replicas.get(name)) > (minimums.get(name) ?? 1) && !autoscaled.has(name)
+  );
   return [
     ...remarkOn("unknown", lead, names.filter((name) => replicas.get(name) === 0)),
-    ...remarkOn("fits", lead, larger).map((each) => ({ ...each, doubtsRefusal: true })),
+    ...remarkOn("fits", lead, larger).map((each) => ({ ...each, mayShrink: new Set(larger) })),
   ];
+}
+
+/** Returns the minimum of each autoscaler, by the name of its workload. */
+function minimumsIn(objects: readonly KubeObject[]): Map<string, number> {
+  return new Map(
+    ofKind<HorizontalPodAutoscaler>(objects, "HorizontalPodAutoscaler").map(({ metadata, spec }) => {
+      const { kind = "", name = "" } = spec?.scaleTargetRef ?? {};
+      return [nameOf({ kind, metadata: { ...metadata, name } }), spec?.minReplicas ?? 1];
+    }),
+  );
 }
 
 /** The casts follow a check of the kind. */

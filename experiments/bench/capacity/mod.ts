@@ -12,7 +12,7 @@ import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { VirtualDeps } from "../virtual/run.ts";
 import { answerOf } from "./answer.ts";
-import { withPodsOfTemplates } from "./application.ts";
+import { noRollouts, withPodsOfTemplates } from "./application.ts";
 import { contentsOf } from "./contents.ts";
 import { findFewestNodes } from "./fewest_nodes.ts";
 import { install, type QuestionSetup } from "./installation.ts";
@@ -39,8 +39,14 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const { contents, applied, surges, remarks, decidingResources } = add.length === 0
-    ? { contents: present, applied: new Set<string>(), surges: [], remarks: [], decidingResources: new Set<string>() }
+  const { contents, applied, rollouts, remarks, decidingResources } = add.length === 0
+    ? {
+      contents: present,
+      applied: new Set<string>(),
+      rollouts: noRollouts,
+      remarks: [],
+      decidingResources: new Set<string>(),
+    }
     : await install(cluster, present, options, setup);
   const added = new Set(contents.pods).difference(new Set(present.pods));
   const scenario = {
@@ -49,7 +55,7 @@ export async function readQuestion(
     decidingResources,
     added,
     applied,
-    surges,
+    rollouts,
     removedNodes,
     hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes,
   };

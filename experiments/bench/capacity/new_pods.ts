@@ -1,5 +1,6 @@
 /** Makes the pods and claims that the controllers would make for a workload. The casts follow a check of the kind. */
 import type {
+  Container,
   DaemonSet,
   Node,
   PersistentVolumeClaim,
@@ -9,7 +10,7 @@ import type {
 } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { podTemplateHash } from "../../../api/pods.ts";
+import { allContainers, podTemplateHash } from "../../../api/pods.ts";
 import { replicaSets } from "../../../api/resources.ts";
 import { claimNameOf } from "../../../api/volume_binding.ts";
 import { podFromTemplate } from "../../../controllers/core/replica_pods.ts";
@@ -87,6 +88,21 @@ export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
       ? []
       : { ...claimType, metadata: { namespace: namespaceOf(pod), name: claimNameOf(pod, volume) ?? "" }, spec };
   });
+}
+
+/** Returns a pod with just the containers that all pods of a workload have and its template lacks, if there are any. */
+export function injectedInto(running: readonly Pod[], workload: KubeObject | undefined): Pod | undefined {
+  const template = workload && podPartOf(workload)?.pod;
+  if (template === undefined) return undefined;
+  const has = ({ spec }: Pod, name: string) =>
+    spec !== undefined && allContainers(spec).some((each) => each.name === name);
+  // A container's mounts would refer to volumes that the template lacks.
+  const injectedOf = (all: readonly Container[] = []): Container[] =>
+    all.filter(({ name }) => !has(template, name) && running.every((pod) => has(pod, name)))
+      .map(({ volumeMounts: _mounts, volumeDevices: _devices, ...container }) => container);
+  const containers = injectedOf(running[0]?.spec?.containers);
+  const initContainers = injectedOf(running[0]?.spec?.initContainers);
+  return containers.length + initContainers.length === 0 ? undefined : { spec: { containers, initContainers } };
 }
 
 /** Returns a successor with the containers that webhooks have added to the running pod, which it will get too. */

@@ -5,11 +5,15 @@ import { isDeletedBeforeCreation, isHook } from "./hooks.ts";
 import { hasHelmLabel, ownerOf, type Release, siblingsOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
-/** @param listedKinds the built-in kinds of which the input has all objects */
+/**
+ * @param listedKinds the built-in kinds of which the input has all objects
+ * @param lacksDefinitions whether the cluster may have more CRDs than the input
+ */
 export function ownershipRemarks(
   release: Release,
   cluster: readonly KubeObject[],
   listedKinds: ReadonlySet<string>,
+  lacksDefinitions: boolean,
 ): Remark[] {
   const keyOf = ({ metadata, ...object }: KubeObject, namespace = metadata?.namespace ?? "") =>
     `${groupOf(object)} ${object.kind} ${namespace}/${metadata?.name}`;
@@ -50,15 +54,22 @@ export function ownershipRemarks(
       unannotated,
     ),
     ...remarkOn("unknown", "Hooks that exist already, which Helm 3 refuses without before-hook-creation", leftHooks),
-    ...unlistedRemarks(release, cluster, listedKinds),
+    ...unlistedRemarks(release, cluster, listedKinds, lacksDefinitions),
   ];
 }
 
 /** Few dumps show who owns an IngressClass or a ClusterRole, and a second release of a chart often wants the same. */
-function unlistedRemarks(release: Release, cluster: readonly KubeObject[], listedKinds: ReadonlySet<string>): Remark[] {
+function unlistedRemarks(
+  release: Release,
+  cluster: readonly KubeObject[],
+  listedKinds: ReadonlySet<string>,
+  lacksDefinitions: boolean,
+): Remark[] {
   const listed = new Set([...listedKinds, ...cluster.map(({ kind }) => kind)]);
+  if (lacksDefinitions) listed.delete("CustomResourceDefinition");
+  const definitions = new Set(ofKind(cluster, "CustomResourceDefinition").map(nameOf));
   const unlisted = [...release.objects].filter((each) =>
-    !listed.has(each.kind) && !isHook(each) && !release.skippedIfPresent.has(each)
+    !listed.has(each.kind) && !definitions.has(nameOf(each)) && !isHook(each) && !release.skippedIfPresent.has(each)
   );
   const { wide = [], local = [] } = Object.groupBy(
     unlisted,

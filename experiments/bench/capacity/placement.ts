@@ -44,13 +44,6 @@ export function placementOf(workload: KubeObject): unknown[] {
   return [requestsOf({ spec }), limits, hostPortsOf({ spec }), volumes, fields];
 }
 
-/** Returns whether a pod has a rule about other pods, which may have come or gone since it was placed. */
-export function dependsOnOtherPods({ spec }: Readonly<Pod>): boolean {
-  const { podAffinity, podAntiAffinity } = spec?.affinity ?? {};
-  return [podAffinity, podAntiAffinity].some((each) => each?.requiredDuringSchedulingIgnoredDuringExecution?.length) ||
-    (spec?.topologySpreadConstraints ?? []).some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
-}
-
 /** Returns whether a node has been cordoned, tainted or relabelled, so that a pod cannot return to it. */
 export function isKeptOff(pod: Readonly<Pod>, node: Readonly<Node> | undefined): boolean {
   if (node === undefined || pod.spec?.nodeName) return false;

@@ -52,7 +52,8 @@ Deno.test("only a changed template needs a node, and room for a rollout's extra 
 Deno.test("a Job's variable cannot change", async () => {
   const present = { ...job(inMode("a")), metadata: { name: "task", uid: "a" } };
   assert.match(await add([node("n0"), present], [job(inMode("b"))]), /^does not fit.*the variable MODE/);
-  assert.match(await add([node("n0"), new Redactor().published(present)], [job(inMode("b"))]), /Jobs whose variables/);
+  const recorded = new Redactor().published(job(inMode("a")));
+  assert.match(await add([node("n0"), recorded], [job(inMode("b"))]), /^unknown: Jobs whose variables/);
 });
 
 Deno.test("an object of no release, and an unknown field, are doubted", async () => {

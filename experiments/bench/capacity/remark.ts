@@ -7,6 +7,8 @@ export interface Remark {
   readonly text: string;
   /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
   readonly doubtsRefusal?: boolean;
+  /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
+  readonly mayShrink?: ReadonlySet<string>;
 }
 
 /** Returns one remark that names some things, or none if there are none. @param lead the text before the names */

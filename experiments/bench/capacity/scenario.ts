@@ -2,7 +2,7 @@
 import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { ownerText } from "../input/owners.ts";
-import type { SurgePod } from "./application.ts";
+import type { Rollouts, SurgePod } from "./application.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Remark } from "./remark.ts";
 import { Replacements } from "./replacements.ts";
@@ -14,7 +14,7 @@ export interface Scenario {
   readonly added: ReadonlySet<ClusterPod>;
   /** The names of the objects of `--add`. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  readonly surges: readonly SurgePod[];
+  readonly rollouts: Rollouts;
   /** The summary says these about the application, besides the fate of its pods. */
   readonly remarks: readonly Remark[];
   /** The resources that decide whether the API takes the application. */
@@ -34,6 +34,8 @@ export interface ScenarioResult {
   readonly waitingForDeletion?: readonly ClusterPod[];
   /** The names of the Deployments whose rollout has no room for the extra pod that it needs. */
   readonly stuckRollouts?: readonly string[];
+  /** The names of the workloads with a running pod whose alike successor would find no node. */
+  readonly stuckRenewals?: readonly string[];
 }
 
 const unreachableTaint = { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" };
@@ -52,7 +54,8 @@ export function pendingTestOf({ contents, added, applied }: Scenario): (pod: Clu
 }
 
 export async function playScenario(scenario: Scenario, deps: SimulationDeps): Promise<ScenarioResult> {
-  const result = await play(scenario, deps, "deleted");
+  const stuckRenewals = await stuckRenewalsOf(scenario, deps);
+  const result = { ...await play(scenario, deps, "deleted"), stuckRenewals };
   const spreading = new Set(
     result.simulation.pods.filter(({ source, state, isEvicted }) =>
       isEvicted && state === "bound" &&
@@ -63,6 +66,27 @@ export async function playScenario(scenario: Scenario, deps: SimulationDeps): Pr
   const { simulation: { pods } } = await play(scenario, deps, "unreachable");
   const waiting = pods.filter(({ source, state }) => state === "waiting" && spreading.has(source));
   return { ...result, waitingForDeletion: waiting.map(({ source }) => source) };
+}
+
+/**
+ * Replaces the renewed pods one at a time, in a simulation of their own. Their rules about other pods, and those pods'
+ * rules about them, may no longer hold, and a pending pod may take the room that one of them frees.
+ */
+async function stuckRenewalsOf(scenario: Scenario, deps: SimulationDeps): Promise<string[]> {
+  const { renewed } = scenario.rollouts;
+  if (renewed.size === 0) return [];
+  const { simulation } = await play({ ...scenario, removedNodes: new Set() }, deps, "deleted");
+  const stuck = new Set<string>();
+  for (const old of simulation.pods.filter(({ source, state }) => state === "bound" && renewed.has(source))) {
+    const name = ownerText(old.source.owner);
+    if (stuck.has(name)) continue;
+    const victimCount = simulation.victims.length;
+    simulation.end(old);
+    const successor = simulation.addWaiting(old.source);
+    await simulation.settle({ keepsOrdinals: false });
+    if (successor.state === "waiting" || simulation.victims.length > victimCount) stuck.add(name);
+  }
+  return [...stuck];
 }
 
 /** @param fate what becomes of the Node objects of the removed nodes */
@@ -106,7 +130,7 @@ async function play(
 /** Puts the added pods in place of the replaced ones, between their hooks. Returns the rollouts that get stuck. */
 async function addPods(
   simulation: Simulation,
-  { added, surges }: Scenario,
+  { added, rollouts: { surges } }: Scenario,
   replaced: readonly PodState[],
   random: Prng,
 ): Promise<string[]> {

@@ -8,7 +8,7 @@ import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterPod } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers } from "./new_pods.ts";
-import { dependsOnOtherPods, isKeptOff } from "./placement.ts";
+import { isKeptOff } from "./placement.ts";
 import { classDefaulterOf } from "./volumes.ts";
 
 export interface WorkloadChange {
@@ -61,7 +61,6 @@ export class Writes {
     const isOutdated = ([{ pod, from }, successor]: [ClusterPod, Pod]) => {
       const next = this.#admission.prepare(successor, owner);
       return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
-        dependsOnOtherPods(next.pod) ||
         ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
         this.#admission.charge(withInjectedContainers(next.pod, pod)) !== undefined;
     };

@@ -17,7 +17,8 @@ export function markClassOrigin({ metadata = {} }: KubeObject): void {
   const manifests = items(metadata.managedFields).map((each) => getPath(each, "fieldsV1", "f:spec"))
     .filter((spec) => getPath(spec, "f:accessModes") !== undefined);
   if (typeof applied !== "string" && manifests.length === 0) return;
-  const isStated = /"storageClassName":\s*"/.test(applied ?? "") ||
-    manifests.some((spec) => getPath(spec, "f:storageClassName") !== undefined);
+  const isStated = typeof applied === "string"
+    ? /"storageClassName":\s*"/.test(applied)
+    : manifests.some((spec) => getPath(spec, "f:storageClassName") !== undefined);
   metadata.annotations = { ...metadata.annotations, [annotation]: isStated ? "manifest" : "default" };
 }

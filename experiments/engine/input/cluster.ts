@@ -44,7 +44,8 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
       const decoded = rules.decode(given.object);
       const { object } = decoded;
       if (typeof object.metadata?.name !== "string") throw new ValueError("metadata.name: Required value");
-      const hashes = object.metadata.ownerReferences?.length ? undefined : valueHashesOf(object);
+      const isDerived = object.kind !== "Job" && object.metadata.ownerReferences?.length;
+      const hashes = isDerived ? undefined : valueHashesOf(object);
       if (hashes !== undefined) valueHashes.set(nameOf(object), hashes);
       redactor.redact(object);
       // `kubectl get all,pods` prints each pod twice.

@@ -29,7 +29,7 @@ export interface Input {
   readonly gaps?: readonly Gap[];
   /** Whether the API was asked for every kind, so that a kind without objects and without a gap has none. */
   readonly isListed?: boolean;
-  /** Only a cluster has these, by the name of each workload or pod that has no owner. */
+  /** Only a cluster has these, by the name of each Job, and of each other workload or pod that has no owner. */
   readonly valueHashes?: ReadonlyMap<string, ValueHashes>;
 }
 

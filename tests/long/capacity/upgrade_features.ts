@@ -151,15 +151,20 @@ function changedNeed(draft: ReleaseDraft): void {
   };
 }
 
-/** Both versions avoid the pods of another application, one of which has been put on their node meanwhile. */
+/** A pod has been put on the earlier version's node, although one of the two avoids the other. */
 function brokenAffinity(draft: ReleaseDraft): void {
-  const labels = { app: "neighbour" };
-  const term = { topologyKey: hostLabel, labelSelector: { matchLabels: labels } };
-  draft.pod.affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const avoiding = (app: string) => {
+    const term = { topologyKey: hostLabel, labelSelector: { matchLabels: { app } } };
+    return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  };
+  const avoider = pick(draft.random, ["workload", "neighbour", "neither"]);
+  draft.mayBeUnknown = avoider !== "neither";
+  draft.pod.affinity = avoiding(avoider === "workload" ? "neighbour" : "absent");
   draft.earlierShape = draft.shape;
-  const spec = { nodeName: draft.nodes[0]?.metadata?.name, containers: [{ name: "c", image: "app" }] };
-  const metadata = { namespace: draft.namespace, name: "neighbour", labels };
-  if (draft.random.int(4) > 0) draft.rules.push(draft.object("v1 Pod", "", { metadata, spec }));
+  const affinity = avoiding(avoider === "neighbour" ? draft.shape.app : "absent");
+  const spec = { nodeName: draft.nodes[0]?.metadata?.name, affinity, containers: [{ name: "c", image: "app" }] };
+  const metadata = { namespace: draft.namespace, name: "neighbour", labels: { app: "neighbour" } };
+  draft.rules.push(draft.object("v1 Pod", "", { metadata, spec }));
 }
 
 /** Two Services exchange their node ports, or one takes the port that the other no longer states and so keeps. */
