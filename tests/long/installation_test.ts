@@ -177,10 +177,11 @@ class Batch {
       const mayBeUnknown = each.mayBeUnknown ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
+      // Helm's output may go to kubectl, which does not fail for Helm's reasons.
+      const mayDoubtFailure = each.mayDoubtFailure || isRelease(each) && each.isPiped;
       const isRight = () =>
         answer.verdict === verdictFor(failure) ||
-        // Helm's output may go to kubectl, which does not fail for Helm's reasons.
-        answer.verdict === "unknown" && (mayBeUnknown || isRelease(each) && each.isPiped && failure !== null);
+        answer.verdict === "unknown" && (mayBeUnknown || mayDoubtFailure && failure !== null);
       if (!isRight() && !hasWaited) {
         pods = await this.#cluster.settle({ quietMs: retryMs });
         hasWaited = true;

@@ -85,13 +85,8 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     simulation.provisioner.remarks,
     remarkOn(
       "unknown",
-      "Rollouts that end no old pod before a new one runs, and have no room for that",
+      "Rollouts that may get stuck, because a new pod finds no free node or quota while old pods remain",
       result.stuckRollouts ?? [],
-    ),
-    remarkOn(
-      "unknown",
-      "Rollouts in which the successor of a running pod may find no free node",
-      result.stuckRenewals ?? [],
     ),
   ].flat();
   const isRefused = remarks.some(({ verdict }) => verdict === "does not fit");

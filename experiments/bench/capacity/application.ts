@@ -21,7 +21,6 @@ import { runsToCompletion } from "./hooks.ts";
 import { ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
 import { placesAlike } from "./placement.ts";
 import { Quotas } from "./quotas.ts";
-import { needsSurge } from "./template_changes.ts";
 import { byKey, createClaims } from "./volumes.ts";
 import { type WorkloadChange, Writes } from "./writes.ts";
 
@@ -35,29 +34,12 @@ export interface Manifests {
   readonly deleted: ReadonlySet<string>;
 }
 
-/** The extra pod without which a Deployment's rollout ends no old one. */
-export interface SurgePod {
-  readonly source: ClusterPod;
-  /** Whether the old pods are alike, so that they stand for the new ones and the extra pod comes on top of all. */
-  readonly isAlike: boolean;
-}
-
-/** The steps of rollouts that the final placement does not show. */
-export interface Rollouts {
-  readonly surges: readonly SurgePod[];
-  /** The pods that stand for their alike successors, each of which must be scheduled in its turn. */
-  readonly renewed: ReadonlySet<ClusterPod>;
-}
-
-export const noRollouts: Rollouts = { surges: [], renewed: new Set() };
-
 export interface WithObjects {
   readonly contents: ClusterContents;
   /** The API's message for each of the manifests that it refuses, by the object's name. */
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
-  readonly rollouts: Rollouts;
 }
 
 /**
@@ -76,7 +58,6 @@ export function withObjects(
   const assumptions: Assumption[] = [];
   const changes: WorkloadChange[] = [];
   let podCount = 0;
-  const surging = new Map<WorkloadChange, Pod>();
   const replaced = new Set(contents.pods.filter(({ owner }) => manifests?.deleted.has(ownerText(owner))));
   // A DaemonSet may stand before its namespace in the manifests.
   for (const object of [...ofKind(given, "Namespace"), ...given.filter(({ kind }) => kind !== "Namespace")]) {
@@ -115,8 +96,6 @@ export function withObjects(
     const dependents = [...fresh.owners, ...jobsOf(object), ...fresh.claims];
     const change = { owner, missing, renewed: staysAsItIs ? new Map() : kept, dependents, isBrief };
     changes.push(change);
-    const [successor] = fresh.claims.length === 0 && existing.length > 0 && !staysAsItIs ? wanted : [];
-    if (successor !== undefined && needsSurge(object, before)) surging.set(change, successor);
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
   }
@@ -158,11 +137,6 @@ export function withObjects(
     writes.createPods(change, [...pods.values(), ...change.missing])
       .map((each): ClusterPod => change.isBrief ? { ...each, hook: "post" } : each)
   );
-  const surges = outdated.flatMap(({ change, pods }) => {
-    const pod = surging.get(change);
-    const isAlike = change.renewed.size > pods.size;
-    return writes.createPods({ ...change, isBrief: true }, pod ? [pod] : []).map((source) => ({ source, isAlike }));
-  });
   for (const { change: { owner }, pods } of outdated) {
     for (const each of pods.keys()) replaced.add(each);
     const existing = podsByOwner.get(ownerText(owner)) ?? [];
@@ -174,7 +148,6 @@ export function withObjects(
   return {
     refusals,
     unsure,
-    rollouts: { surges, renewed: new Set(renewed).difference(replaced) },
     contents: {
       ...contents,
       pods: [...staying, ...added],
@@ -272,12 +245,9 @@ function matchPods(
 }
 
 function assumptionsOn(workload: PodOwner, existing: number, kept: number): Assumption[] {
-  const rollout = "The extra pods of a rollout are not checked.";
   const texts = [
     existing > 0 &&
-    `The cluster has it already. Of its ${
-      counted(existing, "pod")
-    }, ${kept} stay, and the others end first. ${rollout}`,
+    `The cluster has it already. Of its ${counted(existing, "pod")}, ${kept} stay, and the others are replaced.`,
     workload.kind === "CronJob" && "One of its Jobs is taken to run.",
   ];
   return texts.filter((text) => text !== false).map((assumed) => ({ object: ownerText(workload), field: "", assumed }));

@@ -280,3 +280,18 @@ Deno.test("what an upgrade deletes frees its quota for the controllers, but not 
   const finished = { apiVersion: "v1", kind: "Pod", ...holder, status: { phase: "Succeeded" } };
   assert.match(await add([...cluster, finished], { templates: [web, database] }, reset), /^does not fit/);
 });
+
+Deno.test("an upgrade is doubted if it meets a field that kubectl has changed or added", async () => {
+  const upgrade = (operation: string, edited: KubeObject, spec: object) => {
+    const managedFields = [{ manager: "helm", operation }, { manager: "kubectl", fieldsV1: { "f:spec": spec } }];
+    const recorded = new Redactor().published(withMetadata(ownedBy("a", edited), { managedFields }));
+    return add([recorded, ...installed.slice(1)], { templates: [web] }, reset);
+  };
+  const scaled = webOf(1, "1.0.0", { replicas: 2 });
+  assert.match(await upgrade("Apply", scaled, { "f:replicas": {} }), /^unknown.*force-conflicts: spec.replicas/);
+  assert.match(await upgrade("Update", scaled, { "f:replicas": {} }), /^fits/);
+  assert.match(await upgrade("Apply", web, { "f:replicas": {} }), /^fits/);
+  const pinned = workload("Deployment", "web", 1, requesting(1, { nodeSelector: { a: "b" } }));
+  const selector = { "f:template": { "f:spec": { "f:nodeSelector": {} } } };
+  assert.match(await upgrade("Update", pinned, selector), /^unknown.*have added.*nodeSelector/);
+});

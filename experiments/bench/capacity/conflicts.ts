@@ -9,7 +9,7 @@ import { type Input, nameOf } from "../../engine/input/mod.ts";
 import { isBuiltIn, ofKind, someOf } from "../../engine/input/objects.ts";
 import { requestsOf } from "./amounts.ts";
 import { isHook } from "./hooks.ts";
-import { droppedFieldRemarks, headlessErrorOf, type Update } from "./kept_fields.ts";
+import { droppedFieldRemarks, editedFieldRemarks, headlessErrorOf, type Update } from "./kept_fields.ts";
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
@@ -79,11 +79,12 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ),
     ...remarkOn(
       "unknown",
-      "StatefulSets whose claim templates have other annotations than in the input, a change that the API refuses",
+      "StatefulSets whose claim templates have other annotations than in the input, a change that the API refuses unless the input is merely redacted",
       updates.filter(({ object, before }) => changesClaimAnnotations(object, before))
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates),
+    ...editedFieldRemarks(updates.filter(({ object }) => release.objects.has(object)), rules),
     ...serviceRemarks(given, cluster),
     ...remarkOn(
       "unknown",

@@ -10,7 +10,6 @@ import { counted } from "../../engine/report/tables.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { Owners, ownerText } from "../input/owners.ts";
-import type { Rollouts } from "./application.ts";
 import { conflictsOf, updateRemarks } from "./conflicts.ts";
 import type { ClusterContents } from "./contents.ts";
 import { customResourceRemarks } from "./custom_resources.ts";
@@ -23,6 +22,7 @@ import { newestKubeletOf, readApplication } from "./read_application.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
+import { canRollOut, isUpdatedByHand } from "./rollouts.ts";
 import { keepsPendingPod, keepsPods } from "./template_changes.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
@@ -40,7 +40,8 @@ export interface Installation {
   readonly contents: ClusterContents;
   /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  readonly rollouts: Rollouts;
+  /** The new versions of the workloads whose pods are replaced step by step, by name. */
+  readonly rollouts: ReadonlyMap<string, KubeObject>;
   readonly remarks: readonly Remark[];
   readonly decidingResources: ReadonlySet<string>;
 }
@@ -105,6 +106,11 @@ export async function install(
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
   const byName = new Map(objects.map((each) => [nameOf(each), each]));
+  const earlier = new Map(present.map((each) => [nameOf(each), each]));
+  const changed = [...upgraded.difference(unchanged)].flatMap((name) => byName.get(name) ?? []);
+  const rollouts = new Map(
+    changed.filter((each) => canRollOut(each, earlier.get(nameOf(each)))).map((each) => [nameOf(each), each]),
+  );
   const stuck = whole.contents.replaced
     .filter(({ pod, owner, from, isNew }) =>
       from === null && !isNew && keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod)
@@ -128,7 +134,7 @@ export async function install(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    rollouts: whole.rollouts,
+    rollouts,
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
@@ -158,9 +164,12 @@ export async function install(
       ...remarkOn(
         "fits",
         "Whether a rollout has room for its extra pods is not checked",
-        upgraded.difference(unchanged).difference(
-          new Set(whole.rollouts.surges.map(({ source }) => ownerText(source.owner))),
-        ),
+        changed.map(nameOf).filter((name) => !rollouts.has(name)),
+      ),
+      ...remarkOn(
+        "fits",
+        "Counted with their new pods, although they keep old ones until you delete those or resume the update",
+        changed.filter(isUpdatedByHand).map(nameOf),
       ),
       ...remarkOn(
         "fits",
@@ -180,7 +189,7 @@ export async function install(
 
 /** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
 function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
-  const conflicts = isUpgrade ? "fields that others have changed, which Helm 4 does not overwrite, " : "";
+  const conflicts = isUpgrade ? "others' changes that no managed fields show, " : "";
   const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
   const isLate = objects.values().some(isOwnNamespace) && !cluster.some(isOwnNamespace);
   return [

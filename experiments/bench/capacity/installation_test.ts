@@ -423,11 +423,11 @@ Deno.test("an upgrade does not fit if its pods on the host's network move to a t
 Deno.test("an upgrade is doubted if its pods' rule about other pods no longer holds", async () => {
   const pod = requesting(1, apart("web", hostLabel));
   const set = workload("StatefulSet", "db", 1, pod);
-  const cluster = [node("n0"), set, ...podsOf("StatefulSet", "db", ["n0"], pod)];
+  const cluster = [node("n0"), { ...set, status: { replicas: 1 } }, ...podsOf("StatefulSet", "db", ["n0"], pod)];
   assert.match(await add(cluster, [set]), /^fits/);
   assert.match(
     await add([...cluster, ...podsOf("Deployment", "web", ["n0"], requesting(1))], [set]),
-    /^unknown.*successor/,
+    /^unknown: Rollouts/,
   );
 });
 

@@ -1,11 +1,17 @@
 /** Finds the fields that a manifest leaves out, although the cluster's object has them. */
+import { type FieldSet, formatPaths, intersection } from "../../../api/apply/field_set.ts";
 import type { HorizontalPodAutoscaler, PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
-import { classOriginOf } from "../../engine/input/class_origin.ts";
+import type { ApiRules } from "../../engine/input/api_rules.ts";
+import { classOriginOf, editsOf } from "../../engine/input/field_origins.ts";
 import { isBuiltIn, nameOf, ofKind } from "../../engine/input/objects.ts";
 import { type Remark, remarkOn } from "./remark.ts";
+
+/** These paths of a pod template can take room or nodes away. */
+const placementPaths =
+  /\.(resources|nodeName|nodeSelector|affinity|topologySpreadConstraints|hostPort|hostNetwork|persistentVolumeClaim)\b/;
 
 export interface Update {
   readonly object: KubeObject;
@@ -29,7 +35,18 @@ export function droppedFieldRemarks(updates: readonly Update[]): Remark[] {
       ? " (a dump with --show-managed-fields shows that for a class)"
       : "";
   const lead = "Immutable fields that the manifests leave out, which the API refuses if the earlier ones had them";
-  return remarkOn("unknown", lead + advice, dropped.map(({ field, object }) => `spec.${field} of ${nameOf(object)}`));
+  // An update of Helm 3 that states the present class changes nothing, and so leaves no trace in the managed fields.
+  const defaulted = updates.filter(({ object, before }) =>
+    classOriginOf(before) === "default" && getPath(object, "spec", "storageClassName") === undefined
+  );
+  return [
+    ...remarkOn("unknown", lead + advice, dropped.map(({ field, object }) => `spec.${field} of ${nameOf(object)}`)),
+    ...remarkOn(
+      "fits",
+      "Claims that got the default class, which no later manifest is taken to have stated",
+      defaulted.map(({ object }) => nameOf(object)),
+    ),
+  ];
 }
 
 /**
@@ -48,6 +65,29 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
   return [
     ...remarkOn("unknown", lead, names.filter((name) => replicas.get(name) === 0)),
     ...remarkOn("fits", lead, larger).map((each) => ({ ...each, mayShrink: new Set(larger) })),
+  ];
+}
+
+/** Helm 4 refuses to overwrite what another has set, and no Helm removes a field that its manifests never had. */
+export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules): Remark[] {
+  const conflicts: string[] = [];
+  const kept: string[] = [];
+  for (const { object, before } of updates) {
+    const edits = editsOf(before);
+    if (edits === null) continue;
+    const { modified, removed } = rules.compare(before, object);
+    const editedOf = (set: FieldSet) => formatPaths(intersection(edits.fields, set));
+    const textOf = (path: string) => `${path.slice(1)} of ${nameOf(object)}`;
+    if (edits.isApplied) conflicts.push(...editedOf(modified).map(textOf));
+    kept.push(...editedOf(removed).filter((path) => placementPaths.test(path)).slice(0, 1).map(textOf));
+  }
+  return [
+    ...remarkOn(
+      "unknown",
+      "Fields that others have changed, which Helm 4 overwrites only with --force-conflicts",
+      conflicts,
+    ),
+    ...remarkOn("unknown", "Fields that others have added, which stay although this answer leaves them out", kept),
   ];
 }
 

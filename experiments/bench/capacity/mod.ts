@@ -12,7 +12,7 @@ import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { VirtualDeps } from "../virtual/run.ts";
 import { answerOf } from "./answer.ts";
-import { noRollouts, withPodsOfTemplates } from "./application.ts";
+import { withPodsOfTemplates } from "./application.ts";
 import { contentsOf } from "./contents.ts";
 import { findFewestNodes } from "./fewest_nodes.ts";
 import { install, type QuestionSetup } from "./installation.ts";
@@ -43,7 +43,7 @@ export async function readQuestion(
     ? {
       contents: present,
       applied: new Set<string>(),
-      rollouts: noRollouts,
+      rollouts: new Map(),
       remarks: [],
       decidingResources: new Set<string>(),
     }

@@ -1,11 +1,12 @@
 /** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
+import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { ownerText } from "../input/owners.ts";
-import type { Rollouts, SurgePod } from "./application.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Remark } from "./remark.ts";
 import { Replacements } from "./replacements.ts";
+import { Rollouts } from "./rollouts.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
 export interface Scenario {
@@ -14,7 +15,8 @@ export interface Scenario {
   readonly added: ReadonlySet<ClusterPod>;
   /** The names of the objects of `--add`. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  readonly rollouts: Rollouts;
+  /** The new versions of the workloads whose pods are replaced step by step, by name. */
+  readonly rollouts: ReadonlyMap<string, KubeObject>;
   /** The summary says these about the application, besides the fate of its pods. */
   readonly remarks: readonly Remark[];
   /** The resources that decide whether the API takes the application. */
@@ -32,10 +34,8 @@ export interface ScenarioResult {
   readonly nodeBefore: (pod: ClusterPod) => string | null;
   /** The evicted pods that get a node only once the removed Nodes are deleted, because their spread counts those. */
   readonly waitingForDeletion?: readonly ClusterPod[];
-  /** The names of the Deployments whose rollout has no room for the extra pod that it needs. */
+  /** The names of the workloads that fit in the end, but not at some step on the way. */
   readonly stuckRollouts?: readonly string[];
-  /** The names of the workloads with a running pod whose alike successor would find no node. */
-  readonly stuckRenewals?: readonly string[];
 }
 
 const unreachableTaint = { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" };
@@ -54,8 +54,8 @@ export function pendingTestOf({ contents, added, applied }: Scenario): (pod: Clu
 }
 
 export async function playScenario(scenario: Scenario, deps: SimulationDeps): Promise<ScenarioResult> {
-  const stuckRenewals = await stuckRenewalsOf(scenario, deps);
-  const result = { ...await play(scenario, deps, "deleted"), stuckRenewals };
+  const final = await play(scenario, deps, "deleted");
+  const result = { ...final, stuckRollouts: await stuckRolloutsOf(scenario, final.simulation, deps) };
   const spreading = new Set(
     result.simulation.pods.filter(({ source, state, isEvicted }) =>
       isEvicted && state === "bound" &&
@@ -68,34 +68,20 @@ export async function playScenario(scenario: Scenario, deps: SimulationDeps): Pr
   return { ...result, waitingForDeletion: waiting.map(({ source }) => source) };
 }
 
-/**
- * Replaces the renewed pods one at a time, in a simulation of their own. Their rules about other pods, and those pods'
- * rules about them, may no longer hold, and a pending pod may take the room that one of them frees.
- */
-async function stuckRenewalsOf(scenario: Scenario, deps: SimulationDeps): Promise<string[]> {
-  const { renewed } = scenario.rollouts;
-  if (renewed.size === 0) return [];
-  const { simulation } = await play({ ...scenario, removedNodes: new Set() }, deps, "deleted");
-  const stuck = new Set<string>();
-  for (const old of simulation.pods.filter(({ source, state }) => state === "bound" && renewed.has(source))) {
-    const name = ownerText(old.source.owner);
-    if (stuck.has(name)) continue;
-    const victimCount = simulation.victims.length;
-    simulation.end(old);
-    const successor = simulation.addWaiting(old.source);
-    await simulation.settle({ keepsOrdinals: false });
-    if (successor.state === "waiting" || simulation.victims.length > victimCount) stuck.add(name);
-  }
-  return [...stuck];
+/** @param final the simulation of the final placement, whose own failures need no second mention */
+async function stuckRolloutsOf(scenario: Scenario, final: Simulation, deps: SimulationDeps): Promise<string[]> {
+  const { contents, rollouts, added } = scenario;
+  if (rollouts.size === 0) return [];
+  const { simulation } = await replay(scenario, deps);
+  const stuck = await new Rollouts(simulation, contents).run(rollouts, added);
+  const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
+  const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
+  const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
+  return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
 
-/** @param fate what becomes of the Node objects of the removed nodes */
-async function play(
-  scenario: Scenario,
-  deps: SimulationDeps,
-  fate: "deleted" | "unreachable",
-): Promise<ScenarioResult> {
-  const { contents, added, removedNodes, hasQuestion } = scenario;
+/** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */
+async function replay({ contents, added }: Scenario, deps: SimulationDeps) {
   const simulation = await Simulation.create(contents, deps);
   simulation.replacements = new Replacements(contents, deps.features);
   for (const node of contents.nodes) simulation.addNode(node);
@@ -104,6 +90,17 @@ async function play(
   const replaced = contents.replaced.map(load);
   endTerminating(simulation, present);
   await simulation.settle();
+  return { simulation, present, replaced };
+}
+
+/** @param fate what becomes of the Node objects of the removed nodes */
+async function play(
+  scenario: Scenario,
+  deps: SimulationDeps,
+  fate: "deleted" | "unreachable",
+): Promise<ScenarioResult> {
+  const { contents, removedNodes, hasQuestion } = scenario;
+  const { simulation, present, replaced } = await replay(scenario, deps);
   const wasPending = pendingTestOf(scenario);
   const stillPending = present.filter(({ source, state, isEvicted }) =>
     state !== "bound" && !isEvicted && wasPending(source)
@@ -115,7 +112,7 @@ async function play(
   );
 
   const random = prng(deps.seed);
-  const stuckRollouts = await addPods(simulation, scenario, replaced, random);
+  await addPods(simulation, scenario, replaced, random);
   if (removedNodes.size > 0) {
     simulation.removeNodes(removedNodes, (pods) => shuffled(pods, random));
     for (const node of fate === "unreachable" ? contents.nodes : []) {
@@ -124,35 +121,28 @@ async function play(
     }
     await simulation.settle();
   }
-  return { simulation, excused, stuckRollouts, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };
+  return { simulation, excused, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };
 }
 
-/** Puts the added pods in place of the replaced ones, between their hooks. Returns the rollouts that get stuck. */
+/** Puts the added pods in place of the replaced ones, between their hooks. */
 async function addPods(
   simulation: Simulation,
-  { added, rollouts: { surges } }: Scenario,
+  { added }: Scenario,
   replaced: readonly PodState[],
   random: Prng,
-): Promise<string[]> {
+): Promise<void> {
   const { pre = [], main = [], post = [] } = Object.groupBy(added, ({ hook }) => hook ?? "main");
-  const stuck: string[] = [];
-  async function trySurges(some: readonly SurgePod[]): Promise<void> {
-    for (const { source } of some) if (!await simulation.hasRoomFor(source)) stuck.push(ownerText(source.owner));
-  }
   // Helm deletes what is left of a hook's last run.
   const hooks = new Set(pre.map(({ owner }) => ownerText(owner)));
   for (const pod of replaced) if (hooks.has(ownerText(pod.source.owner))) simulation.end(pod);
   for (const pod of pre) await simulation.runToCompletion(pod);
-  await trySurges(surges.filter(({ isAlike }) => !isAlike));
   for (const pod of replaced) simulation.end(pod);
   // The controllers of several workloads create their pods at the same time, in no fixed order.
   for (const pod of shuffled(main, random)) simulation.addWaiting(pod);
   await simulation.settle();
-  await trySurges(surges.filter(({ isAlike }) => isAlike));
   for (const pod of post) await simulation.runToCompletion(pod);
   // A pod that a hook has preempted may return.
   if (post.length > 0) await simulation.settle();
-  return stuck;
 }
 
 /** Ends the terminating pods that have no node, and those that a pending pod has preempted and now waits for. */

@@ -157,22 +157,13 @@ export class Simulation {
   }
 
   /** Schedules a pod that soon ends. If it gets a node, it frees that again. */
-  async runToCompletion(source: ClusterPod): Promise<PodState> {
+  async runToCompletion(source: ClusterPod): Promise<void> {
     const state = this.addWaiting(source);
     await this.settle();
     const { node } = state;
-    if (node === null) return state;
+    if (node === null) return;
     this.#withdraw(state);
-    return Object.assign(state, { node, hasFinished: true });
-  }
-
-  /** Returns whether a further pod would get a node without preempting another. The pod does not stay. */
-  async hasRoomFor(source: ClusterPod): Promise<boolean> {
-    const spec = { containers: [], ...source.pod.spec, preemptionPolicy: "Never" };
-    const state = await this.runToCompletion({ ...source, pod: { ...source.pod, spec } });
-    this.end(state);
-    this.pods.splice(this.pods.lastIndexOf(state), 1);
-    return state.hasFinished ?? false;
+    Object.assign(state, { node, hasFinished: true });
   }
 
   /** Removes nodes at once. @param order decides in which order the replacements of their pods arrive */

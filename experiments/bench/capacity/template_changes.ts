@@ -54,17 +54,6 @@ export function keepsPods(object: KubeObject, before: KubeObject, hashes?: Value
   return keepsValues(object, before, hashes) && equalJson(templateOf(object), templateOf(before));
 }
 
-/** Returns whether a Deployment that runs in the cluster ends no old pod before a new one is ready. */
-export function needsSurge(object: KubeObject, before: KubeObject | undefined): boolean {
-  if (object.kind !== "Deployment" || !getPath(before, "status", "availableReplicas")) return false;
-  const { strategy, paused }: Partial<NonNullable<Deployment["spec"]>> = (object as Deployment).spec ?? {};
-  if (paused || strategy?.type === "Recreate") return false;
-  const { maxUnavailable = "25%", maxSurge = "25%" } = strategy?.rollingUpdate ?? {};
-  const amount = parseInt(`${maxUnavailable}`);
-  const unavailable = typeof maxUnavailable === "string" ? Math.floor(amount * replicasOf(object) / 100) : amount;
-  return unavailable === 0 && parseInt(`${maxSurge}`) > 0;
-}
-
 /** Returns whether a pending pod of a workload stays after an update, until somebody deletes it. */
 export function keepsPendingPod(workload: KubeObject, pod: Readonly<Pod>): boolean {
   const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";

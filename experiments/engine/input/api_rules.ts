@@ -1,5 +1,5 @@
 /** Decodes, defaults and validates objects with the apiserver's own code, without a cluster. */
-import { applyTypeOf, configProblems } from "../../../api/apply/mod.ts";
+import { applyTypeOf, compareValues, configProblems, untyped } from "../../../api/apply/mod.ts";
 import { kindsOf } from "../../../api/kinds/gated.ts";
 import { joinFieldErrors } from "../../../api/field_errors.ts";
 import { asRecord, clone, getPath } from "../../../api/json_value.ts";
@@ -89,6 +89,12 @@ export class ApiRules {
     const rules = this.#rulesOf(decoded);
     const problems = rules === undefined ? [] : configProblems(decoded, applyTypeOf(rules.info.type, this.features));
     return problems.map((problem) => problem.slice(1, problem.indexOf(": ")));
+  }
+
+  /** Returns the fields in which two decoded versions of an object differ, as server-side apply names them. */
+  compare(before: KubeObject, after: KubeObject): ReturnType<typeof compareValues> {
+    const rules = this.#rulesOf(after);
+    return compareValues(before, after, rules === undefined ? untyped : applyTypeOf(rules.info.type, this.features));
   }
 
   /** Returns what makes an update invalid although the new object is valid by itself, such as an immutable field. */

@@ -5,8 +5,8 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
-import { markClassOrigin } from "./class_origin.ts";
 import { listMetadataOf } from "./dumps/completeness.ts";
+import { markFieldOrigins } from "./field_origins.ts";
 import { groupOf, isBuiltIn } from "./objects.ts";
 import { isReadAnnotation, isReadByName } from "./read_annotations.ts";
 import type { Completeness } from "./types.ts";
@@ -56,7 +56,7 @@ export class Redactor {
   redact(object: KubeObject): void {
     const fields = asRecord(object);
     const metadata = asRecord(object.metadata);
-    if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
+    markFieldOrigins(object);
     delete metadata["managedFields"];
     if (!isBuiltIn(object)) {
       const spec = readSpecOf(object);

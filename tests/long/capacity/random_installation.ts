@@ -21,6 +21,8 @@ export interface Installation {
   readonly loss: Loss | undefined;
   /** Whether no dump shows the outcome, or `bench` checks it only roughly, so that `unknown` is a right answer too. */
   readonly mayBeUnknown: boolean;
+  /** Whether `unknown` is a right answer too if the application does not run. */
+  readonly mayDoubtFailure: boolean;
 }
 
 export interface Loss {
@@ -69,6 +71,7 @@ export class Draft {
   isNamespaceDeleted = false;
   losesNodes = false;
   mayBeUnknown = false;
+  mayDoubtFailure = false;
   /** Otherwise a Deployment's old pods end first. */
   surges = false;
   /** Whether the earlier version has the annotation of the new one, so that their templates may be equal. */
@@ -360,6 +363,7 @@ export function installationOf(draft: Draft): Installation {
   return {
     loss: draft.losesNodes ? loss : undefined,
     mayBeUnknown: draft.mayBeUnknown,
+    mayDoubtFailure: draft.mayDoubtFailure,
     namespace,
     nodes,
     present: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations } }, ...present],

@@ -158,13 +158,48 @@ function brokenAffinity(draft: ReleaseDraft): void {
     return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
   };
   const avoider = pick(draft.random, ["workload", "neighbour", "neither"]);
-  draft.mayBeUnknown = avoider !== "neither";
+  draft.mayDoubtFailure = true;
   draft.pod.affinity = avoiding(avoider === "workload" ? "neighbour" : "absent");
   draft.earlierShape = draft.shape;
   const affinity = avoiding(avoider === "neighbour" ? draft.shape.app : "absent");
   const spec = { nodeName: draft.nodes[0]?.metadata?.name, affinity, containers: [{ name: "c", image: "app" }] };
   const metadata = { namespace: draft.namespace, name: "neighbour", labels: { app: "neighbour" } };
   draft.rules.push(draft.object("v1 Pod", "", { metadata, spec }));
+}
+
+/** The new pods fit the node and the quota, but perhaps not beside the old ones that the strategy keeps meanwhile. */
+function tightRollout(draft: ReleaseDraft): void {
+  const { random, kind, shape } = draft;
+  const filling = (replicas: number) => ({
+    ...shape,
+    replicas,
+    cpu: `${Math.floor(pick(random, [1_200, 2_400, 3_600]) / replicas)}m`,
+  });
+  const [before = 1, after = 1] = kind === "DaemonSet" ? [] : [1 + random.int(3), 1 + random.int(3)];
+  draft.earlierShape = filling(before);
+  draft.shape = filling(after);
+  draft.mayDoubtFailure = true;
+  // The controller scales the old pods up too, and those race with the new ones for room.
+  draft.mayBeUnknown = after > before;
+  if (random.int(3) === 0) {
+    draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { cpu: "3" } } }));
+  }
+  const maxUnavailable = pick(random, [0, 0, 1]);
+  const rollingUpdate = { maxUnavailable, maxSurge: kind === "DaemonSet" ? 1 - maxUnavailable : 1 + random.int(2) };
+  draft.edit = (...versions) => {
+    for (const each of kind === "StatefulSet" ? [] : versions) {
+      asRecord(getPath(each, "spec"))[kind === "Deployment" ? "strategy" : "updateStrategy"] = { rollingUpdate };
+    }
+  };
+}
+
+/** Somebody scales the earlier version with kubectl, which then owns a field that Helm 4 does not overwrite. */
+function scaledByHand(draft: ReleaseDraft): void {
+  if (draft.kind === "DaemonSet") return;
+  const [workload] = draft.objectsOf({ ...draft.shape, cpu: "250m", replicas: 2 }, {});
+  draft.rules.push(must(workload, "it is the only object"));
+  draft.shape = { ...draft.shape, replicas: pick(draft.random, [1, 2]) };
+  draft.mayDoubtFailure = draft.isNeverPiped = true;
 }
 
 /** Two Services exchange their node ports, or one takes the port that the other no longer states and so keeps. */
@@ -193,4 +228,6 @@ export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
   changedNeed,
   brokenAffinity,
   movedNodePort,
+  scaledByHand,
+  ...Array.from({ length: 6 }, () => tightRollout),
 ];

@@ -1,0 +1,54 @@
+/** `tests/long/installation_test.ts` compares generated rollouts with Kubernetes. Each node here has 8 CPUs. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
+
+const names = ["n0", "n1", "n2"];
+
+/** The earlier version has a pod of 5 CPUs on each of the first nodes. */
+async function update(kind: string, replicas: number, application: KubeObject[], ...others: object[]): Promise<string> {
+  const earlier = { ...workload(kind, "a", replicas, requesting(5)), status: { observedGeneration: 1 } };
+  const pods = podsOf(kind, "a", names.slice(0, replicas), requesting(5));
+  const cluster = [...names.map((name) => node(name)), earlier, ...pods, ...others];
+  const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": application });
+  return answerIn(outcome).verdict;
+}
+
+Deno.test("a Deployment's old pods get the new number of replicas before its rollout", async () => {
+  assert.equal(await update("Deployment", 2, [workload("Deployment", "a", 3, requesting(6))]), "unknown");
+  assert.equal(await update("Deployment", 3, [workload("Deployment", "a", 2, requesting(6))]), "fits");
+});
+
+Deno.test("a rollout needs quota for a new pod beside the larger old ones", async () => {
+  const quota = (cpu: string) => ({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    metadata: { name: "q" },
+    spec: { hard: { cpu } },
+  });
+  const smaller = [workload("Deployment", "a", 2, requesting(1))];
+  assert.equal(await update("Deployment", 2, smaller, quota("10")), "unknown");
+  assert.equal(await update("Deployment", 2, smaller, quota("11")), "fits");
+});
+
+Deno.test("the pods that an update leaves alone keep their room", async () => {
+  const beside = (updateStrategy: object) =>
+    update("StatefulSet", 3, [
+      workload("StatefulSet", "a", 3, requesting(1), { updateStrategy }),
+      workload("Deployment", "b", 2, requesting(6)),
+    ]);
+  assert.equal(await beside({ type: "OnDelete" }), "unknown");
+  assert.equal(await beside({ rollingUpdate: { partition: 2 } }), "unknown");
+  assert.equal(await beside({ rollingUpdate: { partition: 1 } }), "fits");
+});
+
+Deno.test("a DaemonSet that surges needs room for two pods on a node", async () => {
+  const withSurge = (maxSurge: number) => {
+    const updateStrategy = { rollingUpdate: { maxSurge, maxUnavailable: 1 - maxSurge } };
+    return update("DaemonSet", 3, [
+      workload("DaemonSet", "a", 3, requesting(4), { updateStrategy, replicas: undefined }),
+    ]);
+  };
+  assert.equal(await withSurge(1), "unknown");
+  assert.equal(await withSurge(0), "fits");
+});

@@ -1,0 +1,47 @@
+/** Keeps some facts of an object's managed fields and last applied manifest, both of which the reader removes. */
+import { type FieldSet, fromFieldsV1, union } from "../../../api/apply/field_set.ts";
+import { getPath, items } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { tryParseJson } from "../../../base/json.ts";
+
+const classAnnotation = "sauropod.dev/class-origin";
+const editsAnnotation = "sauropod.dev/edited-fields";
+
+/** Returns whether a claim's manifest named its class or the cluster gave it one, if the dump shows that. */
+export function classOriginOf({ metadata }: KubeObject): "manifest" | "default" | undefined {
+  const origin = metadata?.annotations?.[classAnnotation];
+  return origin === "manifest" || origin === "default" ? origin : undefined;
+}
+
+/** Returns the fields of the spec that others have set in an object of Helm's, and whether Helm uses server-side apply. */
+export function editsOf({ metadata }: KubeObject): { readonly fields: FieldSet; readonly isApplied: boolean } | null {
+  const edits = tryParseJson(metadata?.annotations?.[editsAnnotation] ?? "");
+  const fields = items(getPath(edits, "specs")).flatMap((spec) => fromFieldsV1({ "f:spec": spec }) ?? []);
+  return fields.length === 0 ? null : { fields: fields.reduce(union), isApplied: getPath(edits, "isApplied") === true };
+}
+
+/** Annotates an object of a cluster for {@linkcode classOriginOf} and {@linkcode editsOf}, in place. */
+export function markFieldOrigins(object: KubeObject): void {
+  if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
+  const { metadata = {} } = object;
+  const { helm, others = [] } = Object.groupBy(
+    items(metadata.managedFields),
+    (each) => getPath(each, "manager") === "helm" ? "helm" : "others",
+  );
+  const specs = others.flatMap((each) => getPath(each, "fieldsV1", "f:spec") ?? []);
+  if (helm === undefined || specs.length === 0) return;
+  const isApplied = helm.some((each) => getPath(each, "operation") === "Apply");
+  metadata.annotations = { ...metadata.annotations, [editsAnnotation]: JSON.stringify({ isApplied, specs }) };
+}
+
+function markClassOrigin({ metadata = {} }: KubeObject): void {
+  const applied = metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"];
+  // Every manifest of a claim has access modes, whereas a controller that assigns a class later does not own them.
+  const manifests = items(metadata.managedFields).map((each) => getPath(each, "fieldsV1", "f:spec"))
+    .filter((spec) => getPath(spec, "f:accessModes") !== undefined);
+  if (typeof applied !== "string" && manifests.length === 0) return;
+  const isStated = typeof applied === "string"
+    ? /"storageClassName":\s*"/.test(applied)
+    : manifests.some((spec) => getPath(spec, "f:storageClassName") !== undefined);
+  metadata.annotations = { ...metadata.annotations, [classAnnotation]: isStated ? "manifest" : "default" };
+}
