@@ -17,6 +17,7 @@ import {
 import { ProbeCounts } from "./core/probe_metrics.ts";
 import {
   simulatedProbeKill,
+  simulatedProbeTarget,
   simulatedReadyAfterMs,
   simulatedUnreadyAfterMs,
   unlessInvalid,
@@ -135,12 +136,15 @@ export class Prober {
       return unlessInvalid(() => simulatedReadyAfterMs(pod, name), Infinity);
     }
     const remainingMs = (each: ObservedContainer) => this.#startedAt(each) + afterMs(each) - clock.monotonic();
-    const unready = containers.filter((each) => each.state === "running" && afterMs(each) > 0 && remainingMs(each) > 0);
-    const ended = containers.filter(({ state }) => state === "exited")
-      .map((each) => ({ id: each.id, inMs: this.#readyForMs(pod, each) }));
+    const unready = containers.filter((each) => afterMs(each) > 0 && remainingMs(each) > 0);
+    const exited = containers.filter(({ state }) => state === "exited");
+    const ended = containers.flatMap((each) => {
+      const target = exited.find(({ name }) => name === simulatedProbeTarget(pod, each.name));
+      return target === undefined ? [] : [{ id: each.id, inMs: this.#readyForMs(pod, each, target) }];
+    });
     this.#unready = [...unready, ...ended.filter(({ inMs }) => inMs <= 0)].map(({ id }) => id);
     this.#readyTimer?.cancel();
-    const kills = unready.flatMap((each) => {
+    const kills = unready.filter(({ state }) => state === "running").flatMap((each) => {
       const kill = unlessInvalid(() => simulatedProbeKill(pod, each.name), undefined);
       if (kill === undefined) return [];
       const probe = pod.spec?.containers.find(({ name }) => name === each.name)?.[`${kill.kind}Probe`];
@@ -153,9 +157,9 @@ export class Prober {
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
   }
 
-  /** Returns how much longer a simulated container that has ended stays ready. */
-  #readyForMs(pod: Readonly<Pod>, container: ObservedContainer): number {
-    const { id, name, startedAtMs, finishedAtMs } = container;
+  /** Returns how much longer a simulated container stays ready, once the target of its probe has ended. */
+  #readyForMs(pod: Readonly<Pod>, container: ObservedContainer, { finishedAtMs }: ObservedContainer): number {
+    const { id, name, startedAtMs } = container;
     if (this.#unready.includes(id)) return 0;
     const afterMs = unlessInvalid(() => simulatedUnreadyAfterMs(pod, name, finishedAtMs - startedAtMs), 0);
     return this.#startedAt(container) + afterMs - this.#deps.clock.monotonic();

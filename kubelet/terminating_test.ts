@@ -1,7 +1,8 @@
 /** These tests cover the readiness of terminating simulated pods. The model in tests/sim/pod_life judges real probes. */
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
-import type { Probe } from "../api/gen/types.ts";
+import type { Container, Probe } from "../api/gen/types.ts";
 import { isPodReady } from "../api/pods.ts";
+import { prng } from "../base/prng.ts";
 import { podOf, TestNode } from "./testing.ts";
 
 /** Deletes a pod at 11 s, whose first container ends then, and the second at 31 s. Returns when its readiness changed. */
@@ -43,4 +44,49 @@ Deno.test("a readiness command has no result in the ended container of a termina
 
 Deno.test("a simulated container that ends before it is ready never becomes ready", async () => {
   deepEqual(await readinessChangeSeconds({ tcpSocket: { port: 80 } }, "15s"), []);
+});
+
+/** Deletes a pod at 10.5 s, and returns when its readiness changed. Container `c80` listens on port 80 while it runs. */
+async function readinessChangesMs(containers: readonly Container[], isSimulated: boolean): Promise<number[]> {
+  using node = new TestNode();
+  node.simulatesHandlers = isSimulated;
+  node.restartKubelet();
+  const { clock } = node.platform;
+  const zeroMs = clock.monotonic();
+  const changes: number[] = [];
+  node.onStatus = (pod, before) => {
+    if (isPodReady(pod) !== isPodReady(before)) changes.push(Math.round((clock.monotonic() - zeroMs) / 500) * 500);
+  };
+  node.accepts = (port) =>
+    !node.pods.get("p")?.status?.containerStatuses?.find(({ name }) => name === `c${port}`)?.state?.terminated;
+  const pod = podOf("p", { containers });
+  const annotations = { "sauropod.dev/start-time": "0s", "sauropod.dev/stop-time": "0s" };
+  node.put({ ...pod, metadata: { ...pod.metadata, annotations } });
+  await node.pass(10_500);
+  node.delete("p", 30);
+  await node.pass(40_000);
+  // If one probe passes at the instant at which another fails, their order is open.
+  return changes.filter((ms) => changes.indexOf(ms) === changes.lastIndexOf(ms));
+}
+
+Deno.test("generated pods that probe each other's ports are ready when simulated as they are with real probes", async () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const random = prng(seed);
+    const containers = [80, 81, 82].map((port): Container => ({
+      name: `c${port}`,
+      image: "i",
+      ports: [{ name: `p${port}`, containerPort: port }],
+      ...random.int(3) > 0 && { lifecycle: { preStop: { sleep: { seconds: 1 + random.int(20) } } } },
+      ...random.int(3) > 0 && {
+        readinessProbe: {
+          tcpSocket: { port: random.int(4) === 0 ? `p${port}` : 80 + random.int(3) },
+          initialDelaySeconds: random.int(15),
+          periodSeconds: 1 + random.int(4),
+          failureThreshold: 1 + random.int(3),
+        },
+      },
+    }));
+    const real = await readinessChangesMs(containers, false);
+    deepEqual({ seed, changes: await readinessChangesMs(containers, true) }, { seed, changes: real });
+  }
 });

@@ -3,7 +3,7 @@ import type { Container, Deployment, Service, ServicePort, StatefulSet } from ".
 import type { KubeObject } from "../../api/meta.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
-import { unknownPortOf } from "../../kubelet/portable.ts";
+import { portOwner, unknownPortOf } from "../../kubelet/portable.ts";
 import { isCommonPath } from "../engine/common/placeholders.ts";
 import {
   type Budget,
@@ -11,7 +11,6 @@ import {
   type Named,
   quorumAnnotation,
   type SurveyedService,
-  targetOfPort,
   type Workload,
 } from "./application.ts";
 import type { Suggestion } from "./weakness.ts";
@@ -214,9 +213,9 @@ export function honorTaints(workload: Workload): Suggestion {
   };
 }
 
-/** Returns the container that a Service's requests reach. If none declares the port, the first is taken. */
+/** Returns the container that a Service's requests reach. */
 export function servingContainer(workload: Workload, port: ServicePort): Container | undefined {
-  return targetOfPort(workload, port)?.container ?? workload.template.spec?.containers[0];
+  return portOwner(workload.template, port.targetPort || port.port, port.protocol)?.container;
 }
 
 export function addProbe(workload: Workload, { port }: SurveyedService): Suggestion {

@@ -2,6 +2,8 @@ import type { Container, Pod, Probe } from "../../api/gen/types.ts";
 import { allContainers } from "../../api/pods.ts";
 import { goDurationMs } from "../../base/go_duration.ts";
 import { runsToCompletion } from "./containers.ts";
+import { preStopLength } from "./hook_length.ts";
+import { portOwner, probedPort } from "./port_owner.ts";
 import { createProbe, type ProbeKind, scheduleFirstRun, scheduleRunAfter } from "./probes.ts";
 
 /** The annotations that script a simulated pod (docs/testing.md). Real containers ignore them. */
@@ -59,16 +61,23 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number 
   return Math.max(afterMs, passesAtMs("readiness", readinessProbe, startedMs, startMs));
 }
 
+/** Returns the name of the container that answers a container's readiness probe. By default, that is its own. */
+export function simulatedProbeTarget(pod: Readonly<Pod>, name: string): string {
+  const container = containerNamed(pod, name);
+  const port = container && probedPort(container, container.readinessProbe);
+  return (port === undefined ? undefined : portOwner(pod, port)?.container.name) ?? name;
+}
+
 /**
  * Returns the time from a container's start until its readiness probe has failed, or Infinity for never. A command
- * cannot be run in a container that has ended, and so has no result.
- * @param ranMs the time from the container's start to its exit
+ * cannot be run in a container that has ended, and so has no result, and another host goes on answering.
+ * @param ranMs the time from the container's start to the exit of the container that answers the probe
  * @throws Error for a bad annotation
  */
 export function simulatedUnreadyAfterMs(pod: Readonly<Pod>, name: string, ranMs: number): number {
   const container = containerNamed(pod, name);
   const probe = container?.readinessProbe;
-  if (probe === undefined || probe.exec !== undefined) return Infinity;
+  if (container === undefined || probe === undefined || probedPort(container, probe) === undefined) return Infinity;
   const state = createProbe("readiness", probe, 0);
   scheduleFirstRun(state, passesAtMs("startup", container?.startupProbe, 0, simulatedStartMs(pod) ?? 0));
   if (state.nextAtMs <= ranMs) scheduleRunAfter(state, ranMs);
@@ -124,16 +133,11 @@ function passesAtMs(kind: ProbeKind, probe: Probe | undefined, fromMs: number, s
   return firstMs + periodMs * (Math.ceil(Math.max(0, servingMs - firstMs) / periodMs) + successThreshold - 1);
 }
 
-/** The assumed duration of a preStop hook that is not a plain sleep. */
-const unknownHookMs = 1_000;
-
 /** Returns the time that a container's preStop hook and shutdown take together. @throws Error for a bad annotation */
 export function simulatedStopMs(pod: Readonly<Pod>, name: string): number {
   const stopMs = duration(pod, "stop-time");
-  const hook = containerNamed(pod, name)?.lifecycle?.preStop;
-  if (stopMs === undefined || hook === undefined) return stopMs ?? 0;
-  const seconds = hook.sleep?.seconds ?? /\bsleep\s+(\d+(?:\.\d+)?)/.exec(hook.exec?.command?.join(" ") ?? "")?.[1];
-  return stopMs + (seconds === undefined ? unknownHookMs : Number(seconds) * 1_000);
+  if (stopMs === undefined) return 0;
+  return Math.min(durationMsMax, stopMs + preStopLength(containerNamed(pod, name) ?? {}).ms);
 }
 
 /**

@@ -72,6 +72,7 @@ import { compileTemplate } from "../../experiments/bench/input/perf/go_template.
 import { Arguments } from "../../experiments/demo/console/arguments.ts";
 import { CommandError } from "../../experiments/demo/console/types.ts";
 import { splitCommandLine } from "../../experiments/demo/console/words.ts";
+import { preStopLength } from "../../kubelet/portable.ts";
 import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
 import { openTrace } from "../../experiments/bench/input/trace.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
@@ -303,6 +304,15 @@ const texts: readonly Target[] = [
       ok(new Arguments(words, forms, { name: "a", code: 1 }).operands.length <= words.length);
     },
     [CommandError],
+  ),
+  target(
+    "the script of a preStop hook",
+    textOf(["sleep ", "sh -c ", "1", ".", "m", " ", ";", "&", "|", "\n", "'", '"', "\\", "#", ">", "D=", "$D", "${"]),
+    (script) => {
+      const { ms } = preStopLength({ lifecycle: { preStop: { exec: { command: ["sh", "-c", script] } } } });
+      ok(Number.isInteger(ms) && ms >= 0);
+    },
+    [],
   ),
   target("YAML", textOf(yaml), (input) => void parseYaml(input), [YamlSyntaxError]),
   target(

@@ -1,11 +1,10 @@
 /** The model of a request to a Service: the proxy's own table chooses the pod, and faults and timing decide the result. */
 import type { Pod, Service } from "../../../api/gen/types.ts";
-import { allContainers } from "../../../api/pods.ts";
 import type { Prng } from "../../../base/prng.ts";
 import type { ConnectionCondition, FaultTable } from "../../../cluster/host/faults/mod.ts";
 import { connectionConditionOf } from "../../../cluster/host/faults/mod.ts";
 import { zoneOfLabels } from "../../../cluster/model/mod.ts";
-import { simulatedStartMs, unlessInvalid } from "../../../kubelet/portable.ts";
+import { portOwner, simulatedStartMs, unlessInvalid } from "../../../kubelet/portable.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { routesOf, serviceOf } from "../../../proxy/mod.ts";
 import * as limits from "../limits.ts";
@@ -17,6 +16,7 @@ import { nodeSettingsOf } from "./service_notes.ts";
 export interface Backend {
   readonly ip: string;
   readonly port: number;
+  readonly protocol: string;
   readonly node: string;
   readonly namespace: string;
   readonly pod: string;
@@ -111,7 +111,7 @@ export class ServiceModel {
     const zones = new Map(nodes.map(({ metadata }) => [metadata?.name ?? "", zoneOfLabels(metadata?.labels)]));
     const routes = routesOf(proxied, slices, { zones, isSimulated: () => false, isGivenOut: () => false });
     const byAddress = new Map(this.#view.endpointsOf(key).map((each) => [each.addresses[0], each]));
-    const backendOf = ({ ip, port, node }: Pick<Backend, "ip" | "port" | "node">): Backend[] => {
+    const backendOf = (protocol: string) => ({ ip, port, node }: Pick<Backend, "ip" | "port" | "node">): Backend[] => {
       const endpoint = byAddress.get(ip);
       // Unlike a proxy, the DNS does not fall back on terminating pods.
       if (isHeadless && endpoint?.conditions?.ready === false) return [];
@@ -120,6 +120,7 @@ export class ServiceModel {
       return [{
         ip,
         port,
+        protocol,
         node: node || (spec?.nodeName ?? ""),
         namespace: metadata?.namespace ?? namespace,
         pod: endpoint?.targetRef?.name ?? metadata?.name ?? "",
@@ -127,8 +128,10 @@ export class ServiceModel {
         isReady: endpoint?.conditions?.ready !== false,
       }];
     };
-    const backendsByNode = (byNode: typeof routes[number]["internalByNode"]): BackendsByNode | null =>
-      byNode && zones.size > 0 ? new Map([...byNode].map(([node, own]) => [node, own.flatMap(backendOf)])) : null;
+    const backendsByNode = (byNode: typeof routes[number]["internalByNode"], protocol: string): BackendsByNode | null =>
+      byNode && zones.size > 0
+        ? new Map([...byNode].map(([node, own]) => [node, own.flatMap(backendOf(protocol))]))
+        : null;
     return routes.toSorted((a, b) => Number(a.protocol !== "TCP") - Number(b.protocol !== "TCP")).map((
       { name, port, protocol, clusterIP, affinityMs, endpoints, internalByNode, externalByNode },
     ) => ({
@@ -137,9 +140,9 @@ export class ServiceModel {
       clusterIP: isHeadless ? null : clusterIP,
       affinityMs: isHeadless ? 0 : affinityMs,
       protocol,
-      backends: endpoints.flatMap(backendOf),
-      internalByNode: backendsByNode(internalByNode),
-      externalByNode: backendsByNode(externalByNode),
+      backends: endpoints.flatMap(backendOf(protocol)),
+      internalByNode: backendsByNode(internalByNode, protocol),
+      externalByNode: backendsByNode(externalByNode, protocol),
     }));
   }
 
@@ -190,11 +193,9 @@ export class ServiceModel {
     return state;
   }
 
-  #servesFromMs(pod: Readonly<Pod>, { port }: Backend): number | null {
-    const declaring = allContainers(pod.spec).filter(({ ports }) => ports?.some((each) => each.containerPort === port));
-    // If no container declares the port, any of them may serve it.
-    const [since] = (declaring.length > 0 ? declaring : pod.spec?.containers ?? [])
-      .flatMap(({ name }) => this.#view.runningSince(pod, name) ?? []);
+  #servesFromMs(pod: Readonly<Pod>, { port, protocol }: Backend): number | null {
+    const owner = portOwner(pod, port, protocol);
+    const since = owner && this.#view.runningSince(pod, owner.container.name);
     if (since === undefined) return null;
     const startMs = unlessInvalid(() => simulatedStartMs(pod), 0) ?? 0;
     const { clock } = this.#platform;

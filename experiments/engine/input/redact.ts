@@ -4,6 +4,7 @@ import { asRecord, clone, getPath, isRecord, items, type Json } from "../../../a
 import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
+import { preStopLength } from "../../../kubelet/portable.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
 import { listMetadataOf } from "./dumps/completeness.ts";
 import { markFieldOrigins } from "./field_origins.ts";
@@ -85,6 +86,7 @@ export class Redactor {
   #visit(value: unknown): void {
     if (Array.isArray(value)) { for (const item of value) this.#visit(item); }
     if (!isRecord(value)) return;
+    const hookCommand = value["lifecycle"] === undefined ? undefined : this.#hookCommand(value);
     for (const name in value) {
       const field = value[name];
       if (typeof field !== "object" || field === null) continue;
@@ -96,6 +98,7 @@ export class Redactor {
       else if (argumentFields.includes(name)) value[name] = field.map((each) => this.#argument(String(each)));
       else this.#visit(field);
     }
+    if (hookCommand !== undefined) asRecord(getPath(value, "lifecycle", "preStop", "exec"))["command"] = hookCommand;
     // A container that fails may have its log, or the command of its hook, as its message.
     for (const state of [value["terminated"], value["waiting"]]) if (isRecord(state)) delete state["message"];
   }
@@ -142,7 +145,24 @@ export class Redactor {
     for (const [key, value] of Object.entries(map)) map[key] = this.#placeholders.of(String(value));
   }
 
-  /** A simulated preStop hook lasts as long as its `sleep`, so that word and its number stay. */
+  /** For a container whose preStop hook sleeps, returns a command that has only the hook's simulated length. */
+  #hookCommand(container: Json): string[] | undefined {
+    const command = items(getPath(container, "lifecycle", "preStop", "exec", "command")).map(String);
+    if (!command.some((word) => word.includes("sleep"))) return undefined;
+    const env = items(container["env"]).map(asRecord).map(({ name, value }) => ({
+      name: `${name}`,
+      value: `${value ?? ""}`,
+    }));
+    const { ms, isAssumed } = preStopLength({ env, lifecycle: { preStop: { exec: { command } } } });
+    // As a command, the placeholder stands for work of unknown length.
+    return [
+      "sh",
+      "-c",
+      `sleep ${ms / 1_000}${isAssumed ? ";" : " #"} ${this.#placeholders.of(JSON.stringify(command))}`,
+    ];
+  }
+
+  /** The word `sleep` and small numbers are no passwords, and stay. */
   #argument(text: string): string {
     if (/^((\/usr)?\/bin\/)?sleep$|^\d{1,3}(\.\d{1,3})?s?$/.test(text)) return text;
     const sleep = /\bsleep\s+\d{1,4}(\.\d{1,3})?(?=s?\b)/.exec(text)?.[0];

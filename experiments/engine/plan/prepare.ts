@@ -7,6 +7,7 @@ import { ignoredFieldsOf } from "../input/field_classes.ts";
 import { replaceNamesOfStep, withNodePools } from "../input/node_pools.ts";
 import { withNodeSizes } from "../input/node_sizes.ts";
 import { suspendedJobsOf } from "../input/omissions.ts";
+import { containerAssumptionsOf } from "../input/simulated_containers.ts";
 import type { Assumption } from "../input/types.ts";
 
 /** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
@@ -28,6 +29,7 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
     }
     // One step may bring the CRD of the next one's objects.
     present = [...present, ...objectsOf(input.objects)];
+    if (simulatesPods(cluster, target)) assumptions.push(...containerAssumptionsOf(objectsOf(input.objects), present));
     prepared.set(step, { ...step, objects: input.objects });
   }
   return {
@@ -63,6 +65,7 @@ export function prepareCluster(
       ...pools.assumptions,
       ...sizes?.assumptions ?? [],
       ...target.runsContainers ? [] : described.flatMap(ignoredFieldsOf),
+      ...simulatesPods(cluster, target) ? containerAssumptionsOf(described) : [],
     ],
   };
 }
@@ -78,6 +81,10 @@ function targetOf({ request }: ClusterDescription, isVirtual: boolean): Partial<
     runsContainers: !isVirtual && request.runtime !== "hollow" && request.workers > 0,
     schedulerNames: request.schedulerProfiles?.flatMap(({ schedulerName }) => schedulerName ?? []) ?? [],
   };
+}
+
+function simulatesPods({ request }: ClusterDescription, { runsContainers }: Partial<Target>): boolean {
+  return !runsContainers || request.hollowNodes > 0;
 }
 
 function objectsOf(list: ClusterDescription["objects"]): KubeObject[] {

@@ -1,5 +1,6 @@
 /** Explains requests that failed although the Service had a pod that served, and containers that were cut short. */
 import type { Container } from "../../../api/gen/types.ts";
+import { allContainers } from "../../../api/pods.ts";
 import { simulatedStopMs, unlessInvalid } from "../../../kubelet/portable.ts";
 import * as limits from "../../engine/limits.ts";
 import { requestErrors, type RequestRow } from "../../engine/recording/rows.ts";
@@ -146,9 +147,9 @@ function stopMsOf({ template }: Workload, { name }: Container): number {
 
 /** Returns a container whose preStop hook and shutdown do not end within the grace period. */
 function cutContainerOf(workload: Workload): Container | undefined {
-  const { containers = [], terminationGracePeriodSeconds: grace = 30 } = workload.template.spec ?? {};
+  const { terminationGracePeriodSeconds: grace = 30 } = workload.template.spec ?? {};
   // The kubelet gives a container two more seconds after SIGTERM, so a hook may use up the period exactly.
-  return containers.find((each) => stopMsOf(workload, each) > Math.max(1, grace) * 1_000);
+  return allContainers(workload.template.spec).find((each) => stopMsOf(workload, each) > Math.max(1, grace) * 1_000);
 }
 
 function shortGrace({ loss, run, workload }: Evidence): Diagnosis[] {

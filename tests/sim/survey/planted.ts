@@ -233,6 +233,16 @@ export const planted: readonly Planted[] = [
     findings: ["error: single replica", "error: volume blocks"],
   },
   {
+    name: "slow-sidecar",
+    weak: application({
+      pod: { initContainers: [{ name: "s", image: "a", restartPolicy: "Always", ...sleeping(40) }] },
+    }),
+    twin: application({
+      pod: { initContainers: [{ name: "s", image: "a", restartPolicy: "Always", ...sleeping(4) }] },
+    }),
+    findings: ["error: grace period too short"],
+  },
+  {
     name: "short-grace",
     weak: application({ pod: { terminationGracePeriodSeconds: 5 }, container: sleeping(15) }),
     twin: application({ container: sleeping(15) }),

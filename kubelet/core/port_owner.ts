@@ -1,0 +1,41 @@
+/** Decides which container of a simulated pod listens on a port. Probes, requests and the survey all follow this. */
+import type { Container, PodTemplateSpec, Probe } from "../../api/gen/types.ts";
+import { isSidecar } from "../../api/pods.ts";
+
+export interface PortOwner {
+  readonly container: Container;
+  /** Whether the manifest leaves it open, so that a report must state the choice. */
+  readonly isAssumed: boolean;
+}
+
+/** Returns the number of the pod's own port to which a container's probe connects, if it does. */
+export function probedPort(container: Container, probe: Probe | undefined): number | undefined {
+  const { port, host }: { port?: number | string; host?: string } = probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc ??
+    {};
+  if (port === undefined || host && host !== "localhost" && host !== "127.0.0.1") return undefined;
+  return /^\d+$/.test(`${port}`) ? Number(port) : container.ports?.find(({ name }) => name === port)?.containerPort;
+}
+
+/** @param port a number, or the name that a container declares */
+export function portOwner(
+  { metadata, spec }: Readonly<PodTemplateSpec>,
+  port: number | string,
+  protocol = "TCP",
+): PortOwner | undefined {
+  const running = [...spec?.containers ?? [], ...spec?.initContainers?.filter(isSidecar) ?? []];
+  const declaring = running.filter(({ ports }) =>
+    ports?.some((each) => (each.containerPort === port || each.name === port) && (each.protocol ?? "TCP") === protocol)
+  );
+  let candidates = declaring.length > 0 ? declaring : running;
+  const isAssumed = candidates.length > 1;
+  const preferences: ((each: Container) => boolean)[] = [
+    (each) =>
+      [each.readinessProbe, each.livenessProbe, each.startupProbe].some((probe) => probedPort(each, probe) === port),
+    ({ name }) => name === metadata?.annotations?.["kubectl.kubernetes.io/default-container"],
+    (each) => !isSidecar(each),
+    ({ ports = [] }) => ports.length === 0,
+  ];
+  for (const prefers of preferences) if (candidates.some(prefers)) candidates = candidates.filter(prefers);
+  const [container] = candidates;
+  return container && { container, isAssumed };
+}
