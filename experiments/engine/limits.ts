@@ -11,6 +11,8 @@ export const maxRequests = 1_000_000;
 export const maxSampledRequests = 100_000;
 /** Further requests fail without being sent, so that a client cannot run out of sockets. */
 export const maxInFlight = 2_000;
+/** A live run gets a caveat if its own process does not run for this long. */
+export const reportedStallMs = 500;
 
 /** How long the workloads may take to become ready before the first step. Virtual time allows three times as long. */
 export const startTimeoutMs = 300_000;

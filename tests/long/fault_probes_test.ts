@@ -40,6 +40,6 @@ asRootInOwnNetwork(import.meta.url, () => {
     const report: ExperimentReport = JSON.parse(stdout);
     // About 30 requests are sent to the pod while it is ready. With a new endpoint for each SYN, one in 27 would fail.
     assert.ok((report.runs[0]?.traffic[0]?.failed ?? 0) >= 15, JSON.stringify(report.runs[0]?.traffic[0]?.errors));
-    assert.deepEqual(report.caveats, []);
+    assert.deepEqual(report.caveats.filter((text) => !text.startsWith("The load generator")), []);
   });
 });

@@ -33,6 +33,7 @@ import { startRegisterTraffic } from "./register_traffic.ts";
 import { restore } from "./restore.ts";
 import { RunLogs } from "./run_logs.ts";
 import { ServiceModel } from "./service_model.ts";
+import { StallMonitor } from "./stalls.ts";
 import { awaitStart } from "./start.ts";
 import { StepTargets } from "./step_targets.ts";
 import { StepRunner } from "./steps.ts";
@@ -159,6 +160,7 @@ class Run {
     }).catch((error) => {
       throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
     });
+    using stalls = this.#subject.system === "virtual" ? null : new StallMonitor(platform);
     let traffic: TrafficRecording[] = [];
     let end = { atMs: this.#nowMs, pods: this.#view.podRows() };
     if (this.#options.keepsLogs) this.#logs.followPods();
@@ -180,7 +182,13 @@ class Run {
       steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
-      caveats: [...caveats, ...this.#caveats, ...this.#commands.caveats, ...this.#logs.caveats()],
+      caveats: [
+        ...caveats,
+        ...this.#caveats,
+        ...this.#commands.caveats,
+        ...this.#logs.caveats(),
+        ...stalls?.caveats(originMs, end.atMs) ?? [],
+      ],
       ...cluster?.missingPods?.length && { missingPods: cluster.missingPods },
       checks: this.#commands.passed,
       logs: this.#logs.recordings(originMs),

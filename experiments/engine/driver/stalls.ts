@@ -1,0 +1,41 @@
+/** Notices when the process that sends a live run's requests does not run, as on a busy machine or after Ctrl-Z. */
+import type { Platform, Timer } from "../../../platform/mod.ts";
+import * as limits from "../limits.ts";
+
+const tickMs = 50;
+
+export class StallMonitor implements Disposable {
+  readonly #platform: Pick<Platform, "clock" | "timers">;
+  readonly #stalls: { readonly fromMs: number; readonly toMs: number }[] = [];
+  #dueAtMs = Infinity;
+  #timer: Timer | undefined;
+
+  constructor(platform: Pick<Platform, "clock" | "timers">) {
+    this.#platform = platform;
+    this.#tick();
+  }
+
+  #tick(): void {
+    const nowMs = this.#platform.clock.monotonic();
+    if (nowMs - this.#dueAtMs >= limits.reportedStallMs) this.#stalls.push({ fromMs: this.#dueAtMs, toMs: nowMs });
+    this.#dueAtMs = nowMs + tickMs;
+    this.#timer = this.#platform.timers.schedule(tickMs, () => this.#tick());
+  }
+
+  /** Returns a caveat if the process stalled between these monotonic times. */
+  caveats(originMs: number, endMs: number): string[] {
+    const lengthsMs = this.#stalls.map(({ fromMs, toMs }) => Math.min(toMs, endMs) - Math.max(fromMs, originMs))
+      .filter((ms) => ms > tickMs);
+    if (lengthsMs.length === 0) return [];
+    const often = lengthsMs.length === 1 ? "for" : `${lengthsMs.length} times, for up to`;
+    const seconds = (lengthsMs.reduce((a, b) => Math.max(a, b)) / 1_000).toFixed(1);
+    return [
+      `The load generator itself stalled ${often} ${seconds} s. Gaps, latencies and timeouts of that time may not be ` +
+      "the application's, and an outage may have been missed. Repeat the run on a quieter machine.",
+    ];
+  }
+
+  [Symbol.dispose](): void {
+    this.#timer?.cancel();
+  }
+}
