@@ -45,3 +45,5 @@ export const maxTimelineRows = 100_000;
 export const plotPoints = 400;
 /** Pods of one shape share an object. The cache of them is emptied at this size. */
 export const maxCachedShapes = 20_000;
+/** A rollout may take a step for each replica, and each step retries the pending pods. */
+export const maxRolloutReplicas = 1_000;

@@ -85,7 +85,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     simulation.provisioner.remarks,
     remarkOn(
       "unknown",
-      "Rollouts that may get stuck, because a new pod finds no free node or quota while old pods remain",
+      "Rollouts that may get stuck, because a new pod finds no free node or quota at some step",
       result.stuckRollouts ?? [],
     ),
   ].flat();

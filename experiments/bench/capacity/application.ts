@@ -18,7 +18,7 @@ import * as limits from "../limits.ts";
 import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { runsToCompletion } from "./hooks.ts";
-import { ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
+import { declinesInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
 import { placesAlike } from "./placement.ts";
 import { Quotas } from "./quotas.ts";
 import { byKey, createClaims } from "./volumes.ts";
@@ -40,6 +40,8 @@ export interface WithObjects {
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
+  /** The pods that a rollout would put in place of those that stay because they are alike. */
+  readonly successors: ReadonlyMap<ClusterPod, Pod>;
 }
 
 /**
@@ -78,7 +80,7 @@ export function withObjects(
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    const injected = injectedInto(existing.map(({ pod }) => pod), before);
+    const injected = declinesInjection(object) ? undefined : injectedInto(existing.map(({ pod }) => pod), before);
     const wanted = injected === undefined
       ? fresh.pods
       : fresh.pods.map((each) => withInjectedContainers(each, injected));
@@ -148,6 +150,7 @@ export function withObjects(
   return {
     refusals,
     unsure,
+    successors: writes.successors,
     contents: {
       ...contents,
       pods: [...staying, ...added],

@@ -49,10 +49,10 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
       taken.push(`${nameOf(object)} (${holder})`);
     }
-    updates.push({ object, before });
+    const hashes = input.valueHashes?.get(nameOf(object));
+    updates.push({ object, before, hashes });
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
-    const hashes = input.valueHashes?.get(nameOf(object));
     const changed = isFixed ? changedValueOf(object, before, hashes) : undefined;
     const reason = changed !== undefined
       ? `an update cannot change ${changed}`

@@ -1,7 +1,7 @@
 /** Installs the application of `--add` into a cluster's contents, and says what that takes for granted. */
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isPodTerminal } from "../../../api/pods.ts";
+import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
@@ -22,7 +22,7 @@ import { newestKubeletOf, readApplication } from "./read_application.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
-import { canRollOut, isUpdatedByHand } from "./rollouts.ts";
+import { canRollOut, isUpdatedByHand, type RolloutPlan } from "./rollouts.ts";
 import { keepsPendingPod, keepsPods } from "./template_changes.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
@@ -40,8 +40,7 @@ export interface Installation {
   readonly contents: ClusterContents;
   /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  /** The new versions of the workloads whose pods are replaced step by step, by name. */
-  readonly rollouts: ReadonlyMap<string, KubeObject>;
+  readonly rollouts: RolloutPlan;
   readonly remarks: readonly Remark[];
   readonly decidingResources: ReadonlySet<string>;
 }
@@ -109,12 +108,15 @@ export async function install(
   const earlier = new Map(present.map((each) => [nameOf(each), each]));
   const changed = [...upgraded.difference(unchanged)].flatMap((name) => byName.get(name) ?? []);
   const rollouts = new Map(
-    changed.filter((each) => canRollOut(each, earlier.get(nameOf(each)))).map((each) => [nameOf(each), each]),
+    changed.filter((each) => !options.fewestNodes && canRollOut(each, earlier.get(nameOf(each)))).map((
+      each,
+    ) => [nameOf(each), each]),
   );
-  const stuck = whole.contents.replaced
-    .filter(({ pod, owner, from, isNew }) =>
-      from === null && !isNew && keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod)
-    );
+  const unready = contents.pods.filter(({ pod, owner }) =>
+    owner.kind === "StatefulSet" && rollouts.has(ownerText(owner)) && podCondition(pod, "Ready")?.status === "False"
+  );
+  const stuck = [...whole.contents.replaced.filter(({ from, isNew }) => from === null && !isNew), ...unready]
+    .filter(({ pod, owner }) => keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod));
   const redacted = present.filter((each) =>
     upgraded.has(nameOf(each)) && cluster.valueHashes?.has(nameOf(each)) === false
   );
@@ -134,7 +136,7 @@ export async function install(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    rollouts,
+    rollouts: { workloads: rollouts, successors: whole.successors },
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
@@ -147,7 +149,7 @@ export async function install(
       ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
       ...remarkOn(
         "unknown",
-        "Pending pods that the update replaces only if you delete them",
+        "Pending pods, or unready ones, that the update replaces only if you delete them",
         stuck.map(({ pod }) => nameOf(pod)),
       ),
       ...remarkOn("unknown", "Pods that need quota before helm upgrade deletes a workload", earlyPods.map(nameOf)),

@@ -7,7 +7,9 @@ import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { classOriginOf, editsOf } from "../../engine/input/field_origins.ts";
 import { isBuiltIn, nameOf, ofKind } from "../../engine/input/objects.ts";
+import type { ValueHashes } from "../../engine/input/types.ts";
 import { type Remark, remarkOn } from "./remark.ts";
+import { changedValueOf } from "./template_changes.ts";
 
 /** These paths of a pod template can take room or nodes away. */
 const placementPaths =
@@ -16,6 +18,8 @@ const placementPaths =
 export interface Update {
   readonly object: KubeObject;
   readonly before: KubeObject;
+  /** The hashes of the values that the reader has removed from `before`. */
+  readonly hashes?: ValueHashes | undefined;
 }
 
 /** Returns why the API refuses a new type for a headless Service, whose address stays if the manifest has none. */
@@ -72,13 +76,18 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
 export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules): Remark[] {
   const conflicts: string[] = [];
   const kept: string[] = [];
-  for (const { object, before } of updates) {
+  for (const { object, before, hashes } of updates) {
     const edits = editsOf(before);
     if (edits === null) continue;
     const { modified, removed } = rules.compare(before, object);
     const editedOf = (set: FieldSet) => formatPaths(intersection(edits.fields, set));
     const textOf = (path: string) => `${path.slice(1)} of ${nameOf(object)}`;
-    if (edits.isApplied) conflicts.push(...editedOf(modified).map(textOf));
+    // A placeholder differs from every value.
+    const keepsValues = hashes !== undefined && changedValueOf(object, before, hashes) === undefined;
+    const changed = editedOf(modified).filter((path) => !keepsValues || !/\.(value|command|args)$/.test(path));
+    if (edits.isApplied) conflicts.push(...changed.map(textOf));
+    // The manifest has got the defaults of a strategy, so it does not show whether it states one.
+    else kept.push(...changed.filter((path) => /^\.spec\.(strategy|updateStrategy)/.test(path)).map(textOf));
     kept.push(...editedOf(removed).filter((path) => placementPaths.test(path)).slice(0, 1).map(textOf));
   }
   return [
@@ -87,7 +96,7 @@ export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules):
       "Fields that others have changed, which Helm 4 overwrites only with --force-conflicts",
       conflicts,
     ),
-    ...remarkOn("unknown", "Fields that others have added, which stay although this answer leaves them out", kept),
+    ...remarkOn("unknown", "Fields that others have added, which may stay although this answer leaves them out", kept),
   ];
 }
 

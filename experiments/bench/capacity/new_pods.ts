@@ -90,6 +90,14 @@ export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
   });
 }
 
+/** Istio, Linkerd, Vault and others are turned off by a label or an annotation whose name ends like this. */
+export function declinesInjection(workload: KubeObject): boolean {
+  const { labels, annotations } = podPartOf(workload)?.pod.metadata ?? {};
+  return Object.entries({ ...labels, ...annotations }).some(([name, value]) =>
+    /inject(ion)?$/.test(name) && /^(false|disabled)$/.test(value)
+  );
+}
+
 /** Returns a pod with just the containers that all pods of a workload have and its template lacks, if there are any. */
 export function injectedInto(running: readonly Pod[], workload: KubeObject | undefined): Pod | undefined {
   const template = workload && podPartOf(workload)?.pod;
@@ -109,7 +117,11 @@ export function injectedInto(running: readonly Pod[], workload: KubeObject | und
 export function withInjectedContainers(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
   function merged(field: "containers" | "initContainers") {
     const own = next.spec?.[field] ?? [];
-    return [...own, ...running.spec?.[field]?.filter(({ name }) => !own.some((each) => each.name === name)) ?? []];
+    return [
+      ...own,
+      ...running.spec?.[field]?.filter(({ name }) => !allContainers(next.spec).some((each) => each.name === name)) ??
+        [],
+    ];
   }
   return {
     ...next,

@@ -1,20 +1,30 @@
 /** Replaces the pods of updated workloads step by step, since a final placement does not show that it can be reached. */
 import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/types.ts";
-import { getPath } from "../../../api/json_value.ts";
+import { clone, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { pods } from "../../../api/resources.ts";
+import { mergeLabelKeys } from "../../../api/rules/label_keys.ts";
 import { ApiError } from "../../../api/status.ts";
+import type { Features } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { ofKind, podPartOf } from "../../engine/input/objects.ts";
-import { ownerText } from "../input/owners.ts";
+import { ownerText, templateHashLabel } from "../input/owners.ts";
+import * as limits from "../limits.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import { Quotas } from "./quotas.ts";
 import type { PodState, Simulation } from "./simulation.ts";
+
+export interface RolloutPlan {
+  /** The new versions of the workloads whose pods are replaced step by step, by name. */
+  readonly workloads: ReadonlyMap<string, KubeObject>;
+  /** The pods for which old ones stand in the final placement. */
+  readonly successors: ReadonlyMap<ClusterPod, Pod>;
+}
 
 /** A batch is some old pods with their successors: all those of a Deployment, or one of another workload. */
 interface Batch {
@@ -35,6 +45,7 @@ export function isUpdatedByHand(workload: KubeObject): boolean {
 /** A workload without a status was written by hand, and two pods cannot share the name of an ephemeral claim. */
 export function canRollOut(workload: KubeObject, before: KubeObject | undefined): boolean {
   return Object.values(getPath(before, "status") ?? {}).some(Boolean) &&
+    Number(getPath(workload, "spec", "replicas") ?? 0) <= limits.maxRolloutReplicas &&
     ephemeralClaimsOf(podPartOf(workload)?.pod ?? {}).length === 0;
 }
 
@@ -59,13 +70,23 @@ function renamed(source: ClusterPod, suffix: string): ClusterPod {
   return { ...source, pod: { ...source.pod, metadata: { ...metadata, name: `${metadata?.name}-${suffix}` } } };
 }
 
+/** The `matchLabelKeys` of a Deployment's pod may set it apart from the pods of the old revision. */
+function inNewRevision(source: ClusterPod, features: Features): ClusterPod {
+  const pod: Pod = clone(source.pod);
+  pod.metadata = { ...pod.metadata, labels: { ...pod.metadata?.labels, [templateHashLabel]: "next" } };
+  mergeLabelKeys(pod, features);
+  return { ...source, pod };
+}
+
 export class Rollouts {
+  readonly #features: Features;
   readonly #simulation: Simulation;
   readonly #contents: ClusterContents;
   readonly #quotas: Quotas;
 
   /** @param simulation the cluster before the update @param contents the cluster after it */
-  constructor(simulation: Simulation, contents: ClusterContents) {
+  constructor(simulation: Simulation, contents: ClusterContents, features: Features) {
+    this.#features = features;
     this.#simulation = simulation;
     this.#contents = contents;
     const present = simulation.pods.map(({ pod }) => pod);
@@ -76,11 +97,8 @@ export class Rollouts {
     });
   }
 
-  /**
-   * Returns the names of the workloads that do not get all their new pods.
-   * @param workloads the new versions of those that roll out, by name
-   */
-  async run(workloads: ReadonlyMap<string, KubeObject>, added: ReadonlySet<ClusterPod>): Promise<string[]> {
+  /** Returns the names of the workloads that do not get all their new pods. */
+  async run({ workloads, successors }: RolloutPlan, added: ReadonlySet<ClusterPod>): Promise<string[]> {
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
     for (const pod of this.#simulation.pods) {
@@ -90,21 +108,29 @@ export class Rollouts {
       this.#simulation.pods.filter(({ state }) => state !== "gone"),
       ({ source }) => ownerText(source.owner),
     );
+    // The pods of hooks and Jobs end by themselves, and so hold up no rollout for good.
+    const lasting = this.#contents.pods.filter((each) =>
+      (rolls(each) || added.has(each)) && !each.hook && !each.owner.kind.endsWith("Job") && !isEnding(each)
+    );
     const next = Map.groupBy(
-      this.#contents.pods.filter((each) => (rolls(each) || added.has(each)) && !each.hook && !isEnding(each)),
+      lasting.map((each) => ({ ...each, pod: successors.get(each) ?? each.pod })),
       ({ owner }) => ownerText(owner),
     );
-    const queues = [...new Set([...workloads.keys(), ...next.keys()])].map((name) => {
+    let queues = [...new Set([...workloads.keys(), ...next.keys()])].flatMap((name) => {
       const workload = workloads.get(name);
       const own = next.get(name) ?? [];
       const batches = workload ? this.#batchesOf(workload, old.get(name) ?? [], own) : [batchOf([], own, 0, 0)];
-      return { name, batches };
+      // The pods of a DaemonSet do not compete for a node, so their order does not matter.
+      return workload?.kind === "DaemonSet" ? batches.map((each) => ({ name, batches: [each] })) : { name, batches };
     });
+    // The pods that replace none may win the race for the room that a rollout needs.
+    for (const { batches } of queues) if (batches[0]?.old.length === 0) this.#step(batches);
     for (let hasChanged = true; hasChanged;) {
       await this.#simulation.settle({ keepsOrdinals: false });
       hasChanged = queues.map(({ batches }) => this.#step(batches)).includes(true);
+      queues = queues.filter(({ batches }) => batches.length > 0);
     }
-    return queues.filter(({ batches }) => batches.length > 0).map(({ name }) => name);
+    return queues.map(({ name }) => name);
   }
 
   /** The casts follow a check of the kind. */
@@ -135,12 +161,12 @@ export class Rollouts {
 
   #deploymentBatchesOf(deployment: Deployment, present: readonly PodState[], next: readonly ClusterPod[]): Batch[] {
     const { spec } = deployment;
-    const successors = next.map((each) => renamed(each, "next"));
+    const successors = next.map((each) => renamed(inNewRevision(each, this.#features), "next"));
     const { length } = next;
     if (spec?.strategy?.type === "Recreate" && !spec.paused) return [batchOf(present, successors, 0, length)];
     // The controller gives the old ReplicaSet the new number of replicas before the rollout begins.
-    const old = present.toSorted((a, b) => Number(isBound(b)) - Number(isBound(a)));
-    for (const each of old.splice(length)) this.#end(each);
+    const old = [...present];
+    this.#scaleDown(old, length, []);
     const [model] = old;
     const copies = model === undefined ? [] : next.slice(old.length).map((_, i) => renamed(model.source, `${i}`));
     if (spec?.paused) return [batchOf([], copies, 0, 0)];
@@ -156,8 +182,7 @@ export class Rollouts {
     const available = created.filter(isBound).length;
     const left = old.length + missing.length;
     if (left === 0 && available === created.length) return batches.shift() !== undefined;
-    old.sort((a, b) => Number(isBound(b)) - Number(isBound(a)));
-    for (const each of old.splice(Math.max(0, minAvailable - available))) this.#end(each);
+    this.#scaleDown(old, Math.max(0, minAvailable - available), created);
     while (missing[0] !== undefined && old.length + created.length < maxPods) {
       const pod = this.#create(missing[0]);
       if (pod === undefined) break;
@@ -165,6 +190,15 @@ export class Rollouts {
       missing.shift();
     }
     return old.length + missing.length < left;
+  }
+
+  /** Ends all but some pods, in place. Like a ReplicaSet, it begins with pending ones and then the most crowded nodes. */
+  #scaleDown(old: PodState[], count: number, created: readonly PodState[]): void {
+    if (old.length <= count) return;
+    const byNode = Map.groupBy([...old, ...created], ({ node }) => node);
+    const neighboursOf = ({ node }: PodState) => byNode.get(node)?.length ?? 0;
+    old.sort((a, b) => Number(isBound(b)) - Number(isBound(a)) || neighboursOf(a) - neighboursOf(b));
+    for (const each of old.splice(count)) this.#end(each);
   }
 
   /** Returns undefined if a quota has no room for the pod. */

@@ -52,3 +52,28 @@ Deno.test("a DaemonSet that surges needs room for two pods on a node", async () 
   assert.equal(await withSurge(1), "unknown");
   assert.equal(await withSurge(0), "fits");
 });
+
+Deno.test("another added pod may take the room that a rollout needs", async () => {
+  const beside = (cpu: number) =>
+    update("Deployment", 2, [
+      workload("Deployment", "a", 2, requesting(6)),
+      workload("Deployment", "b", 1, requesting(cpu)),
+    ]);
+  assert.equal(await beside(4), "unknown");
+  assert.equal(await beside(1), "fits");
+});
+
+Deno.test("the successor of an alike pod has the present defaults of its namespace", async () => {
+  const objectOf = (kind: string, spec: object) => ({ apiVersion: "v1", kind, metadata: { name: "a" }, spec });
+  const range = objectOf("LimitRange", { limits: [{ type: "Container", default: { cpu: "6" } }] });
+  const under = (limit: string) =>
+    update(
+      "Deployment",
+      1,
+      [workload("Deployment", "a", 1, requesting(5))],
+      range,
+      objectOf("ResourceQuota", { hard: { "limits.cpu": limit } }),
+    );
+  assert.equal(await under("6"), "fits");
+  assert.equal(await under("5"), "does not fit");
+});

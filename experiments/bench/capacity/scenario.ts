@@ -1,12 +1,11 @@
 /** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
-import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { ownerText } from "../input/owners.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import type { Remark } from "./remark.ts";
 import { Replacements } from "./replacements.ts";
-import { Rollouts } from "./rollouts.ts";
+import { type RolloutPlan, Rollouts } from "./rollouts.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
 export interface Scenario {
@@ -15,8 +14,7 @@ export interface Scenario {
   readonly added: ReadonlySet<ClusterPod>;
   /** The names of the objects of `--add`. Their pods must have nodes, even those that were pending before. */
   readonly applied: ReadonlySet<string>;
-  /** The new versions of the workloads whose pods are replaced step by step, by name. */
-  readonly rollouts: ReadonlyMap<string, KubeObject>;
+  readonly rollouts: RolloutPlan;
   /** The summary says these about the application, besides the fate of its pods. */
   readonly remarks: readonly Remark[];
   /** The resources that decide whether the API takes the application. */
@@ -71,9 +69,9 @@ export async function playScenario(scenario: Scenario, deps: SimulationDeps): Pr
 /** @param final the simulation of the final placement, whose own failures need no second mention */
 async function stuckRolloutsOf(scenario: Scenario, final: Simulation, deps: SimulationDeps): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
-  if (rollouts.size === 0) return [];
+  if (rollouts.workloads.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
-  const stuck = await new Rollouts(simulation, contents).run(rollouts, added);
+  const stuck = await new Rollouts(simulation, contents, deps.features).run(rollouts, added);
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));

@@ -26,6 +26,8 @@ export interface WorkloadChange {
 export class Writes {
   /** The claims that were created. */
   readonly claims: PersistentVolumeClaim[] = [];
+  /** The admitted successor of each renewed pod. */
+  readonly successors = new Map<ClusterPod, Pod>();
   readonly #admission: Admission;
   readonly #present: ReadonlyMap<string, KubeObject>;
   readonly #withClass: ReturnType<typeof classDefaulterOf>;
@@ -58,8 +60,10 @@ export class Writes {
    * rules may have changed since they were admitted, and their nodes may no longer take them.
    */
   outdatedPodsOf({ owner, renewed }: WorkloadChange, nodes: ReadonlyMap<string, Node>): Map<ClusterPod, Pod> {
-    const isOutdated = ([{ pod, from }, successor]: [ClusterPod, Pod]) => {
+    const isOutdated = ([old, successor]: [ClusterPod, Pod]) => {
+      const { pod, from } = old;
       const next = this.#admission.prepare(successor, owner);
+      this.successors.set(old, next.pod);
       return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
         ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
         this.#admission.charge(withInjectedContainers(next.pod, pod)) !== undefined;

@@ -31,7 +31,9 @@ export function markFieldOrigins(object: KubeObject): void {
   const specs = others.flatMap((each) => getPath(each, "fieldsV1", "f:spec") ?? []);
   if (helm === undefined || specs.length === 0) return;
   const isApplied = helm.some((each) => getPath(each, "operation") === "Apply");
-  metadata.annotations = { ...metadata.annotations, [editsAnnotation]: JSON.stringify({ isApplied, specs }) };
+  // A published dump must not show the names of the annotations that it leaves out.
+  const text = JSON.stringify({ isApplied, specs }, (key, value) => key === "f:annotations" ? undefined : value);
+  metadata.annotations = { ...metadata.annotations, [editsAnnotation]: text };
 }
 
 function markClassOrigin({ metadata = {} }: KubeObject): void {
