@@ -149,7 +149,7 @@ export async function install(
       ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
       ...remarkOn(
         "unknown",
-        "Pending pods, or unready ones, that the update replaces only if you delete them",
+        "Pending pods and unready ones that the update replaces only if you delete them",
         stuck.map(({ pod }) => nameOf(pod)),
       ),
       ...remarkOn("unknown", "Pods that need quota before helm upgrade deletes a workload", earlyPods.map(nameOf)),

@@ -15,7 +15,8 @@ export function comparable(object: KubeObject): KubeObject {
     new Redactor().published(object),
     (key, value) => key === "annotations" ? undefined : value,
   );
-  return JSON.parse(text.replace(/redacted-\d+/g, "redacted"));
+  // The length that a redacted hook keeps depends on the release that wrote the dump.
+  return JSON.parse(text.replace(/(sleep [\d.]+ ?[;#] )?redacted-\d+/g, "redacted"));
 }
 
 /**
