@@ -19,6 +19,7 @@ import {
   simulatedProbeKill,
   simulatedProbeTarget,
   simulatedReadyAfterMs,
+  simulatedSidecarStartupMs,
   simulatedUnreadyAfterMs,
   unlessInvalid,
 } from "./core/simulation.ts";
@@ -59,6 +60,8 @@ export class Prober {
   #halted: readonly ProbeKind[] = [];
   /** IDs of simulated containers that are not ready yet, or no longer. */
   #unready: readonly string[] = [];
+  /** IDs of simulated sidecars whose startup probes have not passed yet. */
+  #unstarted: readonly string[] = [];
   /** The simulated containers that a probe has failed before they served, by ID. */
   #killed: readonly (readonly [string, ProbeFailure])[] = [];
   #readyTimer: Timer | undefined;
@@ -152,8 +155,14 @@ export class Prober {
       return [{ id: each.id, failure, inMs: this.#startedAt(each) + kill.afterMs - clock.monotonic() }];
     });
     this.#killed = kills.filter(({ inMs }) => inMs <= 0).map(({ id, failure }) => [id, failure]);
-    const failuresMs = [...kills, ...ended].map(({ inMs }) => inMs).filter((ms) => ms > 0);
-    const nextMs = Math.min(...unready.map(remainingMs), ...failuresMs);
+    const starting = unready.flatMap((each) => {
+      const startupMs = unlessInvalid(() => simulatedSidecarStartupMs(pod, each.name), 0);
+      const inMs = this.#startedAt(each) + startupMs - clock.monotonic();
+      return startupMs > 0 && inMs > 0 ? [{ id: each.id, inMs }] : [];
+    });
+    this.#unstarted = starting.map(({ id }) => id);
+    const changesMs = [...kills, ...ended, ...starting].map(({ inMs }) => inMs).filter((ms) => ms > 0);
+    const nextMs = Math.min(...unready.map(remainingMs), ...changesMs);
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
   }
 
@@ -173,7 +182,7 @@ export class Prober {
 
   results(): ProbeResults {
     const ready = new Map(this.#unready.map((id): [string, boolean] => [id, false]));
-    const started = new Map<string, boolean>();
+    const started = new Map(this.#unstarted.map((id): [string, boolean] => [id, false]));
     const unhealthy = new Map(this.#killed);
     for (const [id, { probes }] of this.#probed) {
       for (const probe of probes) {

@@ -1,6 +1,6 @@
 /** These tests cover the readiness of terminating simulated pods. The model in tests/sim/pod_life judges real probes. */
 import { deepStrictEqual as deepEqual } from "node:assert/strict";
-import type { Container, Probe } from "../api/gen/types.ts";
+import type { Container, PodSpec, Probe } from "../api/gen/types.ts";
 import { isPodReady } from "../api/pods.ts";
 import { prng } from "../base/prng.ts";
 import { podOf, TestNode } from "./testing.ts";
@@ -47,7 +47,7 @@ Deno.test("a simulated container that ends before it is ready never becomes read
 });
 
 /** Deletes a pod at 10.5 s, and returns when its readiness changed. Container `c80` listens on port 80 while it runs. */
-async function readinessChangesMs(containers: readonly Container[], isSimulated: boolean): Promise<number[]> {
+async function readinessChangesMs(spec: PodSpec, isSimulated: boolean): Promise<number[]> {
   using node = new TestNode();
   node.simulatesHandlers = isSimulated;
   node.restartKubelet();
@@ -59,7 +59,7 @@ async function readinessChangesMs(containers: readonly Container[], isSimulated:
   };
   node.accepts = (port) =>
     !node.pods.get("p")?.status?.containerStatuses?.find(({ name }) => name === `c${port}`)?.state?.terminated;
-  const pod = podOf("p", { containers });
+  const pod = podOf("p", { ...spec });
   const annotations = { "sauropod.dev/start-time": "0s", "sauropod.dev/stop-time": "0s" };
   node.put({ ...pod, metadata: { ...pod.metadata, annotations } });
   await node.pass(10_500);
@@ -86,7 +86,30 @@ Deno.test("generated pods that probe each other's ports are ready when simulated
         },
       },
     }));
-    const real = await readinessChangesMs(containers, false);
-    deepEqual({ seed, changes: await readinessChangesMs(containers, true) }, { seed, changes: real });
+    const real = await readinessChangesMs({ containers }, false);
+    deepEqual({ seed, changes: await readinessChangesMs({ containers }, true) }, { seed, changes: real });
+  }
+});
+
+Deno.test("a sidecar's startup probe holds back the later containers of a simulated pod as a real probe does", async () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const random = prng(seed);
+    const containerAt = (port: number): Container => {
+      const probe = () => ({
+        tcpSocket: { port },
+        initialDelaySeconds: random.int(3),
+        periodSeconds: 1 + random.int(2),
+      });
+      return {
+        name: `c${port}`,
+        image: "i",
+        ...random.int(3) > 0 && { startupProbe: probe() },
+        ...random.int(2) > 0 && { readinessProbe: probe() },
+      };
+    };
+    const initContainers = [81, 82].map((port) => ({ ...containerAt(port), restartPolicy: "Always" }));
+    const spec = { initContainers, containers: [containerAt(80)] };
+    const real = await readinessChangesMs(spec, false);
+    deepEqual({ seed, changes: await readinessChangesMs(spec, true) }, { seed, changes: real });
   }
 });

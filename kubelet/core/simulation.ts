@@ -61,6 +61,13 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number 
   return Math.max(afterMs, passesAtMs("readiness", readinessProbe, startedMs, startMs));
 }
 
+/** Returns for how long a sidecar's startup probe holds back the containers after it. @throws Error for a bad annotation */
+export function simulatedSidecarStartupMs(pod: Readonly<Pod>, name: string): number {
+  const probe = pod.spec?.initContainers?.find((each) => each.name === name)?.startupProbe;
+  const startMs = probe && simulatedStartMs(pod);
+  return startMs === undefined ? 0 : passesAtMs("startup", probe, 0, startMs);
+}
+
 /** Returns the name of the container that answers a container's readiness probe. By default, that is its own. */
 export function simulatedProbeTarget(pod: Readonly<Pod>, name: string): string {
   const container = containerNamed(pod, name);
