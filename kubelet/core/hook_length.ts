@@ -3,7 +3,7 @@ import type { Container } from "../../api/gen/types.ts";
 
 export interface HookLength {
   readonly ms: number;
-  /** Whether the hook does something of unknown length, so that a report must state the time. */
+  /** Whether the hook does something of unknown length or effect, so that a report must state what is assumed. */
   readonly isAssumed: boolean;
 }
 
@@ -46,7 +46,10 @@ function operandLength(word: string): HookLength | undefined {
 function commandLength(words: readonly string[], variables: Variables, depth: number): HookLength {
   const names = words.map((word) => /\s/.test(word) ? word : word.slice(word.lastIndexOf("/") + 1));
   const [program = ":"] = names;
-  if (/^(:|true|echo|printf|touch|kill|set)$/.test(program)) return instant;
+  if (/^(:|true|echo|printf|set)$/.test(program)) return instant;
+  // No program has a whole command as its name, and only a shell understands variables and operators.
+  const lacksShell = depth === 0 && program === "sleep" && words.some((word) => /[$&;|]/.test(word));
+  if (lacksShell || /^[\w/]*sleep\s/.test(program)) return instant;
   const ofScript = (text: string) => depth < depthMax ? scriptLength(text, variables, depth + 1) : otherWork;
   if (/^(ba|a|da|z)?sh$/.test(program) && /^-[a-z]*c[a-z]*$/.test(words[1] ?? "")) return ofScript(words[2] ?? "");
   // Another program, such as `env` or `su`, is taken to run a sleep or a script that it is given.
@@ -61,7 +64,7 @@ function expandWord(word: string, variables: Variables): string {
   const expand = (text: string) =>
     text.replace(/\$(\w+)|\$\{(\w+)(?::?-[\w.]*)?\}/g, (whole, bare?: string, braced?: string) => {
       const value = variables.get(bare ?? braced ?? "");
-      return value && value.length <= valueLengthMax ? value : whole;
+      return value && value.length <= valueLengthMax && !/\s/.test(value) ? value : whole;
     });
   return word.replace(
     /'([^']*)'|"([^"]*)"|[^'"]+/g,
@@ -85,10 +88,15 @@ function scriptLength(script: string, variables: Variables, depth: number): Hook
         // The scope of a variable in an inner shell is not followed.
         if (depth > 1) parts.push(otherWork);
       }
+      // A hook ends with its container.
+      if (isSequence && /^kill (-(s )?(SIG)?(TERM|INT|QUIT|15) )?1$/.test(words.join(" "))) break;
       words = [];
     } else if (/^\d?[<>]/.test(token)) isRedirected = true;
-    else if (isRedirected) isRedirected = false;
-    else words.push(expandWord(token, variables));
+    else if (isRedirected) {
+      isRedirected = false;
+      // A probe or the server may watch the file.
+      if (!/^(\d$|\/dev\/|\/proc\/)/.test(token)) parts.push(otherWork);
+    } else words.push(expandWord(token, variables));
   }
   // The sleeps of branches and background jobs do not add up, so the longest stands for them all.
   return isSequence ? sum(parts) : { ms: parts.reduce((most, { ms }) => Math.max(most, ms), 0), isAssumed: true };

@@ -44,7 +44,8 @@ testWith(["sh"], "a generated hook lasts as long as in a real shell, or the repo
     const isPlain = seed % 3 > 0;
     const open = [`for i in a b; do ${sleep()}; done`, `true || ${sleep()}`, "sleep $HIDDEN", "sleep $((1+2))", "exit"];
     const commands = [...Array.from({ length: random.int(4) }, plain), ...isPlain ? [] : [pick(open)]];
-    const script = commands.map((each) => each + pick([";", " && ", "\n", " # sleep 3\n"])).join("") + sleep();
+    const script = commands.map((each) => each + pick([";", " && ", "\n", " # sleep 3\n"])).join("") +
+      (seed % 7 === 0 ? "'sleep 3'; true" : sleep());
     const args = ["-c", `exec 3>&1 >/dev/null; sleep() { echo "$@" >&3; }; ${script}`];
     const { stdout, success } = await new Deno.Command("sh", { args, env: { D: "12", HIDDEN: "3" } }).output();
     assert.ok(success, script);
@@ -57,9 +58,23 @@ testWith(["sh"], "a generated hook lasts as long as in a real shell, or the repo
 
 Deno.test("a hook's sleep is read without a shell, behind another program, and in an earlier release's dump", () => {
   assert.deepEqual(answerFor(["/bin/sleep", "0.2m"]), [12_000, false]);
-  assert.deepEqual(answerFor(["sleep", "$D"]), [1_000, true]);
+  assert.deepEqual(answerFor(["sleep", "redacted-1"]), [1_000, true]);
   assert.deepEqual(answerFor(["/drain", "hunter2"]), [1_000, true]);
   assert.deepEqual(answerFor(["env", "bash", "-c", "sleep 5; /bin/sleep 6"]), [11_000, true]);
   assert.deepEqual(answerFor(["sh", "-c", "if a; then sleep 20; else sleep 15; fi"]), [20_000, true]);
   assert.deepEqual(answerFor(["redacted-1", "redacted-2", "sleep 15 # redacted-3"]), [15_000, true]);
+});
+
+Deno.test("a hook that needs a shell and has none fails at once", () => {
+  for (const command of [["sleep 10"], ["sleep", "$D"], ["sleep", "$(D)"], ["sleep", "5", "&&", "true"]]) {
+    assert.deepEqual(answerFor(command), [0, false], command.join());
+  }
+});
+
+Deno.test("a hook that may stop its server or fail its probe is stated, and ends with the container's first process", () => {
+  const ofScript = (script: string) => answerFor(["sh", "-c", script]);
+  assert.deepEqual(ofScript("sleep 4; kill -TERM 1; sleep 8"), [4_000, true]);
+  for (const action of ["kill -USR1 1", "touch /tmp/drain", "echo 1 >/tmp/drain"]) {
+    assert.deepEqual(ofScript(`${action}; sleep 8`), [8_000, true], action);
+  }
 });

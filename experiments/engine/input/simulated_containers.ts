@@ -20,9 +20,8 @@ function assumedHooks(object: KubeObject, { pod, path }: PodPart): Assumption[] 
   return (["initContainers", "containers"] as const).flatMap((list) =>
     (pod.spec[list] ?? []).flatMap((container, i) => {
       const { ms, isAssumed } = preStopLength(container);
-      const assumed = `The preStop hook is taken to last ${
-        ms / 1_000
-      } s, because the manifest does not show its whole length.`;
+      const assumed = `The preStop hook is not run. It is taken to last ${ms / 1_000} s, ` +
+        "and the container to serve and pass its probes until then.";
       return isAssumed ? [assumption(object, `${path}.${list}[${i}].lifecycle.preStop`, assumed)] : [];
     })
   );
