@@ -95,7 +95,11 @@ export function withObjects(
     podCount += missing.length;
     // The pods of a Job stay as they are.
     const staysAsItIs = object.kind?.endsWith("Job") || manifests?.unchanged.has(nameOf(object));
-    const dependents = [...fresh.owners, ...jobsOf(object), ...fresh.claims];
+    const dependents = [
+      ...fresh.owners,
+      ...precursorsOf(object, before === undefined && existing.length === 0),
+      ...fresh.claims,
+    ];
     const change = { owner, missing, renewed: staysAsItIs ? new Map() : kept, dependents, isBrief };
     changes.push(change);
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
@@ -193,10 +197,12 @@ function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeCla
   );
 }
 
-/** Returns the Job that a CronJob must create before it has pods, as far as a quota looks at it. */
-function jobsOf(workload: KubeObject): KubeObject[] {
+/** Returns the Job of a CronJob, or the first revision of another new workload, as far as a quota looks at it. */
+function precursorsOf(workload: KubeObject, isNew: boolean): KubeObject[] {
   const metadata = { namespace: namespaceOf(workload), name: `${workload.metadata?.name}-new` };
-  return workload.kind === "CronJob" ? [{ apiVersion: "batch/v1", kind: "Job", metadata }] : [];
+  if (workload.kind === "CronJob") return [{ apiVersion: "batch/v1", kind: "Job", metadata }];
+  const hasRevisions = workload.kind === "StatefulSet" || workload.kind === "DaemonSet";
+  return isNew && hasRevisions ? [{ apiVersion: "apps/v1", kind: "ControllerRevision", metadata }] : [];
 }
 
 function available(volume: KubeObject): PersistentVolume {
@@ -250,7 +256,7 @@ function matchPods(
 function assumptionsOn(workload: PodOwner, existing: number, kept: number): Assumption[] {
   const texts = [
     existing > 0 &&
-    `The cluster has it already. Of its ${counted(existing, "pod")}, ${kept} stay, and the others are replaced.`,
+    `The cluster has it already. Of its ${counted(existing, "pod")}, ${kept} keep their places.`,
     workload.kind === "CronJob" && "One of its Jobs is taken to run.",
   ];
   return texts.filter((text) => text !== false).map((assumed) => ({ object: ownerText(workload), field: "", assumed }));

@@ -84,7 +84,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates),
-    ...editedFieldRemarks(updates.filter(({ object }) => release.objects.has(object)), rules),
+    ...editedFieldRemarks(updates, rules, release),
     ...serviceRemarks(given, cluster),
     ...remarkOn(
       "unknown",

@@ -6,14 +6,15 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { classOriginOf, editsOf } from "../../engine/input/field_origins.ts";
-import { isBuiltIn, nameOf, ofKind } from "../../engine/input/objects.ts";
+import { isBuiltIn, nameOf, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
+import type { Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { changedValueOf } from "./template_changes.ts";
 
-/** These paths of a pod template can take room or nodes away. */
-const placementPaths =
-  /\.(resources|nodeName|nodeSelector|affinity|topologySpreadConstraints|hostPort|hostNetwork|persistentVolumeClaim)\b/;
+/** These fields of a workload change neither its rollout nor where its pods fit, or have a remark of their own. */
+const harmlessPaths =
+  /^\.spec\.(replicas|suspend|minReadySeconds|progressDeadlineSeconds|revisionHistoryLimit)$|\.(env|command|args|image|imagePullPolicy|imagePullSecrets|lifecycle|\w+Probe)\b/;
 
 export interface Update {
   readonly object: KubeObject;
@@ -73,12 +74,16 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
 }
 
 /** Helm 4 refuses to overwrite what another has set, and no Helm removes a field that its manifests never had. */
-export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules): Remark[] {
+export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules, { objects }: Release): Remark[] {
   const conflicts: string[] = [];
   const kept: string[] = [];
   for (const { object, before, hashes } of updates) {
+    // A pause comes from `kubectl rollout pause` rather than a manifest, so it counts without managed fields too.
+    if (getPath(before, "spec", "paused") && !getPath(object, "spec", "paused")) {
+      kept.push(`spec.paused of ${nameOf(object)}`);
+    }
     const edits = editsOf(before);
-    if (edits === null) continue;
+    if (edits === null || !objects.has(object)) continue;
     const { modified, removed } = rules.compare(before, object);
     const editedOf = (set: FieldSet) => formatPaths(intersection(edits.fields, set));
     const textOf = (path: string) => `${path.slice(1)} of ${nameOf(object)}`;
@@ -88,12 +93,13 @@ export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules):
     if (edits.isApplied) conflicts.push(...changed.map(textOf));
     // The manifest has got the defaults of a strategy, so it does not show whether it states one.
     else kept.push(...changed.filter((path) => /^\.spec\.(strategy|updateStrategy)/.test(path)).map(textOf));
-    kept.push(...editedOf(removed).filter((path) => placementPaths.test(path)).slice(0, 1).map(textOf));
+    if (podPartOf(object) === undefined) continue;
+    kept.push(...editedOf(removed).filter((path) => !harmlessPaths.test(path)).slice(0, 1).map(textOf));
   }
   return [
     ...remarkOn(
       "unknown",
-      "Fields that others have changed, which Helm 4 overwrites only with --force-conflicts",
+      "Fields that others have changed, which stay unless the chart states them, and then need Helm 4's --force-conflicts",
       conflicts,
     ),
     ...remarkOn("unknown", "Fields that others have added, which may stay although this answer leaves them out", kept),

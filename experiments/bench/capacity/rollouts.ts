@@ -2,7 +2,7 @@
 import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/types.ts";
 import { clone, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { pods } from "../../../api/resources.ts";
+import { controllerRevisions, pods, replicaSets, type ResourceInfo } from "../../../api/resources.ts";
 import { mergeLabelKeys } from "../../../api/rules/label_keys.ts";
 import { ApiError } from "../../../api/status.ts";
 import type { Features } from "../../../api/versions/mod.ts";
@@ -35,6 +35,13 @@ interface Batch {
   readonly maxPods: number;
   readonly minAvailable: number;
 }
+
+/** A controller creates one such object for each template, before any pod. */
+const revisionResources: Readonly<Record<string, ResourceInfo>> = {
+  Deployment: replicaSets,
+  StatefulSet: controllerRevisions,
+  DaemonSet: controllerRevisions,
+};
 
 /** Returns whether a workload replaces some of its pods only when somebody deletes them or changes it again. */
 export function isUpdatedByHand(workload: KubeObject): boolean {
@@ -116,6 +123,13 @@ export class Rollouts {
       lasting.map((each) => ({ ...each, pod: successors.get(each) ?? each.pod })),
       ({ owner }) => ownerText(owner),
     );
+    const owners = [...next].filter(([name]) => workloads.has(name) || !old.has(name)).flatMap(([, own]) =>
+      own[0]?.owner ?? []
+    );
+    const withoutRevision = owners.filter(({ kind, namespace, name }) => {
+      const info = revisionResources[kind];
+      return info !== undefined && !this.#charge(info, { metadata: { namespace, name } });
+    });
     let queues = [...new Set([...workloads.keys(), ...next.keys()])].flatMap((name) => {
       const workload = workloads.get(name);
       const own = next.get(name) ?? [];
@@ -130,7 +144,7 @@ export class Rollouts {
       hasChanged = queues.map(({ batches }) => this.#step(batches)).includes(true);
       queues = queues.filter(({ batches }) => batches.length > 0);
     }
-    return queues.map(({ name }) => name);
+    return [...withoutRevision.map(ownerText), ...queues.map(({ name }) => name)];
   }
 
   /** The casts follow a check of the kind. */
@@ -203,13 +217,18 @@ export class Rollouts {
 
   /** Returns undefined if a quota has no room for the pod. */
   #create(source: ClusterPod): PodState | undefined {
+    return this.#charge(pods, source.pod) ? this.#simulation.addWaiting(source) : undefined;
+  }
+
+  /** Returns whether the quotas have room for an object. */
+  #charge(info: ResourceInfo, object: KubeObject): boolean {
     try {
-      this.#quotas.charge(pods, source.pod);
+      this.#quotas.charge(info, object);
+      return true;
     } catch (error) {
-      if (error instanceof ApiError) return undefined;
+      if (error instanceof ApiError) return false;
       throw error;
     }
-    return this.#simulation.addWaiting(source);
   }
 
   #end(state: PodState): void {

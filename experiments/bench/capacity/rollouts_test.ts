@@ -77,3 +77,20 @@ Deno.test("the successor of an alike pod has the present defaults of its namespa
   assert.equal(await under("6"), "fits");
   assert.equal(await under("5"), "does not fit");
 });
+
+Deno.test("a rollout needs quota for its revision, and does not end a pause", async () => {
+  const counting = (name: string, limit: string) => ({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    metadata: { name: "q" },
+    spec: { hard: { [`count/${name}.apps`]: limit } },
+    status: { used: { [`count/${name}.apps`]: "1" } },
+  });
+  const alike = workload("Deployment", "a", 1, requesting(5));
+  assert.equal(await update("Deployment", 1, [alike], counting("replicasets", "1")), "unknown");
+  assert.equal(await update("Deployment", 1, [alike], counting("replicasets", "2")), "fits");
+  const set = workload("StatefulSet", "b", 1, requesting(1));
+  assert.equal(await update("Deployment", 1, [set], counting("controllerrevisions", "1")), "does not fit");
+  const idle = (more: object) => workload("Deployment", "c", 0, requesting(1), more);
+  assert.equal(await update("Deployment", 1, [idle({})], idle({ paused: true })), "unknown");
+});

@@ -202,13 +202,34 @@ function scaledByHand(draft: ReleaseDraft): void {
   draft.mayDoubtFailure = draft.isNeverPiped = true;
 }
 
+/** Somebody gives the earlier version a field that no manifest has, and that keeps its pods from being replaced. */
+function heldByHand(draft: ReleaseDraft): void {
+  const workload = must(draft.objectsOf({ ...draft.shape, cpu: "250m" }, {})[0], "it is the only object");
+  if (draft.kind === "Deployment" && draft.random.int(2) === 0) asRecord(getPath(workload, "spec"))["paused"] = true;
+  else {Object.assign(
+      podSpecOf(workload),
+      pick<Partial<PodSpec>>(draft.random, [{ priorityClassName: "absent" }, { runtimeClassName: "absent" }]),
+    );}
+  draft.rules.push(workload);
+  draft.mayDoubtFailure = draft.isNeverPiped = true;
+}
+
+/** The pods stay alike, but a quota may have no room for the object that stands for their new revision. */
+function countedRevisions(draft: ReleaseDraft): void {
+  const count = pick(draft.random, ["1", "2"]);
+  const hard = { "count/replicasets.apps": count, "count/controllerrevisions.apps": count };
+  draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
+  draft.earlierShape = draft.shape;
+  draft.mayDoubtFailure = true;
+}
+
 /** Two Services exchange their node ports, or one takes the port that the other no longer states and so keeps. */
 function movedNodePort(draft: ReleaseDraft): void {
   const port = draft.firstNodePort;
   const on = (name: string, nodePort?: number) =>
     draft.object("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
   draft.dropped.push(on("a", port), on("b", port + 1));
-  draft.added.push(on("a", pick(draft.random, [port + 1, undefined])), on("b", port));
+  draft.added.push(on("a", draft.random.int(2) === 0 ? port + 1 : undefined), on("b", port));
   draft.mayBeUnknown = true;
 }
 
@@ -229,5 +250,7 @@ export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
   brokenAffinity,
   movedNodePort,
   scaledByHand,
+  heldByHand,
+  countedRevisions,
   ...Array.from({ length: 6 }, () => tightRollout),
 ];
