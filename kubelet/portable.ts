@@ -6,6 +6,7 @@ export { type KubeletConfig, type KubeletDeps, type KubeletTimers, startKubelet 
 export {
   probeKillOf,
   simulatedProbeKill,
+  simulatedSidecarStartupMs,
   simulatedStartMs,
   simulatedStopMs,
   unknownPortOf,

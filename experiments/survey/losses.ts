@@ -1,7 +1,7 @@
 /** The losses that a survey tries, and the steps of each. */
 import type { Deployment } from "../../api/gen/types.ts";
 import { zoneAt } from "../../cluster/model/mod.ts";
-import { simulatedStartMs, unlessInvalid } from "../../kubelet/portable.ts";
+import { simulatedSidecarStartupMs, simulatedStartMs, unlessInvalid } from "../../kubelet/portable.ts";
 import { diskClaimsOf, type Fields, hasRollout, namedOfKind, type Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import { type SurveyNode, zonesOf } from "./nodes.ts";
@@ -134,13 +134,17 @@ export function lossSteps(loss: Loss, target: string, workloads: readonly Worklo
 
 /** Returns the longest time that a pod can need to stop, and its replacement to become available. */
 function replacementSecondsOf({ template, object }: Workload): number {
-  const { containers = [], terminationGracePeriodSeconds = 30 } = template.spec ?? {};
+  const { containers = [], initContainers = [], terminationGracePeriodSeconds = 30 } = template.spec ?? {};
   const probes = containers.flatMap(({ startupProbe = {}, readinessProbe = {} }) => [startupProbe, readinessProbe]);
   const delays = probes.map(({ initialDelaySeconds = 0, periodSeconds = 10 }) => initialDelaySeconds + periodSeconds);
   const startMs = unlessInvalid(() => simulatedStartMs(template), 0) ?? 0;
+  const timed = { ...template, metadata: { annotations: { "sauropod.dev/start-time": `${startMs}ms` } } };
+  const sidecarsMs = initContainers.reduce((sum, { name }) => sum + simulatedSidecarStartupMs(timed, name), 0);
   // The cast is safe, because every kind of workload has the field.
   const { minReadySeconds = 0 } = (object as Deployment).spec ?? {};
-  return Math.ceil(terminationGracePeriodSeconds + Math.max(0, ...delays) + startMs / 1_000 + minReadySeconds);
+  return Math.ceil(
+    terminationGracePeriodSeconds + Math.max(0, ...delays) + (sidecarsMs + startMs) / 1_000 + minReadySeconds,
+  );
 }
 
 /** Returns the time after which a step counts as stuck: enough to replace that many pods of a workload one by one. */

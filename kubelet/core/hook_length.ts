@@ -95,7 +95,7 @@ function scriptLength(script: string, variables: Variables, depth: number): Hook
     else if (isRedirected) {
       isRedirected = false;
       // A probe or the server may watch the file.
-      if (!/^(\d$|\/dev\/|\/proc\/)/.test(token)) parts.push(otherWork);
+      if (!/^(\d|\/dev\/(null|std\w+)|\/proc\/\w+\/fd\/\d)$/.test(token)) parts.push(otherWork);
     } else words.push(expandWord(token, variables));
   }
   // The sleeps of branches and background jobs do not add up, so the longest stands for them all.

@@ -85,7 +85,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     simulation.provisioner.remarks,
     remarkOn(
       "unknown",
-      "Rollouts that may get stuck, because a step finds no free node or quota (a larger maxUnavailable needs less room)",
+      "Rollouts that may get stuck, because a step finds no free node or quota",
       result.stuckRollouts ?? [],
     ),
   ].flat();

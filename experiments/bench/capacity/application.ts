@@ -18,7 +18,7 @@ import * as limits from "../limits.ts";
 import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { runsToCompletion } from "./hooks.ts";
-import { declinesInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
+import { endsInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
 import { placesAlike } from "./placement.ts";
 import { Quotas } from "./quotas.ts";
 import { byKey, createClaims } from "./volumes.ts";
@@ -80,7 +80,7 @@ export function withObjects(
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    const injected = declinesInjection(object) ? undefined : injectedInto(existing.map(({ pod }) => pod), before);
+    const injected = endsInjection(object, before) ? undefined : injectedInto(existing.map(({ pod }) => pod), before);
     const wanted = injected === undefined
       ? fresh.pods
       : fresh.pods.map((each) => withInjectedContainers(each, injected));
@@ -199,7 +199,10 @@ function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeCla
 
 /** Returns the Job of a CronJob, or the first revision of another new workload, as far as a quota looks at it. */
 function precursorsOf(workload: KubeObject, isNew: boolean): KubeObject[] {
-  const metadata = { namespace: namespaceOf(workload), name: `${workload.metadata?.name}-new` };
+  const metadata = {
+    namespace: namespaceOf(workload),
+    name: `${workload.metadata?.name}-new-${workload.kind?.toLowerCase()}`,
+  };
   if (workload.kind === "CronJob") return [{ apiVersion: "batch/v1", kind: "Job", metadata }];
   const hasRevisions = workload.kind === "StatefulSet" || workload.kind === "DaemonSet";
   return isNew && hasRevisions ? [{ apiVersion: "apps/v1", kind: "ControllerRevision", metadata }] : [];

@@ -113,7 +113,8 @@ export async function install(
     ) => [nameOf(each), each]),
   );
   const unready = contents.pods.filter(({ pod, owner }) =>
-    owner.kind === "StatefulSet" && rollouts.has(ownerText(owner)) && podCondition(pod, "Ready")?.status === "False"
+    owner.kind === "StatefulSet" && pod.metadata?.deletionTimestamp === undefined && rollouts.has(ownerText(owner)) &&
+    podCondition(pod, "Ready")?.status === "False"
   );
   const stuck = [...whole.contents.replaced.filter(({ from, isNew }) => from === null && !isNew), ...unready]
     .filter(({ pod, owner }) => keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod));
@@ -136,7 +137,7 @@ export async function install(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    rollouts: { workloads: rollouts, successors: whole.successors },
+    rollouts: { workloads: rollouts, earlier: contents.objects, successors: whole.successors },
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],

@@ -14,7 +14,7 @@ import { changedValueOf } from "./template_changes.ts";
 
 /** These fields of a workload change neither its rollout nor where its pods fit, or have a remark of their own. */
 const harmlessPaths =
-  /^\.spec\.(replicas|suspend|minReadySeconds|progressDeadlineSeconds|revisionHistoryLimit)$|\.(env|command|args|image|imagePullPolicy|imagePullSecrets|lifecycle|\w+Probe)\b/;
+  /^\.spec\.(replicas|suspend|minReadySeconds|progressDeadlineSeconds|revisionHistoryLimit)$|\.spec\.imagePullSecrets\b|\.(initC|c)ontainers\[[^\]]*\]\.(env|envFrom|command|args|image|imagePullPolicy|lifecycle|\w+Probe)\b/;
 
 export interface Update {
   readonly object: KubeObject;

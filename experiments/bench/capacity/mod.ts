@@ -43,7 +43,7 @@ export async function readQuestion(
     ? {
       contents: present,
       applied: new Set<string>(),
-      rollouts: { workloads: new Map(), successors: new Map() },
+      rollouts: { workloads: new Map(), earlier: [], successors: new Map() },
       remarks: [],
       decidingResources: new Set<string>(),
     }

@@ -90,12 +90,18 @@ export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
   });
 }
 
-/** Istio, Linkerd, Vault and others are turned off by a label or an annotation whose name ends like this. */
-export function declinesInjection(workload: KubeObject): boolean {
-  const { labels, annotations } = podPartOf(workload)?.pod.metadata ?? {};
-  return Object.entries({ ...labels, ...annotations }).some(([name, value]) =>
-    /inject(ion)?$/.test(name) && /^(false|disabled)$/.test(value)
-  );
+/** Returns whether an update turns an injector off. Istio, Linkerd, Vault and others have labels or annotations like this. */
+export function endsInjection(workload: KubeObject, before: KubeObject = {}): boolean {
+  function optOutsOf(object: KubeObject): Set<string> {
+    const { labels, annotations } = podPartOf(object)?.pod.metadata ?? {};
+    const entries = Object.entries({ ...labels, ...annotations });
+    return new Set(
+      entries.filter(([name, value]) => /inject(ion)?$/.test(name) && /^(false|disabled)$/.test(value)).map(([name]) =>
+        name
+      ),
+    );
+  }
+  return !optOutsOf(workload).isSubsetOf(optOutsOf(before));
 }
 
 /** Returns a pod with just the containers that all pods of a workload have and its template lacks, if there are any. */

@@ -107,3 +107,16 @@ Deno.test("the summary says that a redacted dump is why an unchanged workload is
   assert.match(await add([node("n0"), ...redacted], [web]), /^unknown.*dump is redacted.*deployment\/web/);
   assert.doesNotMatch(await add([node("n0"), ...running], [web]), /redacted/);
 });
+
+Deno.test("a change of a hook's command or a probe's path starts a rollout, although a dump would hide both", async () => {
+  const changes = [
+    (value: string) => ({ lifecycle: { preStop: { exec: { command: ["sh", "-c", `sleep ${value}`] } } } }),
+    (value: string) => ({ readinessProbe: { httpGet: { port: 80, path: `/private/check${value}` } } }),
+  ];
+  for (const change of changes) {
+    const webWith = (value: string) => workload("Deployment", "web", 1, withEnv(5, change(value)));
+    const cluster = [node("n0"), { ...running[0], ...webWith("5") }, ...running.slice(1)];
+    assert.match(await add(cluster, [webWith("5")]), /^fits/);
+    assert.match(await add(cluster, [webWith("30")]), /^unknown: Rollouts/);
+  }
+});

@@ -12,7 +12,7 @@ import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { ofKind, podPartOf } from "../../engine/input/objects.ts";
-import { ownerText, templateHashLabel } from "../input/owners.ts";
+import { ownerText, type PodOwner, templateHashLabel } from "../input/owners.ts";
 import * as limits from "../limits.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
@@ -22,6 +22,8 @@ import type { PodState, Simulation } from "./simulation.ts";
 export interface RolloutPlan {
   /** The new versions of the workloads whose pods are replaced step by step, by name. */
   readonly workloads: ReadonlyMap<string, KubeObject>;
+  /** The objects of the cluster before the update. */
+  readonly earlier: readonly KubeObject[];
   /** The pods for which old ones stand in the final placement. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
 }
@@ -89,23 +91,28 @@ export class Rollouts {
   readonly #features: Features;
   readonly #simulation: Simulation;
   readonly #contents: ClusterContents;
+  readonly #plan: RolloutPlan;
   readonly #quotas: Quotas;
+  /** The owners of the pods that a quota has refused since a pod last ended. */
+  readonly #refused = new Set<PodOwner>();
 
   /** @param simulation the cluster before the update @param contents the cluster after it */
-  constructor(simulation: Simulation, contents: ClusterContents, features: Features) {
+  constructor(simulation: Simulation, contents: ClusterContents, plan: RolloutPlan, features: Features) {
+    this.#plan = plan;
     this.#features = features;
     this.#simulation = simulation;
     this.#contents = contents;
-    const present = simulation.pods.map(({ pod }) => pod);
+    const present = [...plan.earlier, ...simulation.pods.map(({ pod }) => pod)];
     this.#quotas = new Quotas(contents.objects, {
       present,
-      reported: ofKind(contents.objects, "ResourceQuota"),
+      reported: ofKind(plan.earlier, "ResourceQuota"),
       ended: [],
     });
   }
 
   /** Returns the names of the workloads that do not get all their new pods. */
-  async run({ workloads, successors }: RolloutPlan, added: ReadonlySet<ClusterPod>): Promise<string[]> {
+  async run(added: ReadonlySet<ClusterPod>): Promise<string[]> {
+    const { workloads, successors } = this.#plan;
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
     for (const pod of this.#simulation.pods) {
@@ -184,7 +191,7 @@ export class Rollouts {
     const [model] = old;
     const copies = model === undefined ? [] : next.slice(old.length).map((_, i) => renamed(model.source, `${i}`));
     if (spec?.paused) return [batchOf([], copies, 0, 0)];
-    old.push(...copies.flatMap((each) => this.#create(each) ?? []));
+    old.push(...copies.filter(({ pod }) => this.#charge(pods, pod)).map((each) => this.#simulation.addWaiting(each)));
     const { surge, unavailable } = rolloutLimitsOf(deployment);
     return [batchOf(old, successors, surge, unavailable)];
   }
@@ -217,7 +224,9 @@ export class Rollouts {
 
   /** Returns undefined if a quota has no room for the pod. */
   #create(source: ClusterPod): PodState | undefined {
-    return this.#charge(pods, source.pod) ? this.#simulation.addWaiting(source) : undefined;
+    if (!this.#refused.has(source.owner) && this.#charge(pods, source.pod)) return this.#simulation.addWaiting(source);
+    this.#refused.add(source.owner);
+    return undefined;
   }
 
   /** Returns whether the quotas have room for an object. */
@@ -232,6 +241,7 @@ export class Rollouts {
   }
 
   #end(state: PodState): void {
+    this.#refused.clear();
     this.#quotas.release(state.pod);
     this.#simulation.end(state);
   }

@@ -89,6 +89,9 @@ Deno.test("a rollout needs quota for its revision, and does not end a pause", as
   const alike = workload("Deployment", "a", 1, requesting(5));
   assert.equal(await update("Deployment", 1, [alike], counting("replicasets", "1")), "unknown");
   assert.equal(await update("Deployment", 1, [alike], counting("replicasets", "2")), "fits");
+  const full = counting("replicasets", "1");
+  const { status: _status, ...manifest } = full;
+  assert.equal(await update("Deployment", 1, [alike, manifest], full), "unknown");
   const set = workload("StatefulSet", "b", 1, requesting(1));
   assert.equal(await update("Deployment", 1, [set], counting("controllerrevisions", "1")), "does not fit");
   const idle = (more: object) => workload("Deployment", "c", 0, requesting(1), more);

@@ -71,7 +71,7 @@ async function stuckRolloutsOf(scenario: Scenario, final: Simulation, deps: Simu
   const { contents, rollouts, added } = scenario;
   if (rollouts.workloads.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
-  const stuck = await new Rollouts(simulation, contents, deps.features).run(rollouts, added);
+  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));

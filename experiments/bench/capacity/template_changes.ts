@@ -11,10 +11,11 @@ import { replicasOf } from "../input/manifests.ts";
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
 export function comparable(object: KubeObject): KubeObject {
-  const text = JSON.stringify(
-    new Redactor().published(object),
-    (key, value) => key === "annotations" ? undefined : value,
-  );
+  return withEqualPlaceholders(new Redactor().published(object));
+}
+
+function withEqualPlaceholders(object: KubeObject): KubeObject {
+  const text = JSON.stringify(object, (key, value) => key === "annotations" ? undefined : value);
   // The length that a redacted hook keeps depends on the release that wrote the dump.
   return JSON.parse(text.replace(/(sleep [\d.]+ ?[;#] )?redacted-\d+/g, "redacted"));
 }
@@ -51,7 +52,7 @@ export function keepsPods(object: KubeObject, before: KubeObject, hashes?: Value
   const { status: daemons } = before as DaemonSet;
   const updated = replicated?.updatedReplicas ?? daemons?.updatedNumberScheduled;
   if (updated === undefined || updated !== (replicated?.replicas ?? daemons?.currentNumberScheduled)) return false;
-  const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(comparable(each))?.pod);
+  const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(withEqualPlaceholders(asRead(each)))?.pod);
   return keepsValues(object, before, hashes) && equalJson(templateOf(object), templateOf(before));
 }
 

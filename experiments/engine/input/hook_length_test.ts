@@ -74,7 +74,7 @@ Deno.test("a hook that needs a shell and has none fails at once", () => {
 Deno.test("a hook that may stop its server or fail its probe is stated, and ends with the container's first process", () => {
   const ofScript = (script: string) => answerFor(["sh", "-c", script]);
   assert.deepEqual(ofScript("sleep 4; kill -TERM 1; sleep 8"), [4_000, true]);
-  for (const action of ["kill -USR1 1", "touch /tmp/drain", "echo 1 >/tmp/drain"]) {
+  for (const action of ["kill -USR1 1", "touch /tmp/drain", "echo 1 >/dev/shm/drain"]) {
     assert.deepEqual(ofScript(`${action}; sleep 8`), [8_000, true], action);
   }
 });
