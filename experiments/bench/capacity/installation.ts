@@ -192,7 +192,7 @@ export async function install(
 
 /** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
 function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
-  const conflicts = isUpgrade ? "others' changes that no managed fields show, " : "";
+  const conflicts = isUpgrade ? "Helm 4's conflicts with edits that the input does not show, " : "";
   const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
   const isLate = objects.values().some(isOwnNamespace) && !cluster.some(isOwnNamespace);
   return [

@@ -44,6 +44,8 @@ Deno.test("only a changed template needs a node, and room for a rollout's extra 
   const changed = workload("Deployment", "web", 1, inMode("b"));
   const cordoned = node("n0", { spec: { unschedulable: true } });
   assert.match(await add([cordoned, ...running], [web]), /^fits/);
+  const unobserved = { ...running[0], metadata: { ...web.metadata, generation: 2 } };
+  assert.match(await add([cordoned, unobserved, ...running.slice(1)], [web]), /^does not fit/);
   assert.match(await add([cordoned, ...running], [changed]), /^does not fit/);
   assert.match(await add([node("n0"), ...running], [changed]), /^unknown: Rollouts/);
   assert.match(await add([node("n0"), node("n1"), ...running], [changed]), /^fits/);

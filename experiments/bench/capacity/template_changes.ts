@@ -50,6 +50,8 @@ export function keepsValues(object: KubeObject, before: KubeObject, hashes?: Val
 export function keepsPods(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
   const { status: replicated }: Deployment = before;
   const { status: daemons } = before as DaemonSet;
+  // The status of a workload whose controller could not begin the last rollout still counts the old pods as updated.
+  if ((replicated?.observedGeneration ?? 0) < (before.metadata?.generation ?? 0)) return false;
   const updated = replicated?.updatedReplicas ?? daemons?.updatedNumberScheduled;
   if (updated === undefined || updated !== (replicated?.replicas ?? daemons?.currentNumberScheduled)) return false;
   const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(withEqualPlaceholders(asRead(each)))?.pod);

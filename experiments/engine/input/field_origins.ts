@@ -1,11 +1,11 @@
 /** Keeps some facts of an object's managed fields and last applied manifest, both of which the reader removes. */
 import { type FieldSet, fromFieldsV1, union } from "../../../api/apply/field_set.ts";
-import { getPath, items } from "../../../api/json_value.ts";
+import { asRecord, getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { tryParseJson } from "../../../base/json.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
-const editsAnnotation = "sauropod.dev/edited-fields";
+export const editsAnnotation = "sauropod.dev/edited-fields";
 
 /** Returns whether a claim's manifest named its class or the cluster gave it one, if the dump shows that. */
 export function classOriginOf({ metadata }: KubeObject): "manifest" | "default" | undefined {
@@ -13,10 +13,10 @@ export function classOriginOf({ metadata }: KubeObject): "manifest" | "default" 
   return origin === "manifest" || origin === "default" ? origin : undefined;
 }
 
-/** Returns the fields of the spec that others have set in an object of Helm's, and whether Helm uses server-side apply. */
+/** Returns the fields that others have set in an object of Helm's, and whether Helm uses server-side apply. */
 export function editsOf({ metadata }: KubeObject): { readonly fields: FieldSet; readonly isApplied: boolean } | null {
   const edits = tryParseJson(metadata?.annotations?.[editsAnnotation] ?? "");
-  const fields = items(getPath(edits, "specs")).flatMap((spec) => fromFieldsV1({ "f:spec": spec }) ?? []);
+  const fields = items(getPath(edits, "fields")).flatMap((each) => fromFieldsV1(each) ?? []);
   return fields.length === 0 ? null : { fields: fields.reduce(union), isApplied: getPath(edits, "isApplied") === true };
 }
 
@@ -28,11 +28,15 @@ export function markFieldOrigins(object: KubeObject): void {
     items(metadata.managedFields),
     (each) => getPath(each, "manager") === "helm" ? "helm" : "others",
   );
-  const specs = others.flatMap((each) => getPath(each, "fieldsV1", "f:spec") ?? []);
-  if (helm === undefined || specs.length === 0) return;
+  if (helm === undefined) return;
+  const fields = others.flatMap((each) => {
+    const { "f:metadata": _metadata, "f:status": _status, ...contents } = asRecord(getPath(each, "fieldsV1"));
+    return Object.keys(contents).length === 0 ? [] : contents;
+  });
+  if (fields.length === 0) return;
   const isApplied = helm.some((each) => getPath(each, "operation") === "Apply");
   // A published dump must not show the names of the annotations that it leaves out.
-  const text = JSON.stringify({ isApplied, specs }, (key, value) => key === "f:annotations" ? undefined : value);
+  const text = JSON.stringify({ isApplied, fields }, (key, value) => key === "f:annotations" ? undefined : value);
   metadata.annotations = { ...metadata.annotations, [editsAnnotation]: text };
 }
 

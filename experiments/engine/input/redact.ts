@@ -7,7 +7,7 @@ import { omitUndefined } from "../../../base/objects.ts";
 import { preStopLength } from "../../../kubelet/portable.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
 import { listMetadataOf } from "./dumps/completeness.ts";
-import { markFieldOrigins } from "./field_origins.ts";
+import { editsAnnotation, markFieldOrigins } from "./field_origins.ts";
 import { groupOf, isBuiltIn } from "./objects.ts";
 import { isReadAnnotation, isReadByName } from "./read_annotations.ts";
 import type { Completeness } from "./types.ts";
@@ -57,7 +57,7 @@ export class Redactor {
   redact(object: KubeObject): void {
     const fields = asRecord(object);
     const metadata = asRecord(object.metadata);
-    markFieldOrigins(object);
+    if (isBuiltIn(object)) markFieldOrigins(object);
     delete metadata["managedFields"];
     if (!isBuiltIn(object)) {
       const spec = readSpecOf(object);
@@ -186,10 +186,10 @@ function readSpecOf(object: KubeObject): Json | undefined {
   return { ...typeof replicas === "number" && { replicas }, template };
 }
 
-/** Removes all annotations but those that say to which release of Helm an object belongs, and when Helm creates it. */
+/** Removes all annotations but those that say to which release of Helm an object belongs, and how Helm treats it. */
 function keepOnlyRelease(metadata: Json): void {
   const kept = Object.entries(asRecord(metadata["annotations"]))
-    .filter(([name]) => name.includes("helm.sh/") && isReadAnnotation(name));
+    .filter(([name]) => name === editsAnnotation || name.includes("helm.sh/") && isReadAnnotation(name));
   if (kept.length > 0) metadata["annotations"] = Object.fromEntries(kept);
   else delete metadata["annotations"];
 }

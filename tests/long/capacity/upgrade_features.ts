@@ -5,6 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/engine/input/objects.ts";
 import { hostLabel, pick } from "./random_cluster.ts";
+import { newVersion } from "./random_installation.ts";
 import { type ReleaseDraft, use } from "./release_draft.ts";
 
 /** All cases of a cluster share its default class. */
@@ -202,6 +203,16 @@ function scaledByHand(draft: ReleaseDraft): void {
   draft.mayDoubtFailure = draft.isNeverPiped = true;
 }
 
+/** Somebody changes a field outside a spec, which conflicts with Helm 4 unless the new version has the same value. */
+function editedAccount(draft: ReleaseDraft): void {
+  const accountWith = (automountServiceAccountToken: boolean) =>
+    draft.object("v1 ServiceAccount", "own", { automountServiceAccountToken });
+  draft.dropped.push(accountWith(true));
+  draft.rules.push(accountWith(false));
+  draft.added.push(accountWith(draft.random.int(2) === 0));
+  draft.mayDoubtFailure = draft.isNeverPiped = true;
+}
+
 /** Somebody gives the earlier version a field that no manifest has, and that keeps its pods from being replaced. */
 function heldByHand(draft: ReleaseDraft): void {
   const workload = must(draft.objectsOf({ ...draft.shape, cpu: "250m" }, {})[0], "it is the only object");
@@ -218,7 +229,9 @@ function heldByHand(draft: ReleaseDraft): void {
 function countedRevisions(draft: ReleaseDraft): void {
   const count = pick(draft.random, ["1", "2"]);
   const hard = { "count/replicasets.apps": count, "count/controllerrevisions.apps": count };
-  draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
+  draft.present.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
+  // The same update may have been tried before, so that the cluster has its template already.
+  if (draft.random.int(2) === 0) draft.rules.push(...draft.objectsOf(draft.shape, { [newVersion]: "true" }));
   draft.earlierShape = draft.shape;
   draft.mayDoubtFailure = true;
 }
@@ -250,6 +263,7 @@ export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
   brokenAffinity,
   movedNodePort,
   scaledByHand,
+  editedAccount,
   heldByHand,
   countedRevisions,
   ...Array.from({ length: 6 }, () => tightRollout),
