@@ -30,6 +30,8 @@ export interface Manifests {
   readonly rules: ApiRules;
   /** The names of the workloads whose pods stay as they are, because their templates do not change. */
   readonly unchanged: ReadonlySet<string>;
+  /** The replicas that the manifests state, by name. A workload shrinks to them before its autoscaler enlarges it again. */
+  readonly statedReplicas: ReadonlyMap<string, number>;
   /** The names of the objects that are deleted once the manifests are applied. The pods of such a workload end. */
   readonly deleted: ReadonlySet<string>;
 }
@@ -89,7 +91,9 @@ export function withObjects(
         assumption(object, "", "Its new pods get the containers that were injected into the present ones."),
       );
     }
-    const { kept, missing } = matchPods(object, candidates, wanted);
+    const stated = manifests?.statedReplicas.get(nameOf(object)) ?? wanted.length;
+    const { kept, missing: unmatched } = matchPods(object, candidates, wanted.slice(0, stated));
+    const missing = [...unmatched, ...wanted.slice(stated)];
     for (const each of existing) if (!kept.has(each)) replaced.add(each);
     const owner = isBrief ? ownerFor(object) : existing[0]?.owner ?? ownerFor(object);
     podCount += missing.length;

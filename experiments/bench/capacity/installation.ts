@@ -1,5 +1,6 @@
 /** Installs the application of `--add` into a cluster's contents, and says what that takes for granted. */
 import type { Pod } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
@@ -90,6 +91,9 @@ export async function install(
       names,
       rules,
       unchanged,
+      statedReplicas: new Map(
+        given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
+      ),
       deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );

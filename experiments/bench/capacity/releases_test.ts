@@ -122,3 +122,20 @@ Deno.test("a change of a hook's command or a probe's path starts a rollout, alth
     assert.match(await add(cluster, [webWith("30")]), /^unknown: Rollouts/);
   }
 });
+
+Deno.test("replicas below an autoscaler's minimum end pods, whose successors need nodes", async () => {
+  const webOf = (replicas: number) => workload("Deployment", "web", replicas, requesting(1));
+  const spec = {
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
+    minReplicas: 2,
+    maxReplicas: 3,
+  };
+  const cluster = [
+    node("n0", { spec: { unschedulable: true } }),
+    { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "a" }, spec },
+    { ...webOf(2), status: { replicas: 2, updatedReplicas: 2 } },
+    ...podsOf("Deployment", "web", ["n0", "n0"], requesting(1)),
+  ];
+  assert.match(await add(cluster, [webOf(2)]), /^fits/);
+  assert.match(await add(cluster, [webOf(1)]), /^does not fit/);
+});
