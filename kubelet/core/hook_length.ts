@@ -73,7 +73,8 @@ function expandWord(word: string, variables: Variables): string {
 }
 
 function scriptLength(script: string, variables: Variables, depth: number): HookLength {
-  const parts: HookLength[] = [];
+  // A quote that belongs to no token is not closed, so the shell may refuse the script.
+  const parts: HookLength[] = /["']/.test(script.replace(tokenPattern, "")) ? [otherWork] : [];
   let words: string[] = [];
   let isSequence = true;
   let isRedirected = false;

@@ -74,7 +74,13 @@ Deno.test("a hook that needs a shell and has none fails at once", () => {
 Deno.test("a hook that may stop its server or fail its probe is stated, and ends with the container's first process", () => {
   const ofScript = (script: string) => answerFor(["sh", "-c", script]);
   assert.deepEqual(ofScript("sleep 4; kill -TERM 1; sleep 8"), [4_000, true]);
-  for (const action of ["kill -USR1 1", "touch /tmp/drain", "echo 1 >/dev/shm/drain"]) {
+  for (const action of ['echo "open', "kill -USR1 1", "touch /tmp/drain", "echo 1 >/dev/shm/drain"]) {
     assert.deepEqual(ofScript(`${action}; sleep 8`), [8_000, true], action);
   }
+});
+
+Deno.test("a report states that a sidecar's startup probe is taken to pass", () => {
+  const sidecar = { name: "s", restartPolicy: "Always", startupProbe: { tcpSocket: { port: 80 } } };
+  const pod: Pod = { ...podWith([]), spec: { initContainers: [sidecar], containers: [{ name: "c" }] } };
+  assert.deepEqual(containerAssumptionsOf([pod]).map(({ field }) => field), ["spec.initContainers[0].startupProbe"]);
 });

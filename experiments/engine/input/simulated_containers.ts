@@ -1,4 +1,4 @@
-/** States what simulated pods assume about their containers: the length of a hook, and which one listens on a port. */
+/** States what simulated pods assume about their containers: their hooks and startup probes, and which one listens on a port. */
 import type { Service } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers } from "../../../api/pods.ts";
@@ -12,7 +12,11 @@ export function containerAssumptionsOf(objects: readonly KubeObject[], cluster =
   return objects.flatMap((object) => {
     const part = podPartOf(object);
     if (part === undefined) return [];
-    return [...assumedHooks(object, part), ...assumedPorts(object, part, services.get(namespaceOf(object)) ?? [])];
+    return [
+      ...assumedHooks(object, part),
+      ...assumedSidecars(object, part),
+      ...assumedPorts(object, part, services.get(namespaceOf(object)) ?? []),
+    ];
   });
 }
 
@@ -24,6 +28,13 @@ function assumedHooks(object: KubeObject, { pod, path }: PodPart): Assumption[] 
         "and the container to serve and pass its probes until then.";
       return isAssumed ? [assumption(object, `${path}.${list}[${i}].lifecycle.preStop`, assumed)] : [];
     })
+  );
+}
+
+function assumedSidecars(object: KubeObject, { pod, path }: PodPart): Assumption[] {
+  const assumed = "The sidecar's startup probe is taken to pass in time, and not to need a later container.";
+  return (pod.spec.initContainers ?? []).flatMap(({ startupProbe }, i) =>
+    startupProbe ? assumption(object, `${path}.initContainers[${i}].startupProbe`, assumed) : []
   );
 }
 
