@@ -295,3 +295,18 @@ Deno.test("an upgrade is doubted if it meets a field that kubectl has changed or
   const selector = { "f:template": { "f:spec": { "f:nodeSelector": {} } } };
   assert.match(await upgrade("Update", pinned, selector), /^unknown.*have added.*nodeSelector/);
 });
+
+Deno.test("an upgrade is doubted if kubectl has changed a ConfigMap of Helm 4's", async () => {
+  const mapWith = (a: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a } });
+  const upgrade = (...others: object[]) => {
+    const managedFields = [{ manager: "helm", operation: "Apply" }, ...others];
+    return add([...installed, withMetadata(ownedBy("a", mapWith("1")), { managedFields })], {
+      templates: [web, mapWith("2")],
+    }, reset);
+  };
+  assert.match(
+    await upgrade({ manager: "kubectl", fieldsV1: { "f:data": { "f:a": {} } } }),
+    /^unknown.*data.a of configmap/,
+  );
+  assert.match(await upgrade(), /^fits.*conflicts with edited labels/);
+});

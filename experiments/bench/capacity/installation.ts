@@ -196,7 +196,9 @@ export async function install(
 
 /** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
 function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
-  const conflicts = isUpgrade ? "Helm 4's conflicts with edits that the input does not show, " : "";
+  const conflicts = isUpgrade
+    ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "
+    : "";
   const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
   const isLate = objects.values().some(isOwnNamespace) && !cluster.some(isOwnNamespace);
   return [

@@ -1,5 +1,6 @@
 /** `tests/long/installation_test.ts` compares generated applications with Kubernetes. These cases need no such program. */
 import assert from "node:assert/strict";
+import { asRecord, setPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { hostLabel } from "../input/shapes.ts";
@@ -444,4 +445,10 @@ Deno.test("the further pods of an upgrade get the sidecar that a webhook has inj
   const cluster = [node("n0"), database(1), ...podsOf("StatefulSet", "db", ["n0"], requesting(1, { initContainers }))];
   assert.match(await add(cluster, [database(2)]), /^fits/);
   assert.match(await add(cluster, [database(3)]), /^does not fit/);
+  const optedOut = (set: KubeObject) => {
+    setPath(asRecord(set), ["spec", "template", "metadata", "annotations"], { "sidecar.istio.io/inject": "false" });
+    return set;
+  };
+  assert.match(await add(cluster, [optedOut(database(3))]), /^fits/);
+  assert.match(await add([...cluster, optedOut(database(1))], [optedOut(database(3))]), /^does not fit/);
 });

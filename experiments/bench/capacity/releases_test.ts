@@ -108,6 +108,8 @@ Deno.test("the summary says that a redacted dump is why an unchanged workload is
   const redacted = running.map((each) => new Redactor().published(each));
   assert.match(await add([node("n0"), ...redacted], [web]), /^unknown.*dump is redacted.*deployment\/web/);
   assert.doesNotMatch(await add([node("n0"), ...running], [web]), /redacted/);
+  const cordoned = node("n0", { spec: { unschedulable: true } });
+  assert.match(await add([cordoned, ...redacted], [web]), /^does not fit.*dump is redacted/);
 });
 
 Deno.test("a change of a hook's command or a probe's path starts a rollout, although a dump would hide both", async () => {
@@ -120,6 +122,8 @@ Deno.test("a change of a hook's command or a probe's path starts a rollout, alth
     const cluster = [node("n0"), { ...running[0], ...webWith("5") }, ...running.slice(1)];
     assert.match(await add(cluster, [webWith("5")]), /^fits/);
     assert.match(await add(cluster, [webWith("30")]), /^unknown: Rollouts/);
+    const recorded = cluster.map((each) => new Redactor().published(each));
+    assert.match(await add(recorded, [webWith("5")]), /dump is redacted/);
   }
 });
 

@@ -18,12 +18,11 @@ function handlerValuesOf(
 /** Returns undefined if the object has no pod template, or its values have been removed already. */
 export function valueHashesOf(object: KubeObject): ValueHashes | undefined {
   const spec = podPartOf(object)?.pod.spec;
-  if (spec?.containers === undefined) return undefined;
+  if (spec?.containers === undefined || placeholder.test(JSON.stringify(spec))) return undefined;
   const entries = allContainers(spec).flatMap(({ name, command = [], args = [], env = [], ...container }) => [
     [`the command of ${name}`, JSON.stringify([command, args])] as const,
     [`the probes and hooks of ${name}`, JSON.stringify(handlerValuesOf(container))] as const,
     ...env.map((each) => [`the variable ${each.name} of ${name}`, each.value ?? ""] as const),
   ]);
-  if (entries.some(([, value]) => placeholder.test(value))) return undefined;
   return Object.fromEntries(entries.map(([key, value]) => [key, nameHash(value)]));
 }
