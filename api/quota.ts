@@ -3,6 +3,7 @@
  * module. Quantities in the arguments must be valid.
  * @see kubernetes pkg/quota/v1/evaluator/core
  */
+import { type ClaimLookups, extendedResourcesOf, podServedBy } from "./extended_resources.ts";
 import type {
   PersistentVolumeClaim,
   Pod,
@@ -22,6 +23,7 @@ import {
   parseQuantity,
   type Quantity,
   quantityFromInteger,
+  subtractQuantities,
 } from "./quantity.ts";
 import { persistentVolumeClaims, pods, resourceClaims, type ResourceInfo, services } from "./resources.ts";
 import { parseTime } from "./time.ts";
@@ -29,8 +31,17 @@ import { storageClassNameOf } from "./volume_binding.ts";
 
 export type Amounts = ReadonlyMap<string, Quantity>;
 
-/** Returns the usage of one object, under the names that quotas use. @param now ms since the epoch */
-export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: number): Amounts {
+/**
+ * Returns the usage of one object, under the names that quotas use.
+ * @param now ms since the epoch
+ * @param lookups is given if ResourceClaims count toward extended resources
+ */
+export function usageOf(
+  info: ResourceInfo,
+  object: Readonly<KubeObject>,
+  now: number,
+  lookups?: ClaimLookups,
+): Amounts {
   const used = new Map<string, Quantity>([[countName(info), one]]);
   switch (info) {
     case pods:
@@ -44,6 +55,7 @@ export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: n
       break;
     case resourceClaims:
       addDevices(used, object as ResourceClaim);
+      if (lookups !== undefined) addExtendedResources(used, object, now, lookups);
       break;
     default:
       if (bareNames.has(info.resource) && info.group === "") used.set(info.resource, one);
@@ -131,20 +143,44 @@ function addDevices(used: Map<string, Quantity>, { spec }: ResourceClaim): void 
   }
 }
 
-/** Returns whether objects of this resource count toward the quota resource `name`. */
-export function countsTowardQuota(info: ResourceInfo, name: string): boolean {
+/** Counts the devices in `used` as extended resources too, less those for which the claim's pod is charged. */
+function addExtendedResources(
+  used: Map<string, Quantity>,
+  claim: Readonly<KubeObject>,
+  now: number,
+  lookups: ClaimLookups,
+): void {
+  const pod = podServedBy(claim, lookups);
+  const podUsage = pod && usageOf(pods, pod, now);
+  for (const [name, devices] of [...used].filter(([name]) => name.endsWith(deviceClassSuffix))) {
+    for (const resource of extendedResourcesOf(name.slice(0, -deviceClassSuffix.length), lookups)) {
+      const rest = subtractQuantities(devices, podUsage?.get(`requests.${resource}`) ?? quantityFromInteger(0));
+      if (rest.nanos > 0n) used.set(`requests.${resource}`, rest);
+    }
+  }
+}
+
+function isExtendedRequest(name: string): boolean {
+  return name.startsWith("requests.") && name.includes("/");
+}
+
+/**
+ * Returns whether objects of this resource count toward the quota resource `name`.
+ * @param hasExtendedClaims says whether ResourceClaims count toward extended resources
+ */
+export function countsTowardQuota(info: ResourceInfo, name: string, hasExtendedClaims = false): boolean {
   if (name === countName(info)) return true;
   if (name.startsWith("count/")) return false;
   switch (info) {
     case pods:
       return name === "pods" || /^(requests\.|limits\.)?(cpu|memory|ephemeral-storage)$/.test(name) ||
-        /^(requests\.)?hugepages-/.test(name) || (name.startsWith("requests.") && name.includes("/"));
+        /^(requests\.)?hugepages-/.test(name) || isExtendedRequest(name);
     case services:
       return name === "services" || name === "services.nodeports" || name === "services.loadbalancers";
     case persistentVolumeClaims:
       return /(^|\.storageclass\.storage\.k8s\.io\/)(persistentvolumeclaims|requests\.storage)$/.test(name);
     case resourceClaims:
-      return name.endsWith(deviceClassSuffix);
+      return name.endsWith(deviceClassSuffix) || (hasExtendedClaims && isExtendedRequest(name));
     default:
       return info.group === "" && name === info.resource && bareNames.has(name);
   }

@@ -161,7 +161,9 @@ export function createInformers(client: RestClient, deps: InformerDeps, features
   const read = new Set(all.map(({ info }) => info));
   for (const info of storedResources(features)) {
     // Skip Events, which are numerous and take no part in ownership (upstream's DefaultIgnoredResources).
-    if (info.kind !== "Event" && !read.has(info)) addInformer<KubeObject>(info, onlyMetadata);
+    if (info.kind === "Event" || read.has(info)) continue;
+    // The quota controller reads DeviceClasses, and waits for them itself.
+    addInformer<KubeObject>(info, info === resources.deviceClasses ? {} : onlyMetadata);
   }
   const snapshotOptions = {
     transform: withoutManagedFields,

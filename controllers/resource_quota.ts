@@ -1,7 +1,16 @@
+import { type ClaimLookups, claimsUseExtendedQuota } from "../api/extended_resources.ts";
+import type { DeviceClass } from "../api/gen/types.ts";
 import { equalJson } from "../api/json_value.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { countsTowardQuota, matchesQuotaScopes, usageOf } from "../api/quota.ts";
-import { persistentVolumeClaims, pods, type ResourceInfo, services } from "../api/resources.ts";
+import {
+  deviceClasses,
+  persistentVolumeClaims,
+  pods,
+  resourceClaims,
+  type ResourceInfo,
+  services,
+} from "../api/resources.ts";
 import { storedResources } from "../api/versions/apis.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileQuota } from "./core/resource_quota.ts";
@@ -24,6 +33,20 @@ export function resourceQuotaController(
   const { resourceQuotas } = informers;
   const builtIn = storedResources(informers.features);
   const informerOf = (info: ResourceInfo) => informers.all.find((each) => each.info === info)?.informer;
+  const hasExtendedClaims = claimsUseExtendedQuota(informers.features);
+
+  function limitsKind(hard: Readonly<Record<string, string>> | undefined, info: ResourceInfo): boolean {
+    return Object.keys(hard ?? {}).some((name) => countsTowardQuota(info, name, hasExtendedClaims));
+  }
+
+  function claimLookups(namespace: string): ClaimLookups {
+    const classes = informerOf(deviceClasses);
+    return {
+      deviceClass: (name) => classes?.get(name) as DeviceClass | undefined,
+      pod: (name) => informers.pods.get(`${namespace}/${name}`),
+      claims: (ownerUid) => informers.resourceClaims.byIndex(index.owner, ownerUid),
+    };
+  }
 
   async function objectsOf(info: ResourceInfo, namespace: string): Promise<readonly Readonly<KubeObject>[]> {
     const informer = informerOf(info);
@@ -77,16 +100,18 @@ export function resourceQuotaController(
       const listed = informers.all.filter(({ informer }) => informer.hasSynced).map(({ info }) => info);
       const kinds = [...new Set([...builtIn, ...listed])]
         .filter((info) => info.namespaced && limitsKind(quota.spec?.hard, info));
+      const lookups = hasExtendedClaims && kinds.includes(resourceClaims) ? claimLookups(namespace) : undefined;
       const recount = async () => {
         const counted = await Promise.all(
           kinds.map(async (info) => ({ info, objects: await objectsOf(info, namespace) })),
         );
-        return reconcileQuota(quota, counted, context.now);
+        return reconcileQuota(quota, counted, context.now, lookups);
       };
       let decision = await recount();
       if (decision.actions.length > 0) {
         // Catch up first, because a stale informer would release quota that admission has just charged.
-        await waitForInformers(client, kinds.flatMap((info) => informerOf(info) ?? []));
+        const read = lookups === undefined ? kinds : [...kinds, deviceClasses];
+        await waitForInformers(client, read.flatMap((info) => informerOf(info) ?? []));
         decision = await recount();
       }
       await context.execute({ ...decision, requeueAfterMs: resyncMs - context.now % resyncMs });
@@ -102,8 +127,4 @@ function hasUsageChanged(info: ResourceInfo, old: Readonly<KubeObject>, object: 
   const before = usageOf(info, old, 0);
   const after = usageOf(info, object, 0);
   return before.size !== after.size || [...after].some(([name, amount]) => before.get(name)?.nanos !== amount.nanos);
-}
-
-function limitsKind(hard: Readonly<Record<string, string>> | undefined, info: ResourceInfo): boolean {
-  return Object.keys(hard ?? {}).some((name) => countsTowardQuota(info, name));
 }

@@ -24,6 +24,7 @@ export const ungatedChanges = {
     source: "pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go",
   },
   claimsDoNotBlockPodDeletion: { since: "1.35", source: "pkg/controller/resourceclaim/controller.go" },
+  claimsUseExtendedQuota: { since: "1.35", source: "pkg/quota/v1/evaluator/core/resource_claims.go" },
   crdChecksNumberFormats: { since: "1.36", source: "apiextensions-apiserver/pkg/apiserver/validation/formats.go" },
   crdHasNameFormats: { since: "1.35", source: "apiextensions-apiserver/pkg/apiserver/validation/formats.go" },
   crdRuleErrorsShowValues: { since: "1.35", source: "apiextensions-apiserver/pkg/apiserver/schema/cel/validation.go" },
@@ -78,6 +79,10 @@ export const ungatedChanges = {
   slicesAreSelectableByPool: { since: "1.37", source: "api/resource/v1/types.go" },
   statefulSetEventsAreCapitalized: { since: "1.35", source: "pkg/controller/statefulset/stateful_pod_control.go" },
   statefulSetTemplatesAreValidated: { since: "1.34", source: "pkg/apis/apps/validation/validation.go" },
+  undecodablePatchIsCallError: {
+    since: "1.34",
+    source: "apiserver/pkg/admission/plugin/webhook/mutating/dispatcher.go",
+  },
   unsetCreationTimestampIsOmitted: { since: "1.34", source: "apimachinery/pkg/apis/meta/v1/types.go" },
   updatesIgnoreGenerateName: { since: "1.34", source: "pkg/apis/core/validation/validation.go" },
   userNamespacesForbidDevices: { since: "1.34", source: "pkg/apis/core/validation/validation.go" },

@@ -1,4 +1,5 @@
-import type { Pod, ResourceQuota } from "../../api/gen/types.ts";
+import { type ClaimLookups, claimsUseExtendedQuota } from "../../api/extended_resources.ts";
+import type { DeviceClass, Pod, ResourceQuota } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import {
   addQuantities,
@@ -17,6 +18,7 @@ import {
   usageOf,
 } from "../../api/quota.ts";
 import {
+  deviceClasses,
   persistentVolumeClaims,
   pods,
   resourceClaims,
@@ -43,18 +45,28 @@ export const resourceQuota: AdmissionPluginDefinition = {
       if (object === null || !info.namespaced || !mayAddUsage(write)) return;
       // The VolumeAttributesClass scope, which is the only one for claims, selects nothing without its gate.
       const ignoresScopes = info === persistentVolumeClaims && !needs.features.has("VolumeAttributesClass");
+      const hasExtendedClaims = info === resourceClaims && claimsUseExtendedQuota(needs.features);
       const quotas = needs.strategy(resourceQuotas).cache.list(namespace).map(({ parsed }) => parsed as ResourceQuota)
-        .filter((quota) => limitedNames(quota, info, object).length > 0)
+        .filter((quota) => limitedNames(quota, info, object, hasExtendedClaims).length > 0)
         .filter(({ spec }) => !ignoresScopes || (spec?.scopes ?? spec?.scopeSelector?.matchExpressions) === undefined);
       if (quotas.length === 0) return;
-      return chargeAll(needs, context, quotas, { ...write, object });
+      const lookups = hasExtendedClaims ? claimLookups(needs, namespace) : undefined;
+      return chargeAll(needs, context, quotas, { ...write, object, lookups });
     },
   }),
 };
 
 type Deps = ModifyDeps & Pick<AdmissionDeps, "clock">;
 
-type Write = AdmissionAttributes & { readonly object: KubeObject };
+type Write = AdmissionAttributes & { readonly object: KubeObject; readonly lookups: ClaimLookups | undefined };
+
+function claimLookups(needs: Deps, namespace: string): ClaimLookups {
+  return {
+    deviceClass: (name) => needs.strategy(deviceClasses).cache.get("", name)?.parsed as DeviceClass | undefined,
+    pod: (name) => needs.strategy(pods).cache.get(namespace, name)?.parsed as Pod | undefined,
+    claims: () => needs.strategy(resourceClaims).cache.list(namespace).map(({ parsed }) => parsed),
+  };
+}
 
 /** Returns whether quotas look at the write, as the `Handles` of upstream's evaluators does. */
 function mayAddUsage({ info, subresource, object, old }: AdmissionAttributes): boolean {
@@ -91,12 +103,12 @@ export function usageIncrease(now: Amounts, before: Amounts): Amounts {
 }
 
 async function charge(needs: Deps, context: WriteContext, quota: ResourceQuota, write: Write): Promise<void> {
-  const { info, subresource, object, old } = write;
+  const { info, subresource, object, old, lookups } = write;
   const now = needs.clock.now();
-  const used = usageOf(info, object, now);
+  const used = usageOf(info, object, now, lookups);
   // An object that an update moves into a quota's scope is new to that quota.
   const isCounted = old !== null && matchesQuotaScopes(quota, info, old);
-  const delta = isCounted ? usageIncrease(used, usageOf(info, old, now)) : used;
+  const delta = isCounted ? usageIncrease(used, usageOf(info, old, now, lookups)) : used;
   const { name = "", namespace = "" } = quota.metadata ?? {};
   try {
     await modifyWithRetry(needs, context, {
@@ -105,7 +117,8 @@ async function charge(needs: Deps, context: WriteContext, quota: ResourceQuota, 
       name,
       next: ({ object: current }): WriteIntent => {
         if (current === null) throw notFound(resourceQuotas, name);
-        const next = charged(current as ResourceQuota, info, object, delta, subresource === "status");
+        const options = { mayExceed: subresource === "status", hasExtendedClaims: lookups !== undefined };
+        const next = charged(current as ResourceQuota, info, object, delta, options);
         return next === null ? { kind: "keep" } : { kind: "put", object: next };
       },
     });
@@ -116,8 +129,15 @@ async function charge(needs: Deps, context: WriteContext, quota: ResourceQuota, 
 }
 
 /** Returns the quota's resource names that apply to the object. A quota limits only what its status names. */
-function limitedNames(quota: ResourceQuota, info: ResourceInfo, object: KubeObject): string[] {
-  const names = Object.keys(quota.status?.hard ?? {}).filter((name) => countsTowardQuota(info, name));
+function limitedNames(
+  quota: ResourceQuota,
+  info: ResourceInfo,
+  object: KubeObject,
+  hasExtendedClaims: boolean,
+): string[] {
+  const names = Object.keys(quota.status?.hard ?? {}).filter((name) =>
+    countsTowardQuota(info, name, hasExtendedClaims)
+  );
   return names.length > 0 && matchesQuotaScopes(quota, info, object) ? names.sort() : [];
 }
 
@@ -131,9 +151,9 @@ export function charged(
   info: ResourceInfo,
   object: KubeObject,
   delta: Amounts,
-  mayExceed = false,
+  { mayExceed = false, hasExtendedClaims = false } = {},
 ): KubeObject | null {
-  const limited = limitedNames(quota, info, object);
+  const limited = limitedNames(quota, info, object, hasExtendedClaims);
   if (limited.length === 0) return null;
   const { hard = {}, used = {} } = quota.status ?? {};
   const refuse = (why: string) => forbidden(info, object.metadata?.name ?? "", why);

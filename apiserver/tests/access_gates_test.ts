@@ -129,6 +129,34 @@ const behaviours: Partial<Record<GateName, Behaviour>> = {
     await server.patch(core, { metadata: { labels: { "resource.kubernetes.io/admin-access": "true" } } });
     assert.equal((await server.post(claims, claim)).code, 201);
   }],
+  DRAExtendedResource: ["1.36", async (server) => {
+    const spec = { extendedResourceName: "example.com/gpu" };
+    await server.post("/apis/resource.k8s.io/v1/deviceclasses", { metadata: { name: "gpu" }, spec });
+    const amounts = (named: string, implicit: string) => (
+      { "requests.example.com/gpu": named, "requests.deviceclass.resource.kubernetes.io/gpu": implicit }
+    );
+    const hard = amounts("3", "9");
+    await server.post(`${core}/resourcequotas`, { metadata: { name: "q" }, spec: { hard } });
+    await server.patch(`${core}/resourcequotas/q/status`, { status: { hard, used: amounts("0", "0") } });
+    const claim = async (metadata: Json, count: number) => {
+      const requests = [{ name: "r", exactly: { deviceClassName: "gpu", count } }];
+      return (await server.post(claims, { metadata, spec: { devices: { requests } } })).code;
+    };
+    assert.equal(await claim({ name: "large" }, 4), 403);
+    assert.equal(await claim({ name: "small" }, 1), 201);
+
+    const containers = [{ name: "c", image: "i", resources: { limits: { "example.com/gpu": "2" } } }];
+    const { uid } = (await server.post(pods, pod("q", { containers }))).body.metadata;
+    const ofPod = (name: string, uid: string) => ({
+      name,
+      annotations: { "resource.kubernetes.io/extended-resource-claim": "true" },
+      ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "q", uid, controller: true }],
+    });
+    assert.equal(await claim(ofPod("a", "other"), 2), 403);
+    assert.equal(await claim(ofPod("a", uid), 2), 201, "the pod was charged for these");
+    assert.equal(await claim(ofPod("b", uid), 2), 403, "but only for one claim");
+    assert.deepEqual((await server.get(`${core}/resourcequotas/q`)).body.status.used, amounts("3", "3"));
+  }],
   DRAResourceClaimGranularStatusAuthorization: ["1.36", async (server) => {
     const requests = [{ name: "r", exactly: { deviceClassName: "gpu" } }];
     await server.post(claims, { metadata: { name: "a" }, spec: { devices: { requests } } });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Pod, ResourceQuota } from "../../api/gen/types.ts";
-import { configMaps, pods, services } from "../../api/resources.ts";
+import { configMaps, pods, resourceClaims, services } from "../../api/resources.ts";
 import { reconcileQuota } from "./resource_quota.ts";
 
 function pod(name: string, cpu: string, phase = "Running"): Pod {
@@ -42,4 +42,15 @@ Deno.test("reconcileQuota() reports no usage for a resource that it cannot count
   const hard = { pods: "1", "count/things.example.com": "1" };
   assert.deepEqual(statusOf({ spec: { hard } }, { info: pods, objects: [] }), { hard, used: { pods: "0" } });
   assert.equal(statusOf({ spec: {}, status: {} }), undefined);
+});
+
+Deno.test("reconcileQuota() counts a claim's devices toward the extended resource of their class", () => {
+  const hard = { "requests.example.com/gpu": "4" };
+  const requests = [{ name: "r", exactly: { deviceClassName: "gpu", count: 3 } }];
+  const claim = { metadata: { name: "a" }, spec: { devices: { requests } } };
+  const deviceClass = { metadata: { name: "gpu" }, spec: { extendedResourceName: "example.com/gpu" } };
+  const lookups = { deviceClass: () => deviceClass, pod: () => undefined, claims: () => [] };
+  const [action] = reconcileQuota({ spec: { hard } }, [{ info: resourceClaims, objects: [claim] }], 0, lookups).actions;
+  assert.ok(action?.kind === "updateStatus");
+  assert.deepEqual((action.object as ResourceQuota).status?.used, { "requests.example.com/gpu": "3" });
 });
