@@ -9,6 +9,7 @@ import { diffInternalForms } from "../internal_form.ts";
 import { clone, equalJson } from "../json_value.ts";
 import { podQosClass } from "../qos.ts";
 import { validateMetaUpdate } from "./meta.ts";
+import { mirrorAnnotation } from "./pod_annotations.ts";
 import { validatePodSpec } from "./pod_spec.ts";
 import type { SubresourceRules } from "./types.ts";
 import type { Features } from "../versions/mod.ts";
@@ -87,13 +88,27 @@ function validateSameContainers(next: Pod, old: Pod): FieldError[] {
   });
 }
 
-function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
-  const { requests, limits } = old.spec?.resources ?? {};
+/** Returns the sort of pod that cannot be resized at all, if this is one. */
+function unresizableSort({ metadata, spec }: Pod, features: Features): string | undefined {
+  if (metadata?.annotations?.[mirrorAnnotation] !== undefined) return "static pods";
+  if (spec?.os?.name === "windows") return "windows pods";
+  const { requests, limits } = spec?.resources ?? {};
   const isFixed = (requests ?? limits) !== undefined && !features.has("InPlacePodLevelResourcesVerticalScaling");
-  // An error that the stored pod has too is forgiven, so this one is raised only for another object.
-  if (isFixed && next !== old) {
-    return [forbidden("[]", "pods with pod-level resources cannot be resized")];
-  }
+  return isFixed ? "pods with pod-level resources" : undefined;
+}
+
+/** A kubelet shows that it can resize by reporting the resources of running containers. The first of them decides. */
+function kubeletMayResize({ status }: Pod): boolean {
+  const running = status?.containerStatuses?.find(({ state }) => state?.running !== undefined);
+  // Sauropod's kubelet reports none for a BestEffort pod, whose resources cannot change anyway.
+  return running === undefined || running.resources !== undefined || status?.qosClass === "BestEffort";
+}
+
+function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
+  // An error that the stored pod has too is forgiven, so those about it are raised only for another object.
+  const isRequest = next !== old;
+  const sort = unresizableSort(old, features);
+  if (isRequest && sort !== undefined) return [forbidden("[]", `${sort} cannot be resized`)];
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? "", features),
@@ -101,6 +116,9 @@ function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
   const qosClass = old.status?.qosClass ?? podQosClass(old);
   if (podQosClass(next) !== qosClass) {
     errors.push(invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing"));
+  }
+  if (isRequest && !kubeletMayResize(old)) {
+    errors.push(forbidden("spec", "Pod running on node without support for resize"));
   }
   const restructured = validateSameContainers(next, old);
   if (restructured.length > 0) return [...errors, ...restructured];

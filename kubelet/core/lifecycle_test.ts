@@ -502,6 +502,14 @@ Deno.test("pod sync decides a restart by the container's restartPolicyRules, the
   assert.deepEqual(after(0, {}, "Always"), [true, "Running"]);
 });
 
+Deno.test("a container without resources reports empty ones if its pod can be resized", () => {
+  const reported = (qosClass: string) => {
+    const pod = { ...podOf({ containers: [{ name: "c", image: "i" }] }), status: { qosClass } };
+    return step(inputOf(pod, [container()]), createPodWorkerState(start)).status?.containerStatuses?.[0]?.resources;
+  };
+  assert.deepEqual(["Burstable", "BestEffort"].map(reported), [{}, undefined]);
+});
+
 Deno.test("pod sync resizes a container in place, restarts it if resizePolicy requires, and reports a deferred resize", () => {
   const sized = (cpu: string, memory: string, more: Partial<Container> = {}) =>
     podOf({ containers: [{ name: "c", image: "i", resources: { requests: { cpu, memory } }, ...more }] });

@@ -148,6 +148,10 @@ function containerStatus(
   const wasTried = latest !== undefined || input.observed.sandboxes.length > 0 || memory.startFailures.size > 0;
   if (role.kind !== "ephemeral" && !isInit && wasTried) {
     Object.assign(status, resourceStatus(memory, latest ?? { id: "", name: spec.name }));
+    // The apiserver refuses to resize a pod whose first running container reports no resources, not even empty ones.
+    if ((input.pod.status?.qosClass ?? "BestEffort") !== "BestEffort" && memory.allocated.has(spec.name)) {
+      status.resources ??= {};
+    }
   }
   if (latest === undefined) {
     status.state = role.ending && wasDue(input, spec, role)
