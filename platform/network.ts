@@ -179,6 +179,8 @@ export interface HttpsTarget {
   readonly url: string;
   /** The CA certificates to trust, in PEM. Default: the system roots. */
   readonly ca?: string;
+  /** The caller's certificate and key, in PEM. */
+  readonly identity?: { readonly cert: string; readonly key: string };
   /** Connects here instead of to the URL's host. The certificate must still match the URL's host. */
   readonly via?: { readonly hostname: string; readonly port: number };
   readonly signal: AbortSignal;
@@ -187,6 +189,8 @@ export interface HttpsTarget {
 export interface HttpsPost extends HttpsTarget {
   /** JSON. */
   readonly body: string;
+  /** The value of the Authorization header, if any. */
+  readonly authorization?: string;
   /** The W3C Trace Context header to propagate, if any. */
   readonly traceparent?: string;
 }
@@ -197,8 +201,6 @@ export interface HttpsCall extends HttpsTarget {
   /** Lower-case names and latin1 values. A repeated name is sent as separate lines, not joined with a comma. */
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body: Uint8Array | null;
-  /** The caller's certificate and key, in PEM. */
-  readonly identity?: { readonly cert: string; readonly key: string };
   readonly insecure?: boolean;
   /** Accepts the malformed responses that Go's client accepts. A proxy must not, because it passes them on. */
   readonly lenient?: boolean;

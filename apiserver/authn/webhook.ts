@@ -1,29 +1,13 @@
-import { decodeBase64 } from "../../base/base64.ts";
-import { fromUtf8 } from "../../base/bytes.ts";
-import type { Clock, PostHttps, Timers } from "../../platform/mod.ts";
-import { asStrings, getPath, isRecord, items, text } from "../../api/json_value.ts";
+import type { Clock, HttpsPost, PostHttps, Timers } from "../../platform/mod.ts";
+import { asStrings, getPath, isRecord, text } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import { fetchJson } from "./answer.ts";
 import { type AuthResult, type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { authenticatedGroup } from "./user.ts";
 
-export interface TokenWebhook {
-  readonly url: string;
+export interface TokenWebhook extends Pick<HttpsPost, "url" | "identity" | "authorization"> {
   /** The PEM CA bundle. */
   readonly ca: string | undefined;
-}
-
-/** Reads the webhook's URL and CA from the first cluster of a decoded kubeconfig. @throws Error */
-export function parseTokenWebhook(value: unknown): TokenWebhook {
-  const cluster = getPath(items(getPath(value, "clusters"))[0], "cluster");
-  const url = text(getPath(cluster, "server"));
-  if (!URL.canParse(url) || new URL(url).protocol !== "https:") {
-    throw new Error(`clusters[0].cluster.server: "${url}" is not https`);
-  }
-  const ca = text(getPath(cluster, "certificate-authority-data"));
-  const pem = ca === "" ? undefined : decodeBase64(ca);
-  if (ca !== "" && pem === undefined) throw new Error("clusters[0].cluster.certificate-authority-data is not base64");
-  return { url, ca: pem === undefined ? undefined : fromUtf8(pem) };
 }
 
 /** Sends TokenReviews, and caches either result for two minutes (--authentication-token-webhook-cache-ttl). */
@@ -53,7 +37,7 @@ async function requestTokenReview(
   audiences: readonly string[],
   { post, timers }: { readonly post: PostHttps; readonly timers: Timers },
 ): Promise<AuthResult | null> {
-  const { url, ca } = webhook;
+  const { ca, ...target } = webhook;
   const review = {
     kind: "TokenReview",
     apiVersion: "authentication.k8s.io/v1",
@@ -65,7 +49,7 @@ async function requestTokenReview(
   const answer = await fetchJson(
     "the token webhook",
     timers,
-    (signal) => post({ url, body, ...(ca === undefined ? {} : { ca }), signal }),
+    (signal) => post({ ...target, body, ...(ca === undefined ? {} : { ca }), signal }),
   );
   const status = getPath(answer, "status");
   if (getPath(status, "authenticated") !== true) return null;

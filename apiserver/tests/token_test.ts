@@ -242,3 +242,17 @@ Deno.test("an OIDC token is 401 if its UID is missing or its groups or extras ar
       groups: ["dev", "system:authenticated"],
     });
   }));
+
+Deno.test("a token webhook is called with the credentials of its kubeconfig", async () => {
+  const credentials = { identity: { cert: "CERT", key: "KEY" }, authorization: "Bearer secret" };
+  const sent: unknown[] = [];
+  await using server = await start({
+    config: { authentication: { webhook: { url: "https://hook.example.com/tokens", ca: undefined, ...credentials } } },
+    postHttps: ({ identity, authorization }) => {
+      sent.push({ identity, authorization });
+      return Promise.resolve(Response.json({}));
+    },
+  });
+  await whoami(server, "any");
+  assert.deepEqual(sent, [credentials]);
+});

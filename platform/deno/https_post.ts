@@ -2,10 +2,11 @@ import type { HttpsCall, HttpsPost } from "../mod.ts";
 import { callHttps } from "./https_call.ts";
 
 /** Sends a JSON POST request with {@linkcode callHttps}. */
-export async function postHttps({ body, traceparent, ...post }: HttpsPost): Promise<Response> {
+export async function postHttps({ body, authorization, traceparent, ...post }: HttpsPost): Promise<Response> {
   const headers: HttpsCall["headers"] = [
     ["accept", "application/json"],
     ["content-type", "application/json"],
+    ...(authorization === undefined ? [] : [["authorization", authorization] as const]),
     ...(traceparent === undefined ? [] : [["traceparent", traceparent] as const]),
   ];
   return await callHttps({ ...post, method: "POST", headers, body: new TextEncoder().encode(body) });

@@ -1,5 +1,6 @@
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import {
+  checkAuthenticationConfiguration,
   enabledPlugins,
   openAuditFile,
   parseAuditPolicy,
@@ -44,6 +45,10 @@ export async function startKubeApiServer(
     log: openAuditFile(auditPath === "-" ? "/dev/stdout" : auditPath, platform),
   };
   const config = { ...configOf(flags, tls.ca), admissionPlugins: pluginsOf(flags, warn), ...audit && { audit } };
+  if (flags.last("authentication-config")) {
+    const { value } = parseYaml(readFile(flags, "authentication-config"));
+    for (const warning of await checkAuthenticationConfiguration(value)) warn(warning);
+  }
   const server = await startTestServer({
     mode,
     host: flags.last("bind-address") ?? "127.0.0.1",

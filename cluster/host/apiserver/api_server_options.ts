@@ -1,10 +1,13 @@
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { parseYaml } from "../../../api/codec/mod.ts";
+import { equalJson } from "../../../api/json_value.ts";
 import { encodeBase64 } from "../../../base/base64.ts";
 import {
   AdmissionPluginError,
   type AuditPolicy,
+  checkAuthenticationConfiguration,
   configurationOfFlags,
+  embedTokenWebhookFiles,
   enabledPlugins,
   type EncryptionRule,
   parseAuditPolicy,
@@ -27,6 +30,7 @@ export interface OptionsWithFiles {
   readonly options: ApiServerOptions;
   /** The file contents, keyed by their name in `config/`. */
   readonly files: ReadonlyMap<string, string>;
+  readonly warnings?: readonly string[];
 }
 
 const yearMs = 8_760 * 3_600_000;
@@ -54,7 +58,7 @@ export async function readApiServerUpFlags(request: OptionValues): Promise<Optio
   if (request.auditPolicy !== undefined) {
     configFiles.set(files.audit, await readChecked(request.auditPolicy, parseAuditPolicy));
   }
-  await addAuthenticationFile(request, configFiles);
+  const warnings = await addAuthenticationFile(request, configFiles);
   const plugins = admissionPlugins(request);
   const { eventTtl: eventTtlMs } = request;
   if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
@@ -67,10 +71,13 @@ export async function readApiServerUpFlags(request: OptionValues): Promise<Optio
       ...Object.fromEntries(present),
     },
     files: configFiles,
+    warnings,
   };
 }
 
-async function addAuthenticationFile(request: OptionValues, kept: Map<string, string>): Promise<void> {
+/** Returns the warnings about the files. */
+async function addAuthenticationFile(request: OptionValues, kept: Map<string, string>): Promise<string[]> {
+  const warnings: string[] = [];
   const {
     authenticationConfig,
     oidcIssuerUrl: issuerUrl,
@@ -82,7 +89,11 @@ async function addAuthenticationFile(request: OptionValues, kept: Map<string, st
     throw usageError("--authentication-config cannot be used with the --oidc flags");
   }
   if (authenticationConfig !== undefined) {
-    kept.set(files.authentication, await readChecked(authenticationConfig, parseAuthenticationConfiguration));
+    const text = await readChecked(authenticationConfig, async (value) => {
+      parseAuthenticationConfiguration(value);
+      warnings.push(...await checkAuthenticationConfiguration(value));
+    });
+    kept.set(files.authentication, text);
   }
   if (issuerUrl !== undefined) {
     const configuration = configurationOfFlags(omitUndefined({
@@ -94,17 +105,23 @@ async function addAuthenticationFile(request: OptionValues, kept: Map<string, st
       groupsClaim: request.oidcGroupsClaim,
       groupsPrefix: request.oidcGroupsPrefix,
     }));
-    checked("--oidc-issuer-url", () => parseAuthenticationConfiguration(configuration));
+    await checked("--oidc-issuer-url", () => parseAuthenticationConfiguration(configuration));
     kept.set(files.authentication, JSON.stringify(configuration, null, 2) + "\n");
   }
   if (tokenAuthFile !== undefined) {
     const text = await readUserFile(tokenAuthFile);
-    checked(tokenAuthFile, () => parseTokenFile(text));
+    await checked(tokenAuthFile, () => parseTokenFile(text));
     kept.set(files.tokens, text);
   }
   if (tokenWebhookFile !== undefined) {
-    kept.set(files.tokenWebhook, await readChecked(tokenWebhookFile, parseTokenWebhook));
+    const text = await readChecked(tokenWebhookFile, parseTokenWebhook);
+    const { value } = parseYaml(text);
+    const readBeside = (path: string) => readUserFile(resolve(dirname(tokenWebhookFile), path));
+    warnings.push(...await embedTokenWebhookFiles(value, readBeside));
+    const isUnchanged = equalJson(value, parseYaml(text).value);
+    kept.set(files.tokenWebhook, isUnchanged ? text : JSON.stringify(value, null, 2) + "\n");
   }
+  return warnings;
 }
 
 function admissionPlugins(
@@ -122,10 +139,10 @@ function admissionPlugins(
 
 async function readChecked(path: string, check: (value: unknown) => unknown): Promise<string> {
   const text = asYaml(await readUserFile(path));
-  checked(path, () => {
+  await checked(path, () => {
     const { value } = parseYaml(text);
     if (value === null || value === undefined) throw new Error("it says nothing");
-    check(value);
+    return check(value);
   });
   return text;
 }
@@ -142,9 +159,9 @@ function asYaml(text: string): string {
   }
 }
 
-function checked(what: string, check: () => unknown): void {
+async function checked(what: string, check: () => unknown): Promise<void> {
   try {
-    check();
+    await check();
   } catch (cause) {
     throw usageError(`Cannot use ${what}: ${errorMessage(cause)}`, { cause });
   }
