@@ -27,6 +27,16 @@ export function withGoNulls<T>(object: T, type: string, features?: Features): T 
   return rewrite(object, planOf(type, features?.has("unsetCreationTimestampIsOmitted") === false), addNulls) as T;
 }
 
+/** Like {@linkcode withGoNulls}, but keeps an empty required list, which Go turns into null only in storage. */
+export function withGoNullsIfUnset<T>(object: T, type: string, features: Features): T {
+  const plan = planOf(type, !features.has("unsetCreationTimestampIsOmitted"));
+  return rewrite(
+    object,
+    plan,
+    (value, own) => addNulls(value, own.filter(({ name }) => value[name] === undefined)),
+  ) as T;
+}
+
 /** Removes the nulls of all versions from a built-in object or list. Other values are returned unchanged. */
 export function withoutGoNulls(object: unknown): unknown {
   const type = isRecord(object) ? types.get(object.apiVersion)?.get(object.kind) : undefined;

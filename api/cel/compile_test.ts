@@ -80,5 +80,6 @@ Deno.test("compile() estimates a CEL expression's cost from the maximum sizes of
 });
 
 Deno.test("every CEL function that the type checker accepts is implemented by the evaluator", () => {
-  assert.deepEqual(functionNames().filter((name) => !isFunction(name)), []);
+  // The evaluator implements these two itself, because their argument is lazy.
+  assert.deepEqual(functionNames().filter((name) => !isFunction(name)), ["_.or", "_.orValue"]);
 });

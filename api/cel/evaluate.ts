@@ -233,6 +233,7 @@ class Evaluation {
       return this.run(body, scopeOf({ [variable.name]: this.run(value, scope) }, scope));
     }
     if (name === "optMap" || name === "optFlatMap") return this.#optionalMap(name, receiver, args, scope);
+    if (name === "or" || name === "orValue") return this.#optionalOr(name, receiver, args, scope);
     const loop = parseComprehension(name, args);
     if (loop === undefined) return undefined;
     return runComprehension(
@@ -241,6 +242,15 @@ class Evaluation {
       this.#budget,
       (body, values) => this.run(body, scopeOf(values, scope)),
     );
+  }
+
+  /** As in cel-go, the alternative is evaluated only if it is needed, and a value that is no optional is the result. */
+  #optionalOr(name: string, receiver: Node, [alternative]: readonly Node[], scope: Scope): Value {
+    if (alternative === undefined) throw new CelError("no such overload");
+    const of = this.run(receiver, scope);
+    if (!(of instanceof Optional)) return of;
+    if (of.value === undefined) return this.run(alternative, scope);
+    return name === "or" ? of : of.value;
   }
 
   #optionalMap(name: string, receiver: Node, args: readonly Node[], scope: Scope): Value {
@@ -276,7 +286,9 @@ function fieldOf(of: Value, field: string): Value | undefined {
   if (of instanceof AuthorizerValue && of.question.kind === "authorizer" && field === "requestResource") {
     return new AuthorizerValue({ kind: "resource", ask: of.question.ask, of: of.question.own });
   }
-  if (!isMap(of)) throw new CelError(`no such key: ${field}`);
+  if (isList(of)) throw new CelError(`no such key: ${field}`);
+  // As in cel-go, null and scalars merely lack every field, so that `has()` and `.?` do not fail on them.
+  if (!isMap(of)) return undefined;
   return of.get(field) ?? (of.has(field) ? null : of.get(unescapeName(field)));
 }
 
@@ -290,8 +302,7 @@ function itemOf(of: Value, at: Value): Value | undefined {
     if (!Number.isInteger(index)) throw new CelError("no such overload");
     return of[index];
   }
-  if (!isMap(of)) throw new CelError("no such overload");
-  if (!isKey(at)) return undefined;
+  if (!isMap(of) || !isKey(at)) return undefined;
   return of.get(at);
 }
 

@@ -30,6 +30,13 @@ Deno.test("evaluate() returns the same results as cel-go", () => {
     ["self.list.filter(i, i > 1).size()", 2],
     ["self.parts.map(p, p.size > 2, p.name)", ["b"]],
     ["has(self.name) && !has(self.missing)", true],
+    ["has(self.none.a) || has(self.name.a) || self.none.?a.hasValue() || self.none[?'a'].hasValue()", false],
+    ["[self.name.orValue('d'), self.n.or(self.?n), self.?none.orValue(1), self.?n.orValue(self.missing)]", [
+      "web-1",
+      3,
+      null,
+      3,
+    ]],
     ["self.labels.all(k, k.size() <= 3)", true],
     ["self.labels.a__dash__b", "y"],
     ["'a-b' in self.labels", true],

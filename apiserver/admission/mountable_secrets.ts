@@ -1,6 +1,6 @@
 import type { Container, Pod, ServiceAccount } from "../../api/gen/types.ts";
 import { pods } from "../../api/resources.ts";
-import { forbidden } from "../../api/status.ts";
+import { errorWithoutReason, forbidden } from "../../api/status.ts";
 import { displayName } from "./plugin.ts";
 
 const annotation = "kubernetes.io/enforce-mountable-secrets";
@@ -8,7 +8,7 @@ const annotation = "kubernetes.io/enforce-mountable-secrets";
 /**
  * Limits a pod to the Secrets that its ServiceAccount lists, if the account asks for that. A pod that has ephemeral
  * containers is not new, so only those are checked. As upstream, projected volumes are not.
- * @throws ApiError 403
+ * @throws ApiError 403, or as upstream 500 for an ephemeral container
  */
 export function restrictSecrets(account: Readonly<ServiceAccount>, pod: Readonly<Pod>): void {
   const setting = account.metadata?.annotations?.[annotation];
@@ -17,7 +17,7 @@ export function restrictSecrets(account: Readonly<ServiceAccount>, pod: Readonly
   const refuse = (use: string, kind: string) => {
     const why =
       `${use} is not allowed because service account ${account.metadata?.name} does not reference that ${kind}`;
-    return forbidden(pods, displayName(pod), why);
+    return ephemeralContainers === undefined ? forbidden(pods, displayName(pod), why) : errorWithoutReason(why);
   };
   const uses = ephemeralContainers !== undefined ? usesOf("ephemeral container", ephemeralContainers) : [
     ...volumes.flatMap(({ secret }) => secret === undefined ? [] : [{ by: "volume with", name: secret.secretName }]),

@@ -276,3 +276,14 @@ Deno.test("a resize with other containers cannot remove the finalizers of a dele
   assert.equal((await server.patch(`${core}/pods/p/resize`, change)).code, 422);
   assert.deepEqual((await server.get(`${core}/pods/p`)).body.metadata.finalizers, ["example.com/keep"]);
 });
+
+Deno.test("an ephemeral container with a Secret that its account does not list is refused with 500, as upstream", async () => {
+  await using server = await start();
+  const annotations = { "kubernetes.io/enforce-mountable-secrets": "true" };
+  await server.post(`${core}/serviceaccounts`, { metadata: { name: "default", annotations } });
+  await server.post(`${core}/pods`, { metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "i" }] } });
+  const ephemeralContainers = [{ name: "d", image: "i", envFrom: [{ secretRef: { name: "s" } }] }];
+  const { code, body } = await server.patch(`${core}/pods/p/ephemeralcontainers`, { spec: { ephemeralContainers } });
+  assert.equal(code, 500);
+  assert.match(body.message, /^ephemeral container d with envFrom/);
+});

@@ -134,9 +134,6 @@ export const conversionFunctions: Functions = {
     if (value === undefined) throw new CelError("optional.none() dereference");
     return value;
   },
-  "_.orValue": (args) => instanceArgument(args, 0, Optional).value ?? args[1] ?? null,
-  "_.or": (args) =>
-    instanceArgument(args, 0, Optional).value === undefined ? instanceArgument(args, 1, Optional) : args[0] ?? null,
 };
 
 /** Go's zero time, the start of the year 1, in nanoseconds from 1970. */

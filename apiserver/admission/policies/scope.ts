@@ -6,6 +6,7 @@ import { evaluate, type Scope, scopeOf } from "../../../api/cel/evaluate.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { type Authorize, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
+import { withGoNulls, withGoNullsIfUnset } from "../../../api/nulls.ts";
 import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
 import { admissionRequest, requestNamespace } from "../webhooks/call.ts";
@@ -21,9 +22,11 @@ export interface CelInputs {
 export function celInputsOf(needs: AdmissionDeps, context: WriteContext, it: DynamicWrite): CelInputs {
   const requestFor = (info: AdmissionAttributes["info"]) =>
     fromJson(admissionRequest({ ...it, info, object: null, old: null }, context, ""));
+  // A subresource's object of another kind does not have the resource's fields.
+  const type = it.kind === undefined ? it.info.type : "";
   const ofExpressions = {
-    object: fromJson(it.object),
-    oldObject: fromJson(it.old),
+    object: fromJson(withGoNullsIfUnset(it.object, type, needs.features)),
+    oldObject: fromJson(withGoNulls(it.old, type, needs.features)),
     request: requestFor(it.info),
     namespaceObject: fromJson(it.namespaceObject),
     authorizer: celAuthorizerOf(needs, context, it),

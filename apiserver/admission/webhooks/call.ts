@@ -104,7 +104,7 @@ export async function callWebhook(
   return {
     allowed: allowed === true,
     status: asRecord(status),
-    patch: allowed === true && isMutating ? operationsOf(text(patch)) : [],
+    patch: allowed === true && isMutating ? operationsOf(needs, text(patch)) : [],
     warnings: asStrings(warnings).slice(0, limits.webhookWarnings),
     auditAnnotations: asRecord(auditAnnotations),
   };
@@ -144,10 +144,13 @@ function responseProblem(answer: unknown, uid: string | null, isMutating: boolea
   return hasPatch && patchType !== "JSONPatch" ? `unsupported patch type ${JSON.stringify(patchType)}` : null;
 }
 
-/** Decodes a JSON Patch in base64. @throws CallError */
-function operationsOf(encoded: string): readonly unknown[] {
+/** Decodes a JSON Patch in base64. @throws CallError, or before 1.34 ApiError 500, whatever the `failurePolicy` */
+function operationsOf({ features }: AdmissionDeps, encoded: string): readonly unknown[] {
   if (encoded === "") return [];
-  const undecodable = (why: string) => new CallError(`received undecodable patch in webhook response: ${why}`);
+  const undecodable = (why: string) =>
+    features.has("undecodablePatchIsCallError")
+      ? new CallError(`received undecodable patch in webhook response: ${why}`)
+      : internalServerError(why);
   try {
     const operations = parseJson(fromUtf8(decodeBase64(encoded) ?? new Uint8Array(0))).value ?? [];
     if (Array.isArray(operations)) return operations;
