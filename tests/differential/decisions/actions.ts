@@ -131,6 +131,11 @@ function podAction(draw: Draw): Action {
     patch(path, { spec: { activeDeadlineSeconds: 60 } }),
     strategic(path, { containers: [{ name: "main", image: "app:2" }] }),
     strategic(`${path}/resize`, { containers: [{ name: "main", resources }] }),
+    dryRun(
+      strategic(`${core}/pods/${draw.one("started", "started", "mirror")}/resize`, {
+        containers: [{ name: "main", resources }],
+      }),
+    ),
     strategic(`${path}/ephemeralcontainers`, { ephemeralContainers: [debug] }),
     patch(`${path}/status`, { status: { message: "a" }, ...draw.maybe(0.5, { spec: { hostIPC: true } }) }),
     dryRun(binding(name)),

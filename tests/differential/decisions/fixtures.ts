@@ -99,6 +99,25 @@ function boundPod(name: string, nodeName: string, spec: Json = {}, meta: Json = 
   return post(`${core}/pods`, { metadata: { name, ...meta }, spec: { nodeName, containers, ...spec } });
 }
 
+/** A resize depends on whether the first running container of the pod `started` reports its resources. */
+function startedPod(draw: Draw): Call[] {
+  const resources = { requests: { cpu: "100m" } };
+  const containers = ["main", "second"].map((name) => ({ name, image: "app:1", resources }));
+  const containerStatuses = containers.map(({ name, image }) => ({
+    name,
+    image,
+    imageID: "",
+    ready: false,
+    restartCount: 0,
+    state: draw.chance(0.7) ? { running: { startedAt: "2026-01-01T00:00:00Z" } } : { waiting: { reason: "Pulling" } },
+    ...draw.maybe(0.5, { resources }, { resources: {} }),
+  }));
+  return [
+    boundPod("started", "node-b", { containers, ...draw.maybe(0.2, { os: { name: "windows" } }) }),
+    patch(`${core}/pods/started/status`, { status: { containerStatuses } }),
+  ];
+}
+
 /** The pod `mine` of node-a uses some of these ways to refer to other objects. */
 function volumesOfMine(draw: Draw): Json[] {
   return draw.some(1, 4, [
@@ -164,6 +183,7 @@ export function storyFixtures(draw: Draw, hasDevices: boolean): Call[] {
     named(`${rbac}/namespaces/$NS/roles`, "old", { rules: [rule("get", "secrets")] }),
     named(`${rbac}/namespaces/$NS/rolebindings`, "old", { roleRef: { kind: "Role", name: "old" } }),
     ...["old", "older", "oldest"].map((name) => post(`${core}/pods`, objects.pod(draw, name))),
+    ...startedPod(draw),
     boundPod("theirs", "node-b", { volumes: [{ name: "v", secret: { secretName: "other" } }] }),
     boundPod("doomed", "node-a", { terminationGracePeriodSeconds: 3_600 }, { finalizers }),
     { method: "DELETE", path: `${core}/pods/doomed` },

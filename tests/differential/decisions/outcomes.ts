@@ -2,6 +2,7 @@
 import { asRecord, getPath, text } from "../../../api/json_value.ts";
 import { compareResponses, compareValues, type Difference, separator } from "../compare.ts";
 import type { Outcome } from "./player.ts";
+import type { Review } from "./webhook.ts";
 
 /** Removes what each side or run picks for itself, and `managedFields`, which other suites compare. */
 function normalized(outcome: Outcome): Outcome {
@@ -20,21 +21,39 @@ function refusingQuota({ response }: Outcome): string | undefined {
   return /(?:exceeded|failed|status unknown for) quota: ([\w-]+)/.exec(text(getPath(response.body, "message")))?.[1];
 }
 
+/** Returns whether both sides refuse a request for a quota, but not for the same one. */
+export function nameDifferentQuotas(theirs: Outcome, ours: Outcome): boolean {
+  const quotas = new Set([theirs, ours].map(refusingQuota));
+  return quotas.size === 2 && !quotas.has(undefined);
+}
+
+function isMutating({ hook }: Review): boolean {
+  return hook.startsWith("m");
+}
+
+/** Returns the reviews of mutating webhooks in their order, and then by name those of validating ones, which run concurrently. */
+function ordered({ reviews }: Outcome): Review[] {
+  const validating = reviews.filter((review) => !isMutating(review));
+  return [...reviews.filter(isMutating), ...validating.sort((a, b) => a.hook.localeCompare(b.hook))];
+}
+
 /**
- * Returns the reviews of mutating webhooks in their order, and then those of validating ones, which run concurrently.
- * Kubernetes admits an update or a deletion again if its cache was stale, and a deletion once for each of its writes, so
- * only the first pass counts.
+ * Returns Kubernetes's outcome with its first pass through the webhooks alone. It admits an update or a deletion again
+ * if its cache was stale, and a deletion once for each of its writes. Sauropod's reviews only give the length of a pass.
  */
-function firstPass({ reviews }: Outcome, mutatingCalls: number) {
-  const mutating = reviews.filter(({ hook }) => hook.startsWith("m"));
-  const validating = Map.groupBy(reviews.filter(({ hook }) => hook.startsWith("v")), ({ hook }) => hook);
-  const names = mutating.map(({ hook }) => hook);
-  const isRepeated = getPath(reviews[0]?.request, "operation") !== "CREATE" && names.length % mutatingCalls === 0 &&
-    names.every((name, i) => name === names[i % mutatingCalls]);
-  return [
-    ...isRepeated ? mutating.slice(0, mutatingCalls) : mutating,
-    ...[...validating.keys()].sort().flatMap((hook) => validating.get(hook)?.slice(0, 1) ?? []),
-  ];
+export function firstPass(theirs: Outcome, ours: Outcome): Outcome {
+  const { reviews } = theirs;
+  if (!reviews.every(({ request }) => request["operation"] === "UPDATE" || request["operation"] === "DELETE")) {
+    return theirs;
+  }
+  const length = ours.reviews.filter(isMutating).length;
+  const mutating = reviews.filter(isMutating);
+  const isRepeated = mutating.length % length === 0 &&
+    mutating.every(({ hook }, i) => hook === mutating[i % length]?.hook);
+  const validating = reviews.filter((review) =>
+    !isMutating(review) && review === reviews.find(({ hook }) => hook === review.hook)
+  );
+  return { ...theirs, reviews: [...isRepeated ? mutating.slice(0, length) : mutating, ...validating] };
 }
 
 /** Other suites compare whether an empty value is `null`, `[]` or left out, and msgpack has no Go nulls at all. */
@@ -43,8 +62,8 @@ function isAboutContent({ category }: Difference): boolean {
 }
 
 function compareReviews(theirs: Outcome, ours: Outcome): Difference[] {
-  const our = firstPass(ours, Infinity);
-  const their = firstPass(theirs, our.filter(({ hook }) => hook.startsWith("m")).length);
+  const our = ordered(ours);
+  const their = ordered(theirs);
   const theirHooks = their.map(({ hook }) => hook).join();
   const ourHooks = our.map(({ hook }) => hook).join();
   if (theirHooks !== ourHooks) return [{ category: "reviews", detail: `called: ${theirHooks}${separator}${ourHooks}` }];
@@ -56,10 +75,7 @@ function compareReviews(theirs: Outcome, ours: Outcome): Difference[] {
 export function compareOutcomes(theirOutcome: Outcome, ourOutcome: Outcome): Difference[] {
   const theirs = normalized(theirOutcome);
   const ours = normalized(ourOutcome);
-  const quotas = new Set([theirs, ours].map(refusingQuota));
-  // If several quotas refuse a request, Kubernetes names a random one.
-  const body = quotas.size === 2 && !quotas.has(undefined) ? theirs.response.body : ours.response.body;
-  const differences = compareResponses(theirs.response, { ...ours.response, body });
+  const differences = compareResponses(theirs.response, ours.response);
   if (theirs.response.code !== ours.response.code) return differences;
   return [...differences, ...compareValues(theirs.state, ours.state, "state"), ...compareReviews(theirs, ours)].filter(
     isAboutContent,

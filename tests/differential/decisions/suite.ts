@@ -6,7 +6,7 @@ import { startKubernetes, startSauropod } from "../servers.ts";
 import type { Result, SuiteOptions } from "../suite.ts";
 import { sharedFixtures } from "./fixtures.ts";
 import { certificateRequests } from "./node_actions.ts";
-import { compareOutcomes } from "./outcomes.ts";
+import { compareOutcomes, firstPass, nameDifferentQuotas } from "./outcomes.ts";
 import { changesState, Player } from "./player.ts";
 import { type Call, connectSide, type Side } from "./sides.ts";
 import { drawStory, type Story } from "./story.ts";
@@ -14,6 +14,9 @@ import { type RecordingWebhook, startRecordingWebhook } from "./webhook.ts";
 
 /** Kubernetes loads policies once a second, so several stories wait for that together. */
 const concurrentStories = 3;
+
+/** If several quotas refuse a request, Kubernetes names a random one, so it is asked again until it names Sauropod's. */
+const maxQuotaRetries = 150;
 
 function describe({ method, path, body }: Call): string {
   return `${method} ${path.replace(/^.*\/namespaces\/\$NS\//, "")} ${JSON.stringify(body) ?? ""}`.slice(0, 1_200)
@@ -43,14 +46,16 @@ async function playStory(seed: number, story: Story, sides: Three<Side>, webhook
   });
   for (const [index, step] of results.length === 0 ? story.steps.entries() : []) {
     const { call, identity, carrier } = step;
-    const [their, our, other] = await Promise.all([
+    const [first, our, other] = await Promise.all([
       kubernetes.play(step),
       sauropod.play(step),
       isCarried(call) ? carried.play(step, carrier) : undefined,
     ]);
+    let their = first;
+    for (let i = 0; i < maxQuotaRetries && nameDifferentQuotas(their, our); i++) their = await kubernetes.play(step);
     const byCarrier = (other === undefined ? [] : compareOutcomes(our, other))
       .map(({ category, detail }) => ({ category, detail: `plain beside ${carrier}: ${detail}` }));
-    const differences = [...compareOutcomes(their, our), ...byCarrier];
+    const differences = [...compareOutcomes(firstPass(their, our), our), ...byCarrier];
     const name = `${seed}.${index} ${describe(call)}`;
     results.push({ group: identity, name, refused: their.response.code >= 400, differences });
     // Once the sides have stored different things, later differences would only repeat this one.
