@@ -85,6 +85,15 @@ export function parseQuantity(text: string): Quantity {
   return quantity;
 }
 
+/** Returns the power of ten in whose units upstream holds a valid quantity. Outside its int64 form, that is -9. */
+export function quantityScale(text: string): number {
+  const [, , whole = "", fraction = "", suffix = ""] = shape.exec(text) ?? [];
+  const { format, exponent } = readSuffix(suffix);
+  const digits = (whole.replace(/^0+/, "") || "0").length + fraction.length;
+  if (format === "BinarySI") return fraction === "" && digits + exponent * 3 / 10 < 15 ? 0 : -9;
+  return digits <= 18 ? Math.max(exponent - fraction.length, -9) : -9;
+}
+
 function readQuantity(text: string): Quantity {
   const match = text === "" || text.length > lengthMax ? null : shape.exec(text);
   if (match === null) throw new QuantityError(formatError);

@@ -20,6 +20,7 @@ import {
   KeyedList,
   MessageValue,
   Optional,
+  SchemaObject,
   Timestamp,
   typeName,
   TypeValue,
@@ -289,7 +290,7 @@ function fieldOf(of: Value, field: string): Value | undefined {
   if (isList(of)) throw new CelError(`no such key: ${field}`);
   // As in cel-go, null and scalars merely lack every field, so that `has()` and `.?` do not fail on them.
   if (!isMap(of)) return undefined;
-  return of.get(field) ?? (of.has(field) ? null : of.get(unescapeName(field)));
+  return of.get(of instanceof SchemaObject && !of.has(field) ? unescapeName(field) : field);
 }
 
 function itemOf(of: Value, at: Value): Value | undefined {

@@ -38,7 +38,7 @@ Deno.test("evaluate() returns the same results as cel-go", () => {
       3,
     ]],
     ["self.labels.all(k, k.size() <= 3)", true],
-    ["self.labels.a__dash__b", "y"],
+    ["has(self.labels.a__dash__b)", false],
     ["'a-b' in self.labels", true],
     ["self.?missing.orValue('d') + self.?name.orValue('')", "dweb-1"],
     ["self.missing == 1 || true", true],
@@ -113,6 +113,11 @@ Deno.test("evaluate() agrees with kube-apiserver 1.34 on bytes, times, conversio
     "b'a' < b'b' && false < true",
     "[0u, duration('0s'), timestamp('0001-01-01T00:00:00Z')].all(x, !optional.ofNonZeroValue(x).hasValue())",
     "!quantity('99999999999999G').isInteger()",
+    "['1.5Gi', '1000m', '2.0', '1Pi'].all(q, !quantity(q).isInteger()) && quantity('1.5k').isInteger()",
+    "!quantity('500m').add(quantity('500m')).isInteger() && quantity('700m').asApproximateFloat() > 0.7",
+    "url('HTTPS://A.b:443/').getHost() == 'A.b:443' && url('HTTPS://u@[::1]:443').getHostname() == '::1'",
+    "url('https://a/b/../c%2f#d').getEscapedPath() == '/b/../c%2f' && url('/b c%2f').getEscapedPath() == '/b%20c/'",
+    "url('/?a=1;b=2&c=+&d=%zz').getQuery() == {'c': [' ']} && isURL('a:b') && !isURL('http://a/%zz')",
   ];
   for (const rule of rules) assert.equal(run(rule), true, rule);
   assert.throws(() => run("'abc'.lastIndexOf('a', -1)"), /index out of range: -1/);
@@ -137,6 +142,11 @@ Deno.test("evaluate() fails with cel-go's error messages", () => {
     ["timestamp(0).getHours('No/Where')", /^unknown time zone No\/Where$/],
     ["uint(-1)", /^unsigned integer overflow$/],
     ["int(1e19)", /^integer overflow$/],
+    ["double('0x10')", /^type conversion error/],
+    ["double('1 ')", /^type conversion error/],
+    ["timestamp('2030-02-30T00:00:00Z')", /^type conversion error/],
+    ["timestamp('2030-02-03T24:00:00Z')", /^type conversion error/],
+    ["string(b'\\xff')", /^invalid UTF-8/],
     ["1 / 0", /^division by zero$/],
     ["9223372036854775807 + 1", /^integer overflow$/],
     ["1 + 'a'", /^no such overload$/],

@@ -39,9 +39,15 @@ export class TypeValue {
 }
 
 /** A quantity. Like Kubernetes's other CEL types, it is opaque and accessed only through library functions. */
+/** An object of a CRD's schema. Only its fields can be selected by escaped names, such as `a__dash__b`. */
+export class SchemaObject extends Map<string, Value> {}
+
 export class QuantityValue {
   readonly quantity: Quantity;
-  constructor(quantity: Quantity) {
+  /** The result of `quantityScale` for the quantity's text. The default is that of its canonical text. */
+  readonly scale: number | undefined;
+  constructor(quantity: Quantity, scale?: number) {
+    this.scale = scale;
     this.quantity = quantity;
   }
 }
@@ -63,10 +69,8 @@ export class FormatValue {
 
 export class UrlValue {
   readonly text: string;
-  readonly url: URL;
-  constructor(text: string, url: URL) {
+  constructor(text: string) {
     this.text = text;
-    this.url = url;
   }
 }
 

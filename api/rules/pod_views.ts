@@ -130,7 +130,7 @@ function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
       if (!features.has("memoryLimitsMayShrink")) errors.push(...validateMemoryLimit(container, before, path));
       if (list === "initContainers" && container.restartPolicy !== "Always") {
         if (!equalJson(container.resources, before?.resources)) {
-          errors.push(forbidden(path, "only sidecar containers may be resized"));
+          errors.push(forbidden("spec", "resources for non-sidecar init containers are immutable"));
         }
       }
     }

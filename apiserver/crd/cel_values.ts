@@ -1,4 +1,13 @@
-import { Duration, fromJson, isList, isMap, KeyedList, Timestamp, type Value } from "../../api/cel/values.ts";
+import {
+  Duration,
+  fromJson,
+  isList,
+  isMap,
+  KeyedList,
+  SchemaObject,
+  Timestamp,
+  type Value,
+} from "../../api/cel/values.ts";
 import { parseTimestamp } from "../../api/cel/functions/conversions.ts";
 import { stringifyWithBigints } from "../../api/go_text.ts";
 import { isRecord } from "../../api/json_value.ts";
@@ -21,7 +30,7 @@ export function celValue(value: unknown, schema: Schema | true | null, typed: bo
     return KeyedList.by((item) => identity(schema.listKeys.map((key) => isMap(item) && (item.get(key) ?? null))), list);
   }
   if (!isRecord(value)) return fromJson(value);
-  const fields = new Map<string, Value>();
+  const fields = new SchemaObject();
   for (const key of Object.keys(value)) {
     const property = schema.properties.get(key);
     if (value[key] === undefined || (typed && value[key] === null && property !== undefined)) continue;

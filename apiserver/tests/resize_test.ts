@@ -4,18 +4,18 @@ import { start } from "../testing.ts";
 
 const core = "/api/v1/namespaces/default";
 
-Deno.test("a resize is refused for a static pod, a Windows pod, and a running container that reports no resources", async () => {
+Deno.test("a resize is refused for a static pod, a Windows pod, an init container, and a running container that reports no resources", async () => {
   await using server = await start();
   await server.post(`${core}/serviceaccounts`, { metadata: { name: "default" } });
   const containers = (cpu: string) => [{ name: "c", image: "i", resources: { requests: { cpu } } }];
-  async function resize(status: Json, metadata: Json = {}, spec: Json = {}): Promise<string> {
+  async function resize(status: Json, metadata: Json = {}, spec: Json = {}, change: Json = {}): Promise<string> {
     const { body } = await server.post(`${core}/pods`, {
       metadata: { generateName: "p-", ...metadata },
       spec: { nodeName: "n", containers: containers("1"), ...spec },
     });
     const path = `${core}/pods/${body.metadata.name}`;
     await server.patch(`${path}/status`, { status: { containerStatuses: [{ name: "c", ...status }] } });
-    const response = await server.patch(`${path}/resize`, { spec: { containers: containers("2") } });
+    const response = await server.patch(`${path}/resize`, { spec: { containers: containers("2"), ...change } });
     return response.code === 200 ? "resized" : response.body.message;
   }
   assert.match(await resize({ state: { running: {} } }), /spec: Forbidden: Pod running on node without support/);
@@ -23,4 +23,6 @@ Deno.test("a resize is refused for a static pod, a Windows pod, and a running co
   assert.equal(await resize({ state: { waiting: {} } }), "resized");
   assert.match(await resize({}, { annotations: { "kubernetes.io/config.mirror": "a" } }), /static pods cannot/);
   assert.match(await resize({}, {}, { os: { name: "windows" } }), /windows pods cannot/);
+  const init = (cpu: string) => ({ initContainers: [{ ...containers(cpu)[0], name: "init" }] });
+  assert.match(await resize({}, {}, init("1"), init("2")), /spec: Forbidden: resources for non-sidecar init/);
 });

@@ -33,6 +33,8 @@ export function parseTimestamp(text: string): Timestamp | undefined {
   const match = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.(\d{1,9}))?(?:Z|[+-]\d{2}:\d{2})$/.exec(text);
   const milliseconds = match === null ? NaN : Date.parse(text.replace(/\.\d+/, ""));
   if (Number.isNaN(milliseconds)) return undefined;
+  // JavaScript rolls 30 February and 24:00 over into the next day, and Go refuses them.
+  if (new Date(`${text.slice(0, 19)}Z`).getUTCDate() !== Number(text.slice(8, 10))) return undefined;
   return new Timestamp(BigInt(milliseconds) * 1_000_000n + BigInt((match?.[1] ?? "").padEnd(9, "0")));
 }
 
@@ -57,8 +59,16 @@ function double(value: Value | undefined): number {
   if (typeof value === "number") return value;
   if (typeof value === "bigint") return Number(value);
   if (value instanceof Uint) return Number(value.value);
-  if (typeof value === "string" && value.trim() !== "" && !Number.isNaN(Number(value))) return Number(value);
+  if (typeof value === "string" && !/^$|\s|^0[box]/i.test(value) && !Number.isNaN(Number(value))) return Number(value);
   return typeof value === "string" ? parsed<number>(undefined, "double") : throwNoSuchOverload();
+}
+
+function decodeText(bytes: Uint8Array): string {
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    throw new CelError("invalid UTF-8 in bytes, cannot convert to string");
+  }
 }
 
 /** Converts a value to text, as `string()` and `%s` do. */
@@ -68,7 +78,7 @@ export function textOf(value: Value | undefined): string {
   if (value === null) return "null";
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean") return String(value);
   if (value instanceof Uint) return String(value.value);
-  if (value instanceof Uint8Array) return new TextDecoder("utf-8", { fatal: true }).decode(value);
+  if (value instanceof Uint8Array) return decodeText(value);
   if (value instanceof Duration) return `${Number(value.nanos) / 1e9}s`;
   if (value instanceof Timestamp) return timestampText(value);
   if (value instanceof TypeValue) return value.name;

@@ -2,19 +2,38 @@ import { clearHostBits, containsIp, ipText, isInAnyCidr, parseCidr, parseIp } fr
 import {
   addQuantities,
   compareQuantities,
+  formatQuantity,
   type Quantity,
+  quantityScale,
   subtractQuantities,
   tryParseQuantity,
 } from "../../quantity.ts";
-import { CelError, CidrValue, IpValue, QuantityValue, SemverValue, UrlValue, type Value } from "../values.ts";
+import { CelError, CidrValue, IpValue, QuantityValue, SemverValue, type Value } from "../values.ts";
 import { instanceArgument, stringArgument, throwNoSuchOverload } from "./arguments.ts";
 import { compareSemvers } from "./semver.ts";
 import type { Functions } from "./types.ts";
+import { urlFunctions } from "./urls.ts";
 
 const nano = 1_000_000_000n;
 
-function isInt64(nanos: bigint): boolean {
-  return nanos % nano === 0n && BigInt.asIntN(64, nanos / nano) === nanos / nano;
+function scaleOf(value: Value | undefined): number {
+  return value instanceof QuantityValue ? value.scale ?? quantityScale(formatQuantity(value.quantity)) : 0;
+}
+
+/** As upstream, the answer depends on the spelling: `1` is an integer, and `1000m` is not. */
+function isInt64(args: readonly Value[]): boolean {
+  const whole = quantity(args).nanos / nano;
+  return scaleOf(args[0]) >= 0 && BigInt.asIntN(64, whole) === whole;
+}
+
+/** Multiplies as upstream does, so that `700m` has the same rounding error. */
+function approximateFloat(args: readonly Value[]): number {
+  const scale = scaleOf(args[0]);
+  return Number(quantity(args).nanos / 10n ** BigInt(scale + 9)) * Number(`1e${scale}`);
+}
+
+function combined(args: readonly Value[], combine: (a: Quantity, b: Quantity) => Quantity): QuantityValue {
+  return new QuantityValue(combine(quantity(args), quantity(args, 1)), Math.min(...args.map(scaleOf)));
 }
 
 function quantity(args: readonly Value[], index = 0): Quantity {
@@ -33,15 +52,6 @@ function order(args: readonly Value[]): number {
   return args[0] instanceof SemverValue
     ? compareSemvers(args[0], instanceArgument(args, 1, SemverValue))
     : compareQuantities(quantity(args), quantity(args, 1));
-}
-
-function parseUrl(text: string): UrlValue | undefined {
-  if (text.startsWith("/") && !text.startsWith("//")) {
-    return URL.canParse(text, "http://_") ? new UrlValue(text, new URL(text, "http://_")) : undefined;
-  }
-  return /^[a-zA-Z][a-zA-Z0-9+.-]*:\/\//.test(text) && URL.canParse(text)
-    ? new UrlValue(text, new URL(text))
-    : undefined;
 }
 
 function must<T>(value: T | undefined, why: string): T {
@@ -63,54 +73,35 @@ function cidr(value: Value | undefined): CidrValue {
     : throwNoSuchOverload();
 }
 
-const url = (args: readonly Value[]) => instanceArgument(args, 0, UrlValue);
-const isRelative = (it: UrlValue) => it.text.startsWith("/");
-
 /** Kubernetes's CEL functions for quantities, URLs, IPs and CIDRs. @see apiserver pkg/cel/library */
 export const kubernetesFunctions: Functions = {
   "jsonpatch.escapeKey": (args) => stringArgument(args, 0).replaceAll("~", "~0").replaceAll("/", "~1"),
   "quantity": (args) => {
     const text = stringArgument(args, 0);
-    return new QuantityValue(must(
-      tryParseQuantity(text),
-      "quantities must match the regular expression " +
-        "'^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
-    ));
+    return new QuantityValue(
+      must(
+        tryParseQuantity(text),
+        "quantities must match the regular expression " +
+          "'^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
+      ),
+      quantityScale(text),
+    );
   },
   "isQuantity": (args) => tryParseQuantity(stringArgument(args, 0)) !== undefined,
   sign,
   "_.sign": sign,
-  "_.isInteger": (args) => isInt64(quantity(args).nanos),
+  "_.isInteger": isInt64,
   "_.asInteger": (args) => {
-    const { nanos } = quantity(args);
-    if (!isInt64(nanos)) throw new CelError("cannot convert value to integer");
-    return nanos / nano;
+    if (!isInt64(args)) throw new CelError("cannot convert value to integer");
+    return quantity(args).nanos / nano;
   },
-  "_.asApproximateFloat": (args) => Number(quantity(args).nanos) / 1e9,
-  "_.add": (args) => new QuantityValue(addQuantities(quantity(args), quantity(args, 1))),
-  "_.sub": (args) => new QuantityValue(subtractQuantities(quantity(args), quantity(args, 1))),
+  "_.asApproximateFloat": approximateFloat,
+  "_.add": (args) => combined(args, addQuantities),
+  "_.sub": (args) => combined(args, subtractQuantities),
   "_.isLessThan": (args) => order(args) < 0,
   "_.isGreaterThan": (args) => order(args) > 0,
   "_.compareTo": (args) => BigInt(order(args)),
-  "url": (args) => {
-    const text = stringArgument(args, 0);
-    return must(
-      parseUrl(text),
-      `URL parse error during conversion from string: parse ${JSON.stringify(text)}: invalid URI for request`,
-    );
-  },
-  "isURL": (args) => parseUrl(stringArgument(args, 0)) !== undefined,
-  "_.getScheme": (args) => isRelative(url(args)) ? "" : url(args).url.protocol.replace(":", ""),
-  "_.getHost": (args) => isRelative(url(args)) ? "" : url(args).url.host,
-  "_.getHostname": (args) => isRelative(url(args)) ? "" : url(args).url.hostname.replace(/^\[|\]$/g, ""),
-  "_.getPort": (args) => isRelative(url(args)) ? "" : url(args).url.port,
-  "_.getEscapedPath": (args) =>
-    url(args).url.pathname === "/" && !/[^/]\/$|^\/$/.test(url(args).text) ? "" : url(args).url.pathname,
-  "_.getQuery": (args) => {
-    const query = new Map<string, string[]>();
-    for (const [key, value] of url(args).url.searchParams) query.set(key, [...query.get(key) ?? [], value]);
-    return query;
-  },
+  ...urlFunctions,
   "ip": ([value]) => value instanceof CidrValue ? value.address : ip(value),
   "isIP": (args) => parseIp(stringArgument(args, 0)) !== undefined,
   "ip.isCanonical": (args) => ipText(ip(stringArgument(args, 0))) === stringArgument(args, 0),
