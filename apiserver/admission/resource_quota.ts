@@ -88,7 +88,13 @@ async function chargeAll(needs: Deps, context: WriteContext, quotas: ResourceQuo
   if (quotas.length > 1 || context.dryRun) {
     // All quotas are asked before any is charged, so that a refused object uses none of them.
     const trials = quotas.map((quota) => charge(needs, { ...context, dryRun: true }, quota, write));
-    for (const trial of await Promise.allSettled(trials)) if (trial.status === "rejected") throw trial.reason;
+    const refusal = (await Promise.allSettled(trials)).find((trial) => trial.status === "rejected");
+    if (refusal !== undefined) {
+      // As upstream, a missing request or an unknown usage, which even an empty charge finds, goes before any excess.
+      const options = { hasExtendedClaims: write.lookups !== undefined };
+      for (const quota of quotas) charged(quota, write.info, write.object, new Map(), options);
+      throw refusal.reason;
+    }
   }
   for (const quota of context.dryRun ? [] : quotas) await charge(needs, context, quota, write);
 }

@@ -123,3 +123,12 @@ Deno.test("a pod that one ResourceQuota refuses is charged to no other", async (
   assert.equal((await pod(server, "large", { requests: { cpu: "5" } })).code, 403);
   assert.deepEqual(await used(server), { pods: "0" });
 });
+
+Deno.test("a quota whose usage is unknown is named before one that is exceeded", async () => {
+  const hard = { pods: "0" };
+  await using server = await withQuota(hard);
+  await count(server, hard, hard);
+  await server.post(`${core}/resourcequotas`, { metadata: { name: "z" }, spec: { hard } });
+  await server.patch(`${core}/resourcequotas/z/status`, { status: { hard } });
+  assert.match((await pod(server, "p")).body.message, /status unknown for quota: z/);
+});
