@@ -22,26 +22,37 @@ Deno.test("a policy sees null in an unset field that Go writes as null", async (
   assert.equal(await create("set", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }] }), 422);
 });
 
+async function codeIn(kubernetesVersion: KubernetesVersion, failurePolicy: string, fields: Json): Promise<number> {
+  await using server = await start({
+    config: { features: featuresOf({ kubernetesVersion }) },
+    postHttps({ body }) {
+      const { request: { uid }, ...head } = JSON.parse(body);
+      const response = { uid, allowed: true, ...fields };
+      return Promise.resolve(Response.json({ ...head, response }));
+    },
+  });
+  const webhooks = [{
+    name: "a.example.com",
+    admissionReviewVersions: ["v1"],
+    sideEffects: "None",
+    failurePolicy,
+    clientConfig: { url: "https://hook.example.com/" },
+    rules,
+  }];
+  await server.post(`${admission}/mutatingwebhookconfigurations`, { metadata, webhooks });
+  return (await server.post(roles, { metadata })).code;
+}
+
 Deno.test("the failurePolicy Ignore covers a webhook's undecodable patch only from 1.34 on", async () => {
-  async function codeIn(kubernetesVersion: KubernetesVersion): Promise<number> {
-    await using server = await start({
-      config: { features: featuresOf({ kubernetesVersion }) },
-      postHttps({ body }) {
-        const { request: { uid }, ...head } = JSON.parse(body);
-        const response = { uid, allowed: true, patchType: "JSONPatch", patch: btoa("{") };
-        return Promise.resolve(Response.json({ ...head, response }));
-      },
-    });
-    const webhooks = [{
-      name: "a.example.com",
-      admissionReviewVersions: ["v1"],
-      sideEffects: "None",
-      failurePolicy: "Ignore",
-      clientConfig: { url: "https://hook.example.com/" },
-      rules,
-    }];
-    await server.post(`${admission}/mutatingwebhookconfigurations`, { metadata, webhooks });
-    return (await server.post(roles, { metadata })).code;
+  const garbled = { patchType: "JSONPatch", patch: btoa("{") };
+  assert.deepEqual([await codeIn("1.33", "Ignore", garbled), await codeIn("1.34", "Ignore", garbled)], [500, 201]);
+});
+
+Deno.test("a webhook's response with a field of the wrong type is a failed call", async () => {
+  for (
+    const fields of [{ status: "ok" }, { status: { code: "200" } }, { warnings: "w" }, { auditAnnotations: { a: 1 } }]
+  ) {
+    assert.equal(await codeIn("1.34", "Fail", fields), 500);
   }
-  assert.deepEqual([await codeIn("1.33"), await codeIn("1.34")], [500, 201]);
+  assert.equal(await codeIn("1.34", "Fail", { status: null, warnings: null }), 201);
 });

@@ -127,6 +127,7 @@ async function post(needs: AdmissionDeps, hook: MutatingWebhook, body: string): 
 function responseProblem(answer: unknown, uid: string | null, isMutating: boolean): string | null {
   const { response, apiVersion, kind } = asRecord(answer);
   if (!isRecord(response)) return "webhook response was absent";
+  if (!isWellTyped(response)) return "its status, warnings or auditAnnotations have the wrong type";
   if (uid === null) return null;
   if (response["uid"] !== uid) return `expected response.uid="${uid}", got ${JSON.stringify(text(response["uid"]))}`;
   if (kind !== "AdmissionReview" || apiVersion !== "admission.k8s.io/v1") {
@@ -142,6 +143,15 @@ function responseProblem(answer: unknown, uid: string | null, isMutating: boolea
   if (hasPatch && patchType === null) return "webhook returned response.patch but not response.patchType";
   if (!hasPatch && patchType !== null) return "webhook returned response.patchType but not response.patch";
   return hasPatch && patchType !== "JSONPatch" ? `unsupported patch type ${JSON.stringify(patchType)}` : null;
+}
+
+/** Returns whether Go could decode these optional fields, each of which may also be null. */
+function isWellTyped({ status, warnings, auditAnnotations }: Json): boolean {
+  const list = warnings ?? [];
+  if (!isRecord(status ?? {}) || !Array.isArray(list) || !isRecord(auditAnnotations ?? {})) return false;
+  const { code, message, reason } = asRecord(status);
+  const texts: unknown[] = [message, reason, ...list, ...Object.values(asRecord(auditAnnotations))];
+  return Number.isInteger(code ?? 0) && texts.every((each) => typeof (each ?? "") === "string");
 }
 
 /** Decodes a JSON Patch in base64. @throws CallError, or before 1.34 ApiError 500, whatever the `failurePolicy` */
