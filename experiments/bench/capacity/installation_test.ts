@@ -452,3 +452,15 @@ Deno.test("the further pods of an upgrade get the sidecar that a webhook has inj
   assert.match(await add(cluster, [optedOut(database(3))]), /^fits/);
   assert.match(await add([...cluster, optedOut(database(1))], [optedOut(database(3))]), /^does not fit/);
 });
+
+Deno.test("a waiting claim cannot be bound while it violates a LimitRange", async () => {
+  const atLeast = (storage: string) =>
+    add([
+      ...nodes,
+      classOf("disks.example.com"),
+      claimOf("1Gi"),
+      range({ type: "PersistentVolumeClaim", min: { storage } }),
+    ], [workload("Deployment", "web", 1, requesting(1, mounting))]);
+  assert.match(await atLeast("1Gi"), /^fits/);
+  assert.match(await atLeast("2Gi"), /^does not fit.*minimum storage/);
+});

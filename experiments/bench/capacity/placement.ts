@@ -27,7 +27,10 @@ const placementFields = [
 
 /** Returns whether a scheduler treats the pods of two templates alike. A new image or variable does not matter to it. */
 export function placesAlike(a: KubeObject, b: KubeObject): boolean {
-  const essence = (workload: KubeObject) => [podPartOf(workload)?.pod.metadata?.labels ?? {}, placementOf(workload)];
+  // The API adds labels to the template of a Job, and refuses any change of them.
+  const essence = (
+    workload: KubeObject,
+  ) => [a.kind === "Job" ? {} : podPartOf(workload)?.pod.metadata?.labels ?? {}, placementOf(workload)];
   return equalJson(essence(a), essence(b));
 }
 

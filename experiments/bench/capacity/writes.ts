@@ -78,9 +78,8 @@ export class Writes {
     const controllers = absent.filter(({ kind }) => kind !== "PersistentVolumeClaim");
     const ownerRefusal = this.#refusals.get(ownerText(owner));
     return pods.map((given) => {
-      const claims = claimKeysOf(given).flatMap((key) =>
-        byName.get(objectText("persistentvolumeclaim", splitKey(key))) ?? []
-      );
+      const claims = claimKeysOf(given).map((key) => objectText("persistentvolumeclaim", splitKey(key)))
+        .flatMap((name) => byName.get(name) ?? this.#unboundClaim(name) ?? []);
       const prepared = this.#admission.prepare(given, owner);
       const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
         this.write(each)
@@ -89,5 +88,11 @@ export class Writes {
         (isBrief ? this.#admission.chargeBriefly(prepared.pod) : this.#admission.charge(prepared.pod));
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
+  }
+
+  /** Binding updates a claim of the cluster, which admission refuses if the claim violates a later LimitRange. */
+  #unboundClaim(name: string): PersistentVolumeClaim | undefined {
+    const claim: PersistentVolumeClaim | undefined = this.#present.get(name);
+    return claim?.spec?.volumeName ? undefined : claim;
   }
 }

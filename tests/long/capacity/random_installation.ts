@@ -190,7 +190,8 @@ function storage(draft: Draft): void {
   }
   draft.claim = draft.kind === "StatefulSet" ? "template" : pick(random, ["own", "own", "ephemeral", "named"] as const);
   if (draft.claim === "named" && random.int(3) > 0) {
-    draft.present.push(draft.object("v1 PersistentVolumeClaim", "data", { spec: draft.claimSpec("1Gi") }));
+    // Every LimitRange here allows this size. The scheduler would retry another for ever, and the cluster never be quiet.
+    draft.present.push(draft.object("v1 PersistentVolumeClaim", "data", { spec: draft.claimSpec("4Gi") }));
   }
   // A zone with one node and a zone with two would make the outcome a matter of ties.
   if (provisioner === diskDriver) Object.assign(nodes[2]?.metadata?.labels ?? {}, { [zoneLabel]: "zone-a" });

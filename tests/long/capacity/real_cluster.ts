@@ -145,7 +145,14 @@ export class RealCluster implements AsyncDisposable {
     let changedAtMs = 0;
     let lastWriteAtMs = 0;
     const busy = () => [...this.#pods.list().filter(isUndecided), ...this.#deployments.list().filter(isScaling)];
-    const description = () => `the cluster is quiet. Undecided pods and scaling Deployments: ${busy().map(keyOf)}`;
+    const description = () => {
+      const [latest = {}] = [...this.#pods.list(), ...this.#claims.list()].sort((a, b) =>
+        Number(b.metadata?.resourceVersion) - Number(a.metadata?.resourceVersion)
+      );
+      return `the cluster is quiet. The last change was of ${keyOf(latest)}. Undecided pods and scaling Deployments: ${
+        busy().map(keyOf)
+      }`;
+    };
     return await until(async () => {
       const pods = this.#pods.list();
       const claims = this.#claims.list();
