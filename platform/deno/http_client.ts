@@ -276,7 +276,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
     async upgrade(url, upgradeOptions) {
       assertOpen();
       const link = linkTo(url);
-      if (link !== null) await awaitRoundTrip(link);
+      if (link !== null) await awaitRoundTrip(link, upgradeOptions.signal);
       const { requestUpgrade } = await import("./upgrade_client.ts");
       return await requestUpgrade(new URL(url), options.tls, upgradeOptions);
     },

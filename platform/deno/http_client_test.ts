@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { LinkFaults } from "../faults/mod.ts";
+import { createWorld } from "../sim/mod.ts";
 import { createHttpClient } from "./http_client.ts";
 import { createTestAuthority } from "./test_certificates.ts";
 
@@ -89,4 +91,17 @@ Deno.test("an HTTP/2-only client sends nothing to a server with the wrong CA or 
       notSent: true,
     });
   }
+});
+
+Deno.test("an upgrade over a cut link ends with its signal", async () => {
+  const faults = new LinkFaults({ self: "a", nameOf: () => "b" }, createWorld({ seed: 1 }).host("a").platform);
+  faults.set([{ from: "a", to: "b", cut: true, delayMs: 0, jitterMs: 0, lossRate: 0 }]);
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const client = createHttpClient({}, faults);
+  const deadline = new AbortController();
+  const options = { method: "GET", headers: new Headers(), signal: deadline.signal };
+  const upgraded = client.upgrade?.(`http://127.0.0.1:${listener.addr.port}/`, options);
+  deadline.abort(new Error("too late"));
+  await assert.rejects(async () => await upgraded, /too late/);
+  client.close();
 });
