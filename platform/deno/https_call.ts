@@ -1,5 +1,5 @@
 import { toLatin1 } from "../../base/bytes.ts";
-import type { TLSSocket } from "node:tls";
+import type { ConnectionOptions, TLSSocket } from "node:tls";
 import type { HttpsCall } from "../mod.ts";
 
 /** Statuses for which a Response must not have a body. */
@@ -13,7 +13,10 @@ const sloppyHead = /^HTTP\/\d\.\d +([2-5]\d\d)(?: [^\n]*|\r)?\n(?:[^\s:][^\n:]*:
  * against the URL's host, which Deno's fetch cannot do. `http:` URLs are sent without TLS. Redirects are never
  * followed. The body is streamed, and cancelling it closes the connection.
  */
-export async function callHttps(call: HttpsCall): Promise<Response> {
+export async function callHttps(
+  call: HttpsCall,
+  tls: Pick<ConnectionOptions, "checkServerIdentity"> = {},
+): Promise<Response> {
   const { request } = call.url.startsWith("http:") ? await import("node:http") : await import("node:https");
   const { Readable } = await import("node:stream");
   const url = new URL(call.url);
@@ -42,6 +45,7 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
         ...(body === null ? {} : { "content-length": body.length }),
         connection: "close",
       },
+      ...tls,
       rejectUnauthorized: call.insecure !== true && pinned.length === 0,
       ...(ca === undefined ? {} : { ca }),
       ...(identity === undefined ? {} : { cert: identity.cert, key: identity.key }),

@@ -9,5 +9,9 @@ export async function postHttps({ body, authorization, traceparent, ...post }: H
     ...(authorization === undefined ? [] : [["authorization", authorization] as const]),
     ...(traceparent === undefined ? [] : [["traceparent", traceparent] as const]),
   ];
-  return await callHttps({ ...post, method: "POST", headers, body: new TextEncoder().encode(body) });
+  const { checkServerIdentity } = await import("node:tls");
+  return await callHttps({ ...post, method: "POST", headers, body: new TextEncoder().encode(body) }, {
+    // Node falls back to the common name of a certificate without DNS names, and Go does not.
+    checkServerIdentity: (host, peer) => checkServerIdentity(host, { ...peer, subject: { ...peer.subject, CN: "" } }),
+  });
 }

@@ -316,3 +316,19 @@ Deno.test("an Equivalent webhook receives writes of another version converted to
   await server.post(things, { apiVersion: "example.com/v2", kind: "Thing", metadata: { name: "b" } });
   assert.equal(hook.asked.length, count);
 });
+
+Deno.test("a webhook is not called if only its certificate's common name matches", async () => {
+  const authority = await createAuthority("hooks");
+  async function call(name: string): Promise<string> {
+    const { cert, key } = await authority.issue({ commonName: "hook.test", names: [name], usage: "server" });
+    await using hook = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, cert, key, onListen() {} },
+      () => new Response("ok"),
+    );
+    const { signal } = new AbortController();
+    return await (await postHttps({ url: "https://hook.test/", via: hook.addr, ca: authority.cert, body: "", signal }))
+      .text();
+  }
+  assert.equal(await call("hook.test"), "ok");
+  await assert.rejects(call("127.0.0.1"), /altnames/);
+});
