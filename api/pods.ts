@@ -111,10 +111,10 @@ export function podLimits(pod: Pod): Map<string, Quantity> {
       ...(resources?.limits === undefined ? {} : { resources: { requests: resources.limits } }),
     },
   });
-  // Add overhead only to resources that have a limit.
+  // Add overhead only to resources that have a limit other than zero.
   for (const [name, text] of Object.entries(overhead ?? {})) {
     const before = total.get(name);
-    if (before !== undefined) total.set(name, addQuantities(before, parseQuantity(text)));
+    if (before !== undefined && before.nanos !== 0n) total.set(name, addQuantities(before, parseQuantity(text)));
   }
   return total;
 }

@@ -6,7 +6,7 @@ import {
 } from "node:assert/strict";
 import type { Container, Pod } from "./gen/types.ts";
 import { scaledValue } from "./int_or_string.ts";
-import { findUntoleratedTaint, isPodAvailable, podRequests, podTemplateHash, tolerates } from "./pods.ts";
+import { findUntoleratedTaint, isPodAvailable, podLimits, podRequests, podTemplateHash, tolerates } from "./pods.ts";
 import { podQosClass } from "./qos.ts";
 import { formatQuantity } from "./quantity.ts";
 
@@ -72,4 +72,10 @@ Deno.test("isPodAvailable() waits for minReadySeconds, and scaledValue() rounds 
   equal(scaledValue("25%", 10, "down"), 2);
   equal(scaledValue(4, 10, "down"), 4);
   equal(scaledValue("25", 10, "up"), undefined);
+});
+
+Deno.test("podLimits() adds no overhead to a limit of zero", () => {
+  const containers = [container("a", {}, { cpu: "0", memory: "1Mi" })];
+  const limits = podLimits({ spec: { containers, overhead: { cpu: "1", memory: "1Mi" } } });
+  deepEqual([...limits.values()].map((limit) => formatQuantity(limit)), ["0", "2Mi"]);
 });

@@ -29,6 +29,13 @@ function scanCost(size: number, factor = 0.1): number {
   return Math.ceil(size * factor);
 }
 
+/** Returns the cost of searching a text for a substring or, with any other function than `contains`, for a regex. */
+export function searchCost(name: string, textSize: number, patternSize: number): number {
+  return name.endsWith("contains")
+    ? saturatingMultiply(scanCost(textSize), scanCost(patternSize))
+    : saturatingMultiply(scanCost(textSize + 1), scanCost(patternSize, 0.25));
+}
+
 function newListCost(size: number, factor = 1): CallCost {
   return { cost: Math.ceil(size * factor) + 11, size };
 }
@@ -80,12 +87,11 @@ export function callCost(name: string, { params }: Overload, args: readonly Argu
     case "endsWith":
       return { cost: scanCost(b.size) };
     case "contains":
-      return { cost: saturatingMultiply(scanCost(a.size), scanCost(b.size)) };
     case "_.matches":
-      return { cost: saturatingMultiply(scanCost(a.size + 1), scanCost(b.size, 0.25)) };
+      return { cost: searchCost(name, a.size, b.size) };
     case "find":
     case "findAll":
-      return { cost: saturatingMultiply(scanCost(a.size + 1), scanCost(b.size, 0.25)), size: a.size };
+      return { cost: searchCost(name, a.size, b.size), size: a.size };
     case "lowerAscii":
     case "upperAscii":
     case "substring":

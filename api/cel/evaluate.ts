@@ -237,9 +237,11 @@ class Evaluation {
     if (name === "or" || name === "orValue") return this.#optionalOr(name, receiver, args, scope);
     const loop = parseComprehension(name, args);
     if (loop === undefined) return undefined;
+    const range = this.run(receiver, scope);
+    if (range === null) throw new CelError("got 'types.Null', expected iterable type");
     return runComprehension(
       loop,
-      this.run(receiver, scope),
+      range,
       this.#budget,
       (body, values) => this.run(body, scopeOf(values, scope)),
     );

@@ -113,6 +113,8 @@ Deno.test("evaluate() agrees with kube-apiserver 1.34 on bytes, times, conversio
     "b'a' < b'b' && false < true",
     "[0u, duration('0s'), timestamp('0001-01-01T00:00:00Z')].all(x, !optional.ofNonZeroValue(x).hasValue())",
     "!quantity('99999999999999G').isInteger()",
+    "quantity('0m').add(quantity('1')).isInteger() && quantity('1').sub(quantity('0.0')).isInteger()",
+    "url('https://a/b') == url('HTTPS://a/b')",
     "['1.5Gi', '1000m', '2.0', '1Pi'].all(q, !quantity(q).isInteger()) && quantity('1.5k').isInteger()",
     "!quantity('500m').add(quantity('500m')).isInteger() && quantity('700m').asApproximateFloat() > 0.7",
     "url('HTTPS://A.b:443/').getHost() == 'A.b:443' && url('HTTPS://u@[::1]:443').getHostname() == '::1'",
@@ -172,4 +174,12 @@ Deno.test("CostBudget stops CEL expressions whose work multiplies, and regex and
   assert.throws(() => run("lists.range(9999999999)"), BudgetError);
   // A backtracking matcher would never finish.
   assert.equal(run(`'${"a".repeat(5000)}!'.matches('^(a+)+$')`), false);
+});
+
+Deno.test("a search costs the product of the lengths of its text and its pattern", () => {
+  for (const [name, cost] of [["matches", 2_525], ["find", 2_525], ["findAll", 2_525], ["contains", 1_000]] as const) {
+    const search = `'${"a".repeat(1_000)}'.${name}('${"b".repeat(100)}')`;
+    assert.throws(() => run(search, cost - 1), BudgetError);
+    assert.doesNotThrow(() => run(search, cost + 1));
+  }
 });

@@ -2,6 +2,7 @@ import { formatFunctions } from "./functions/formats.ts";
 import { semverFunctions } from "./functions/semver.ts";
 import type { CelFunction, Engine } from "./functions/types.ts";
 import type { CostBudget } from "./budget.ts";
+import { searchCost } from "./call_costs.ts";
 import { authorizerFunctions } from "./functions/authorizer.ts";
 import { conversionFunctions } from "./functions/conversions.ts";
 import { kubernetesFunctions } from "./functions/kubernetes.ts";
@@ -23,6 +24,8 @@ const all: ReadonlyMap<string, CelFunction> = new Map(
   ].flatMap((each) => Object.entries(each)),
 );
 
+const searches: ReadonlySet<string> = new Set(["_.contains", "_.matches", "_.find", "_.findAll"]);
+
 export function isFunction(name: string): boolean {
   return all.has(name);
 }
@@ -31,7 +34,10 @@ export function callFunction(name: string, args: readonly Value[], budget: CostB
   const found = all.get(name);
   if (found === undefined) throw noSuchOverload(name, args);
   const isCounted = (name === "size" || name === "_.size") && typeof args[0] !== "string";
+  const [text, pattern] = args;
+  const isSearch = searches.has(name) && typeof text === "string" && typeof pattern === "string" && pattern !== "";
   if (isCounted) budget.spend(1);
+  else if (isSearch) budget.spend(searchCost(name, text.length, pattern.length));
   else budget.spendText(...args.map(weight));
   try {
     const result = found(args, budget, engine);

@@ -38,10 +38,10 @@ export class TypeValue {
   }
 }
 
-/** A quantity. Like Kubernetes's other CEL types, it is opaque and accessed only through library functions. */
 /** An object of a CRD's schema. Only its fields can be selected by escaped names, such as `a__dash__b`. */
 export class SchemaObject extends Map<string, Value> {}
 
+/** A quantity. Like Kubernetes's other CEL types, it is opaque and accessed only through library functions. */
 export class QuantityValue {
   readonly quantity: Quantity;
   /** The result of `quantityScale` for the quantity's text. The default is that of its canonical text. */

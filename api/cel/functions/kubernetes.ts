@@ -33,7 +33,10 @@ function approximateFloat(args: readonly Value[]): number {
 }
 
 function combined(args: readonly Value[], combine: (a: Quantity, b: Quantity) => Quantity): QuantityValue {
-  return new QuantityValue(combine(quantity(args), quantity(args, 1)), Math.min(...args.map(scaleOf)));
+  // As upstream, a zero does not make the other operand's scale finer.
+  const scales = args.filter((_, i) => quantity(args, i).nanos !== 0n).map(scaleOf);
+  const scale = scales.length === 0 ? scaleOf(args[0]) : Math.min(...scales);
+  return new QuantityValue(combine(quantity(args), quantity(args, 1)), scale);
 }
 
 function quantity(args: readonly Value[], index = 0): Quantity {

@@ -42,13 +42,13 @@ function parseQuery(query: string): Map<string, string[]> {
 export const urlFunctions: Functions = {
   "url": (args) => {
     const text = stringArgument(args, 0);
-    if (matchesFormat("uri", text)) return new UrlValue(text);
+    if (matchesFormat("uri", text)) return new UrlValue(text.replace(/^[^:/]+:/, (it) => it.toLowerCase()));
     throw new CelError(
       `URL parse error during conversion from string: parse ${JSON.stringify(text)}: invalid URI for request`,
     );
   },
   "isURL": (args) => matchesFormat("uri", stringArgument(args, 0)),
-  "_.getScheme": (args) => partsOf(args).scheme.toLowerCase(),
+  "_.getScheme": (args) => partsOf(args).scheme,
   "_.getHost": (args) => partsOf(args).host,
   "_.getHostname": (args) => partsOf(args).host.replace(/:\d*$/, "").replace(/^\[|\]$/g, ""),
   "_.getPort": (args) => /:(\d*)$/.exec(partsOf(args).host)?.[1] ?? "",
