@@ -1,4 +1,5 @@
 /** The codec drops empty lists and maps, as Go does on output. A few of upstream's checks tell them from absent ones. */
+import { replaceContents } from "../base/objects.ts";
 import { clone } from "./json_value.ts";
 
 const droppedNames = new WeakMap<object, Set<string>>();
@@ -28,6 +29,12 @@ export function cloneRequest<T extends object>(object: T): T {
   const copy = clone(object);
   if (objectsWithEmptyFields.has(object)) copyNotes(object, copy);
   return copy;
+}
+
+/** Replaces the contents of a request's object by those of a newly decoded one, including its empty fields. */
+export function replaceRequest<T extends object>(object: T, decoded: T): void {
+  replaceContents(object, decoded);
+  droppedNames.set(object, droppedNames.get(decoded) ?? new Set());
 }
 
 function copyNotes(from: object, to: object): void {

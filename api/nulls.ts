@@ -2,6 +2,7 @@
  * Go serializes some unset fields as null (`lastProbeTime: null`, `rules: null`). Stored and served JSON has these
  * nulls, but in-memory objects do not: the apiserver and the client remove them after parsing.
  */
+import { wasGiven } from "./empty_fields.ts";
 import { presenceOf } from "./go_shape.ts";
 import { isRecord, type Json } from "./json_value.ts";
 import { apiVersionOf, listKindOf, served } from "./resources.ts";
@@ -12,7 +13,7 @@ import type { Features } from "./versions/mod.ts";
 /** The paths to a struct's nullable fields, so that a rewrite can skip the rest of the object. */
 interface Plan {
   /** The struct's own nullable fields. `list` marks a required list, which is `[]` in memory rather than absent. */
-  readonly own: { readonly name: string; readonly list: boolean }[];
+  readonly own: { readonly name: string; readonly list: boolean; readonly kind: FieldSchema["type"]["kind"] }[];
   readonly nested: { readonly name: string; readonly plan: Plan; readonly many: boolean }[];
 }
 
@@ -27,14 +28,24 @@ export function withGoNulls<T>(object: T, type: string, features?: Features): T 
   return rewrite(object, planOf(type, features?.has("unsetCreationTimestampIsOmitted") === false), addNulls) as T;
 }
 
-/** Like {@linkcode withGoNulls}, but keeps an empty required list, which Go turns into null only in storage. */
+/** Like {@linkcode withGoNulls}, but keeps the empty lists of a request, which Go turns into null only in storage. */
 export function withGoNullsIfUnset<T>(object: T, type: string, features: Features): T {
   const plan = planOf(type, !features.has("unsetCreationTimestampIsOmitted"));
   return rewrite(
-    object,
+    withGivenEmptyLists(object, type),
     plan,
     (value, own) => addNulls(value, own.filter(({ name }) => value[name] === undefined)),
   ) as T;
+}
+
+/** Restores the empty lists that the codec dropped from a request and that Go would write. */
+export function withGivenEmptyLists<T>(object: T, type: string): T {
+  return rewrite(object, planOf(type, false), (value, own) => {
+    const dropped = own.filter(({ name, kind }) =>
+      kind === "list" && value[name] === undefined && wasGiven(value, name)
+    );
+    return dropped.length === 0 ? value : { ...value, ...Object.fromEntries(dropped.map(({ name }) => [name, []])) };
+  }) as T;
 }
 
 /** Removes the nulls of all versions from a built-in object or list. Other values are returned unchanged. */
@@ -111,7 +122,7 @@ function planOf(type: string, hasNullTimestamp: boolean): Plan {
     const { name } = field;
     const isNull = name === "creationTimestamp" ? hasNullTimestamp : isNullable(type, field);
     if (isNull && !(name === "items" && type.endsWith("List"))) {
-      plan.own.push({ name, list: field.required && field.type.kind === "list" });
+      plan.own.push({ name, list: field.required && field.type.kind === "list", kind: field.type.kind });
     }
     const element = elementType(field.type);
     const inner = element.kind === "ref" ? planOf(element.type, hasNullTimestamp) : noNulls;

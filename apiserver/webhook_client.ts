@@ -58,7 +58,10 @@ export async function postToWebhook(
       ...(via === undefined ? {} : { via }),
     });
     const answer = await readBounded(response);
-    if (response.status !== 200) throw new UnreachableError(`the server answered with ${response.status}`);
+    // client-go takes the codes from 200 to 206 for success.
+    if (response.status < 200 || response.status > 206) {
+      throw new UnreachableError(`the server answered with ${response.status}`);
+    }
     return parseWithBigints(answer);
   } catch (error) {
     if (error instanceof UnreachableError) throw error;

@@ -41,7 +41,6 @@ export const jobRules: SchemaRuleOptions<Job> = {
       ...spec.selector,
       matchLabels: { [uidLabel]: job.metadata?.uid ?? "", ...spec.selector?.matchLabels },
     };
-    inheritLabels(job);
   },
   check(job, old, { features }) {
     const { metadata, spec } = job;

@@ -8,7 +8,8 @@ import {
   validatingWebhookConfigurations,
 } from "../../api/resources.ts";
 import { ApiError, forbidden, internalServerError } from "../../api/status.ts";
-import { replaceContents } from "../../base/objects.ts";
+import { replaceRequest } from "../../api/empty_fields.ts";
+import { withGivenEmptyLists } from "../../api/nulls.ts";
 import type { WriteContext } from "../registry/context.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
 import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "./plugin.ts";
@@ -149,7 +150,8 @@ function applyWebhookPatch(
   const reader = readerOf(needs, it);
   const before = clone(object);
   try {
-    replaceContents(object, reader.codec.decodeValue(applyJsonPatch(clone(object), patch), "Ignore").object);
+    const patched = applyJsonPatch(clone(withGivenEmptyLists(object, it.info.type)), patch);
+    replaceRequest(object, reader.codec.decodeValue(patched, "Ignore").object);
     reader.setDefaults(object);
   } catch (error) {
     if (!(error instanceof PatchError || error instanceof ApiError)) throw error;

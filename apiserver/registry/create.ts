@@ -3,7 +3,7 @@ import type { ManagedFieldsEntry } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { generatedName } from "../../api/names.ts";
 import { clone } from "../../api/json_value.ts";
-import { namespaces, services } from "../../api/resources.ts";
+import { jobs, namespaces, services } from "../../api/resources.ts";
 import {
   alreadyExists,
   ApiError,
@@ -128,6 +128,8 @@ async function insert(
     const copy = info === services ? clone(object) : object;
     const allocation: Allocation = sideWritesFor(registry, strategy, copy, null, context.dryRun);
     await review(copy);
+    // Upstream defaults an object again when it reads it back, and only then does a Job inherit its generated labels.
+    if (info === jobs) strategy.setDefaults(copy);
     const stored = await bytesToStore(cache.resource, copy);
     if (context.dryRun) {
       if (cache.get(namespace, name) !== undefined) return "taken";

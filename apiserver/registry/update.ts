@@ -74,7 +74,7 @@ async function createByUpdate(
   // A UID refers to a deleted object. Fail with 404, not upstream's 409, so a kubelet recreates its Lease.
   if ((object.metadata?.uid ?? "") !== "") return null;
   revisionOf(object);
-  const copy = clone(object);
+  const copy = cloneRequest(object);
   if (!context.dryRun) delete copy.metadata?.resourceVersion;
   const exists = await registry.store.get(new TextEncoder().encode(strategy.cache.keyOf(namespace, name)));
   if (exists !== null) return null;

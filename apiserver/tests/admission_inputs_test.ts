@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Json } from "../../api/json_value.ts";
 import { featuresOf, type KubernetesVersion } from "../../api/versions/mod.ts";
-import { start } from "../testing.ts";
+import { start, type TestServer } from "../testing.ts";
 
 const admission = "/apis/admissionregistration.k8s.io/v1";
 const group = "rbac.authorization.k8s.io";
@@ -9,26 +9,50 @@ const roles = `/apis/${group}/v1/namespaces/default/roles`;
 const rules = [{ apiGroups: [group], apiVersions: ["v1"], operations: ["CREATE"], resources: ["roles"] }];
 const metadata = { name: "a" };
 
-Deno.test("a policy sees null in an unset field that Go writes as null", async () => {
-  await using server = await start();
-  const validations = [{ expression: "object.rules == null" }];
-  const spec = { matchConstraints: { resourceRules: rules }, validations };
-  await server.post(`${admission}/validatingadmissionpolicies`, { metadata, spec });
+async function enforce(server: TestServer, resource: string, expression: string): Promise<void> {
+  const resourceRules = [{ apiGroups: ["*"], apiVersions: ["v1"], operations: ["*"], resources: [resource] }];
+  const spec = { matchConstraints: { resourceRules }, validations: [{ expression }] };
+  assert.equal((await server.post(`${admission}/validatingadmissionpolicies`, { metadata, spec })).code, 201);
   const binding = { metadata, spec: { policyName: "a", validationActions: ["Deny"] } };
   await server.post(`${admission}/validatingadmissionpolicybindings`, binding);
-  const create = async (name: string, fields: Json) =>
-    (await server.post(roles, { metadata: { name }, ...fields })).code;
-  assert.equal(await create("unset", {}), 201);
-  assert.equal(await create("set", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }] }), 422);
+}
+
+Deno.test("a policy sees a list that Go never omits as null if it is unset, and as empty if it was sent so", async () => {
+  await using server = await start();
+  await enforce(server, "roles", "!has(object.rules) || object.rules.all(r, false)");
+  assert.equal((await server.post(roles, { metadata, rules: [] })).code, 201);
+  assert.equal((await server.patch(`${roles}/a`, { rules: [] })).code, 200);
+  assert.equal((await server.put(`${roles}/b`, { metadata: { name: "b" }, rules: [] })).code, 201);
+  assert.match((await server.post(roles, { metadata: { name: "c" } })).body.message, /got 'types.Null', expected iter/);
 });
 
-async function codeIn(kubernetesVersion: KubernetesVersion, failurePolicy: string, fields: Json): Promise<number> {
+Deno.test("an unlabelled Job gets its generated labels only after admission", async () => {
+  await using server = await start();
+  await enforce(server, "jobs", "!has(object.metadata.labels)");
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
+  const { body } = await server.post("/apis/batch/v1/namespaces/default/jobs", { metadata, spec: { template } });
+  assert.equal(body.metadata.labels?.["job-name"], "a");
+});
+
+Deno.test("a policy sees a namespace without its kind and managedFields", async () => {
+  await using server = await start();
+  await server.patch("/api/v1/namespaces/default", { metadata: { labels: { a: "b" } } });
+  await enforce(server, "roles", "has(dyn(namespaceObject).kind) || has(dyn(namespaceObject.metadata).managedFields)");
+  assert.match((await server.post(roles, { metadata })).body.message, /failed expression/);
+});
+
+async function codeIn(
+  kubernetesVersion: KubernetesVersion,
+  failurePolicy: string,
+  fields: Json,
+  status = 200,
+): Promise<number> {
   await using server = await start({
     config: { features: featuresOf({ kubernetesVersion }) },
     postHttps({ body }) {
       const { request: { uid }, ...head } = JSON.parse(body);
       const response = { uid, allowed: true, ...fields };
-      return Promise.resolve(Response.json({ ...head, response }));
+      return Promise.resolve(Response.json({ ...head, response }, { status }));
     },
   });
   const webhooks = [{
@@ -40,7 +64,8 @@ async function codeIn(kubernetesVersion: KubernetesVersion, failurePolicy: strin
     rules,
   }];
   await server.post(`${admission}/mutatingwebhookconfigurations`, { metadata, webhooks });
-  return (await server.post(roles, { metadata })).code;
+  await enforce(server, "roles", "object.rules != null");
+  return (await server.post(roles, { metadata, rules: [] })).code;
 }
 
 Deno.test("the failurePolicy Ignore covers a webhook's undecodable patch only from 1.34 on", async () => {
@@ -49,10 +74,31 @@ Deno.test("the failurePolicy Ignore covers a webhook's undecodable patch only fr
 });
 
 Deno.test("a webhook's response with a field of the wrong type is a failed call", async () => {
-  for (
-    const fields of [{ status: "ok" }, { status: { code: "200" } }, { warnings: "w" }, { auditAnnotations: { a: 1 } }]
-  ) {
+  const mistyped = [
+    { status: "ok" },
+    { status: { code: "200" } },
+    { status: { details: "a" } },
+    { warnings: "w" },
+    { auditAnnotations: { a: 1 } },
+    { allowed: "true" },
+    { patch: [{ op: "add" }] },
+  ];
+  for (const fields of mistyped) {
     assert.equal(await codeIn("1.34", "Fail", fields), 500);
   }
   assert.equal(await codeIn("1.34", "Fail", { status: null, warnings: null }), 201);
+});
+
+Deno.test("a webhook may respond with a code up to 206, and with line breaks in its base64", async () => {
+  const wrapped = { patchType: "JSONPatch", patch: "W1\r\n0=\n" };
+  assert.deepEqual([await codeIn("1.34", "Fail", wrapped, 206), await codeIn("1.34", "Fail", wrapped, 207)], [
+    201,
+    500,
+  ]);
+});
+
+Deno.test("an empty list outlasts a webhook's patch, unless that makes it null", async () => {
+  const adding = (path: string, value: unknown) =>
+    codeIn("1.34", "Fail", { patchType: "JSONPatch", patch: btoa(JSON.stringify([{ op: "add", path, value }])) });
+  assert.deepEqual([await adding("/metadata/labels", { a: "b" }), await adding("/rules", null)], [201, 422]);
 });

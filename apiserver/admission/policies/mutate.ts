@@ -7,7 +7,8 @@ import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings } from "../.
 import { ApiError, internalServerError } from "../../../api/status.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { isList, MessageValue, toJson, typeName, type Value } from "../../../api/cel/values.ts";
-import { replaceContents } from "../../../base/objects.ts";
+import { replaceRequest } from "../../../api/empty_fields.ts";
+import { withGivenEmptyLists } from "../../../api/nulls.ts";
 import type { WriteContext } from "../../registry/context.ts";
 import type { ObjectReader } from "../object_reader.ts";
 import { type AdmissionAttributes, type AdmissionDeps, type DynamicWrite, refusal } from "../plugin.ts";
@@ -86,7 +87,7 @@ function mutateOnce(
     const expression = mutation.applyConfiguration?.expression ?? mutation.jsonPatch?.expression ?? "";
     try {
       const value = createPolicyEvaluator(spec?.variables, sources().ofExpressions, params, engine)(expression);
-      applyMutation(mutation, value, strategy, it.object ?? {});
+      applyMutation(mutation, value, strategy, it);
       isApplied = true;
     } catch (error) {
       if (error instanceof ApiError && error.reason === "InternalError") throw error;
@@ -109,12 +110,13 @@ function denialError(it: AdmissionAttributes, problems: readonly string[]): ApiE
   return new ApiError({ ...status, message: first, reason: "Invalid" });
 }
 
-function applyMutation(mutation: Mutation, value: Value, strategy: ObjectReader, object: KubeObject): void {
-  const current = clone(object);
+function applyMutation(mutation: Mutation, value: Value, strategy: ObjectReader, it: AdmissionAttributes): void {
+  const object = it.object ?? {};
+  const current = clone(withGivenEmptyLists(object, it.info.type));
   const next = mutation.patchType === "JSONPatch"
     ? decodePatched(patched(current, value), strategy)
     : strategy.codec.decodeValue(merged(current, value, strategy), "Ignore").object;
-  replaceContents(object, next);
+  replaceRequest(object, next);
   strategy.setDefaults(object);
 }
 

@@ -1,4 +1,5 @@
 import type { MatchCondition, Variable } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { serviceAccountUser } from "../../authn/user.ts";
 import { resourceAttributes } from "../../authz/attributes.ts";
 import { CostBudget } from "../../../api/cel/budget.ts";
@@ -28,11 +29,17 @@ export function celInputsOf(needs: AdmissionDeps, context: WriteContext, it: Dyn
     object: fromJson(withGoNullsIfUnset(it.object, type, needs.features)),
     oldObject: fromJson(withGoNulls(it.old, type, needs.features)),
     request: requestFor(it.info),
-    namespaceObject: fromJson(it.namespaceObject),
+    namespaceObject: fromJson(it.namespaceObject && visibleNamespace(it.namespaceObject)),
     authorizer: celAuthorizerOf(needs, context, it),
   };
   const request = it.requested === undefined ? ofExpressions.request : requestFor(it.requested);
   return { ofExpressions, ofConditions: { ...ofExpressions, request, namespaceObject: fromJson(null) } };
+}
+
+/** Leaves out the fields that upstream's `CreateNamespaceObject` does not copy. */
+function visibleNamespace({ apiVersion: _version, kind: _kind, ...namespace }: KubeObject): KubeObject {
+  const { managedFields: _managers, ownerReferences: _owners, ...metadata } = namespace.metadata ?? {};
+  return { ...namespace, metadata };
 }
 
 /** Builds the CEL variable `authorizer`, which checks the permissions of the requesting user. */

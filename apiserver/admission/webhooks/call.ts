@@ -10,6 +10,7 @@ import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
 import { postToWebhook, UnreachableError } from "../../webhook_client.ts";
 import type { AdmissionAttributes, AdmissionDeps, Operation } from "../plugin.ts";
+import { reviewTypeError } from "./review_types.ts";
 
 export interface WebhookResponse {
   readonly allowed: boolean;
@@ -98,6 +99,8 @@ export async function callWebhook(
   const apiVersion = `admission.k8s.io/${version}`;
   const review = { kind: "AdmissionReview", apiVersion, request: admissionRequest(it, ask, uid) };
   const answer = await post(needs, hook, stringifyWithBigints(review));
+  const mismatch = reviewTypeError(answer, version);
+  if (mismatch !== undefined) throw new CallError(`failed to call webhook: ${mismatch}`);
   const problem = responseProblem(answer, version === "v1" ? uid : null, isMutating);
   if (problem !== null) throw new CallError(`received invalid webhook response: ${problem}`);
   const { allowed, patch, status, warnings, auditAnnotations } = asRecord(getPath(answer, "response"));
@@ -127,7 +130,6 @@ async function post(needs: AdmissionDeps, hook: MutatingWebhook, body: string): 
 function responseProblem(answer: unknown, uid: string | null, isMutating: boolean): string | null {
   const { response, apiVersion, kind } = asRecord(answer);
   if (!isRecord(response)) return "webhook response was absent";
-  if (!isWellTyped(response)) return "its status, warnings or auditAnnotations have the wrong type";
   if (uid === null) return null;
   if (response["uid"] !== uid) return `expected response.uid="${uid}", got ${JSON.stringify(text(response["uid"]))}`;
   if (kind !== "AdmissionReview" || apiVersion !== "admission.k8s.io/v1") {
@@ -145,15 +147,6 @@ function responseProblem(answer: unknown, uid: string | null, isMutating: boolea
   return hasPatch && patchType !== "JSONPatch" ? `unsupported patch type ${JSON.stringify(patchType)}` : null;
 }
 
-/** Returns whether Go could decode these optional fields, each of which may also be null. */
-function isWellTyped({ status, warnings, auditAnnotations }: Json): boolean {
-  const list = warnings ?? [];
-  if (!isRecord(status ?? {}) || !Array.isArray(list) || !isRecord(auditAnnotations ?? {})) return false;
-  const { code, message, reason } = asRecord(status);
-  const texts: unknown[] = [message, reason, ...list, ...Object.values(asRecord(auditAnnotations))];
-  return Number.isInteger(code ?? 0) && texts.every((each) => typeof (each ?? "") === "string");
-}
-
 /** Decodes a JSON Patch in base64. @throws CallError, or before 1.34 ApiError 500, whatever the `failurePolicy` */
 function operationsOf({ features }: AdmissionDeps, encoded: string): readonly unknown[] {
   if (encoded === "") return [];
@@ -162,7 +155,8 @@ function operationsOf({ features }: AdmissionDeps, encoded: string): readonly un
       ? new CallError(`received undecodable patch in webhook response: ${why}`)
       : internalServerError(why);
   try {
-    const operations = parseJson(fromUtf8(decodeBase64(encoded) ?? new Uint8Array(0))).value ?? [];
+    const bytes = decodeBase64(encoded.replace(/[\r\n]/g, ""));
+    const operations = parseJson(fromUtf8(bytes ?? new Uint8Array(0))).value ?? [];
     if (Array.isArray(operations)) return operations;
   } catch (error) {
     throw error instanceof JsonSyntaxError ? undecodable(error.message) : error;
