@@ -2,6 +2,7 @@ import { deepStrictEqual as deepEqual, ok, strictEqual as equal } from "node:ass
 import { compareResponses, separator } from "./compare.ts";
 import { deviations } from "./deviations.ts";
 import { isExcused } from "./excuses.ts";
+import { haveSameChanges } from "./go_values.ts";
 import { recorded, sidesOf } from "./recorded.ts";
 
 /** Returns variants of our side: another text, more text, and each string or number changed in turn. */
@@ -61,4 +62,14 @@ Deno.test("the rules of a SelfSubjectRulesReview are compared in any order, but 
   );
   equal(compareResponses(review("get", "list"), review("list", "get")).length, 0);
   ok(compareResponses(review("get", "list"), review("get", "*")).length > 0);
+});
+
+Deno.test("a diff of 1.33 may abbreviate a reference to a Secret and spell out a quantity, but not differ otherwise", () => {
+  const agree = (theirs: string, ours: string) => haveSameChanges(`\n  core.A{\n+ ${theirs}\n`, `\n@@ @@\n+ ${ours}\n`);
+  const quantity = 's"cpu": {i: resource.int64Amount{value: 7, scale: -3}, s: "7m", Format: "DecimalSI"},';
+  deepEqual(['"cpu": "7m"', '"cpu": "8m"'].map((ours) => agree(quantity, ours)), [true, false]);
+  const reference = '"SecretKeyRef": {\n+ "Name": "own"\n+ }';
+  ok(agree("SecretKeyRef: &core.SecretKeySelector{...}", reference));
+  ok(!agree("SecretKeyRef: &core.SecretKeySelector{...}", `${reference}, "Value": "a"`));
+  ok(!agree("SecretKeyRef: &core.SecretKeySelector{}", reference));
 });

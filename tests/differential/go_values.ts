@@ -38,14 +38,18 @@ export function withoutValues(side: string): string {
 
 const goQuantity =
   /resource\.Quantity\{i:resource\.int64Amount\{value:(-?\d+), scale:(-?\d+)\}, d:[^}]*\(nil\)\}[^}]*\}/g;
+const diffedQuantity = /\{i: resource\.int64Amount\{[^{}\n]*\}, s: ("[^"]+"), Format: "\w+"\}/g;
 const goTime = /time\.Date\((\d+), time\.(\w+), (\d+), (\d+), (\d+), (\d+), \d+, time\.\w+\)/g;
 
 /** Rewrites the quantities and times in a text as JSON has them. */
 function withPlainScalars(text: string): string {
-  return text.replace(goQuantity, '"$1e$2"').replace(goTime, (_, year, month, day, ...clock: string[]) => {
-    const time = Date.parse(`${month} ${day}, ${year} ${clock.slice(0, 3).join(":")} UTC`);
-    return year === "1" ? "null" : mask(JSON.stringify(formatTime(time)));
-  });
+  return text.replace(diffedQuantity, "$1").replace(goQuantity, '"$1e$2"').replace(
+    goTime,
+    (_, year, month, day, ...clock: string[]) => {
+      const time = Date.parse(`${month} ${day}, ${year} ${clock.slice(0, 3).join(":")} UTC`);
+      return year === "1" ? "null" : mask(JSON.stringify(formatTime(time)));
+    },
+  );
 }
 
 /** Returns the strings, numbers and true booleans in a text, without field names and zero values. */
@@ -78,9 +82,19 @@ export function withoutDiffs(side: string): string {
   return side.replace(diff, "\nDIFF");
 }
 
+/** Removes from our diff the references to Secrets that go-cmp has abbreviated to `{...}` in Kubernetes's. */
+function withoutElidedSecrets(their: string, our: string): string {
+  return our.replace(
+    /"(SecretRef|SecretKeyRef)": \{[^{}]*\}/g,
+    (text, field: string) =>
+      their.split("\n").some((line) => line.includes(`${field}: `) && line.includes("{...}")) ? "" : text,
+  );
+}
+
 /** Returns whether every value in the changed lines of our diffs is in Kubernetes's, and every changed value of theirs in ours. */
 export function haveSameChanges(theirs: string, ours: string): boolean {
   const [their = "", our = ""] = [theirs, ours].map((side) => side.match(diff)?.join("\n") ?? "");
   const changed = (text: string) => scalarsIn(text.match(/^[-+].*/gm)?.map((line) => line.slice(1)).join("\n") ?? "");
-  return changed(our).isSubsetOf(scalarsIn(their)) && changed(their).isSubsetOf(scalarsIn(our));
+  return changed(withoutElidedSecrets(their, our)).isSubsetOf(scalarsIn(their)) &&
+    changed(their).isSubsetOf(scalarsIn(our));
 }

@@ -78,6 +78,7 @@ function drawKind(draw: Draw, hasDevices: boolean): Kind {
     ...Array.from({ length: 5 }, () => kindOf("v1", "Pod", objects.pod)),
     ...Array.from({ length: 2 }, () => kindOf("v1", "PersistentVolumeClaim", objects.claim)),
     kindOf("v1", "ConfigMap", (draw, name) => ({ metadata: objects.metadata(draw, name) })),
+    kindOf("batch/v1", "Job", objects.job),
     kindOf("v1", "Service", objects.service),
     kindOf("apps/v1", "Deployment", objects.deployment),
     kindOf(`autoscaling/${version}`, "HorizontalPodAutoscaler", objects.autoscaler),
@@ -179,7 +180,7 @@ function roleAction(draw: Draw): Action {
     apiVersion: `${rbacGroup}/v1`,
     kind: isClusterWide ? "ClusterRole" : "Role",
     metadata: { name: "new" },
-    rules: [rule("get", "secrets")],
+    ...draw.chance(0.7) ? { rules: [rule("get", "secrets")] } : draw.maybe(0.5, { rules: [] }),
     ...isClusterWide ? draw.maybe(0.3, selectors) : {},
   };
   const change = draw.one<Json>(

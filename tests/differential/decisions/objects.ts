@@ -17,6 +17,7 @@ export function resources(draw: Draw): Json {
     { requests: small, limits: large },
     { limits: small },
     { limits: large },
+    { limits: { ...small, cpu: "0" } },
     { requests: { cpu: "500m" }, limits: { memory: "256Mi" } },
     { limits: { ...small, "example.com/gpu": "1", "ephemeral-storage": "1Gi" } },
     { limits: { ...small, "hugepages-2Mi": "4Mi" } },
@@ -113,6 +114,10 @@ export function deployment(draw: Draw, name: string): Json {
   const labels = { app: "a" };
   const template = { metadata: { labels }, spec: podSpec(draw) };
   return { metadata: metadata(draw, name), spec: { selector: { matchLabels: labels }, template } };
+}
+
+export function job(draw: Draw, name: string): Json {
+  return { metadata: metadata(draw, name), spec: { template: { spec: { ...podSpec(draw), restartPolicy: "Never" } } } };
 }
 
 export function claim(draw: Draw, name: string): Json {

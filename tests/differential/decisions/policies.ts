@@ -35,6 +35,9 @@ const conditions = [
   "timestamp(request.dryRun ? '2030-02-30T00:00:00Z' : '2030-02-03T24:00:00Z') > timestamp(0)",
   "object.kind.orValue('') == object.?kind.orValue(object.absent)",
   "request.kind.kind != 'Role' || has(object.rules)",
+  "!has(object.rules) || object.rules.all(r, !('*' in r.verbs))",
+  "has(dyn(namespaceObject).kind) || has(dyn(namespaceObject.metadata).managedFields)",
+  "quantity('0m').add(quantity('1')).isInteger() && url('https://a/b') == url('HTTPS://a/b')",
   "has(object.spec.template.metadata.creationTimestamp)",
   "has(oldObject.spec) || has(object.kind.absent)",
   "oldObject.?metadata.hasValue() && object[?'kind'].hasValue()",
@@ -52,6 +55,11 @@ const conditions = [
   "authorizer.serviceAccount('$NS', 'robot').group('').resource('pods').namespace('$NS').check('create').allowed()",
 ];
 
+/** Exceeds the cost limit of an expression, except in a dry run. */
+const costlySearch = `lists.range(request.dryRun ? 90 : 110).all(i, !'${"a".repeat(999)}'.matches('${
+  "b".repeat(400)
+}'))`;
+
 function drawRule(draw: Draw): Json {
   const [group, version, ...resources] = draw.one(
     ["*", "*", "*"],
@@ -62,6 +70,7 @@ function drawRule(draw: Draw): Json {
     ["", "v1", "pods", "configmaps", "persistentvolumeclaims"],
     ["", "v1", "pods/*", "serviceaccounts/token"],
     ["", "v1", "namespaces"],
+    ["batch", "v1", "jobs"],
     ["rbac.authorization.k8s.io", "v1", "roles", "rolebindings"],
     ["autoscaling", draw.one("v1", "v2"), "horizontalpodautoscalers/*"],
     ["decisions.example.com", draw.one("v1", "v2"), "widgets/*"],
@@ -113,9 +122,9 @@ function drawPolicy(draw: Draw, index: number): Call[] {
     )),
   );
   const direct = "paramKind" in paramKind
-    ? [...conditions, "params == null", "params.data.limit == '1'", "params.kind == 'Node'"]
+    ? [...conditions, "params == null", "!has(params.data)", "params.data.limit == '1'", "params.kind == 'Node'"]
     : conditions;
-  const pool = [...direct, "variables.first", "variables.second"];
+  const pool = [...direct, "variables.first", "variables.second", costlySearch];
   const validations = draw.some(1, 2, pool).map((expression) => ({
     expression: draw.chance(0.3) ? `${expression} || request.operation == 'CREATE'` : expression,
     ...draw.maybe(0.4, { message: " refused " }),

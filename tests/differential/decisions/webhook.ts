@@ -10,6 +10,7 @@ function add(path: string, value: unknown): Json {
   return patch({ op: "add", path, value });
 }
 
+/** Returns the fields of the response, and `httpStatus` for another code than 200. */
 type Behaviour = (object: Json, hook: string) => Json;
 
 /** Sends no patch if the fields have their values, since Kubernetes may take such a patch for a change. */
@@ -39,10 +40,12 @@ export const patching: Readonly<Record<string, Behaviour>> = {
   widen: setting(/^Role$/, { "/rules": [{ apiGroups: [""], resources: ["secrets"], verbs: ["delete"] }] }),
   narrow: setting(/^Role$/, { "/rules": [] }),
   nothing: () => patch(),
+  wrapped: () => ({ patchType: "JSONPatch", patch: "W1\r\n0=\n" }),
 };
 
 export const harmless: Readonly<Record<string, Behaviour>> = {
   allow: () => ({}),
+  accepted: () => ({ httpStatus: 202 }),
   warn: (_, hook) => ({ warnings: [`a warning of ${hook}`] }),
 };
 
@@ -54,6 +57,12 @@ export const failing: Readonly<Record<string, Behaviour>> = {
   untyped: () => ({ patch: btoa("[]") }),
   typeOnly: () => ({ patchType: "JSONPatch" }),
   garbled: () => ({ patchType: "JSONPatch", patch: btoa("{") }),
+  quotedVerdict: () => ({ allowed: "true" }),
+  quotedCode: () => ({ status: { code: "200" } }),
+  textStatus: () => ({ status: "ok" }),
+  textWarnings: () => ({ warnings: "a" }),
+  numericAnnotation: () => ({ auditAnnotations: { a: 1 } }),
+  unencoded: () => ({ patch: [{ op: "remove", path: "/spec" }] }),
 };
 
 export interface Review {
@@ -79,8 +88,9 @@ export async function startRecordingWebhook(): Promise<RecordingWebhook> {
     const [, log = "", hook = "", behaviour = ""] = new URL(call.url).pathname.split("/");
     const { request, ...head } = await call.json();
     logs.set(log, [...logs.get(log) ?? [], { hook, request }]);
-    const response = { uid: request.uid, allowed: true, ...behaviours[behaviour]?.(asRecord(request.object), hook) };
-    return Response.json({ ...head, response });
+    const { httpStatus = 200, ...fields } = behaviours[behaviour]?.(asRecord(request.object), hook) ?? {};
+    const response = { uid: request.uid, allowed: true, ...fields };
+    return Response.json({ ...head, response }, { status: Number(httpStatus) });
   });
   return {
     clientConfig: (...parts) => (
