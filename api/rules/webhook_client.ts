@@ -1,6 +1,7 @@
 /** Validates the client configuration of admission and conversion webhooks. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { AdmissionregistrationV1WebhookClientConfig as WebhookClientConfig } from "../gen/types.ts";
+import { quote } from "../go_text.ts";
 import { dns1035LabelProblems, dns1123SubdomainProblems, portNumberProblems } from "../names.ts";
 import { duplicateDetector, each, validateEach } from "./common.ts";
 
@@ -39,6 +40,11 @@ function validateUrl(url: string, path: string): FieldError[] {
   const form = "; desired format: https://host[/path]";
   if (/\p{Cc}/u.test(url) || /[ <>]|:(?!\d*$)[^:\]]*$/.test(host)) {
     return [required(path, `url must be a valid URL${form}`)];
+  }
+  const badEscape = /^https:[^?#]*?(%(?![\da-f]{2})[^?#]{0,2})/i.exec(url)?.[1];
+  if (badEscape !== undefined) {
+    const why = `parse ${quote(url)}: invalid URL escape ${quote(badEscape)}`;
+    return [required(path, `url must be a valid URL: ${why}${form}`)];
   }
   const errors: FieldError[] = [];
   if (scheme.toLowerCase() !== "https") {

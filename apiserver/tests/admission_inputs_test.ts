@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Json } from "../../api/json_value.ts";
+import { validateClientConfig } from "../../api/rules/webhook_client.ts";
 import { featuresOf, type KubernetesVersion } from "../../api/versions/mod.ts";
 import { start, type TestServer } from "../testing.ts";
 
@@ -101,4 +102,10 @@ Deno.test("an empty list outlasts a webhook's patch, unless that makes it null",
   const adding = (path: string, value: unknown) =>
     codeIn("1.34", "Fail", { patchType: "JSONPatch", patch: btoa(JSON.stringify([{ op: "add", path, value }])) });
   assert.deepEqual([await adding("/metadata/labels", { a: "b" }), await adding("/rules", null)], [201, 422]);
+});
+
+Deno.test("a webhook's URL may not have an invalid escape", () => {
+  const errors = (path: string) => validateClientConfig({ url: `https://hook.example.com/${path}` }, "clientConfig");
+  assert.deepEqual(errors("%2f"), []);
+  assert.match(JSON.stringify(errors("%zz")), /invalid URL escape/);
 });
