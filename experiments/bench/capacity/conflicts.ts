@@ -63,7 +63,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
     else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
-    else if (isFixed) recreated.push(nameOf(object));
+    else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.

@@ -1,5 +1,6 @@
 /** These cases are Helm's output, so they need no Helm. `tests/long/installation_test.ts` compares charts with it. */
 import assert from "node:assert/strict";
+import { setPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
@@ -142,4 +143,17 @@ Deno.test("replicas below an autoscaler's minimum end pods, whose successors nee
   ];
   assert.match(await add(cluster, [webOf(2)]), /^fits/);
   assert.match(await add(cluster, [webOf(1)]), /^does not fit/);
+});
+
+Deno.test("a running Job that does not change keeps its pods, despite the labels that the API has given it", async () => {
+  const present = { ...job(inMode("a")), status: { active: 1 } };
+  setPath(present, ["spec", "template", "metadata"], { labels: { "job-name": "task" } });
+  const cluster = [
+    node("n0", { spec: { unschedulable: true } }),
+    present,
+    ...podsOf("Job", "task", ["n0"], inMode("a")),
+  ];
+  const answer = await add(cluster, [job(inMode("a"))]);
+  assert.match(answer, /^fits/);
+  assert.doesNotMatch(answer, /deleted first/);
 });
