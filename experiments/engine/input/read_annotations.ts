@@ -18,6 +18,7 @@ const readAnnotations: readonly string[] = [
   "kubernetes.io/config.*",
   "meta.helm.sh/release-name",
   "meta.helm.sh/release-namespace",
+  "resource.kubernetes.io/extended-resource-claim",
   "resource.kubernetes.io/pod-claim-name",
   // Admission.
   "container.apparmor.security.beta.kubernetes.io/*",
