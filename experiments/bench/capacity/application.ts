@@ -74,6 +74,7 @@ export function withObjects(
       continue;
     }
     const existing = podsByOwner.get(nameOf(object)) ?? [];
+    if (object.kind === "Pod" && existing.length > 0 && manifests?.unchanged.has(nameOf(object))) continue;
     if (object.kind !== "DaemonSet" && podCount + replicasOf(object) > limits.maxClusterPods) {
       throw usageError(`Too many pods with ${nameOf(object)}: the limit is ${limits.maxClusterPods}`);
     }

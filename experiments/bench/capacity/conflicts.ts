@@ -13,7 +13,7 @@ import { droppedFieldRemarks, editedFieldRemarks, headlessErrorOf, type Update }
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
-import { changedValueOf, changesClaimAnnotations, comparable, keepsValues } from "./template_changes.ts";
+import { changedValueOf, changesClaimAnnotations, comparable, keepsBarePod, keepsValues } from "./template_changes.ts";
 import { byKey } from "./volumes.ts";
 
 /** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
@@ -34,6 +34,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
+  const staying: string[] = [];
   const unproven: string[] = [];
   const sketched: string[] = [];
   const taken: string[] = [];
@@ -63,6 +64,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
     else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
+    else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) staying.push(nameOf(object));
     else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
   }
   const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
@@ -92,6 +94,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       unproven,
     ),
     ...remarkOn("fits", lead, recreated),
+    ...remarkOn("fits", "Pods that stay, unless the API refuses a manifest that has lost a field", staying),
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
   return { refusals, remarks };

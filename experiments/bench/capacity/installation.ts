@@ -2,7 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isPodTerminal, podCondition } from "../../../api/pods.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
@@ -23,12 +23,12 @@ import { newestKubeletOf, readApplication } from "./read_application.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
-import { canRollOut, isUpdatedByHand, type RolloutPlan } from "./rollouts.ts";
-import { keepsPendingPod, keepsPods } from "./template_changes.ts";
+import type { RolloutPlan } from "./rollouts.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { unservedRemarks } from "./unserved.ts";
+import { unchangedWorkloadsOf, updatesOf } from "./updates.ts";
 import { standInClass } from "./volumes.ts";
 
 export interface QuestionSetup {
@@ -104,27 +104,15 @@ export async function install(
   const conflicts = conflictsOf(given, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
-  const rolling = contents.pods.filter(({ owner }) => /^(Deployment|StatefulSet|DaemonSet)$/.test(owner.kind));
-  const upgraded = new Set(rolling.map(({ owner }) => ownerText(owner))).intersection(names);
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
-  const byName = new Map(objects.map((each) => [nameOf(each), each]));
-  const earlier = new Map(present.map((each) => [nameOf(each), each]));
-  const changed = [...upgraded.difference(unchanged)].flatMap((name) => byName.get(name) ?? []);
-  const rollouts = new Map(
-    changed.filter((each) => !options.fewestNodes && canRollOut(each, earlier.get(nameOf(each)))).map((
-      each,
-    ) => [nameOf(each), each]),
-  );
-  const unready = contents.pods.filter(({ pod, owner }) =>
-    owner.kind === "StatefulSet" && pod.metadata?.deletionTimestamp === undefined && rollouts.has(ownerText(owner)) &&
-    podCondition(pod, "Ready")?.status === "False"
-  );
-  const stuck = [...whole.contents.replaced.filter(({ from, isNew }) => from === null && !isNew), ...unready]
-    .filter(({ pod, owner }) => keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod));
-  const redacted = present.filter((each) =>
-    upgraded.has(nameOf(each)) && cluster.valueHashes?.has(nameOf(each)) === false
-  );
+  const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
+    cluster,
+    before: contents,
+    after: whole.contents,
+    unchanged,
+    playsRollouts: !options.fewestNodes,
+  });
   // Helm can create the release's own namespace.
   const knowsNamespaces = release.isRendered && contents.listedKinds.has("Namespace");
   const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
@@ -141,7 +129,7 @@ export async function install(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    rollouts: { workloads: rollouts, earlier: contents.objects, successors: whole.successors },
+    rollouts: { workloads: updates.rollouts, earlier: contents.objects, successors: whole.successors },
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
@@ -152,11 +140,6 @@ export async function install(
       ...remarkOn("unknown", "The API would refuse Helm's own Secret", doubtful.map(([, message]) => message)),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
-      ...remarkOn(
-        "unknown",
-        "Pending pods and unready ones that the update replaces only if you delete them",
-        stuck.map(({ pod }) => nameOf(pod)),
-      ),
       ...remarkOn("unknown", "Pods that need quota before helm upgrade deletes a workload", earlyPods.map(nameOf)),
       ...conflicts.remarks,
       ...remarkOn(
@@ -168,21 +151,7 @@ export async function install(
       ...isRefused
         ? []
         : remarkOn("fits", "Taken to exist, although the input does not show them", unseen(standIns, contents)),
-      ...remarkOn(
-        "fits",
-        "Whether a rollout has room for its extra pods is not checked",
-        changed.map(nameOf).filter((name) => !rollouts.has(name)),
-      ),
-      ...remarkOn(
-        "fits",
-        "Counted with their new pods, although they keep old ones until you delete those or resume the update",
-        changed.filter(isUpdatedByHand).map(nameOf),
-      ),
-      ...remarkOn(
-        "fits",
-        "Taken to roll out, because the dump is redacted and may hide that nothing changes",
-        redacted.map(nameOf),
-      ),
+      ...updates.remarks,
       ...admissionRemarks([...whole.contents.objects, ...given], given, newPods),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
@@ -216,15 +185,6 @@ function heldByFinishedPods(cluster: readonly KubeObject[], { deleted }: Release
   const finished = ofKind<Pod>(cluster, "Pod")
     .filter((pod) => isPodTerminal(pod) && pod.spec?.nodeName && !deleted.has(ownerText(owners.of(pod))));
   return new Set(finished.flatMap(namesUsedBy).filter((name) => name.startsWith("persistentvolumeclaim/")));
-}
-
-function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHashes }: Input): Set<string> {
-  const present = new Map(objects.map(({ object }) => [nameOf(object), object]));
-  const isUnchanged = (object: KubeObject) => {
-    const before = present.get(nameOf(object));
-    return before !== undefined && keepsPods(object, before, valueHashes?.get(nameOf(object)));
-  };
-  return new Set(given.filter(isUnchanged).map(nameOf));
 }
 
 /** Returns each workload of which the input has only the pods, with their number as its replicas. */

@@ -97,3 +97,43 @@ Deno.test("a rollout needs quota for its revision, and does not end a pause", as
   const idle = (more: object) => workload("Deployment", "c", 0, requesting(1), more);
   assert.equal(await update("Deployment", 1, [idle({})], idle({ paused: true })), "unknown");
 });
+
+Deno.test("an update that makes further pods from an earlier template is not taken to fit", async () => {
+  const grown = (partition: number) =>
+    workload("StatefulSet", "a", 2, requesting(1), { updateStrategy: { rollingUpdate: { partition } } });
+  assert.equal(await update("StatefulSet", 1, [grown(2)]), "unknown");
+  assert.equal(await update("StatefulSet", 0, [grown(1)]), "unknown");
+  assert.equal(await update("StatefulSet", 1, [grown(1)]), "fits");
+  const paused = (replicas: number) => workload("Deployment", "a", replicas, requesting(1), { paused: true });
+  assert.equal(await update("Deployment", 0, [paused(4)]), "unknown");
+  assert.equal(await update("Deployment", 1, [paused(1)]), "fits");
+});
+
+Deno.test("a rollout whose new pods cannot be checked is not taken to fit", async () => {
+  const spec = { ...requesting(1), resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "gpu" }] };
+  const earlier = { ...workload("Deployment", "b", 1, spec), status: { observedGeneration: 1 } };
+  const present = [earlier, ...podsOf("Deployment", "b", ["n2"], spec)];
+  assert.equal(await update("Deployment", 1, [workload("Deployment", "b", 1, spec)], ...present), "unknown");
+});
+
+Deno.test("a StatefulSet that grows from zero with a new template needs quota for its revision", async () => {
+  const name = "count/controllerrevisions.apps";
+  const quota = (limit: string) => ({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    metadata: { name: "q" },
+    spec: { hard: { [name]: limit } },
+    status: { used: { [name]: "1" } },
+  });
+  const grown = [workload("StatefulSet", "a", 1, requesting(1))];
+  assert.equal(await update("StatefulSet", 0, grown, quota("1")), "unknown");
+  assert.equal(await update("StatefulSet", 0, grown, quota("2")), "fits");
+});
+
+Deno.test("a bare pod that is applied again stays, although its node would not take it now", async () => {
+  const pod = (spec: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec });
+  const spec = { ...requesting(1), nodeSelector: { removed: "label" } };
+  const running = { ...pod({ ...spec, nodeName: "n2" }), status: { phase: "Running" } };
+  assert.equal(await update("Deployment", 1, [pod(spec)], running), "fits");
+  assert.equal(await update("Deployment", 1, [pod({ ...spec, hostNetwork: true })], running), "does not fit");
+});

@@ -1,13 +1,16 @@
 /** Tells whether a manifest changes the pod template that the cluster has, and what rollout that starts. */
 import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/types.ts";
-import { clone, equalJson, getPath, isRecord } from "../../../api/json_value.ts";
+import { clone, equalJson, getPath, isRecord, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { claimsOf, podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
 import { valueHashesOf } from "../../engine/input/value_hashes.ts";
 import { replicasOf } from "../input/manifests.ts";
+import { isHook } from "./hooks.ts";
+import { isUpdatedByHand } from "./rollouts.ts";
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
 export function comparable(object: KubeObject): KubeObject {
@@ -53,9 +56,26 @@ export function keepsPods(object: KubeObject, before: KubeObject, hashes?: Value
   // The status of a workload whose controller could not begin the last rollout still counts the old pods as updated.
   if ((replicated?.observedGeneration ?? 0) < (before.metadata?.generation ?? 0)) return false;
   const updated = replicated?.updatedReplicas ?? daemons?.updatedNumberScheduled;
-  if (updated === undefined || updated !== (replicated?.replicas ?? daemons?.currentNumberScheduled)) return false;
+  const present = replicated?.replicas ?? daemons?.currentNumberScheduled;
+  const isIdle = replicasOf(before) === 0 && replicated?.observedGeneration !== undefined && !isUpdatedByHand(before);
+  if (!(isIdle && !present) && (updated === undefined || updated !== present)) return false;
   const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(withEqualPlaceholders(asRead(each)))?.pod);
   return keepsValues(object, before, hashes) && equalJson(templateOf(object), templateOf(before));
+}
+
+/** Returns whether a bare pod has all that its manifest states, so that applying that leaves the pod where it is. */
+export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  if (isHook(object) || isPodTerminal(before) || before.metadata?.deletionTimestamp !== undefined) return false;
+  const specOf = (each: KubeObject) => withoutEmpty(getPath(withEqualPlaceholders(asRead(each)), "spec"));
+  return changedValueOf(object, before, hashes) === undefined && isPartOf(specOf(object), specOf(before)) &&
+    equalJson(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
+}
+
+/** Admission adds fields to a pod, and items to its lists. */
+function isPartOf(part: unknown, whole: unknown): boolean {
+  if (Array.isArray(part)) return part.every((item) => items(whole).some((other) => isPartOf(item, other)));
+  if (!isRecord(part)) return part === whole;
+  return Object.entries(part).every(([key, value]) => isPartOf(value, getPath(whole, key)));
 }
 
 /** Returns whether a pending pod of a workload stays after an update, until somebody deletes it. */

@@ -232,8 +232,19 @@ function countedRevisions(draft: ReleaseDraft): void {
   draft.present.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
   // The same update may have been tried before, so that the cluster has its template already.
   if (draft.random.int(2) === 0) draft.rules.push(...draft.objectsOf(draft.shape, { [newVersion]: "true" }));
-  draft.earlierShape = draft.shape;
+  const isIdle = draft.kind !== "DaemonSet" && draft.random.int(3) === 0;
+  draft.earlierShape = isIdle ? { ...draft.shape, replicas: 0 } : draft.shape;
   draft.mayDoubtFailure = true;
+}
+
+/** The workload grows while a partition or a pause keeps its earlier template, whose pods are too large for that. */
+function grownWithEarlierTemplate(draft: ReleaseDraft): void {
+  if (draft.kind === "DaemonSet") return;
+  draft.earlierShape = { ...draft.shape, cpu: "2500m", replicas: draft.random.int(2) };
+  draft.shape = { ...draft.shape, cpu: "250m", replicas: 2 };
+  draft.mayDoubtFailure = true;
+  const hold = draft.kind === "Deployment" ? { paused: true } : { updateStrategy: { rollingUpdate: { partition: 2 } } };
+  draft.edit = (_earlier, later) => Object.assign(asRecord(getPath(later, "spec")), hold);
 }
 
 /** Two Services exchange their node ports, or one takes the port that the other no longer states and so keeps. */
@@ -266,5 +277,6 @@ export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
   editedAccount,
   heldByHand,
   countedRevisions,
+  grownWithEarlierTemplate,
   ...Array.from({ length: 6 }, () => tightRollout),
 ];
