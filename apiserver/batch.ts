@@ -17,6 +17,7 @@ import type { RequestContext } from "../platform/mod.ts";
 import { warningHeaders } from "./chain/request_id.ts";
 import type { Exchange, Handler } from "./exchange.ts";
 import { isLongRunning, isReadOnly } from "./exchange.ts";
+import { limits } from "./limits.ts";
 import { respondBytes } from "./respond.ts";
 
 /** Creates the exchange for a request that has not passed any filter. */
@@ -55,20 +56,22 @@ export function isBatchable(exchange: Exchange): boolean {
 }
 
 /**
- * Returns a function that creates the exchange of a write that `outer` carries. Consecutive writes with the same method
+ * Returns a function that creates the exchange of a write that `outer` carries. Writes with the same method
  * and headers share a Request, which is costly to construct; the URL and the body are those of the exchange.
  */
 export function innerExchanges(outer: Exchange, exchangeOf: ExchangeFactory): (write: BatchRequest) => Exchange {
   const inherited = inheritedHeaders(outer.request.headers);
   const { context, url: { origin } } = outer;
-  let last: Omit<BatchRequest, "path" | "body"> & { readonly request: Request } | undefined;
+  const recent: (Omit<BatchRequest, "path" | "body"> & { readonly request: Request })[] = [];
   return ({ method, path, contentType, accept, body }) => {
     if (!path.startsWith("/")) throw new BatchError(`the path is ${path}`);
-    if (last?.method !== method || last.contentType !== contentType || last.accept !== accept) {
+    let shared = recent.find((it) => it.method === method && it.contentType === contentType && it.accept === accept);
+    if (shared === undefined) {
       const headers: [string, string][] = [...inherited, ["content-type", contentType], ["accept", accept]];
-      last = { method, contentType, accept, request: new Request(origin, { method, headers }) };
+      shared = { method, contentType, accept, request: new Request(origin, { method, headers }) };
+      if (recent.unshift(shared) > limits.sharedRequests) recent.pop();
     }
-    const exchange = exchangeOf(last.request, context, new URL(origin + path));
+    const exchange = exchangeOf(shared.request, context, new URL(origin + path));
     exchange.body = copyIfShared(body);
     return exchange;
   };

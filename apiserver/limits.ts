@@ -57,7 +57,9 @@ export const limits = {
   listJoinBytes: 2 * 1024 * 1024,
   /** The number of recent events per resource whose encoded frames are cached for later watchers. */
   ringFrames: 64,
-  knownAcceptHeaders: 32,
+  knownAcceptHeaders: 128,
+  /** The combinations of method and headers for which a batch or a write stream keeps a Request. */
+  sharedRequests: 8,
   /** The maximum concurrent watches that start before the ring buffer and read from the store. */
   historicWatches: 256,
   /** Keys per page when a cache loads, or a list is read at an old revision. */

@@ -1,3 +1,4 @@
+import { accountParameter } from "../api/controller_accounts.ts";
 import { withoutGoNulls } from "../api/nulls.ts";
 import { shortLivedPool } from "../base/byte_pool.ts";
 import { emptyBytes } from "../base/bytes.ts";
@@ -55,11 +56,15 @@ interface Call {
  * ```
  */
 export function createRestClient(transport: Transport, options: RestOptions): RestClient {
+  return createClient(transport, options, "");
+}
+
+function createClient(transport: Transport, options: RestOptions, acceptSuffix: string): RestClient {
   let codec: Promise<MsgpackCodec> | null = null;
   const msgpack = () => codec ??= loadMsgpack();
   const mediaType = (options.encoding === "msgpack" ? msgpackType : jsonType) +
     (options.unmanaged === true ? ";drop=metadata.managedFields" : "");
-  const accept = options.encoding === "msgpack" ? `${mediaType}, ${jsonType};q=0.9` : mediaType;
+  const accept = (options.encoding === "msgpack" ? `${mediaType}, ${jsonType};q=0.9` : mediaType) + acceptSuffix;
   const acceptWatch = options.encoding === "msgpack" ? `${mediaType};stream=watch, ${jsonType};q=0.9` : mediaType;
 
   async function decode(response: Response, bytes: Uint8Array): Promise<unknown> {
@@ -135,6 +140,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
 
   // The `as T` casts below trust the caller's type, since the server has validated the objects.
   return {
+    forAccount: (account) => createClient(transport, options, accountParameter + account),
     async get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
       return await call("GET", pathOf(info, namespace, name)) as T;
     },

@@ -68,6 +68,8 @@ export interface ApiFailure extends Error {
 export interface RestClient {
   /** Tells event recorders to keep only warnings, as in an abridged simulation. */
   readonly discardsNormalEvents?: boolean;
+  /** Returns a client on the same connection for one controller's account. Only the controller manager's is honoured. */
+  forAccount?(account: string): RestClient;
   get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T>;
   list<T extends KubeObject>(info: ResourceInfo, options?: ListOptions): Promise<ObjectList<T>>;
   /** With `ignoresResult`, this saves decoding the created object and resolves to `object` itself. */

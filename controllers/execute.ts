@@ -18,6 +18,8 @@ import type { PendingWrites } from "./own_writes.ts";
 
 export interface ExecuteDeps {
   readonly client: RestClient;
+  /** Returns the client that writes a resource. Defaults to `client`. */
+  readonly writerOf?: (resource: string) => RestClient;
   readonly recorder: EventRecorder;
   readonly recorderOf?: (source: string) => EventRecorder;
   readonly clock: Clock;
@@ -86,10 +88,9 @@ async function run(
   deps: ExecuteDeps,
   signal: AbortSignal,
 ): Promise<KubeObject | void> {
-  const { client } = deps;
+  if (action.kind === "announce") return emitEvent(deps, action.event, {});
+  const client = deps.writerOf?.(action.info.resource) ?? deps.client;
   switch (action.kind) {
-    case "announce":
-      return emitEvent(deps, action.event, {});
     case "create": {
       const created = await withEvents(action, deps, action.object, () => client.create(action.info, action.object));
       return recordWrite(created);

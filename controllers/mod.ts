@@ -1,3 +1,4 @@
+import { accountOf } from "../api/controller_accounts.ts";
 import { isControllerEnabled } from "../api/controller_names.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import type { Component, Metrics, Platform } from "../platform/mod.ts";
@@ -128,7 +129,10 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
   const recorders = new Map<string, EventRecorder>();
   function recorderOf(component: string): EventRecorder {
-    return recorders.getOrInsertComputed(component, () => createEventRecorder({ component }, recorderDeps));
+    return recorders.getOrInsertComputed(
+      component,
+      () => createEventRecorder({ component }, { ...recorderDeps, client: clientOf(recorderDeps.client, component) }),
+    );
   }
   // A standby also tracks clock steps, because as leader it will evaluate timestamps from before its election.
   const steps = new ClockSteps(clock);
@@ -148,7 +152,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     const runners = Object.entries(controllersBySource(config, parts)).flatMap(([source, controllers]) =>
       controllers.flatMap((each) =>
         each && isControllerEnabled(each.name, config.controllers)
-          ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source) })
+          ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source), writerOf: writersOf(client, each) })
           : []
       )
     );
@@ -210,6 +214,18 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   return { ready: led.promise, stop: () => stopped ??= stop() };
 }
 
+/** Returns the client through which a controller, or a source of Events, appears as its account. */
+function clientOf(client: RestClient, writer: string, resource?: string): RestClient {
+  const account = accountOf(writer, resource);
+  return account === undefined ? client : client.forAccount?.(account) ?? client;
+}
+
+function writersOf(client: RestClient, { name }: Controller): (resource: string) => RestClient {
+  const writers = new Map<string | undefined, RestClient>();
+  return (resource) => writers.getOrInsertComputed(accountOf(name, resource), () => clientOf(client, name, resource));
+}
+
+/** A controller that writes by itself, rather than through its runner, gets the client of its account here. */
 function controllersBySource(
   config: ControllerManagerConfig,
   parts: ControllerManagerDeps & { informers: Informers; storage: ReturnType<typeof storageControllers> },
@@ -228,7 +244,14 @@ function controllersBySource(
     "replicaset-controller": [replicaSetController(informers)],
     "replication-controller": [replicationController(informers)],
     "statefulset-controller": [statefulSetController(informers)],
-    "horizontal-pod-autoscaler": [autoscalerController(informers, client, autoscalerPeriodMs, config.readMetrics)],
+    "horizontal-pod-autoscaler": [
+      autoscalerController(
+        informers,
+        clientOf(client, "horizontalpodautoscaler"),
+        autoscalerPeriodMs,
+        config.readMetrics,
+      ),
+    ],
     "node-controller": [
       nodeLifecycle &&
       nodeLifecycleController(
@@ -270,7 +293,7 @@ function controllersBySource(
       nodeMetadataController(informers),
       ttlAfterFinishedController(informers),
       recommenderController(informers, client, autoscalerPeriodMs),
-      namespaceController(informers, client, config.timers.namespaceDelayMs),
+      namespaceController(informers, clientOf(client, "namespace"), config.timers.namespaceDelayMs),
       serviceAccountController(informers, clusterCaPem),
       serviceCidrController(informers, client),
       ipAddressRepairController(informers, client),
@@ -283,9 +306,11 @@ function controllersBySource(
       claimProtection(informers, client),
       volumeProtection(informers),
       attributesClassProtection(informers, client),
-      signing && certificateRequestController(informers, client, random, signing),
+      signing &&
+      certificateRequestController(informers, clientOf(client, "certificatesigningrequest"), random, signing),
       ...podCertificateControllers({ informers, client, random, clusterCaPem, certificates: signing?.certificates }),
-      informers.storageMigrations && storageMigrator(informers.storageMigrations, informers, client),
+      informers.storageMigrations &&
+      storageMigrator(informers.storageMigrations, informers, clientOf(client, "storage-version-migrator")),
     ],
   };
 }

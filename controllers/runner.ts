@@ -58,6 +58,7 @@ export interface Controller {
 
 export interface ControllerDeps extends Pick<Platform, "clock" | "timers" | "log" | "metrics"> {
   readonly client: RestClient;
+  readonly writerOf?: (resource: string) => RestClient;
   readonly features: Features;
   readonly steps: ClockSteps;
   readonly informers: Pick<Informers, "all">;

@@ -9,6 +9,7 @@ import { notFound } from "../../api/status.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { peekText } from "../../base/json_peek.ts";
 import type { PeerIdentity } from "../../platform/mod.ts";
+import { withControllerAccount } from "../authn/controller_account.ts";
 import { anonymous, userOfCertificate } from "../authn/user.ts";
 import type { ServerComponents } from "../parts.ts";
 import type { WriteContext, WriteResult } from "../registry/context.ts";
@@ -27,6 +28,8 @@ import { type ObjectSink, ObjectWatcher } from "./object_watcher.ts";
 
 export interface Caller {
   readonly peer: PeerIdentity;
+  /** The account of the calling controller. */
+  readonly account?: string;
   /** The field manager. Without one, a write leaves managedFields as they are. */
   readonly manager?: string | undefined;
 }
@@ -162,8 +165,9 @@ export function openObjectAccess({ internals: { parts, store, caches } }: ApiSer
   return new ObjectAccess(parts);
 }
 
-function contextOf({ peer, manager }: Caller): WriteContext {
-  const context = { user: userOfCertificate(peer) ?? anonymous, dryRun: false, warnings: [] };
+function contextOf({ peer, account, manager }: Caller): WriteContext {
+  const user = withControllerAccount(userOfCertificate(peer) ?? anonymous, account);
+  const context = { user, dryRun: false, warnings: [] };
   return manager === undefined ? context : { ...context, manager };
 }
 

@@ -2,6 +2,7 @@ import { errorMessage } from "../../base/errors.ts";
 import { ApiError } from "../../api/status.ts";
 import { onStreamEnd } from "../../platform/async/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
+import { apparentUser } from "../authn/user.ts";
 import { attributesOf } from "../authz/attributes.ts";
 import { type AuditRecord, type Exchange, type Filter, isLongRunning } from "../exchange.ts";
 import type { Json } from "../../api/json_value.ts";
@@ -18,9 +19,9 @@ export interface AuditDeps {
 /** Later filters add the impersonated user, the body and the authorization reason to `exchange.audit`. */
 export function audit({ policy, log, clock }: AuditDeps): Filter {
   return async (exchange, next) => {
-    const decision = evaluatePolicy(policy, exchange.user, attributesOf(exchange.info));
+    const user = apparentUser(exchange.user);
+    const decision = evaluatePolicy(policy, user, attributesOf(exchange.info));
     if (decision === null) return await next(exchange);
-    const { user } = exchange;
     const auditRecord: AuditRecord = { verdict: decision, receivedAt: clock.now(), exchange, user, annotations: {} };
     exchange.audit = auditRecord;
     const write = (stage: Stage, outcome: AuditedResponse | null) => {

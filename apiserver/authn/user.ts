@@ -8,6 +8,13 @@ export interface User {
   readonly extra?: Readonly<Record<string, readonly string[]>>;
   /** The pod that a service account token is bound to. */
   readonly pod?: { readonly namespace: string; readonly name: string; readonly uid: string };
+  /** The account of the controller that makes this request of the controller manager. */
+  readonly appearsAs?: User;
+}
+
+/** Returns the user that policies, webhooks and the audit log see. Authorization and flow control use `user` itself. */
+export function apparentUser(user: User): User {
+  return user.appearsAs ?? user;
 }
 
 export const anonymousName = "system:anonymous";

@@ -1,8 +1,8 @@
 import { clusterRole, type DefaultBinding, type DefaultRole, eventRule, rule } from "./role_terms.ts";
 
 /**
- * The rules of each of upstream's controllers. Our controllers share one identity and do not use these accounts; they
- * are for controllers that people run themselves, and for objects that refer to the roles by name.
+ * The rules of each of upstream's controllers. Ours are authorized as the controller manager, so these roles serve
+ * CEL's `authorizer`, controllers that people run themselves, and objects that refer to them by name.
  * @see kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go
  */
 const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {

@@ -35,7 +35,7 @@ function everyResource(stored: readonly ResourceInfo[]): PolicyRule[] {
 /** Roles that upstream does not have. */
 export function sauropodRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
   return [
-    // Upstream has one service account per controller; here all share the controller manager's identity.
+    // Upstream has one role per controller; here all are authorized as the controller manager.
     clusterRole("system:sauropod:controllers", [
       ...everyResource(stored),
       // Lets garbage collection and namespace deletion handle any kind, including future CRDs. Unlike upstream, this

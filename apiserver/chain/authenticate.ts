@@ -1,5 +1,7 @@
+import { accountParameter } from "../../api/controller_accounts.ts";
 import { unauthorized } from "../../api/status.ts";
 import type { AnonymousAuthConfig } from "../authn/configuration.ts";
+import { controllerManagerName, withControllerAccount } from "../authn/controller_account.ts";
 import { hasIdentityHeaders, untrustedHeadersError, userInHeaders } from "../authn/request_headers.ts";
 import { anonymous, type User, userOfCertificate } from "../authn/user.ts";
 import { webSocketToken } from "../authn/websocket_token.ts";
@@ -25,7 +27,9 @@ export function authenticate(
     const user = proxied ?? await identify(exchange, review, anonymousConfig);
     if (user === null) throw unauthorized();
     if (proxied === null && hasIdentityHeaders(exchange.request.headers)) throw untrustedHeadersError();
-    exchange.user = user;
+    exchange.user = user.name === controllerManagerName
+      ? withControllerAccount(user, exchange.request.headers.get("accept")?.split(accountParameter)[1])
+      : user;
     return await next(exchange);
   };
 }

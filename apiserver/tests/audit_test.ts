@@ -220,3 +220,27 @@ Deno.test("Pod Security's audit level annotates the event of a pod that it admit
     'would violate PodSecurity "baseline:latest": host namespaces (hostPID=true)',
   );
 });
+
+Deno.test("only the controller manager appears as the account that a write names, and only as a controller's", async () => {
+  const { server, events } = await audited([{
+    level: "Metadata",
+    verbs: ["delete"],
+    omitStages: ["ResponseComplete"],
+  }]);
+  await using _ = server;
+  const body = encodeBatchRequests(["job-controller", "namespace-controller", "default"].map((account) => ({
+    method: "DELETE",
+    path: `${configMaps}/c`,
+    contentType: "",
+    accept: `application/json;account=${account}`,
+    body: new Uint8Array(),
+  })));
+  const manager = { commonName: "system:kube-controller-manager", organizations: [] };
+  for (const as of [manager, jane]) await (await server.raw("POST", batchPath, { as, body })).body?.cancel();
+  assert.deepEqual(events.map(({ user }) => user.username), [
+    "system:serviceaccount:kube-system:job-controller",
+    "system:serviceaccount:kube-system:namespace-controller",
+    manager.commonName,
+    ...["jane", "jane", "jane"],
+  ]);
+});

@@ -1,6 +1,6 @@
 import type { MatchCondition, Variable } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { serviceAccountUser } from "../../authn/user.ts";
+import { apparentUser, serviceAccountUser } from "../../authn/user.ts";
 import { resourceAttributes } from "../../authz/attributes.ts";
 import { CostBudget } from "../../../api/cel/budget.ts";
 import { evaluate, type Scope, scopeOf } from "../../../api/cel/evaluate.ts";
@@ -55,7 +55,7 @@ function celAuthorizerOf(
       ? { kind: "path", verb, path: about } as const
       : { ...resourceAttributes(verb, about, about.namespace, about.name), subresource: about.subresource };
     return needs.authorizer.decide(
-      account ? serviceAccountUser(account.namespace, account.name, "", { id: "" }) : user,
+      account ? serviceAccountUser(account.namespace, account.name, "", { id: "" }) : apparentUser(user),
       attributes,
     );
   };

@@ -4,7 +4,7 @@ import type { MutatingWebhook } from "../../../api/gen/types.ts";
 import { namespaces } from "../../../api/resources.ts";
 import { ApiError, badRequest, internalServerError, type Status } from "../../../api/status.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
-import { userInfo } from "../../authn/user.ts";
+import { apparentUser, userInfo } from "../../authn/user.ts";
 import { asRecord, asStrings, getPath, isRecord, type Json, text } from "../../../api/json_value.ts";
 import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
@@ -71,7 +71,7 @@ export function admissionRequest(it: AdmissionAttributes, ask: CallerInfo, uid: 
     ...(it.name === "" ? {} : { name: it.name }),
     ...(namespace === "" ? {} : { namespace }),
     operation: it.operation,
-    userInfo: userInfo(ask.user),
+    userInfo: userInfo(apparentUser(ask.user)),
     object: it.object,
     oldObject: it.old,
     dryRun: ask.dryRun,

@@ -27,7 +27,10 @@ export function createDirectClient(
 ): RestClient & { readonly transport: Transport } {
   const connection = link.connect(() => overNetwork("/livez?exclude=etcd", { method: "GET", headers: {} }));
   const transport = connection.transport(caller.peer, overNetwork);
-  const requests = clientOver(transport);
+  return { ...clientOn(connection, caller, clientOver(transport)), transport };
+}
+
+function clientOn(connection: ReturnType<ApiLink["connect"]>, caller: Caller, requests: RestClient): RestClient {
   const objects = () => connection.objects;
   const isDirect = (info: ResourceInfo, subresource?: string) =>
     connection.isOpen && objects().serves(info, subresource);
@@ -35,7 +38,7 @@ export function createDirectClient(
   // The casts to T trust the caller's type, as those of the ordinary client do.
   return {
     ...requests,
-    transport,
+    forAccount: (account) => clientOn(connection, { ...caller, account }, requests.forAccount?.(account) ?? requests),
     // A run reads only warnings, and the other Events are a quarter of all writes.
     discardsNormalEvents: true,
     get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
