@@ -17,6 +17,7 @@ import {
   UrlValue,
   type Value,
 } from "../values.ts";
+import { compareStrings, quote } from "../../go_text.ts";
 import { goDurationNanos } from "../../string_formats.ts";
 import { instanceArgument, listArgument, throwNoSuchOverload } from "./arguments.ts";
 import type { Functions } from "./types.ts";
@@ -59,8 +60,14 @@ function double(value: Value | undefined): number {
   if (typeof value === "number") return value;
   if (typeof value === "bigint") return Number(value);
   if (value instanceof Uint) return Number(value.value);
-  if (typeof value === "string" && !/^$|\s|^0[box]/i.test(value) && !Number.isNaN(Number(value))) return Number(value);
-  return typeof value === "string" ? parsed<number>(undefined, "double") : throwNoSuchOverload();
+  return typeof value === "string" ? parsed(parseDouble(value), "double") : throwNoSuchOverload();
+}
+
+/** Go reads the names of infinity and NaN in any case, and refuses a number that overflows. */
+function parseDouble(text: string): number | undefined {
+  if (/^[+-]?inf(inity)?$/i.test(text)) return text.startsWith("-") ? -Infinity : Infinity;
+  if (/^nan$/i.test(text)) return NaN;
+  return !/^$|\s|^0[box]/i.test(text) && Number.isFinite(Number(text)) ? Number(text) : undefined;
 }
 
 function decodeText(bytes: Uint8Array): string {
@@ -76,6 +83,7 @@ export function textOf(value: Value | undefined): string {
   if (value === undefined) return throwNoSuchOverload();
   if (typeof value === "string") return value;
   if (value === null) return "null";
+  if (value === Infinity || value === -Infinity) return value > 0 ? "+Inf" : "-Inf";
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean") return String(value);
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Uint8Array) return decodeText(value);
@@ -85,9 +93,20 @@ export function textOf(value: Value | undefined): string {
   if (value instanceof UrlValue) return value.text;
   if (value instanceof IpValue) return ipText(value);
   if (value instanceof CidrValue) return cidrText(value);
-  if (isList(value)) return `[${value.map(textOf).join(", ")}]`;
-  if (isMap(value)) return `{${[...value].map(([key, it]) => `${String(key)}: ${textOf(it)}`).join(", ")}}`;
-  return throwNoSuchOverload();
+  if (isList(value)) return `[${value.map(memberText).join(", ")}]`;
+  if (!isMap(value)) return throwNoSuchOverload();
+  const entries = [...value].map(([key, it]) => [memberText(key), memberText(it)] as const);
+  return `{${entries.sort(([a], [b]) => compareStrings(a, b)).map((entry) => entry.join(":")).join(", ")}}`;
+}
+
+/** Formats a member of a list or a map, which is written much like a literal. */
+function memberText(value: Value): string {
+  const text = textOf(value);
+  if (typeof value === "string") return quote(text);
+  if (typeof value === "number") return Number.isFinite(value) ? value.toFixed(6) : quote(text);
+  if (value instanceof Uint8Array) return `b${quote(text)}`;
+  if (value instanceof Duration) return `duration(${quote(text)})`;
+  return value instanceof Timestamp ? `timestamp(${quote(text)})` : text;
 }
 
 /** Formats a timestamp as RFC 3339, without trailing zeros in the fractional seconds. */
