@@ -22,7 +22,7 @@ export interface ServiceEndpoint {
   readonly port: number;
 }
 
-/** Picks a random ready endpoint, or returns null. ClusterIPs may not be routable from the apiserver. */
+/** Picks a random ready endpoint or the external name, or returns null. ClusterIPs may not be routable from here. */
 export function pickServiceEndpoint(
   lookup: ServiceLookup,
   wanted: { readonly name: string; readonly namespace: string; readonly port?: number },
@@ -30,6 +30,11 @@ export function pickServiceEndpoint(
   const cached = lookup.strategy(services).cache.get(wanted.namespace, wanted.name);
   if (cached === undefined) return null;
   const service = parseCached<Service>(cached);
+  if (service.spec?.type === "ExternalName") {
+    // The URL parser turns every spelling of an IPv4 address into the standard one.
+    const hostname = URL.parse(`https://${service.spec.externalName ?? ""}`)?.hostname;
+    return hostname === undefined || isSimulated(lookup, hostname) ? null : { hostname, port: wanted.port ?? 443 };
+  }
   const port = service.spec?.ports?.find((each) => each.port === (wanted.port ?? 443));
   if (port === undefined) return null;
   const candidates: ServiceEndpoint[] = [];

@@ -2,6 +2,8 @@ import { abortAfter, readUpTo } from "../platform/async/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import { parseWithBigints } from "../api/codec/json.ts";
+import { parseYaml, YamlSyntaxError } from "../api/codec/yaml.ts";
+import { isRecord } from "../api/json_value.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { limits } from "./limits.ts";
 import type { PostHttps, Timers } from "../platform/mod.ts";
@@ -62,12 +64,19 @@ export async function postToWebhook(
     if (response.status < 200 || response.status > 206) {
       throw new UnreachableError(`the server answered with ${response.status}`);
     }
-    return parseWithBigints(answer);
+    return parseResponse(answer);
   } catch (error) {
     if (error instanceof UnreachableError) throw error;
     if (deadline.signal.aborted) throw fail("context deadline exceeded");
-    throw error instanceof SyntaxError ? new UnreachableError("the response is not JSON") : fail(errorMessage(error));
+    const isMalformed = error instanceof SyntaxError || error instanceof YamlSyntaxError;
+    throw isMalformed ? new UnreachableError("the response is not JSON") : fail(errorMessage(error));
   }
+}
+
+/** As upstream, the content decides between JSON and YAML, and the Content-Type is ignored. */
+function parseResponse(text: string): unknown {
+  const yaml = /^\s*\{/.test(text) ? undefined : parseYaml(text).value;
+  return isRecord(yaml) ? yaml : parseWithBigints(text);
 }
 
 /** Collapses repeated slashes like Go's client. envtest writes `https://host//path`, which would be redirected. */

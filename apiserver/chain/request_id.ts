@@ -1,3 +1,4 @@
+import { encodeUtf8Header } from "../authn/header_text.ts";
 import { limits } from "../limits.ts";
 import type { Exchange, Handler } from "../exchange.ts";
 
@@ -17,13 +18,15 @@ export async function addResponseHeaders(exchange: Exchange, next: Handler): Pro
 }
 
 export function warningHeaders({ warnings }: Exchange): string[] {
-  // Deduplicate, because an update that retries after a conflict repeats its warnings.
-  return warnings.length === 0 ? [] : truncated([...new Set(warnings)]).map((warning) => `299 - ${quoted(warning)}`);
+  if (warnings.length === 0) return [];
+  // An update that retries after a conflict repeats its warnings. As upstream, one with a control character is dropped.
+  const valid = [...new Set(warnings)].filter((warning) => !/\p{Cc}/u.test(warning));
+  return truncated(valid).map((warning) => `299 - ${quoted(warning)}`);
 }
 
-/** Formats an RFC 7230 quoted-string, replacing characters other than printable ASCII with "?". */
+/** Formats an RFC 7230 quoted-string in UTF-8. */
 function quoted(text: string): string {
-  return `"${text.replace(/["\\]/g, "\\$&").replace(/[^\x20-\x7e]/g, "?")}"`;
+  return `"${encodeUtf8Header(text.replace(/["\\]/g, "\\$&"))}"`;
 }
 
 /** Truncates warnings as upstream does, because clients reject responses with oversized headers. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { encodeBase64 } from "../../base/base64.ts";
-import { utf8 } from "../../base/bytes.ts";
+import { toLatin1, utf8 } from "../../base/bytes.ts";
 import { type AnyJson, start, type TestServer, until } from "../../apiserver/testing.ts";
 import { postHttps } from "../../platform/deno/mod.ts";
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
@@ -331,4 +331,27 @@ Deno.test("a webhook is not called if only its certificate's common name matches
   }
   assert.equal(await call("hook.test"), "ok");
   await assert.rejects(call("127.0.0.1"), /altnames/);
+});
+
+Deno.test("a webhook behind an ExternalName Service is reached at that host, unless it is a simulated pod's", async () => {
+  await using hook = await Hook.open(() => ({ allowed: false, status: { message: "reached" } }));
+  for (const [simulatedCidr, message] of [["127.9.0.0/16", /reached/], ["127.0.0.0/16", /no endpoints/]] as const) {
+    await using server = await start({ postHttps, config: { simulatedCidr } });
+    const spec = { type: "ExternalName", externalName: "127.0.0.1" };
+    await server.post("/api/v1/namespaces/default/services", { metadata: { name: "hook" }, spec });
+    const service = { name: "hook", namespace: "default", port: hook.port };
+    await configure(server, "validating", "v", webhook({ caBundle: hook.caBundle, service }));
+    assert.match((await server.post(maps, config("x"))).body.message, message);
+  }
+});
+
+Deno.test("a webhook may respond in YAML, and its warnings are sent as UTF-8 unless they have control characters", async () => {
+  await using server = await start({ postHttps });
+  const head = "apiVersion: admission.k8s.io/v1\nkind: AdmissionReview\n";
+  await using hook = await Hook.open(({ uid }) =>
+    new Response(`${head}response: {uid: "${uid}", allowed: true, warnings: [é☃, "a\\nb"]}`)
+  );
+  await configure(server, "validating", "v", webhook(hook.client()));
+  const { code, headers } = await server.post(maps, config("x"));
+  assert.deepEqual([code, headers.get("warning")], [201, toLatin1(utf8('299 - "é☃"'))]);
 });
