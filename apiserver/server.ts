@@ -127,7 +127,8 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
     handle: (request, context) => {
       const exchange = exchangeOf(request, context, parts);
       const { info, url } = exchange;
-      const exempt = info.kind === "plain" && isPublicPath(info.path);
+      // Single checks, such as /readyz/shutdown, are also served during a shutdown.
+      const exempt = info.kind === "plain" && isPublicPath(info.path.split("/", 2).join("/"));
       return drain.run(isReadOnly(request.method), exempt, () => {
         const mayBeNewApi = info.kind === "unserved" && info.problem === "notFound" &&
           url.pathname.startsWith("/apis/");

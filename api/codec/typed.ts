@@ -238,7 +238,9 @@ function quantity(value: unknown, walk: DecodeState): string {
     throw mismatch(walk, value, { kind: "quantity" });
   }
   try {
-    return canonicalQuantity(String(value).trim());
+    // Upstream trims the raw JSON, in which a control character is an escape and so no white space.
+    const text = String(value);
+    return canonicalQuantity(/[\t-\r\ufeff]/.test(text) ? text : text.trim());
   } catch (error) {
     if (error instanceof QuantityError) throw new TypeMismatchError(error.message, { cause: error });
     throw error;

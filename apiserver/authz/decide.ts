@@ -27,6 +27,5 @@ export function decide(user: User, it: Attributes, view: NodeView, policy: Polic
 }
 
 export function isPublicPath(path: string): boolean {
-  const first = `/${path.split("/")[1] ?? ""}`;
-  return publicPaths.has(path) || (first !== "/version" && publicPaths.has(first));
+  return publicPaths.has(path);
 }

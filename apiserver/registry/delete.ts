@@ -46,16 +46,24 @@ export async function remove(
   if (isSystemClass(strategy, name)) {
     throw forbidden(info, name, "this is a system priority class and cannot be deleted");
   }
-  return await removeAdmitted(registry, effectiveContext, strategy, namespace, name, options, async (old) => {
-    const isOfCollection = context.request?.kind === "resource" && context.request.verb === "deletecollection";
-    const target = { operation: "DELETE", info, subresource: "", namespace, object: null, old } as const;
-    // Upstream admits each object of a collection under the request's own name and options.
-    const write = isOfCollection
-      ? { ...target, name: "", options: options.given ?? {} }
-      : { ...target, name, options: effectiveOptions(strategy, old, options) };
-    await registry.admission.admit(write, effectiveContext);
-    await registry.admission.review(write, effectiveContext);
-  });
+  return await removeAdmitted(
+    registry,
+    effectiveContext,
+    strategy,
+    namespace,
+    name,
+    options,
+    async (old, unmarked = old) => {
+      const isOfCollection = context.request?.kind === "resource" && context.request.verb === "deletecollection";
+      const target = { operation: "DELETE", info, subresource: "", namespace, object: null, old } as const;
+      // Upstream admits each object of a collection under the request's own name and options.
+      const write = isOfCollection
+        ? { ...target, name: "", options: options.given ?? {} }
+        : { ...target, name, options: effectiveOptions(strategy, unmarked, options) };
+      await registry.admission.admit(write, effectiveContext);
+      await registry.admission.review(write, effectiveContext);
+    },
+  );
 }
 
 /** Returns the options with what upstream's registries fill in before admission. */
@@ -71,7 +79,8 @@ function effectiveOptions({ info }: Strategy, object: KubeObject, options: Delet
 
 /**
  * Deletes an object. An eviction passes no `admit`, because it is admitted as the CREATE of an Eviction instead.
- * @param admit is called with each version of the object that the deletion would change
+ * @param admit is called with each version of the object that the deletion would change. If the deletion itself has
+ * marked that version, the one before it is passed too.
  */
 export async function removeAdmitted(
   registry: WriteDeps,
@@ -80,7 +89,7 @@ export async function removeAdmitted(
   namespace: string,
   name: string,
   options: DeleteOptions,
-  admit?: (old: KubeObject) => Promise<void>,
+  admit?: (old: KubeObject, unmarked?: KubeObject) => Promise<void>,
 ): Promise<DeleteResult> {
   warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
@@ -106,7 +115,10 @@ export async function removeAdmitted(
   let writeResult = await write(!context.dryRun).catch((error) =>
     isMarked && isOutOfSpace(error) ? write(false) : Promise.reject(error)
   );
-  if (isMarked) writeResult = await removeMarked(registry, context, { strategy, namespace, name }) ?? writeResult;
+  if (isMarked) {
+    const admitMarked = (marked: KubeObject) => admit?.(marked, removed ?? marked);
+    writeResult = await removeMarked(registry, context, { strategy, namespace, name }, admitMarked) ?? writeResult;
+  }
   if (removed === null || strategy.returnsDeleted) {
     return { kind: "object", written: writeResult, isGone: removed !== null };
   }
@@ -122,11 +134,13 @@ async function removeMarked(
   registry: WriteDeps,
   context: WriteContext,
   target: Omit<Modification, "next">,
+  admit: (marked: KubeObject) => Promise<void> | undefined,
 ): Promise<WriteResult | null> {
   return await modifyWithRetry(registry, context, {
     ...target,
-    next({ object }) {
+    async next({ object }) {
       if (object === null || !isReadyForRemoval(object)) throw notFound(pods, target.name);
+      await admit(object);
       return { kind: "remove", object };
     },
   }).catch((error) => isNotFound(error) ? null : Promise.reject(error));

@@ -109,3 +109,37 @@ Deno.test("a webhook's URL may not have an invalid escape", () => {
   assert.deepEqual(errors("%2f"), []);
   assert.match(JSON.stringify(errors("%zz")), /invalid URL escape/);
 });
+
+Deno.test("a pod that is removed at once is admitted again after it is marked, except in a dry run", async () => {
+  await using server = await start();
+  const pods = "/api/v1/namespaces/default/pods";
+  await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
+  await server.post(pods, { metadata, spec: { containers: [{ name: "c", image: "i" }] } });
+  await enforce(server, "pods", "!has(oldObject.metadata.deletionTimestamp)");
+  assert.equal((await server.delete(`${pods}/a?dryRun=All`)).code, 200);
+  assert.equal((await server.delete(`${pods}/a`)).code, 422);
+  assert.equal((await server.get(`${pods}/a`)).body.metadata.deletionGracePeriodSeconds, 0);
+});
+
+Deno.test("a policy sees parameters of a built-in kind without their managedFields", async () => {
+  await using server = await start();
+  await server.post("/api/v1/namespaces/default/configmaps", { metadata, data: { a: "b" } });
+  await enforce(server, "roles", "true");
+  await server.patch(`${admission}/validatingadmissionpolicies/a`, {
+    spec: {
+      paramKind: { apiVersion: "v1", kind: "ConfigMap" },
+      validations: [{ expression: "params.data.a != 'b' || has(params.metadata.managedFields)" }],
+    },
+  });
+  const paramRef = { name: "a", parameterNotFoundAction: "Deny" };
+  await server.patch(`${admission}/validatingadmissionpolicybindings/a`, { spec: { paramRef } });
+  assert.match((await server.post(roles, { metadata })).body.message, /failed expression/);
+});
+
+Deno.test("a quantity may have spaces around it, but no white space that JSON escapes", async () => {
+  await using server = await start();
+  for (const [cpu, code] of [[" 1\u00a0", 201], ["1\n", 400], ["\t1", 400], ["1\ufeff", 400]]) {
+    const quota = { metadata, spec: { hard: { cpu } } };
+    assert.equal((await server.post("/api/v1/namespaces/default/resourcequotas?dryRun=All", quota)).code, code);
+  }
+});

@@ -27,10 +27,10 @@ async function withPods(server: TestServer): Promise<void> {
 
 Deno.test("without credentials only the health and version endpoints are served; everything else is 401", async () => {
   await using server = await start();
-  for (const path of ["/healthz", "/livez", "/readyz", "/version", "/readyz/ping"]) {
+  for (const path of ["/healthz", "/livez", "/readyz", "/version"]) {
     assert.equal((await server.get(path, { as: null })).code, 200, path);
   }
-  for (const path of ["/api", "/apis", "/metrics", pods, "/openapi/v2", "/", "/version/x"]) {
+  for (const path of ["/api", "/apis", "/metrics", pods, "/openapi/v2", "/", "/version/x", "/readyz/ping"]) {
     const answer = await server.get(path, { as: null });
     assert.equal(answer.code, 401, path);
     assert.deepEqual(answer.body, {

@@ -75,7 +75,11 @@ Deno.test("system:masters and health checks are exempt whatever flow control is 
     matchingPrecedence: 1,
     rules: [{ subjects: anyone, nonResourceRules: anyPath }],
   });
-  for (const [path, call] of [["/version", {}], ["/readyz", { as: null }], ["/livez/ping", { as: null }]] as const) {
+  for (
+    const [path, call] of [["/version", {}], ["/readyz", { as: null }], ["/livez/ping", {
+      as: { commonName: "prober", organizations: ["system:monitoring"] },
+    }]] as const
+  ) {
     assert.equal((await server.get(path, call)).headers.get("x-kubernetes-pf-prioritylevel-uid"), exempt, path);
   }
 });

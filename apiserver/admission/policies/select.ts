@@ -117,7 +117,7 @@ async function paramsOf(
   const missing: Params = ref.parameterNotFoundAction === "Allow"
     ? { params: [], problem: "" }
     : { params: [], problem: "no params found for policy binding with `Deny` parameterNotFoundAction" };
-  const { cache } = needs.strategy(info);
+  const { cache, applyType } = needs.strategy(info);
   if (!info.namespaced && ref.namespace !== undefined) {
     return { params: [], problem: "paramRef.namespace must not be provided for a cluster-scoped `paramKind`" };
   }
@@ -131,5 +131,9 @@ async function paramsOf(
     ? [cache.get(namespace, ref.name)].filter((each) => each !== undefined)
     : cache.list(namespace).filter((each) => matchesSelector(selector, each.labels));
   if (found.length === 0) return missing;
-  return { params: (await convertAllToServed(cache.resource, found)).map((each) => parseCached(each)), problem: "" };
+  const params = (await convertAllToServed(cache.resource, found)).map((each) => parseCached(each));
+  // Upstream's informers of built-in kinds drop managedFields, and those of custom resources keep them.
+  const isCustom = applyType !== undefined;
+  if (!isCustom) { for (const { metadata } of params) delete metadata?.managedFields; }
+  return { params, problem: "" };
 }
