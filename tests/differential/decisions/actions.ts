@@ -140,6 +140,7 @@ function podAction(draw: Draw): Action {
     strategic(`${path}/ephemeralcontainers`, { ephemeralContainers: [debug] }),
     patch(`${path}/status`, { status: { message: "a" }, ...draw.maybe(0.5, { spec: { hostIPC: true } }) }),
     dryRun(binding(name)),
+    deletion(draw, `${core}/pods/${draw.one("older", "oldest")}`),
     dryRun(eviction(draw.one(name, "mine", "doomed"))),
     dryRun(deletion(draw, `${core}/pods/${draw.one("mine", "doomed")}`)),
     dryRun(patch(`${core}/pods/doomed`, { metadata: { finalizers: draw.one(null, ["example.com/more"]) } })),

@@ -126,7 +126,9 @@ export function claim(draw: Draw, name: string): Json {
     metadata: { ...metadata(draw, name), ...draw.maybe(0.2, { annotations }) },
     spec: {
       accessModes: ["ReadWriteOnce"],
-      resources: { requests: { storage: draw.one("1Gi", "5Gi", "500M", "20Gi") } },
+      resources: {
+        requests: { storage: draw.one("1Gi", "5Gi", "500M", "20Gi") + (draw.chance(0.1) ? draw.one(" ", "\n") : "") },
+      },
       ...draw.maybe(0.5, { storageClassName: "gold" }, { storageClassName: "fixed" }),
       ...draw.maybe(0.4, { volumeAttributesClassName: "fast" }, { volumeAttributesClassName: "slow" }),
     },

@@ -39,21 +39,31 @@ function ordered({ reviews }: Outcome): Review[] {
 
 /**
  * Returns Kubernetes's outcome with its first pass through the webhooks alone. It admits an update or a deletion again
- * if its cache was stale, and a deletion once for each of its writes. Sauropod's reviews only give the length of a pass.
+ * if its cache was stale. Sauropod's reviews only give the length of a pass. The removal of an object that the same
+ * request has marked is a pass of its own, which both sides must make.
  */
 export function firstPass(theirs: Outcome, ours: Outcome): Outcome {
   const { reviews } = theirs;
   if (!reviews.every(({ request }) => request["operation"] === "UPDATE" || request["operation"] === "DELETE")) {
     return theirs;
   }
-  const length = ours.reviews.filter(isMutating).length;
+  const passes = [false, true].map((isMarked) => {
+    const isOfPass = ({ request }: Review) =>
+      (getPath(request, "oldObject", "metadata", "deletionGracePeriodSeconds") === 0) === isMarked;
+    return withoutRepeats(reviews.filter(isOfPass), ours.reviews.filter(isOfPass));
+  });
+  return { ...theirs, reviews: passes.flat() };
+}
+
+function withoutRepeats(reviews: readonly Review[], ours: readonly Review[]): Review[] {
+  const length = ours.filter(isMutating).length;
   const mutating = reviews.filter(isMutating);
   const isRepeated = mutating.length % length === 0 &&
     mutating.every(({ hook }, i) => hook === mutating[i % length]?.hook);
   const validating = reviews.filter((review) =>
     !isMutating(review) && review === reviews.find(({ hook }) => hook === review.hook)
   );
-  return { ...theirs, reviews: [...isRepeated ? mutating.slice(0, length) : mutating, ...validating] };
+  return [...isRepeated ? mutating.slice(0, length) : mutating, ...validating];
 }
 
 /** Other suites compare whether an empty value is `null`, `[]` or left out, and msgpack has no Go nulls at all. */

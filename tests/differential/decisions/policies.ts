@@ -25,6 +25,9 @@ const conditions = [
   "object == null || object.?metadata.?labels[?'m0'].orValue('') == ''",
   "object == null || object.apiVersion.endsWith('v1')",
   "oldObject == null",
+  "!has(oldObject.metadata.deletionTimestamp)",
+  "string(double(request.dryRun ? '1e999' : '-inf')) == '-Inf'",
+  `'%s'.format([{'b': [1.5], 'a': []}]) == '{"a":[], "b":[1.500000]}'`,
   "['1.5Gi', '1000m', '2.0', '1Pi'].all(q, !quantity(q).isInteger()) && quantity('1.5k').isInteger()",
   "!quantity('500m').add(quantity('500m')).isInteger() && quantity('700m').asApproximateFloat() > 0.7",
   "url('HTTPS://A.b:443/').getHost() == 'A.b:443' && url('HTTPS://u@[::1]:443').getHostname() == '::1'",
@@ -125,7 +128,8 @@ function drawPolicy(draw: Draw, index: number): Call[] {
     ? [...conditions, "params == null", "!has(params.data)", "params.data.limit == '1'", "params.kind == 'Node'"]
     : conditions;
   const pool = [...direct, "variables.first", "variables.second", costlySearch];
-  const validations = draw.some(1, 2, pool).map((expression) => ({
+  const ofParams = "paramKind" in paramKind && draw.chance(0.4) ? ["has(params.metadata.managedFields)"] : [];
+  const validations = [...ofParams, ...draw.some(1, 2, pool)].map((expression) => ({
     expression: draw.chance(0.3) ? `${expression} || request.operation == 'CREATE'` : expression,
     ...draw.maybe(0.4, { message: " refused " }),
     ...draw.maybe(

@@ -137,6 +137,11 @@ export function drawStory(seed: number, { hasDevices, certificateRequests }: Sto
   }
   const steps = draw.times(stepsPerStory, stepsPerStory, (index): Step => {
     const carrier = draw.one(...carriers);
+    if (draw.chance(0.01)) {
+      const headers = impersonating("prober", draw.one("staff", "system:monitoring"));
+      const path = draw.one("/livez", "/livez/ping", "/readyz/ping", "/healthz/log");
+      return { identity: "prober", call: { method: "GET", path, headers }, carrier };
+    }
     if (draw.chance(0.25)) {
       // With every right, only NodeRestriction stands between a kubelet and the objects of others.
       const isWide = draw.chance(0.3);

@@ -1,4 +1,5 @@
 /** An admission webhook on loopback that records its reviews. The URL says whose they are, and how it responds. */
+import { encodeYaml } from "../../../api/codec/mod.ts";
 import { asRecord, equalJson, getPath, items, type Json } from "../../../api/json_value.ts";
 import { createAuthority } from "../../../cluster/host/authority/mod.ts";
 
@@ -10,7 +11,7 @@ function add(path: string, value: unknown): Json {
   return patch({ op: "add", path, value });
 }
 
-/** Returns the fields of the response, and `httpStatus` for another code than 200. */
+/** Returns the fields of the response, `httpStatus` for another code than 200, and `isYaml`. */
 type Behaviour = (object: Json, hook: string) => Json;
 
 /** Sends no patch if the fields have their values, since Kubernetes may take such a patch for a change. */
@@ -46,6 +47,8 @@ export const patching: Readonly<Record<string, Behaviour>> = {
 export const harmless: Readonly<Record<string, Behaviour>> = {
   allow: () => ({}),
   accepted: () => ({ httpStatus: 202 }),
+  yaml: () => ({ isYaml: true }),
+  unicode: () => ({ warnings: ["déjà vu ☃", "two\nlines"] }),
   warn: (_, hook) => ({ warnings: [`a warning of ${hook}`] }),
 };
 
@@ -88,8 +91,9 @@ export async function startRecordingWebhook(): Promise<RecordingWebhook> {
     const [, log = "", hook = "", behaviour = ""] = new URL(call.url).pathname.split("/");
     const { request, ...head } = await call.json();
     logs.set(log, [...logs.get(log) ?? [], { hook, request }]);
-    const { httpStatus = 200, ...fields } = behaviours[behaviour]?.(asRecord(request.object), hook) ?? {};
+    const { httpStatus = 200, isYaml, ...fields } = behaviours[behaviour]?.(asRecord(request.object), hook) ?? {};
     const response = { uid: request.uid, allowed: true, ...fields };
+    if (isYaml) return new Response(encodeYaml({ ...head, response }));
     return Response.json({ ...head, response }, { status: Number(httpStatus) });
   });
   return {
