@@ -8,6 +8,7 @@ import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
+import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { type Assumption, nameOf, namespaceOf, objectText } from "../../engine/input/mod.ts";
 import { assumption, ofKind, podPartOf } from "../../engine/input/objects.ts";
@@ -21,6 +22,7 @@ import { runsToCompletion } from "./hooks.ts";
 import { endsInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "./new_pods.ts";
 import { placesAlike } from "./placement.ts";
 import { Quotas } from "./quotas.ts";
+import { isUpdatedByHand } from "./rollouts.ts";
 import { byKey, createClaims } from "./volumes.ts";
 import { type WorkloadChange, Writes } from "./writes.ts";
 
@@ -79,7 +81,9 @@ export function withObjects(
       throw usageError(`Too many pods with ${nameOf(object)}: the limit is ${limits.maxClusterPods}`);
     }
     const isBrief = manifests !== undefined && runsToCompletion(object);
-    const candidates = before !== undefined && !isBrief && placesAlike(before, object) ? existing : [];
+    const candidates = before !== undefined && !isBrief && placesAlike(before, object)
+      ? existing.filter(({ pod }) => isUpdatedByHand(object) || !isOfEarlierRevision(pod, before))
+      : [];
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
@@ -101,7 +105,7 @@ export function withObjects(
     // The pods of a Job stay as they are.
     const staysAsItIs = object.kind?.endsWith("Job") || manifests?.unchanged.has(nameOf(object));
     const dependents = [
-      ...fresh.owners,
+      ...staysAsItIs ? [] : fresh.owners,
       ...precursorsOf(object, before === undefined && existing.length === 0),
       ...fresh.claims,
     ];
@@ -211,6 +215,12 @@ function precursorsOf(workload: KubeObject, isNew: boolean): KubeObject[] {
   if (workload.kind === "CronJob") return [{ apiVersion: "batch/v1", kind: "Job", metadata }];
   const hasRevisions = workload.kind === "StatefulSet" || workload.kind === "DaemonSet";
   return isNew && hasRevisions ? [{ apiVersion: "apps/v1", kind: "ControllerRevision", metadata }] : [];
+}
+
+/** Returns whether a StatefulSet's unfinished update has yet to replace a pod. */
+function isOfEarlierRevision(pod: Readonly<Pod>, workload: KubeObject): boolean {
+  const revision = getPath(workload, "status", "updateRevision");
+  return revision !== undefined && revisionOf(pod) !== "" && revisionOf(pod) !== revision;
 }
 
 function available(volume: KubeObject): PersistentVolume {

@@ -94,7 +94,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       unproven,
     ),
     ...remarkOn("fits", lead, recreated),
-    ...remarkOn("fits", "Pods that stay, unless the API refuses a manifest that has lost a field", staying),
+    ...remarkOn("fits", "Pods that stay, unless the API refuses a manifest that omits a field", staying),
     ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
   ];
   return { refusals, remarks };

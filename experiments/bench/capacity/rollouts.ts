@@ -58,7 +58,7 @@ export function canRollOut(workload: KubeObject, before: KubeObject | undefined)
     ephemeralClaimsOf(podPartOf(workload)?.pod ?? {}).length === 0;
 }
 
-/** The pods that cannot be checked get a remark of their own, which keeps the answer from being `fits`. */
+/** Returns whether a pod lets its rollout go on. An unchecked one does, since `updates.ts` makes that answer `unknown`. */
 function isBound({ state }: PodState): boolean {
   return state === "bound" || state === "unchecked";
 }

@@ -106,7 +106,7 @@ Deno.test("an update that makes further pods from an earlier template is not tak
   assert.equal(await update("StatefulSet", 1, [grown(1)]), "fits");
   const paused = (replicas: number) => workload("Deployment", "a", replicas, requesting(1), { paused: true });
   assert.equal(await update("Deployment", 0, [paused(4)]), "unknown");
-  assert.equal(await update("Deployment", 1, [paused(1)]), "fits");
+  assert.equal(await update("Deployment", 1, [paused(1)]), "unknown");
 });
 
 Deno.test("a rollout whose new pods cannot be checked is not taken to fit", async () => {
@@ -128,6 +128,10 @@ Deno.test("a StatefulSet that grows from zero with a new template needs quota fo
   const grown = [workload("StatefulSet", "a", 1, requesting(1))];
   assert.equal(await update("StatefulSet", 0, grown, quota("1")), "unknown");
   assert.equal(await update("StatefulSet", 0, grown, quota("2")), "fits");
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "v", ephemeral: { volumeClaimTemplate: { spec } } }];
+  const unplayed = [workload("StatefulSet", "a", 1, { ...requesting(1), volumes })];
+  assert.equal(await update("StatefulSet", 0, unplayed, quota("1")), "unknown");
 });
 
 Deno.test("a bare pod that is applied again stays, although its node would not take it now", async () => {
@@ -136,4 +140,9 @@ Deno.test("a bare pod that is applied again stays, although its node would not t
   const running = { ...pod({ ...spec, nodeName: "n2" }), status: { phase: "Running" } };
   assert.equal(await update("Deployment", 1, [pod(spec)], running), "fits");
   assert.equal(await update("Deployment", 1, [pod({ ...spec, hostNetwork: true })], running), "does not fit");
+});
+
+Deno.test("a StatefulSet whose first ordinal moves is not taken to fit, since it creates pods before it deletes", async () => {
+  const shifted = workload("StatefulSet", "a", 3, requesting(5), { ordinals: { start: 3 } });
+  assert.equal(await update("StatefulSet", 3, [shifted]), "unknown");
 });

@@ -68,12 +68,17 @@ export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: Va
   if (isHook(object) || isPodTerminal(before) || before.metadata?.deletionTimestamp !== undefined) return false;
   const specOf = (each: KubeObject) => withoutEmpty(getPath(withEqualPlaceholders(asRead(each)), "spec"));
   return changedValueOf(object, before, hashes) === undefined && isPartOf(specOf(object), specOf(before)) &&
-    equalJson(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
+    isPartOf(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
 }
 
-/** Admission adds fields to a pod, and items to its lists. */
+/** Admission adds fields to a pod, and items to its lists, whose order it keeps. */
 function isPartOf(part: unknown, whole: unknown): boolean {
-  if (Array.isArray(part)) return part.every((item) => items(whole).some((other) => isPartOf(item, other)));
+  if (Array.isArray(part)) {
+    let index = -1;
+    return part.every((item) =>
+      (index = items(whole).findIndex((other, i) => i > index && isPartOf(item, other))) >= 0
+    );
+  }
   if (!isRecord(part)) return part === whole;
   return Object.entries(part).every(([key, value]) => isPartOf(value, getPath(whole, key)));
 }

@@ -1,13 +1,14 @@
 /** Plans the rollouts of the workloads that a cluster has already, and says what playing them cannot show. */
-import type { Deployment, StatefulSet } from "../../../api/gen/types.ts";
+import type { Deployment, ResourceQuota, StatefulSet } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podCondition } from "../../../api/pods.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { type Input, nameOf } from "../../engine/input/mod.ts";
-import { podPartOf } from "../../engine/input/objects.ts";
+import { namespaceOf, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { ownerText } from "../input/owners.ts";
-import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
+import type { ClusterContents, ClusterPod } from "./contents.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { canRollOut, isUpdatedByHand } from "./rollouts.ts";
 import { reasonUnchecked } from "./simulation.ts";
@@ -54,6 +55,12 @@ export function updatesOf(
   const stuck = [...after.replaced.filter(({ from, isNew }) => from === null && !isNew), ...unready]
     .filter(({ pod, owner }) => keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod));
   const withPods = (workloads: readonly KubeObject[]) => workloads.map(nameOf).filter((name) => podsByOwner.has(name));
+  const unplayed = changed.filter((each) => !rollouts.has(nameOf(each)));
+  const limited = new Set(
+    ofKind<ResourceQuota>(after.objects, "ResourceQuota").filter(countsRevisions).map(namespaceOf),
+  );
+  const isShifted = (set: StatefulSet) =>
+    firstOrdinal(set) !== (getPath(earlier.get(nameOf(set)), "spec", "ordinals", "start") ?? 0);
   const remarks = [
     ...remarkOn(
       "unknown",
@@ -62,22 +69,35 @@ export function updatesOf(
     ),
     ...remarkOn(
       "unknown",
-      "A partition or a pause gives these further pods of an earlier template, which are not checked",
-      changed.filter((each) => growsWithEarlierTemplate(each, podsByOwner.get(nameOf(each)) ?? [])).map(nameOf),
+      "StatefulSets that grow below their partition, where new pods use an earlier template that is not checked",
+      ofKind<StatefulSet>(changed, "StatefulSet")
+        .filter((each) => growsBelowPartition(each, podsByOwner.get(nameOf(each)) ?? [])).map(nameOf),
     ),
     ...remarkOn(
       "unknown",
-      "Rollouts whose new pods have claims of devices, a PodGroup or a gate, and so are not checked",
+      "StatefulSets whose first ordinal changes, so that they need room for new pods before the old ones end",
+      withPods(ofKind<StatefulSet>(upgraded, "StatefulSet").filter(isShifted)),
+    ),
+    ...remarkOn(
+      "unknown",
+      "Paused Deployments, which do not run the manifest's template until you resume them",
+      ofKind<Deployment>(applied, "Deployment").filter((each) => each.spec?.paused && replicasOf(each) > 0)
+        .map(nameOf).filter((name) => !unchanged.has(name)),
+    ),
+    ...remarkOn(
+      "unknown",
+      "Rollouts that are not checked, because their pods have ResourceClaims, a PodGroup or a scheduling gate",
       withPods(changed.filter((each) => reasonUnchecked(podPartOf(each)?.pod ?? {}, () => true) !== null)),
     ),
     ...remarkOn(
-      "fits",
-      "Whether a rollout has room for its extra pods is not checked",
-      withPods(changed).filter((name) => !rollouts.has(name)),
+      "unknown",
+      "Rollouts that are not played, although a quota limits their revisions",
+      unplayed.filter((each) => limited.has(namespaceOf(each))).map(nameOf),
     ),
+    ...remarkOn("fits", "Whether a rollout has room for its extra pods is not checked", withPods(unplayed)),
     ...remarkOn(
       "fits",
-      "Counted with their new pods, although they keep old ones until you delete those or resume the update",
+      "May be counted with their new pods, although they keep old ones until you delete those or resume the update",
       withPods(changed.filter(isUpdatedByHand)),
     ),
     ...remarkOn(
@@ -89,14 +109,12 @@ export function updatesOf(
   return { rollouts, remarks };
 }
 
-/** A dump lacks the ControllerRevision from which such pods come. The casts follow a check of the kind. */
-function growsWithEarlierTemplate(workload: KubeObject, pods: readonly ClusterPod[]): boolean {
-  if (workload.kind === "Deployment") {
-    return Boolean((workload as Deployment).spec?.paused) &&
-      replicasOf(workload) > pods.filter((each) => !isEnding(each)).length;
-  }
-  if (workload.kind !== "StatefulSet") return false;
-  const set = workload as StatefulSet;
+function countsRevisions({ spec: { hard = {} } = {} }: ResourceQuota): boolean {
+  return "count/replicasets.apps" in hard || "count/controllerrevisions.apps" in hard;
+}
+
+/** A dump lacks the ControllerRevision from which such pods come. */
+function growsBelowPartition(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
   const held = Math.min(replicasOf(set), set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0);
   const indexes = pods.map(({ pod }) => (ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1) - firstOrdinal(set));
   return indexes.filter((index) => index >= 0 && index < held).length < held;

@@ -233,6 +233,10 @@ function countedRevisions(draft: ReleaseDraft): void {
   // The same update may have been tried before, so that the cluster has its template already.
   if (draft.random.int(2) === 0) draft.rules.push(...draft.objectsOf(draft.shape, { [newVersion]: "true" }));
   const isIdle = draft.kind !== "DaemonSet" && draft.random.int(3) === 0;
+  if (draft.kind === "StatefulSet" && draft.random.int(3) === 0) {
+    draft.claim = "ephemeral";
+    draft.mayBeUnknown = true;
+  }
   draft.earlierShape = isIdle ? { ...draft.shape, replicas: 0 } : draft.shape;
   draft.mayDoubtFailure = true;
 }
@@ -245,6 +249,17 @@ function grownWithEarlierTemplate(draft: ReleaseDraft): void {
   draft.mayDoubtFailure = true;
   const hold = draft.kind === "Deployment" ? { paused: true } : { updateStrategy: { rollingUpdate: { partition: 2 } } };
   draft.edit = (_earlier, later) => Object.assign(asRecord(getPath(later, "spec")), hold);
+}
+
+/** An ordered StatefulSet gets another first ordinal, and creates that pod while the old one still has its room. */
+function shiftedOrdinals(draft: ReleaseDraft): void {
+  if (draft.kind !== "StatefulSet") return;
+  draft.earlierShape = draft.shape = { ...draft.shape, cpu: "2500m", replicas: 1 };
+  draft.mayDoubtFailure = true;
+  draft.edit = (earlier, later) => {
+    for (const each of [earlier, later]) delete asRecord(getPath(each, "spec"))["podManagementPolicy"];
+    asRecord(getPath(later, "spec"))["ordinals"] = { start: 1 };
+  };
 }
 
 /** Two Services exchange their node ports, or one takes the port that the other no longer states and so keeps. */
@@ -277,6 +292,7 @@ export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
   editedAccount,
   heldByHand,
   countedRevisions,
+  shiftedOrdinals,
   grownWithEarlierTemplate,
   ...Array.from({ length: 6 }, () => tightRollout),
 ];
