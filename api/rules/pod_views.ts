@@ -127,12 +127,11 @@ function validateResize(next: Pod, old: Pod, features: Features): FieldError[] {
       const before = old.spec?.[list]?.[i];
       const path = `spec.${list}[${i}].resources`;
       errors.push(...validateResources(container.resources, before?.resources, path));
-      if (!features.has("memoryLimitsMayShrink")) errors.push(...validateMemoryLimit(container, before, path));
       if (list === "initContainers" && container.restartPolicy !== "Always") {
         if (!equalJson(container.resources, before?.resources)) {
           errors.push(forbidden("spec", "resources for non-sidecar init containers are immutable"));
         }
-      }
+      } else if (!features.has("memoryLimitsMayShrink")) errors.push(...validateMemoryLimit(container, before, path));
     }
   }
   return errors;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Json } from "../../api/json_value.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
 import { start } from "../testing.ts";
 
 const core = "/api/v1/namespaces/default";
@@ -25,4 +26,16 @@ Deno.test("a resize is refused for a static pod, a Windows pod, an init containe
   assert.match(await resize({}, {}, { os: { name: "windows" } }), /windows pods cannot/);
   const init = (cpu: string) => ({ initContainers: [{ ...containers(cpu)[0], name: "init" }] });
   assert.match(await resize({}, {}, init("1"), init("2")), /spec: Forbidden: resources for non-sidecar init/);
+});
+
+Deno.test("in 1.33, a memory limit added to an init container is refused only as immutable", async () => {
+  await using server = await start({ config: { features: featuresOf({ kubernetesVersion: "1.33" }) } });
+  await server.post(`${core}/serviceaccounts`, { metadata: { name: "default" } });
+  const init = { name: "init", image: "i" };
+  const spec = { containers: [{ name: "c", image: "i" }], initContainers: [init] };
+  await server.post(`${core}/pods`, { metadata: { name: "p" }, spec });
+  const initContainers = [{ ...init, resources: { limits: { memory: "1Gi" } } }];
+  const { message } = (await server.patch(`${core}/pods/p/resize`, { spec: { initContainers } })).body;
+  assert.match(message, /non-sidecar init containers are immutable/);
+  assert.doesNotMatch(message, /memory limits cannot/);
 });
