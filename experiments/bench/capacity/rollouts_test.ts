@@ -1,5 +1,6 @@
 /** `tests/long/installation_test.ts` compares generated rollouts with Kubernetes. Each node here has 8 CPUs. */
 import assert from "node:assert/strict";
+import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { answerIn, benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
 
@@ -140,9 +141,28 @@ Deno.test("a bare pod that is applied again stays, although its node would not t
   const running = { ...pod({ ...spec, nodeName: "n2" }), status: { phase: "Running" } };
   assert.equal(await update("Deployment", 1, [pod(spec)], running), "fits");
   assert.equal(await update("Deployment", 1, [pod({ ...spec, hostNetwork: true })], running), "does not fit");
+  const labelled = { ...running, metadata: { name: "p", labels: { dropped: "label" } } };
+  assert.equal(await update("Deployment", 1, [pod(spec)], labelled), "does not fit", "its labels would change");
 });
 
 Deno.test("a StatefulSet whose first ordinal moves is not taken to fit, since it creates pods before it deletes", async () => {
   const shifted = workload("StatefulSet", "a", 3, requesting(5), { ordinals: { start: 3 } });
   assert.equal(await update("StatefulSet", 3, [shifted]), "unknown");
+  const stuck = { ...shifted, status: { observedGeneration: 1, replicas: 3, updatedReplicas: 3 } };
+  assert.equal(await update("StatefulSet", 3, [shifted], stuck), "unknown");
+  const shrunk = workload("StatefulSet", "a", 2, requesting(5), { ordinals: { start: 1 } });
+  assert.equal(await update("StatefulSet", 3, [shrunk]), "fits");
+});
+
+Deno.test("a manifest with a new restartedAt rolls out, and one without it does not", async () => {
+  const restarted = (time?: string) => {
+    const deployment = workload("Deployment", "a", 3, requesting(5));
+    const annotations = { "kubectl.kubernetes.io/restartedAt": time };
+    Object.assign(asRecord(getPath(deployment, "spec", "template", "metadata")), { annotations });
+    return deployment;
+  };
+  const present = { ...restarted("1"), status: { observedGeneration: 1, replicas: 3, updatedReplicas: 3 } };
+  assert.equal(await update("Deployment", 3, [restarted("2")], present), "unknown");
+  assert.equal(await update("Deployment", 3, [restarted("1")], present), "fits");
+  assert.equal(await update("Deployment", 3, [restarted()], present), "fits");
 });

@@ -12,6 +12,8 @@ import { replicasOf } from "../input/manifests.ts";
 import { isHook } from "./hooks.ts";
 import { isUpdatedByHand } from "./rollouts.ts";
 
+const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
+
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
 export function comparable(object: KubeObject): KubeObject {
   return withEqualPlaceholders(new Redactor().published(object));
@@ -45,8 +47,10 @@ export function changesClaimAnnotations(object: KubeObject, before: KubeObject):
 
 /** Returns whether the input shows that a template's variables, commands and annotations all stay. */
 export function keepsValues(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
-  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) &&
-    equalJson(annotationsOf(object), annotationsOf(before));
+  // The annotation of `kubectl rollout restart` stays unless the manifest states another.
+  const { [restartAnnotation]: time } = annotationsOf(before);
+  const next = { ...time !== undefined && { [restartAnnotation]: time }, ...annotationsOf(object) };
+  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) && equalJson(next, annotationsOf(before));
 }
 
 /** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */
@@ -68,7 +72,7 @@ export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: Va
   if (isHook(object) || isPodTerminal(before) || before.metadata?.deletionTimestamp !== undefined) return false;
   const specOf = (each: KubeObject) => withoutEmpty(getPath(withEqualPlaceholders(asRead(each)), "spec"));
   return changedValueOf(object, before, hashes) === undefined && isPartOf(specOf(object), specOf(before)) &&
-    isPartOf(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
+    equalJson(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
 }
 
 /** Admission adds fields to a pod, and items to its lists, whose order it keeps. */
@@ -100,11 +104,8 @@ function asRead(object: KubeObject): KubeObject {
   return copy;
 }
 
-/** Returns a template's annotations without that of `kubectl rollout restart`. */
 function annotationsOf(workload: KubeObject): Record<string, string> {
-  const { "kubectl.kubernetes.io/restartedAt": _time, ...others } =
-    podPartOf(asRead(workload))?.pod.metadata?.annotations ?? {};
-  return others;
+  return podPartOf(asRead(workload))?.pod.metadata?.annotations ?? {};
 }
 
 /** The API leaves out the empty and null fields that charts often write. */

@@ -1,6 +1,5 @@
 /** Plans the rollouts of the workloads that a cluster has already, and says what playing them cannot show. */
 import type { Deployment, ResourceQuota, StatefulSet } from "../../../api/gen/types.ts";
-import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podCondition } from "../../../api/pods.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
@@ -59,8 +58,6 @@ export function updatesOf(
   const limited = new Set(
     ofKind<ResourceQuota>(after.objects, "ResourceQuota").filter(countsRevisions).map(namespaceOf),
   );
-  const isShifted = (set: StatefulSet) =>
-    firstOrdinal(set) !== (getPath(earlier.get(nameOf(set)), "spec", "ordinals", "start") ?? 0);
   const remarks = [
     ...remarkOn(
       "unknown",
@@ -75,8 +72,12 @@ export function updatesOf(
     ),
     ...remarkOn(
       "unknown",
-      "StatefulSets whose first ordinal changes, so that they need room for new pods before the old ones end",
-      withPods(ofKind<StatefulSet>(upgraded, "StatefulSet").filter(isShifted)),
+      "StatefulSets that lose some ordinals and gain others, so that they need room for new pods before the old ones end",
+      withPods(
+        ofKind<StatefulSet>(upgraded, "StatefulSet").filter((each) =>
+          exchangesOrdinals(each, podsByOwner.get(nameOf(each)) ?? [])
+        ),
+      ),
     ),
     ...remarkOn(
       "unknown",
@@ -116,6 +117,18 @@ function countsRevisions({ spec: { hard = {} } = {} }: ResourceQuota): boolean {
 /** A dump lacks the ControllerRevision from which such pods come. */
 function growsBelowPartition(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
   const held = Math.min(replicasOf(set), set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0);
+  return countBelow(held, set, pods) < held;
+}
+
+/** A StatefulSet deletes the pods outside its range of ordinals only when it has created all inside it. */
+function exchangesOrdinals(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
+  const running = pods.filter(({ from }) => from !== null);
+  const inside = countBelow(replicasOf(set), set, running);
+  return inside < replicasOf(set) && inside < running.length;
+}
+
+/** Counts the pods that have one of the StatefulSet's first ordinals. */
+function countBelow(count: number, set: StatefulSet, pods: readonly ClusterPod[]): number {
   const indexes = pods.map(({ pod }) => (ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1) - firstOrdinal(set));
-  return indexes.filter((index) => index >= 0 && index < held).length < held;
+  return indexes.filter((index) => index >= 0 && index < count).length;
 }
