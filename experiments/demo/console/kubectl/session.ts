@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../../api/meta.ts";
 import { parseWithBigints } from "../../../../api/codec/json.ts";
 import { stringifyWithBigints } from "../../../../api/go_text.ts";
 import { ApiError, errorFromBody } from "../../../../api/status.ts";
-import { utf8 } from "../../../../base/bytes.ts";
+import { fromLatin1, fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { goDurationNanos } from "../../../../api/string_formats.ts";
 import { kebabCase } from "../../../../base/values/mod.ts";
 import { nullIfNotFound, TransportError } from "../../../../client/errors.ts";
@@ -72,7 +72,7 @@ export class Session {
     });
     if (!path.includes("dryRun=")) {
       for (const [, warning = ""] of response.headers.get("warning")?.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g) ?? []) {
-        this.print(`Warning: ${warning.replace(/\\(.)/g, "$1")}`);
+        this.print(`Warning: ${fromUtf8(fromLatin1(warning)).replace(/\\(.)/g, "$1")}`);
       }
     }
     if (!response.ok) throw errorFromBody(response.status, await response.json().catch(() => null));
