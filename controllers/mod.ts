@@ -67,6 +67,8 @@ export interface ControllerManagerTimers {
   readonly nodeMonitorGraceMs: number;
   /** The time between the NoExecute taints of two lost nodes in one zone. Defaults to a fifth of the grace period. */
   readonly nodeEvictionIntervalMs?: number;
+  /** The pod garbage collector's timers. By default they have upstream's ratio to those of the node monitor. */
+  readonly podGc?: { readonly periodMs: number; readonly quarantineMs: number };
   /** Returns the multiplier for the grace period of hollow nodes. Defaults to 1. */
   readonly hollowSlowness?: () => number;
   /** Returns whether a node's kubelet has been running since its last heartbeat, and so is only slow. */
@@ -267,10 +269,15 @@ function controllersBySource(
         },
         platform,
       ),
-      podGarbageCollector(informers, client, {
-        periodMs: limits.monitorPeriodsPerPodGc * periodMs,
-        quarantineMs: limits.quarantineFraction * graceMs,
-      }, clock),
+      podGarbageCollector(
+        informers,
+        client,
+        config.timers.podGc ?? {
+          periodMs: limits.monitorPeriodsPerPodGc * periodMs,
+          quarantineMs: limits.quarantineFraction * graceMs,
+        },
+        clock,
+      ),
     ],
     "taint-eviction-controller": [nodeLifecycle && taintEvictionController(informers, podEvictionMs, clock)],
     "service-controller": [loadBalancerCidr !== undefined && loadBalancerController(informers, loadBalancerCidr)],

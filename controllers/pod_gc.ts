@@ -54,7 +54,9 @@ export function podGarbageCollector(
     keys: () => [singletonKey],
     subscribe(enqueue) {
       const enqueueAll = () => enqueue(singletonKey, timers.periodMs);
-      onLatestState(nodes, (node) => isOutOfService(node) && enqueueAll(), enqueueAll);
+      // Upstream checks at fixed times, so a quarantine starts anywhere within a period after the deletion.
+      const enqueueAtNextCheck = () => enqueue(singletonKey, timers.periodMs - clock.monotonic() % timers.periodMs);
+      onLatestState(nodes, (node) => isOutOfService(node) && enqueueAll(), enqueueAtNextCheck);
       onAnyChange(pods, (pod) => isCandidate(pod) && enqueueAll());
     },
     async sync(_key, context) {

@@ -25,6 +25,8 @@ export interface ClusterTimers {
     /** The time between the NoExecute taints of two lost nodes in one zone. */
     readonly evictionIntervalMs: number;
     readonly podEvictionMs: number;
+    /** The pod garbage collector's period, and how long a Node must be missing before its pods are deleted. */
+    readonly podGc: { readonly periodMs: number; readonly quarantineMs: number };
     readonly pressureTransitionMs: number;
   };
   readonly apiServer: { readonly endpointReconcileMs: number };

@@ -2,6 +2,7 @@
  * Takes the races out of a simulated cluster's start. Otherwise the delay of single messages would decide who leads and
  * where pods go, and the abridged and the full simulation of one seed would be two different clusters.
  */
+import type { ResourceInfo } from "../../api/resources.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
@@ -40,4 +41,10 @@ export function createObjectRandom(seed: number): (key: string) => Random {
     const high = prng(low + count).next() * 2 ** 21 ^ crc32c(utf8(key)) >>> 11;
     return createSimRandom(prng(high * 2 ** 32 + low));
   };
+}
+
+/** Returns the UID of the first workload that is created as `NAMESPACE/NAME`. */
+export function firstUidOf(seed: number, { resource }: ResourceInfo, key: string): string {
+  const storedUnder = resource === "replicationcontrollers" ? "controllers" : resource;
+  return createObjectRandom(seed)(`/registry/${storedUnder}/${key}`).uuid();
 }

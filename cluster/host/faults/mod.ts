@@ -33,6 +33,8 @@ export {
   noFaults,
   type Outage,
   type PacketFault,
+  terminatedNodesOf,
+  terminationOwner,
   wordsKeyOf,
 } from "./table.ts";
 export {

@@ -401,3 +401,12 @@ function isPacketFault(value: unknown): boolean {
   const { from, to } = asRecord(value);
   return [from, to].every((end) => end === null || isListOf(end, isText)) && isLinkCondition(value);
 }
+
+/** The owner of the faults that keep terminated machines off. No run heals them. */
+export const terminationOwner = "termination";
+
+/** Returns the nodes whose machines are gone for good. */
+export function terminatedNodesOf({ faults }: FaultTable): Set<string> {
+  const outages = faults.flatMap(({ owner, outages = [] }) => owner === terminationOwner ? outages : []);
+  return new Set(outages.filter(({ scope }) => scope === "node").map(({ name }) => name));
+}

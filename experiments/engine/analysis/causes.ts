@@ -121,6 +121,21 @@ export function ofEviction(
   return waits.toSorted((a, b) => b.lateMs - a.lateMs || a.waitMs - b.waitMs)[0]?.text ?? message;
 }
 
+export function ofNodeDeletion(timers: ClusterTimers, isTerminated: boolean): string {
+  if (!isTerminated) return "the autoscaler or a user deleted it";
+  return `it is not Ready and its machine is gone, checked every ${timer(timers, "nodeMonitorPeriod")}`;
+}
+
+/** @param waitedMs the time since the pod's Node was deleted */
+export function ofOrphanDeletion(
+  { node: { podGc: { periodMs, quarantineMs } } }: ClusterTimers,
+  waitedMs: number,
+): string {
+  if (waitedMs < quarantineMs - slackMs) return "its Node was deleted";
+  return `its Node was missing for ${timerText(quarantineMs)}, checked every ${timerText(periodMs)}` +
+    unexplained(waitedMs, quarantineMs + 2 * periodMs);
+}
+
 export function ofDeletion({ spec, status }: Readonly<Pod>, isNodeLost: boolean): string {
   if (!spec?.nodeName) return "it had no node";
   if (!status?.containerStatuses?.some(({ state }) => state?.running)) return "none of its containers runs any more";

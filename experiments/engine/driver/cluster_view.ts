@@ -7,11 +7,12 @@ import type {
   Ingress,
   Node,
   Pod,
+  ReplicaSet,
   Service,
 } from "../../../api/gen/types.ts";
-import { matchesLabelSelector, matchesSelector, selectorFromLabels } from "../../../api/labels.ts";
+import { matchesSelector, selectorFromLabels } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../../api/pods.ts";
+import { controllerOf, isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../../api/pods.ts";
 import * as resources from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
 import { createInformer, type Informer, type LeaseObject } from "../../../client/mod.ts";
@@ -50,7 +51,10 @@ export class ClusterView implements Disposable {
   readonly #changeListeners = new Set<() => void>();
   #faults = noFaults;
   #faultPoll: Timer | null = null;
-  #isDisposed = false;
+  readonly #disposal = new AbortController();
+  /** Is aborted when the view stops following the cluster. */
+  readonly disposed: AbortSignal = this.#disposal.signal;
+  readonly #replicaSets: Informer<ReplicaSet>;
   readonly #subject: Subject;
   readonly #informers = new Map<string, Pick<Informer<KubeObject>, "get" | "list" | "start" | "stop" | "synced">>();
   /** When each container was first seen running, by its ID, on the wall clock. */
@@ -61,15 +65,17 @@ export class ClusterView implements Disposable {
     this.nodes = this.#inform(resources.nodes);
     this.pods = this.#inform<Pod>(resources.pods, {
       label: ({ metadata }) => labelKeysOf(metadata?.namespace, metadata?.labels),
+      controller: controllerUidsOf,
       ip: (pod) => pod.status?.podIP && !pod.spec?.hostNetwork && !isPodTerminal(pod) ? [pod.status.podIP] : [],
     });
     this.services = this.#inform(resources.services);
     this.slices = this.#inform<EndpointSlice>(resources.endpointSlices, { service: (slice) => [serviceOf(slice)] });
     this.ingresses = this.#inform(resources.ingresses);
     this.leases = this.#inform(resources.leases);
-    for (const info of [resources.deployments, resources.statefulSets, resources.daemonSets, resources.replicaSets]) {
+    for (const info of [resources.deployments, resources.statefulSets, resources.daemonSets]) {
       this.#inform(info);
     }
+    this.#replicaSets = this.#inform<ReplicaSet>(resources.replicaSets, { controller: controllerUidsOf });
     this.pods.subscribe({
       added: (pod) => this.#noteStarts(pod),
       updated: (old, pod) => (this.#forgetStarts(old, pod), this.#noteStarts(pod)),
@@ -105,7 +111,7 @@ export class ClusterView implements Disposable {
       }
       if (lapse !== undefined) this.faultProblems.add(`${words}: It did not hold throughout: ${lapse}.`);
     }
-    if (this.#isDisposed || !selectsPods(table) && !table.faults.some(delaysPackets)) return;
+    if (this.disposed.aborted || !selectsPods(table) && !table.faults.some(delaysPackets)) return;
     this.#faultPoll ??= this.#subject.platform.timers.schedule(faultPollMs, async () => {
       const read = await this.#subject.changeFaults(null).catch(() => null);
       this.#faultPoll = null;
@@ -135,7 +141,7 @@ export class ClusterView implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#isDisposed = true;
+    this.#disposal.abort();
     this.#faultPoll?.cancel();
     for (const informer of this.#informers.values()) informer.stop();
   }
@@ -208,26 +214,26 @@ export class ClusterView implements Disposable {
     return [...new Set(pods)].filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   }
 
-  /** Returns a pod itself, or the pods of a Service or workload, without those that are terminating. */
+  /** Returns a pod itself, or the pods that a Service selects or a workload controls, without terminating ones. */
   podsOf(name: ObjectName): Readonly<Pod>[] {
-    if (name.resource === "services" && !this.hasSelector(`${name.namespace}/${name.name}`)) {
-      return this.#podsOfEndpoints(name);
-    }
-    const object = this.get(name);
-    const selects = ({ metadata }: Readonly<Pod>) => {
-      if (name.resource === "pods") return metadata?.name === name.name;
-      // The casts are safe, because the resource determines the kind.
-      if (name.resource !== "services") {
-        return matchesLabelSelector((object as Deployment | DaemonSet).spec?.selector, metadata?.labels);
-      }
-      const { selector } = (object as Service).spec ?? {};
-      return selector !== undefined && matchesSelector(selectorFromLabels(selector), metadata?.labels);
-    };
-    if (object === undefined || name.resource === "nodes") return [];
-    return this.#candidatesOf(name, object).filter((pod) =>
-      pod.metadata?.namespace === name.namespace &&
-      (name.resource === "pods" || pod.metadata.deletionTimestamp === undefined) && selects(pod)
-    );
+    const key = `${name.namespace}/${name.name}`;
+    if (name.resource === "nodes") return [];
+    if (name.resource === "pods") return [this.pods.get(key) ?? []].flat();
+    if (name.resource === "services" && !this.hasSelector(key)) return this.#podsOfEndpoints(name);
+    const pods = name.resource === "services" ? this.#selectedPodsOf(name) : this.controlledPodsOf(name);
+    return pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  }
+
+  /** Returns the UIDs of a workload and of the ReplicaSets that it controls. */
+  ownerUidsOf(workload: ObjectName): string[] {
+    const uid = this.get(workload)?.metadata?.uid;
+    if (uid === undefined) return [];
+    return [uid, ...this.#replicaSets.byIndex("controller", uid).flatMap(({ metadata }) => metadata?.uid ?? [])];
+  }
+
+  /** Returns all pods of a workload, including those that are terminating. */
+  controlledPodsOf(workload: ObjectName): Readonly<Pod>[] {
+    return this.ownerUidsOf(workload).flatMap((uid) => this.pods.byIndex("controller", uid));
   }
 
   /** Returns how many pods a workload asks for. The cast is safe, because other kinds lack these fields. */
@@ -236,15 +242,13 @@ export class ClusterView implements Disposable {
     return spec?.replicas ?? status?.desiredNumberScheduled ?? 0;
   }
 
-  /** Returns few pods that include all of an object's, so that a look at every workload is not quadratic. */
-  #candidatesOf({ resource, namespace }: ObjectName, object: Readonly<KubeObject>): Readonly<Pod>[] {
-    // The casts are safe, because the resource determines the kind.
-    if (resource === "pods") return [object as Pod];
-    const labels = resource === "services"
-      ? (object as Service).spec?.selector
-      : (object as Deployment).spec?.selector?.matchLabels;
+  /** Tests only the pods with the selector's rarest label, so that a look at every Service is not quadratic. */
+  #selectedPodsOf({ namespace, name }: ObjectName): Readonly<Pod>[] {
+    const labels = this.services.get(`${namespace}/${name}`)?.spec?.selector ?? {};
+    const selector = selectorFromLabels(labels);
     const buckets = labelKeysOf(namespace, labels).map((key) => this.pods.byIndex("label", key));
-    return buckets.sort((a, b) => a.length - b.length)[0] ?? this.pods.list();
+    const [candidates = []] = buckets.sort((a, b) => a.length - b.length);
+    return candidates.filter(({ metadata }) => matchesSelector(selector, metadata?.labels));
   }
 
   zoneOf(node: string): string {
@@ -273,4 +277,9 @@ export class ClusterView implements Disposable {
 
 function statusesOf({ status }: Readonly<Pod>): ContainerStatus[] {
   return [...status?.containerStatuses ?? [], ...status?.initContainerStatuses ?? []];
+}
+
+function controllerUidsOf({ metadata }: Readonly<KubeObject>): string[] {
+  const uid = controllerOf(metadata)?.uid;
+  return uid === undefined ? [] : [uid];
 }

@@ -1,29 +1,31 @@
 /** Creates the objects of a dump: first the pods, and then the controllers, which adopt them. */
 import type { ControllerRevision, Pod, StatefulSet } from "../../../api/gen/types.ts";
-import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
 import { apiVersionOf, nodes, resources } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
-import { ApiError, isAlreadyExists, keyOf } from "../../../client/mod.ts";
+import { ApiError, isAlreadyExists, keyOf, nullIfNotFound } from "../../../client/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
-import { poll } from "../../../platform/async/mod.ts";
+import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import type { ContainerTimes } from "../file/types.ts";
-import { nameOf, namespaceOf, ofKind } from "../input/objects.ts";
-import { revisionLabel } from "../input/restored_pods.ts";
+import { infoOfObject, nameOf, namespaceOf, ofKind } from "../input/objects.ts";
+import { ownerAnnotation, restoredOwnerOf, revisionLabel } from "../input/restored_pods.ts";
 import * as limits from "../limits.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { withTimes } from "./manifests.ts";
+import { contestedReferences, withEarlyReference } from "./restored_owners.ts";
 
-/** Each stage begins when the controllers have seen the one before it. Quotas come last, so that they refuse nothing. */
-const laterStages: readonly (readonly string[])[] = [
+/** Each stage begins when the controllers have seen the one before it. */
+const controllerStages: readonly (readonly string[])[] = [
   ["ControllerRevision", "ReplicaSet", "ReplicationController"],
   ["StatefulSet", "DaemonSet", "Deployment"],
-  ["PodDisruptionBudget", "LimitRange", "ResourceQuota"],
 ];
+/** These come last, so that quotas refuse nothing and budgets find the owners of their pods. */
+const policyKinds: readonly string[] = ["PodDisruptionBudget", "LimitRange", "ResourceQuota"];
+const laterKinds: readonly string[] = [...controllerStages.flat(), ...policyKinds];
 const stageMs = 2_000;
 const concurrentRequests = 32;
 
@@ -37,16 +39,18 @@ export interface RestoreContext {
 /** @returns a sentence if pods have moved, appeared or gone by the end @throws CliError */
 export async function restore(dump: readonly ManifestObject[], context: RestoreContext): Promise<string[]> {
   if (dump.length === 0) return [];
-  const { subject: { platform }, view, containers, signal } = context;
+  const { subject: { client, platform }, view, containers, signal } = context;
   const timed = dump.map(({ object }) => withTimes(object, containers));
-  const pods = ofKind<Pod>(timed, "Pod");
-  const objects = [...timed, ...revisionsOf(timed, pods)];
+  const given = [...timed, ...revisionsOf(timed, ofKind<Pod>(timed, "Pod"))];
+  const references = contestedReferences(given, context.subject);
+  const objects = given.map((each) => withEarlyReference(each, references.get(each)));
+  const pods = ofKind<Pod>(objects, "Pod");
   const stage = async (test: (kind: string) => boolean) => {
     await createAll(objects.filter(({ kind = "" }) => test(kind)), context);
     await platform.timers.sleep(stageMs, signal);
   };
   await stage((kind) => kind === "Namespace");
-  await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterStages.flat().includes(kind));
+  await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterKinds.includes(kind));
   // The scheduler must know where the running pods are before it sees a pending one.
   const bound = pods.filter(({ spec }) => spec?.nodeName);
   await createAll(bound, context);
@@ -61,7 +65,13 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
   if (starting[0] !== undefined) throw notReadyError(`${nameOf(starting[0])} of the dump does not become ready`);
   await createAll(pods.filter(({ spec }) => !spec?.nodeName), context);
   await platform.timers.sleep(stageMs, signal);
-  for (const kinds of laterStages) await stage((kind) => kinds.includes(kind));
+  for (const kinds of controllerStages) await stage((kind) => kinds.includes(kind));
+  await mapLimit([...references], concurrentRequests, async ([object, reference]) => {
+    const target = { name: object.metadata?.name ?? "", namespace: namespaceOf(object) };
+    const patch = { metadata: { ownerReferences: [reference] } };
+    await client.patch(must(infoOfObject(object), "a built-in kind"), target, "merge", patch).catch(nullIfNotFound);
+  });
+  await stage((kind) => policyKinds.includes(kind));
   return pods.length === 0 ? [] : differences(pods, view);
 }
 
@@ -90,17 +100,17 @@ async function createAll(
 
 /** Returns the revision that each StatefulSet's or DaemonSet's pods name, with the present template. */
 function revisionsOf(objects: readonly KubeObject[], pods: readonly Pod[]): ControllerRevision[] {
-  const labelled = Map.groupBy(pods.filter(({ metadata }) => metadata?.labels?.[revisionLabel]), namespaceOf);
+  const labelled = Map.groupBy(pods.filter(({ metadata }) => metadata?.labels?.[revisionLabel]), restoredOwnerOf);
   // Both kinds have the fields that are read.
   return ["StatefulSet", "DaemonSet"].flatMap((kind) => ofKind<StatefulSet>(objects, kind)).flatMap((owner) => {
-    const { selector, template = {} } = owner.spec ?? {};
+    const { template = {} } = owner.spec ?? {};
     const namespace = namespaceOf(owner);
-    const pod = labelled.get(namespace)?.find(({ metadata }) => matchesLabelSelector(selector, metadata?.labels));
+    const pod = labelled.get(nameOf(owner))?.[0];
     const hash = pod?.metadata?.labels?.[revisionLabel];
     if (hash === undefined) return [];
     const name = owner.kind === "StatefulSet" ? hash : `${owner.metadata?.name}-${hash}`;
     const labels = { ...template.metadata?.labels, ...owner.kind === "DaemonSet" && { [revisionLabel]: hash } };
-    const metadata = { name, namespace, labels };
+    const metadata = { name, namespace, labels, annotations: { [ownerAnnotation]: nameOf(owner) } };
     return [{
       apiVersion: "apps/v1",
       kind: "ControllerRevision",

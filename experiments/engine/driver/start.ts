@@ -1,6 +1,6 @@
 /** Waits for the workloads before the first step, and names at once those that cannot start. */
 import { findCondition } from "../../../api/conditions.ts";
-import type { CoreV1Event, Deployment, Pod } from "../../../api/gen/types.ts";
+import type { CoreV1Event, Deployment, ObjectReference, Pod } from "../../../api/gen/types.ts";
 import { isPodReady, podCondition } from "../../../api/pods.ts";
 import { events as eventResource } from "../../../api/resources.ts";
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
@@ -67,24 +67,24 @@ export async function obstaclesOf(
 ): Promise<Map<string, string>> {
   const { items: warnings } = await subject.client.list<CoreV1Event>(eventResource, { fieldSelector: "type=Warning" });
   const byReason = Map.groupBy(warnings, ({ reason, involvedObject }) => `${reason} ${involvedObject.namespace}`);
-  const lastWarning = (reason: string, namespace: string, test: (name: string) => boolean) =>
-    byReason.get(`${reason} ${namespace}`)?.findLast(({ involvedObject }) => test(involvedObject.name ?? ""))?.message;
+  const lastWarning = (reason: string, namespace: string, test: (object: ObjectReference) => boolean) =>
+    byReason.get(`${reason} ${namespace}`)?.findLast(({ involvedObject }) => test(involvedObject))
+      ?.message;
   const obstacles = new Map<string, string>();
   for (const workload of workloads) {
-    const { namespace, name } = workload;
+    const { namespace } = workload;
     const pods = view.podsOf(workload);
     const unready = pods.filter((pod) => !isPodReady(pod));
     const mountFailure = (pod: Readonly<Pod>) =>
-      lastWarning("FailedMount", namespace, (each) => each === pod.metadata?.name);
-    // A ReplicaSet's name is that of its Deployment and a hash.
-    const isOwn = (each: string) => each === name || each.slice(0, each.lastIndexOf("-")) === name;
+      lastWarning("FailedMount", namespace, ({ name }) => name === pod.metadata?.name);
+    const owners = view.ownerUidsOf(workload);
     // The cast is safe, because every workload's conditions have a type and a status.
     const failure = findCondition((view.get(workload) ?? {}) as Deployment, "ReplicaFailure");
     // A rollout that cannot create its first pod still has all the old ones.
     const lacksPods = pods.length < view.replicasOf(workload) ||
       failure?.status === "True";
     const why = unready.values().flatMap((pod) => obstacleOf(pod, mountFailure(pod))).next().value ??
-      (lacksPods ? lastWarning("FailedCreate", namespace, isOwn) : undefined);
+      (lacksPods ? lastWarning("FailedCreate", namespace, ({ uid = "" }) => owners.includes(uid)) : undefined);
     // The API names the pod that it refuses, which is another one at each attempt.
     const text = why?.replace(/^.*?pods? "[^"]*" is forbidden: /, "its pods are forbidden: ");
     if (text !== undefined) obstacles.set(objectText(workload.resource.slice(0, -1), workload), text);

@@ -14,6 +14,7 @@ import {
   namesIn,
   planFaults,
   resolveTargets,
+  terminationOwner,
   wordsKeyOf,
 } from "../../../cluster/host/faults/mod.ts";
 import { isReady, type ManifestObject } from "../../../cluster/model/mod.ts";
@@ -37,6 +38,7 @@ import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
 import { controlPlanesOf, podDependenciesOf, podsWithKeptWrites, reachOf } from "./step_reach.ts";
 import { awaitShutdowns } from "./shutdown_step.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
+import { deleteOnceNotReady } from "./terminated_nodes.ts";
 import type { Timeline } from "./timeline.ts";
 import type { UserCommands } from "./user_commands.ts";
 import { objectText } from "../input/objects.ts";
@@ -345,16 +347,25 @@ export class StepRunner {
     const { subject, view, timeline, signal, traffic = [] } = this.#context;
     const targets = request.targets.map((each) => this.#targets.placed(each));
     const namespace = typeof request.options.namespace === "string" ? request.options.namespace : undefined;
-    const planning = planFaults({ ...request, targets }, this.#owner, subject.cluster);
+    if (step.terminates && subject.isShared) {
+      throw notReadyError("it cannot be undone, and this cluster outlives the run");
+    }
+    const planning = planFaults(
+      { ...request, targets },
+      step.terminates ? terminationOwner : this.#owner,
+      subject.cluster,
+    );
     const resolving = Promise.all(
       request.targets.flatMap((each) => each.split("|")).map((side) => this.#targets.meaningsOf(side, namespace)),
     );
     // Both see the same placement of the pods. The plan has the better message for a target that is wrong.
     await Promise.allSettled([planning, resolving]);
-    const faults = await planning;
+    // A fault with an intent follows its selector, and would switch a machine on again when its Node is deleted.
+    const faults: Fault[] = step.terminates ? (await planning).map(({ intent: _, ...fault }) => fault) : await planning;
     const meanings = await resolving;
     for (const fault of faults) this.#faulted.set(wordsKeyOf(fault), meanings.flat());
     const listed = meanings.map(([whole]) => whole.targets);
+    const terminated = step.terminates ? listed.flat().flatMap((each) => requireNodes(each.name, [each])) : [];
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
     const kept = await podsWithKeptWrites(listed.flat(), faults, { view, cluster: subject.cluster });
     const coming = await this.faultLog.expect(request, faults, listed.flat());
@@ -384,6 +395,7 @@ export class StepRunner {
     const { table, silent, appliedAtMs } = await subject.changeFaults(addition(faults));
     view.faults = table;
     coming.injected(appliedAtMs);
+    void deleteOnceNotReady(terminated, this.#context);
     const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
     if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
     if (subject.system !== "virtual") timeline.noteInEffect("fault", firstEvent);

@@ -2,6 +2,7 @@
 import type { Endpoint, EndpointSlice, Node, Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../../api/pods.ts";
 import type { LeaseObject } from "../../../client/mod.ts";
+import { terminatedNodesOf } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, isReady } from "../../../cluster/model/mod.ts";
 import type { Clock } from "../../../platform/mod.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
@@ -35,6 +36,7 @@ export class Timeline {
   readonly #nodeTimes = new Map<string, { notReadyAtMs?: number; readonly taintedAtMs: Map<string, number> }>();
   /** When a lost node was last tainted in each zone. */
   readonly #zoneTaintedAtMs = new Map<string, number>();
+  readonly #nodeDeletedAtMs = new Map<string, number>();
   #controllerManagerElectedAtMs: number | undefined;
   onEvent: (event: TimelineEvent) => void = () => {};
 
@@ -49,13 +51,14 @@ export class Timeline {
     this.#clock = clock;
     this.#systemObjects = systemObjects;
     view.nodes.subscribe({
+      added: ({ metadata }) => void this.#nodeDeletedAtMs.delete(metadata?.name ?? ""),
       updated: (old, node) => this.#nodeChanged(old, node),
-      deleted: ({ metadata }) => void this.#nodeTimes.delete(metadata?.name ?? ""),
+      deleted: (node) => this.#nodeDeleted(node),
     });
     view.pods.subscribe({
       added: (pod) => this.#podChanged({}, pod),
       updated: (old, pod) => this.#podChanged(old, pod),
-      deleted: (pod) => this.#podEvent(pod, "deleted", causes.ofDeletion(pod, this.#isNodeLost(pod))),
+      deleted: (pod) => this.#podDeleted(pod),
     });
     const onSlice = (slice: Readonly<EndpointSlice>) => this.#sliceChanged(slice);
     view.slices.subscribe({ added: onSlice, updated: (_, slice) => onSlice(slice), deleted: onSlice });
@@ -110,6 +113,22 @@ export class Timeline {
       times.taintedAtMs.set(key, this.#clock.monotonic());
       if (causes.isLostNodeTaint(key)) this.#zoneTaintedAtMs.set(zone, this.#clock.monotonic());
     }
+  }
+
+  #nodeDeleted({ metadata }: Readonly<Node>): void {
+    const name = metadata?.name ?? "";
+    this.#nodeTimes.delete(name);
+    this.#nodeDeletedAtMs.set(name, this.#clock.monotonic());
+    const isTerminated = terminatedNodesOf(this.#view.faults).has(name);
+    this.add("deleted", objectText("node", metadata), causes.ofNodeDeletion(this.#timers, isTerminated));
+  }
+
+  #podDeleted(pod: Readonly<Pod>): void {
+    const orphanedMs = this.#since(this.#nodeDeletedAtMs.get(pod.spec?.nodeName ?? ""));
+    const cause = orphanedMs === undefined
+      ? causes.ofDeletion(pod, this.#isNodeLost(pod))
+      : causes.ofOrphanDeletion(this.#timers, orphanedMs);
+    this.#podEvent(pod, "deleted", cause);
   }
 
   #nodeFellSilent(object: string, heartbeatAtMs: number | undefined): void {

@@ -18,6 +18,7 @@ export function startWorkloadTraffic(
   const { clock } = subject.platform;
   const startedAtMs = clock.monotonic();
   const counts: ReplicaCount[] = [];
+  const pods = new Set<string>();
   let countedUntilMs = startedAtMs;
   let stoppedAtMs = Infinity;
 
@@ -27,10 +28,15 @@ export function startWorkloadTraffic(
       view.runningSince(pod, pod.spec?.containers[0]?.name ?? "") !== undefined;
   }
 
+  function notePods(): void {
+    for (const { metadata } of view.controlledPodsOf(object)) pods.add(metadata?.name ?? "");
+  }
+
   /** The view announces each change before it makes it, so its present state has held since the last announcement. */
   function count(): void {
     const nowMs = clock.monotonic();
     if (nowMs === countedUntilMs || stoppedAtMs !== Infinity) return;
+    notePods();
     const ready = view.podsOf(object).filter(isServing).length;
     const desired = view.replicasOf(object);
     const last = counts.at(-1);
@@ -58,6 +64,7 @@ export function startWorkloadTraffic(
     },
     async stop() {
       count();
+      notePods();
       stopFollowing();
       stoppedAtMs = Math.min(stoppedAtMs, clock.monotonic());
     },
@@ -74,7 +81,11 @@ export function startWorkloadTraffic(
       // The API may be down at the end of a run, and then nothing is known about an obstacle.
       const obstacles = isRolledOut ? undefined : await obstaclesOf([object], { subject, view }).catch(() => undefined);
       const [obstacle = ""] = obstacles?.values() ?? [];
-      return { requests, isHeldByPod: true, replicas: { counts, endMs: stoppedAtMs, isRolledOut, obstacle } };
+      return {
+        requests,
+        isHeldByPod: true,
+        replicas: { counts, pods: [...pods], endMs: stoppedAtMs, isRolledOut, obstacle },
+      };
     },
   };
 }

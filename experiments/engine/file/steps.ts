@@ -26,7 +26,7 @@ function text(help: string) {
   return { value: "<text>", help, parse: trimSpaceAndQuotes, required: true } as const satisfies Flag;
 }
 
-/** The fields of the steps that are not faults. */
+/** The fields of the steps that are not faults of `sauropod chaos`. */
 export const stepFields = {
   heal: { heal: { value: "<target>", help: "end the run's faults of a target, or all", parse: trimSpaceAndQuotes } },
   resume: { resume: { value: "<target>", help: "end the pause of a target, or all", parse: trimSpaceAndQuotes } },
@@ -52,6 +52,9 @@ export const stepFields = {
     replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
     namespace: namespaceField,
     timeout,
+  },
+  terminate: {
+    terminate: text("cut the power of nodes or a zone for good, and delete each Node once it is not Ready"),
   },
   drain: { drain: text("cordon nodes and evict their pods"), timeout },
   uncordon: { uncordon: text("make nodes schedulable again") },
@@ -154,6 +157,11 @@ function readAction(
       }
       return given && object &&
         { kind, object, timeoutMs: given.timeout, ...omitUndefined({ replicas: given.replicas }) };
+    }
+    case "terminate": {
+      const given = readFields(reader, item, stepFields.terminate);
+      return given &&
+        { kind: "fault", request: { verb: "kill", targets: [given.terminate], options: {} }, terminates: true };
     }
     case "drain": {
       const given = readFields(reader, item, stepFields.drain);

@@ -161,7 +161,8 @@ export type UserCommand =
 
 export type Action =
   | UserCommand
-  | { readonly kind: "fault"; readonly request: FaultRequest }
+  /** The step `terminate` is a `kill` of machines with `terminates`. */
+  | { readonly kind: "fault"; readonly request: FaultRequest; readonly terminates?: true }
   | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
   | { readonly kind: "sleep" | "settle" | "nemesis"; readonly ms: number }
   | {

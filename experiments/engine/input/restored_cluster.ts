@@ -46,6 +46,7 @@ const derivedTaints = /^node\.(cloudprovider\.)?kubernetes\.io\//;
 
 /**
  * The objects have no owner references to each other, so that their controllers adopt them as they are created.
+ * `restoredOwnerOf` names the controller that each pod and ReplicaSet must get.
  * @throws ValueError for an invalid Node
  */
 export function restoredCluster(dump: Input): RestoredCluster {

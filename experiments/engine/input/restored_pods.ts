@@ -30,7 +30,21 @@ const templateHashLabel = "pod-template-hash";
 export const revisionLabel = "controller-revision-hash";
 
 /** No cluster serves this group, so the garbage collector leaves the pods of such an owner alone. */
-const standInOwnerVersion = "stand-in.sauropod.dev/v1";
+export const standInOwnerVersion = "stand-in.sauropod.dev/v1";
+
+/** An owner gets a new UID when it is restored, so this annotation stands for the reference until then. */
+export const ownerAnnotation = "sauropod.dev/restored-owner";
+
+/** Returns the controller of a restored object that has no owner reference, such as `replicaset/shop/web-5d4f`. */
+export function restoredOwnerOf({ metadata }: KubeObject): string | undefined {
+  return metadata?.ownerReferences?.length ? undefined : metadata?.annotations?.[ownerAnnotation];
+}
+
+function annotateOwner(object: KubeObject): void {
+  const { metadata = {} } = object;
+  if (controllerOf(metadata) === undefined) return;
+  metadata.annotations = { ...metadata.annotations, [ownerAnnotation]: ownerNameOf(object) };
+}
 
 /**
  * Changes the objects in place. Returns them without the pods of unknown nodes, and with the ReplicaSets that they lack.
@@ -53,6 +67,7 @@ export function restorePods(
   const others = given.filter((each) =>
     each.kind !== "Pod" && !(each.kind === "ReplicaSet" && (each as ReplicaSet).spec?.replicas === 0)
   );
+  for (const each of [...pods, ...ofKind(others, "ReplicaSet")]) annotateOwner(each);
   const byName = new Map(others.map((object) => [nameOf(object), object]));
   const deployments = Map.groupBy(ofKind<Deployment>(others, "Deployment"), namespaceOf);
   const added: KubeObject[] = [];
@@ -168,7 +183,12 @@ function replicaSetOf(pods: readonly Pod[], deployments: readonly Deployment[]):
   return {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
-    metadata: { name, namespace: metadata.namespace ?? "default", labels },
+    metadata: {
+      name,
+      namespace: metadata.namespace ?? "default",
+      labels,
+      ...deployment && { annotations: { [ownerAnnotation]: nameOf(deployment) } },
+    },
     spec: {
       replicas: pods.length,
       selector: { matchLabels: labels },

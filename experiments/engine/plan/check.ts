@@ -114,6 +114,9 @@ async function withExampleTargets(step: Step, cluster: FaultableCluster): Promis
 /** @throws CliError if the step needs more than a store alone, etcd or the machines have */
 function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableCluster, system: System): void {
   const subject = variant.cluster?.subject;
+  if (step.kind === "fault" && step.terminates && (variant.cluster === null || subject !== "cluster")) {
+    throw usageError("it cannot be undone, so it needs a whole cluster that the file describes", { hint: "use kill" });
+  }
   if (step.kind === "nemesis") {
     if (subject === "etcd" || subject === "machines" || system === "kubernetes" || spec.store || spec.allInOne) {
       throw usageError("the nemesis needs Sauropod's store, as processes on this machine");
@@ -148,7 +151,7 @@ async function checkStep(given: Step, variant: Variant, cluster: FaultableCluste
   if (
     placed.length > 0 || targets.flatMap((each) => each.split("|")).some((each) => dependsOnObjects(each, cluster.spec))
   ) return;
-  if (step.kind === "fault") {
+  if (step.kind === "fault" && !step.terminates) {
     const faults = await planFaults(step.request, "", cluster);
     if (system !== "live" && faults.some(({ targets, links }) => targets[0] === "balancer" && links === undefined)) {
       throw usageError("only a live cluster has a balancer");

@@ -200,6 +200,8 @@ export interface Replicas {
   /** There is an item for each change. The times are those of the monotonic clock. */
   readonly counts: readonly ReplicaCount[];
   readonly endMs: number;
+  /** The names of all pods that the workload had at any time of the run. */
+  readonly pods: readonly string[];
   /** Whether its controller reported all replicas updated and ready at the end. */
   readonly isRolledOut: boolean;
   /** The reason why a pod could not start at the end, or "". */

@@ -1,3 +1,4 @@
+import type { ResourceInfo } from "../../../api/resources.ts";
 import type { RestClient, Transport } from "../../../client/mod.ts";
 import type {
   Fault,
@@ -55,6 +56,8 @@ export interface Subject extends AsyncDisposable {
   readonly directory?: string;
   /** Only a live cluster of Sauropod's has it. */
   readonly access?: CommandAccess;
+  /** Returns the UID that the first object of a name gets, which only a simulation knows in advance. */
+  readonly firstUidOf?: (info: ResourceInfo, namespace: string, name: string) => string;
   /** Whether an address may belong to a simulated pod, and so must never be dialled. */
   isSimulated(address: string): boolean;
   /** Resolves when the change is in effect. Null only reads the faults. */

@@ -30,6 +30,7 @@ import { SimulationDriver } from "../../../cluster/sim/driver.ts";
 import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
+import { firstUidOf } from "../../../cluster/sim/repeatable.ts";
 import { simulatedOptions } from "../../../cluster/sim/simulated_options.ts";
 import { createWorld, type World } from "../../../platform/sim/portable.ts";
 import { apiUsers } from "../clients/api_users.ts";
@@ -192,6 +193,7 @@ export async function virtualSubject(
     transport,
     cluster,
     dial: null,
+    firstUidOf: (info, namespace, name) => firstUidOf(seed, info, `${namespace}/${name}`),
     isSimulated: () => true,
     async changeFaults(change) {
       if (isAbridged && change?.kind === "add") {
