@@ -296,6 +296,10 @@ function fieldOf(of: Value, field: string): Value | undefined {
 }
 
 function itemOf(of: Value, at: Value): Value | undefined {
+  if (at === null || isList(at) || isMap(at)) {
+    const goType = isList(at) ? "[]interface {}" : "map[string]interface {}";
+    throw new CelError(`invalid qualifier type: ${at === null ? "<nil>" : goType}`);
+  }
   if (isList(of)) {
     const index = typeof at === "bigint" || typeof at === "number"
       ? Number(at)

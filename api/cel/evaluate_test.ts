@@ -186,3 +186,24 @@ Deno.test("a search costs the product of the lengths of its text and its pattern
     assert.doesNotThrow(() => run(search, cost + 1));
   }
 });
+
+for (
+  const [text, message] of [
+    ["string(self.labels)", "no such overload: string(map)"],
+    ["string(self.list)", "no such overload: string(list)"],
+    ["string(dyn(url('/a')))", "no such overload: string(kubernetes.URL)"],
+    ["[self.labels].isSorted()", "no such overload: isSorted(list)"],
+    ["[9223372036854775807, 1].sum()", "integer overflow"],
+    ["uint('+1')", "type conversion error from 'string' to 'uint'"],
+    ["uint(-0.5)", "unsigned integer overflow"],
+    ["self.labels[?self.none]", "invalid qualifier type: <nil>"],
+    ["self.labels[?self.list]", "invalid qualifier type: []interface {}"],
+  ] as const
+) {
+  Deno.test(`${text} is an error`, () => assert.throws(() => run(text), { message }));
+}
+
+Deno.test("a double is written with an exponent where Go writes one", () => {
+  const texts = run("[0.0, 100000.0, 1000000.0, -12345678.0, 0.0001, 0.00001, 1e21].map(d, string(d))");
+  assert.deepEqual(texts, ["0", "100000", "1e+06", "-1.2345678e+07", "0.0001", "1e-05", "1e+21"]);
+});

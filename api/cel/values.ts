@@ -225,12 +225,14 @@ const authorizerTypeNames: Readonly<Record<AuthorizerQuery["kind"], string>> = {
 };
 
 /** Converts JSON to a CEL value. Whole numbers become ints, as in Go's decoder. */
-export function fromJson(value: unknown): Value {
+export function fromJson(value: unknown, wholeNumbers: "int" | "double" = "int"): Value {
   if (value === null || value === undefined) return null;
-  if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : value;
+  if (typeof value === "number") return wholeNumbers === "int" && Number.isInteger(value) ? BigInt(value) : value;
   if (typeof value === "string" || typeof value === "boolean" || typeof value === "bigint") return value;
-  if (Array.isArray(value)) return value.map(fromJson);
-  return new Map(Object.entries(value).filter(([, it]) => it !== undefined).map(([key, it]) => [key, fromJson(it)]));
+  if (Array.isArray(value)) return value.map((it) => fromJson(it, wholeNumbers));
+  return new Map(
+    Object.entries(value).filter(([, it]) => it !== undefined).map(([key, it]) => [key, fromJson(it, wholeNumbers)]),
+  );
 }
 
 /** Converts a CEL value to JSON, for patches and annotations. @throws CelError if it has no JSON form */

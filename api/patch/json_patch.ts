@@ -124,14 +124,16 @@ function child(parent: unknown, token: string): { readonly value: unknown } | un
   return undefined;
 }
 
-/** Returns the value at `path`, or null if there is none. */
+/** Returns the value that a `test` compares, or null if its parent lacks it. @throws PatchError without a parent */
 function lookup(root: unknown, path: string): unknown {
-  let at: { readonly value: unknown } | undefined = { value: root };
+  let value = root;
   for (const token of tokens(path) ?? ["\0"]) {
-    at = child(at.value, token);
-    if (at === undefined) return null;
+    if (typeof value !== "object" || value === null) {
+      throw new PatchError("inapplicable", `test operation does not apply: is missing path: ${path}: missing value`);
+    }
+    value = child(value, token)?.value ?? null;
   }
-  return at.value;
+  return value;
 }
 
 function find(root: unknown, path: string, op: string): unknown {

@@ -1,4 +1,5 @@
-import { type AuthorizerQuery, AuthorizerValue, type Value } from "../values.ts";
+import { dns1123LabelProblems, dns1123SubdomainProblems } from "../../names.ts";
+import { type AuthorizerQuery, AuthorizerValue, CelError, type Value } from "../values.ts";
 import { stringArgument, throwNoSuchOverload } from "./arguments.ts";
 import type { Functions } from "./types.ts";
 
@@ -11,6 +12,12 @@ function authorizerQueryOf<K extends AuthorizerQuery["kind"]>(
   return value.question as AuthorizerQuery & { readonly kind: K };
 }
 
+function nonBlankArgument(args: readonly Value[], what: string): string {
+  const text = stringArgument(args, 1);
+  if (text.trim() === "") throw new CelError(`${what} must not be empty`);
+  return text;
+}
+
 /** Returns a CEL method that sets one field of a resource authorization check. */
 const narrow = (field: "subresource" | "namespace" | "name") => (args: readonly Value[]): Value => {
   const { ask, of } = authorizerQueryOf(args, "resource");
@@ -21,7 +28,7 @@ const narrow = (field: "subresource" | "namespace" | "name") => (args: readonly 
 export const authorizerFunctions: Functions = {
   "_.path": (args) => {
     const { ask } = authorizerQueryOf(args, "authorizer");
-    return new AuthorizerValue({ kind: "path", ask, path: stringArgument(args, 1) });
+    return new AuthorizerValue({ kind: "path", ask, path: nonBlankArgument(args, "path") });
   },
   "_.group": (args) => {
     const { ask } = authorizerQueryOf(args, "authorizer");
@@ -30,6 +37,8 @@ export const authorizerFunctions: Functions = {
   "_.serviceAccount": (args) => {
     const { ask, own } = authorizerQueryOf(args, "authorizer");
     const account = { namespace: stringArgument(args, 1), name: stringArgument(args, 2) };
+    if (dns1123SubdomainProblems(account.name).length > 0) throw new CelError("Invalid service account name");
+    if (dns1123LabelProblems(account.namespace).length > 0) throw new CelError("Invalid service account namespace");
     return new AuthorizerValue({
       kind: "authorizer",
       own,
@@ -41,7 +50,7 @@ export const authorizerFunctions: Functions = {
   "_.labelSelector": (args) => new AuthorizerValue(authorizerQueryOf(args, "resource")),
   "_.resource": (args) => {
     const { ask, group } = authorizerQueryOf(args, "group");
-    const of = { group, resource: stringArgument(args, 1), subresource: "", namespace: "", name: "" };
+    const of = { group, resource: nonBlankArgument(args, "resource"), subresource: "", namespace: "", name: "" };
     return new AuthorizerValue({ kind: "resource", ask, of });
   },
   "_.subresource": narrow("subresource"),

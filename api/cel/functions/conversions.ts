@@ -56,6 +56,12 @@ function int(value: Value | undefined, type = "int"): bigint {
   return typeof value === "string" ? parsed<bigint>(undefined, type) : throwNoSuchOverload();
 }
 
+function uint(value: Value | undefined): Uint {
+  if (typeof value === "string" && /^[+-]/.test(value)) return parsed<Uint>(undefined, "uint");
+  // Rounding down makes a negative fraction overflow, as it does in cel-go.
+  return checkedUint64(int(typeof value === "number" ? Math.floor(value) : value, "uint"));
+}
+
 function double(value: Value | undefined): number {
   if (typeof value === "number") return value;
   if (typeof value === "bigint") return Number(value);
@@ -83,8 +89,8 @@ export function textOf(value: Value | undefined): string {
   if (value === undefined) return throwNoSuchOverload();
   if (typeof value === "string") return value;
   if (value === null) return "null";
-  if (value === Infinity || value === -Infinity) return value > 0 ? "+Inf" : "-Inf";
-  if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean") return String(value);
+  if (typeof value === "number") return doubleText(value);
+  if (typeof value === "bigint" || typeof value === "boolean") return String(value);
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Uint8Array) return decodeText(value);
   if (value instanceof Duration) return `${Number(value.nanos) / 1e9}s`;
@@ -97,6 +103,14 @@ export function textOf(value: Value | undefined): string {
   if (!isMap(value)) return throwNoSuchOverload();
   const entries = [...value].map(([key, it]) => [memberText(key), memberText(it)] as const);
   return `{${entries.sort(([a], [b]) => compareStrings(a, b)).map((entry) => entry.join(":")).join(", ")}}`;
+}
+
+/** Formats a double as Go's `%g` does. */
+function doubleText(value: number): string {
+  const size = Math.abs(value);
+  if (size === Infinity) return value > 0 ? "+Inf" : "-Inf";
+  if (size === 0 || (size >= 1e-4 && size < 1e6)) return String(value);
+  return value.toExponential().replace(/(?<=e[+-])\d$/, "0$&");
 }
 
 /** Formats a member of a list or a map, which is written much like a literal. */
@@ -124,9 +138,12 @@ function fromSeconds(seconds: bigint): Timestamp {
 
 export const conversionFunctions: Functions = {
   "int": (args) => checkedInt64(int(args[0])),
-  "uint": (args) => checkedUint64(int(args[0], "uint")),
+  "uint": (args) => uint(args[0]),
   "double": (args) => double(args[0]),
-  "string": ([value]) => value === null ? throwNoSuchOverload() : textOf(value),
+  "string": ([value]) =>
+    value === null || isList(value) || isMap(value) || value instanceof UrlValue
+      ? throwNoSuchOverload()
+      : textOf(value),
   "bool": ([value]) => {
     if (typeof value === "boolean") return value;
     if (typeof value !== "string") return throwNoSuchOverload();

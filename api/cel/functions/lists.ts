@@ -1,4 +1,15 @@
-import { CelError, compare, Duration, equals, isList, isMap, Optional, Uint, type Value } from "../values.ts";
+import {
+  CelError,
+  checkedInt64,
+  compare,
+  Duration,
+  equals,
+  isList,
+  isMap,
+  Optional,
+  Uint,
+  type Value,
+} from "../values.ts";
 import { intArgument, listArgument, throwNoSuchOverload } from "./arguments.ts";
 import type { Functions } from "./types.ts";
 
@@ -17,7 +28,7 @@ function sum(list: readonly Value[]): Value {
   }
   let total: bigint | number = 0n;
   for (const item of list) {
-    if (typeof item === "bigint") total = typeof total === "bigint" ? total + item : total + Number(item);
+    if (typeof item === "bigint") total = typeof total === "bigint" ? checkedInt64(total + item) : total + Number(item);
     else if (typeof item === "number") total = Number(total) + item;
     else if (item instanceof Uint) total = typeof total === "bigint" ? total + item.value : total + Number(item.value);
     else throwNoSuchOverload();
@@ -65,8 +76,8 @@ export const listFunctions: Functions = {
   "_.sum": (args) => sum(listArgument(args, 0)),
   "_.min": (args) => extreme(listArgument(args, 0), -1, "min"),
   "_.max": (args) => extreme(listArgument(args, 0), 1, "max"),
-  "_.isSorted": (args) =>
-    listArgument(args, 0).every((item, i, all) => i === 0 || compare(all[i - 1] ?? null, item) <= 0),
+  // The first item is compared with itself, so that it must have an order even if it is alone.
+  "_.isSorted": (args) => listArgument(args, 0).every((item, i, all) => compare(all[i - 1] ?? item, item) <= 0),
   "_.sort": (args) => sorted(listArgument(args, 0)),
   "_.reverse": (args) =>
     typeof args[0] === "string" ? [...args[0]].reverse().join("") : [...listArgument(args, 0)].reverse(),
