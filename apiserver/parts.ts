@@ -141,7 +141,7 @@ export function withEncryption(
 }
 
 function configuredTokens(
-  { authentication = {} }: ServerConfig,
+  { authentication = {}, features = defaultFeatures }: ServerConfig,
   apiAudience: string,
   deps: ServerDeps,
 ): TokenAuthenticator[] {
@@ -157,7 +157,7 @@ function configuredTokens(
     ...(dialHttps === undefined
       ? []
       : jwt.map((issuer) =>
-        onlyForAudience(apiAudience, jwtAuthenticator(issuer, { clock, timers, dial: dialHttps }))
+        onlyForAudience(apiAudience, jwtAuthenticator(issuer, { clock, timers, features, dial: dialHttps }))
       )),
     ...(webhook === undefined || postHttps === undefined
       ? []

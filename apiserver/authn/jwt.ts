@@ -6,12 +6,13 @@ import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
 import { loadParser, type Parser } from "../../api/cel/parse.ts";
 import { CelError, fromJson, toJson } from "../../api/cel/values.ts";
 import { loadRegexEngine, type RegexEngine } from "../../api/cel/patterns.ts";
-import { getPath, isRecord, text } from "../../api/json_value.ts";
+import { asRecord, getPath, isRecord, text } from "../../api/json_value.ts";
+import type { Features } from "../../api/versions/mod.ts";
 import { limits } from "../limits.ts";
 import { fetchJson } from "./answer.ts";
 import type { CelValidationRule, ClaimMapping, JwtIssuer } from "./configuration.ts";
 import { type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
-import { authenticatedGroup, type User } from "./user.ts";
+import { tokenIdExtra, type User, withAuthenticatedGroup } from "./user.ts";
 
 /** Creates an HTTPS client that trusts the PEM bundle `ca`, or the system roots if it is undefined. */
 export type HttpsClientFactory = (ca: string | undefined) => HttpClient;
@@ -19,11 +20,12 @@ export type HttpsClientFactory = (ca: string | undefined) => HttpClient;
 interface Deps {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly features: Features;
   readonly dial: HttpsClientFactory;
 }
 
-/** Tolerates an issuer whose clock is ahead, by the same margin as go-oidc. */
-const notBeforeLeewaySeconds = 300;
+/** Tolerates an issuer whose clock is ahead, by the same margin as kube-apiserver. */
+const notBeforeLeewaySeconds = 60;
 const algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512"];
 
 /**
@@ -37,8 +39,9 @@ export function jwtAuthenticator(issuer: JwtIssuer, deps: Deps): TokenAuthentica
   return async (token, audiences) => {
     if (issuerOf(token) !== issuer.url) return null;
     const claims = await verifyClaims(token, issuer, keys, deps.clock.now());
+    checkStandardClaims(claims);
     engine ??= loadExpressions(issuer);
-    return { user: userOf(issuer, claims, await engine), audiences };
+    return { user: userOf(issuer, claims, await engine, deps.features), audiences };
   };
 }
 
@@ -75,6 +78,18 @@ async function verifyClaims(token: string, issuer: JwtIssuer, keys: IssuerKeys, 
     throw error instanceof errors.JOSEError ? new TokenError(`oidc: verify token: ${error.message}`) : error;
   }
   throw new TokenError("oidc: verify token: no key fits");
+}
+
+/** Refuses what go-oidc cannot decode and jose lets pass. @throws TokenError */
+function checkStandardClaims(claims: JWTPayload): void {
+  stringsOf(claims.aud, "aud");
+  for (const name of ["sub", "nonce", "at_hash"]) {
+    if (typeof (claims[name] ?? "") !== "string") throw new TokenError(`oidc: ${name} must be a string`);
+  }
+  const sources = asRecord(claims["_claim_sources"]);
+  for (const [name, source] of Object.entries(asRecord(claims["_claim_names"]))) {
+    if (!Object.hasOwn(sources, text(source))) throw new TokenError(`oidc: the claim ${name} has no source`);
+  }
 }
 
 class IssuerKeys {
@@ -147,13 +162,16 @@ function stringsOf(value: unknown, what: string): string[] {
   throw new TokenError(`oidc: ${what} must be a string or a list of strings`);
 }
 
-function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions | null): User {
+function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions | null, features: Features): User {
+  const wholeNumbers = features.has("jwtNumbersAreDoubles") ? "double" : "int";
   const budget = new CostBudget(limits.celObjectBudget);
   const run = (expression: string, scope: Record<string, unknown>): unknown => {
     invariant(expressions !== null, "the expressions are loaded where there are any");
     const { parse, engine } = expressions;
     try {
-      const values = Object.fromEntries(Object.entries(scope).map(([name, value]) => [name, fromJson(value)]));
+      const values = Object.fromEntries(
+        Object.entries(scope).map(([name, value]) => [name, fromJson(value, wholeNumbers)]),
+      );
       return toJson(evaluate(parse(expression), scopeOf(values), budget, engine));
     } catch (error) {
       if (!(error instanceof CelError)) throw error;
@@ -194,6 +212,7 @@ function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions 
       return [key, stringsOf(run(expression, { claims }), key).filter((it) => it !== "")];
     }).filter(([, values]) => (values?.length ?? 0) > 0),
   );
+  Object.assign(extra, tokenIdExtra(text(claims.jti)));
   const user = {
     name: prefixOf(username) + name,
     uid: id,
@@ -203,5 +222,5 @@ function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions 
   enforceRules(issuer.userRules, {
     user: { username: user.name, uid: user.uid, groups: user.groups, extra: user.extra ?? {} },
   });
-  return { ...user, groups: [...user.groups, authenticatedGroup] };
+  return { ...user, groups: withAuthenticatedGroup(user.name, user.groups) };
 }

@@ -3,7 +3,7 @@ import { percentDecoded } from "../../base/percent_encoding.ts";
 import { hasHeaderWithPrefix, type HeaderLine, headerLines } from "../../platform/header_lines.ts";
 import type { Exchange } from "../exchange.ts";
 import { decodeUtf8Header } from "./header_text.ts";
-import { anonymousName, authenticatedGroup, unauthenticatedGroup, type User } from "./user.ts";
+import { type User, withAuthenticatedGroup } from "./user.ts";
 
 const prefix = "x-remote-";
 const extraPrefix = "x-remote-extra-";
@@ -30,12 +30,10 @@ export function userInHeaders({ request, context }: Exchange, names: readonly st
   const name = singleValue(lines, "x-remote-user");
   if (name === "") return null;
   const givenGroups = valuesOf(lines, "x-remote-group").filter((group) => group !== "");
-  const hasAuthGroup = name === anonymousName || givenGroups.includes(authenticatedGroup) ||
-    givenGroups.includes(unauthenticatedGroup);
   return {
     name,
     uid: singleValue(lines, "x-remote-uid"),
-    groups: hasAuthGroup ? givenGroups : [...givenGroups, authenticatedGroup],
+    groups: withAuthenticatedGroup(name, givenGroups),
     extra: extraOf(lines),
   };
 }

@@ -1,6 +1,6 @@
 import { equalSecret } from "./equal_secret.ts";
 import type { TokenAuthenticator } from "./token_authenticator.ts";
-import { authenticatedGroup, type User } from "./user.ts";
+import { type User, withAuthenticatedGroup } from "./user.ts";
 
 export interface StaticToken {
   readonly token: string;
@@ -17,7 +17,7 @@ export function parseTokenFile(file: string): StaticToken[] {
       throw new Error(`line ${at + 1}: token, user name and uid are needed`);
     }
     const names = groups.split(",").map((group) => group.trim()).filter((group) => group !== "");
-    return [{ token, user: { name, uid, groups: [...names, authenticatedGroup] } }];
+    return [{ token, user: { name, uid, groups: withAuthenticatedGroup(name, names) } }];
   });
 }
 

@@ -23,6 +23,18 @@ export const authenticatedGroup = "system:authenticated";
 
 export const anonymous: User = { name: anonymousName, uid: "", groups: [unauthenticatedGroup] };
 
+/** Adds `system:authenticated`, unless the user's name or groups already say whether it is authenticated. */
+export function withAuthenticatedGroup(name: string, groups: readonly string[]): readonly string[] {
+  const isDeclared = name === anonymousName || groups.includes(authenticatedGroup) ||
+    groups.includes(unauthenticatedGroup);
+  return isDeclared ? groups : [...groups, authenticatedGroup];
+}
+
+/** Returns the extra attribute that identifies a token by its `jti` claim, if it has one. */
+export function tokenIdExtra(id: string): Record<string, string[]> {
+  return id === "" ? {} : { [`${extraPrefix}credential-id`]: [`JTI=${id}`] };
+}
+
 /** The server makes its own requests as this user. */
 export const loopbackUser: User = { name: "system:apiserver", uid: "", groups: ["system:masters"] };
 
@@ -51,7 +63,7 @@ export function serviceAccountUser(namespace: string, name: string, uid: string,
     uid,
     groups: serviceAccountGroups(namespace),
     extra: {
-      ...(id === "" ? {} : { [`${extraPrefix}credential-id`]: [`JTI=${id}`] }),
+      ...tokenIdExtra(id),
       ...(node === undefined
         ? {}
         : { [`${extraPrefix}node-name`]: [node.name], [`${extraPrefix}node-uid`]: [node.uid] }),

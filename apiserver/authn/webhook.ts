@@ -1,9 +1,10 @@
 import type { Clock, HttpsPost, PostHttps, Timers } from "../../platform/mod.ts";
-import { asStrings, getPath, isRecord, text } from "../../api/json_value.ts";
+import { decodeTyped, TypeMismatchError } from "../../api/codec/mod.ts";
+import { asRecord, asStrings, getPath, isRecord, type Json, text } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import { fetchJson } from "./answer.ts";
 import { type AuthResult, type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
-import { authenticatedGroup } from "./user.ts";
+import { withAuthenticatedGroup } from "./user.ts";
 
 export interface TokenWebhook extends Pick<HttpsPost, "url" | "identity" | "authorization"> {
   /** The PEM CA bundle. */
@@ -51,7 +52,7 @@ async function requestTokenReview(
     timers,
     (signal) => post({ ...target, body, ...(ca === undefined ? {} : { ca }), signal }),
   );
-  const status = getPath(answer, "status");
+  const status = statusOf(answer);
   if (getPath(status, "authenticated") !== true) return null;
   const user = getPath(status, "user");
   const name = text(getPath(user, "username"));
@@ -68,11 +69,20 @@ async function requestTokenReview(
     user: {
       name,
       uid: text(getPath(user, "uid")),
-      groups: groups.includes(authenticatedGroup) ? groups : [...groups, authenticatedGroup],
+      groups: withAuthenticatedGroup(name, groups),
       ...(isRecord(extra)
         ? { extra: Object.fromEntries(Object.entries(extra).map(([key, values]) => [key, asStrings(values)])) }
         : {}),
     },
     audiences: commonAudiences,
   };
+}
+
+/** @throws TokenError if a field has the wrong type, because ignoring it could drop a restriction */
+function statusOf(review: unknown): Json {
+  try {
+    return decodeTyped(asRecord(getPath(review, "status")), "io.k8s.api.authentication.v1.TokenReviewStatus").object;
+  } catch (error) {
+    throw error instanceof TypeMismatchError ? new TokenError(`the token webhook's response: ${error.message}`) : error;
+  }
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
+import { featuresOf, type KubernetesVersion } from "../../api/versions/mod.ts";
 import type { HttpClient } from "../../platform/mod.ts";
 import { configurationOfFlags, type OidcFlags, parseAuthenticationConfiguration } from "../authn/configuration.ts";
 import { parseTokenFile } from "../authn/static_tokens.ts";
@@ -51,6 +52,7 @@ class Provider {
 async function withProvider(
   jwt: unknown,
   test: (server: TestServer, provider: Provider) => Promise<void>,
+  kubernetesVersion: KubernetesVersion = "1.36",
 ): Promise<void> {
   const provider = new Provider();
   await provider.rotate("k1");
@@ -59,7 +61,8 @@ async function withProvider(
     kind: "AuthenticationConfiguration",
     jwt: [jwt],
   });
-  const options: StartOptions = { config: { authentication: { jwt: issuers } }, dialHttps: provider.dial };
+  const features = featuresOf({ kubernetesVersion });
+  const options: StartOptions = { config: { features, authentication: { jwt: issuers } }, dialHttps: provider.dial };
   await using server = await start(options);
   await test(server, provider);
 }
@@ -80,8 +83,8 @@ Deno.test("an OIDC ID token of a trusted issuer authenticates its user with pref
     assert.equal(await whoami(server, await provider.token({ ...claims, aud: "elsewhere" })), 401);
     assert.equal(await whoami(server, await provider.token({ ...claims, iss: "https://evil.example.com" })), 401);
     assert.equal(await whoami(server, await provider.token(claims, now - 1)), 401);
-    assert.deepEqual(await whoami(server, await provider.token({ ...claims, nbf: now + 240 })), jane, "a clock ahead");
-    assert.equal(await whoami(server, await provider.token({ ...claims, nbf: now + 400 })), 401);
+    assert.deepEqual(await whoami(server, await provider.token({ ...claims, nbf: now + 60 })), jane, "a clock ahead");
+    assert.equal(await whoami(server, await provider.token({ ...claims, nbf: now + 61 })), 401);
     assert.equal(await whoami(server, await provider.token({ hd: "example.com" })), 401, "nobody");
     assert.equal(provider.asked.length, 2, "discovery and keys, once");
     // A new key is looked for, but not as often as somebody likes to make one up.
@@ -255,4 +258,50 @@ Deno.test("a token webhook is called with the credentials of its kubeconfig", as
   });
   await whoami(server, "any");
   assert.deepEqual(sent, [credentials]);
+});
+
+const claimMappings = { username: { claim: "name", prefix: "" }, groups: { claim: "roles", prefix: "" } };
+
+Deno.test("a JWT's jti is its credential ID, by which a rule can revoke it", () => {
+  const key = "authentication.kubernetes.io/credential-id";
+  const userValidationRules = [{ expression: `user.extra[?'${key}'][0].orValue('') != 'JTI=revoked'` }];
+  return withProvider({ issuer, claimMappings, userValidationRules }, async (server, provider) => {
+    assert.equal(await whoami(server, await provider.token({ name: "a", jti: "revoked" })), 401);
+    assert.deepEqual((await whoami(server, await provider.token({ name: "a", jti: "b" }))).extra, { [key]: ["JTI=b"] });
+  });
+});
+
+Deno.test("a JWT with a mistyped standard claim, or a distributed claim without a source, is refused", () =>
+  withProvider({ issuer, claimMappings }, async (server, provider) => {
+    for (const claims of [{ sub: 3 }, { nonce: 3 }, { aud: ["cluster", 3] }, { _claim_names: { roles: "a" } }]) {
+      assert.equal(await whoami(server, await provider.token({ name: "a", ...claims })), 401);
+    }
+    assert.equal((await whoami(server, await provider.token({ name: "a", nonce: null }))).username, "a");
+  }));
+
+Deno.test("a token's user who is declared anonymous or unauthenticated is not in system:authenticated", () =>
+  withProvider({ issuer, claimMappings }, async (server, provider) => {
+    for (const claims of [{ name: "system:anonymous" }, { name: "a", roles: ["system:unauthenticated"] }]) {
+      assert.equal(await whoami(server, await provider.token(claims)), 403);
+    }
+  }));
+
+Deno.test("the numbers in a JWT's claims are doubles from 1.34 on", async () => {
+  const jwt = { issuer, claimMappings: { username: { expression: "string(claims.ids[0])" } } };
+  for (const [version, name] of [["1.33", "12345678"], ["1.34", "1.2345678e+07"]] as const) {
+    await withProvider(jwt, async (server, provider) => {
+      assert.equal((await whoami(server, await provider.token({ ids: [12345678] }))).username, name);
+    }, version);
+  }
+});
+
+Deno.test("a token webhook's response with a field of the wrong type authenticates nobody", async () => {
+  for (const fields of [{ audiences: "other" }, { user: { username: "a", uid: 3 } }]) {
+    const status = { authenticated: true, user: { username: "a" }, ...fields };
+    await using server = await start({
+      config: { authentication: { webhook: { url: "https://hook.example.com/tokens", ca: undefined } } },
+      postHttps: () => Promise.resolve(Response.json({ status })),
+    });
+    assert.equal(await whoami(server, "any"), 401);
+  }
 });
