@@ -153,6 +153,12 @@ async function prepare(
   copyField(sent.metadata ??= {}, tracked, "managedFields");
   const write = admissionOf(target, sent, old);
   const isChanged = await registry.admission.admit(write, context);
+  if (isChanged) {
+    // A mutation has no more say over the server's metadata than the client has.
+    checkVersionAndUid(strategy, sent, old);
+    checkNamespace(strategy, sent, target.namespace);
+    keepServerFields(sent, old);
+  }
   if (write.object !== null) target.face?.take(object, write.object);
   // No built-in plug-in changes an update of a status, so that frequent write is usually prepared only once.
   if (!isMainResource && (isChanged || target.subresource !== "status")) {
@@ -160,7 +166,7 @@ async function prepare(
     prepareSubresource(target, object, old);
     copyField(object.metadata ??= {}, tracked, "managedFields");
   }
-  if (isChanged) copyField(object.metadata ??= {}, isMainResource ? old.metadata ?? {} : tracked, "generation");
+  if (isChanged && !isMainResource) copyField(object.metadata ??= {}, tracked, "generation");
   // Run after admission, so that webhook changes affect the generation and their status edits are dropped.
   if (isMainResource) strategy.prepareForUpdate(object, old);
   else if (target.subresource === "status") strategy.dropGatedStatus?.(object, old);

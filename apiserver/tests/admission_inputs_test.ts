@@ -79,6 +79,8 @@ Deno.test("a webhook's response with a field of the wrong type is a failed call"
     { status: "ok" },
     { status: { code: "200" } },
     { status: { details: "a" } },
+    { status: { details: { causes: {} } } },
+    { status: { code: 2 ** 40 } },
     { warnings: "w" },
     { auditAnnotations: { a: 1 } },
     { allowed: "true" },
@@ -142,4 +144,33 @@ Deno.test("a quantity may have spaces around it, but no white space that JSON es
     const quota = { metadata, spec: { hard: { cpu } } };
     assert.equal((await server.post("/api/v1/namespaces/default/resourcequotas?dryRun=All", quota)).code, code);
   }
+});
+
+Deno.test("CEL's authorizer refuses a blank resource or path, and an invalid ServiceAccount", async () => {
+  for (
+    const [query, message] of [
+      ["group('').resource(' ')", /resource must not be empty$/],
+      ["path('')", /path must not be empty$/],
+      ["serviceAccount('a', 'b:c').path('/')", /Invalid service account name$/],
+      ["serviceAccount('a.b', 'c').path('/')", /Invalid service account namespace$/],
+    ] as const
+  ) {
+    await using server = await start();
+    await enforce(server, "roles", `!authorizer.${query}.check('get').errored()`);
+    assert.match((await server.post(roles, { metadata })).body.message, message);
+  }
+});
+
+Deno.test("audit annotations and messages have no authorizer, not even through a variable", async () => {
+  await using server = await start();
+  await enforce(server, "roles", "true");
+  const variables = [{ name: "may", expression: "authorizer.path('/').check('get').allowed()" }];
+  const refusalWith = async (fields: Json) => {
+    await server.patch(`${admission}/validatingadmissionpolicies/a`, { spec: { variables, ...fields } });
+    return (await server.post(roles, { metadata })).body.message;
+  };
+  const auditAnnotations = [{ key: "a", valueExpression: "string(variables.may)" }];
+  assert.match(await refusalWith({ auditAnnotations }), /no such attribute\(s\): authorizer$/);
+  const validations = [{ expression: "!variables.may", messageExpression: "string(variables.may)" }];
+  assert.match(await refusalWith({ validations }), /failed expression: !variables.may$/);
 });

@@ -23,8 +23,8 @@ export interface PolicyResult {
 const emptyResult: PolicyResult = { complaints: [], annotationErrors: [], annotations: [] };
 
 /**
- * Evaluates a policy on a write. Its match conditions, validations and annotations have a cost budget each. An
- * evaluation error counts as a violation unless `failurePolicy` is Ignore.
+ * Evaluates a policy on a write. Its match conditions, validations, messages and annotations have a cost budget each.
+ * An evaluation error counts as a violation unless `failurePolicy` is Ignore.
  */
 export function evaluatePolicy(
   spec: NonNullable<ValidatingAdmissionPolicy["spec"]>,
@@ -37,17 +37,20 @@ export function evaluatePolicy(
   const matches = evaluateConditions(spec, sources, params, engine);
   if (matches !== true) return { ...emptyResult, complaints: matches === false ? [] : failure(matches) };
   const run = createPolicyEvaluator(spec.variables, sources.ofExpressions, params, engine);
+  // As upstream, messages and annotations have no authorizer, and neither have the variables that they use.
+  const { authorizer: _, ...textSources } = sources.ofExpressions;
+  const explain = createPolicyEvaluator(spec.variables, textSources, params, engine);
   const violations = (spec.validations ?? []).flatMap((validation, index) => {
     try {
       if (run(validation.expression) === true) return [];
-      return [{ message: messageOf(validation, run), reason: validation.reason ?? "", index }];
+      return [{ message: messageOf(validation, explain), reason: validation.reason ?? "", index }];
     } catch (error) {
       return failure(evaluationErrorText(error, validation.expression), index);
     }
   });
   const annotations: [string, string][] = [];
   const annotationErrors: string[] = [];
-  const annotate = createPolicyEvaluator(spec.variables, sources.ofExpressions, params, engine);
+  const annotate = createPolicyEvaluator(spec.variables, textSources, params, engine);
   for (const { key, valueExpression } of spec.auditAnnotations ?? []) {
     try {
       const value = annotate(valueExpression);

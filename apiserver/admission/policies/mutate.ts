@@ -1,4 +1,4 @@
-import { applyTypeOf, atomicPaths, mergeValues } from "../../../api/apply/mod.ts";
+import { applyTypeOf, atomicPaths, configProblems, mergeValues } from "../../../api/apply/mod.ts";
 import type { MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, Mutation } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -135,6 +135,10 @@ function merged(present: KubeObject, value: Value, strategy: ObjectReader): unkn
   checkTypeNames(value, "Object");
   const type = strategy.applyType ?? applyTypeOf(strategy.info.type, strategy.schemaVersion);
   const config = toJson(value);
+  const [problem] = configProblems(config, type);
+  if (problem !== undefined) {
+    throw new MutationError(`error applying patch: failed to convert patch object to typed object: ${problem}`);
+  }
   const atomic = atomicPaths(config, type);
   if (atomic.length > 0) {
     const text = "may not mutate atomic arrays, maps or structs";
@@ -163,6 +167,8 @@ function patched(present: KubeObject, value: Value): unknown {
     if (!(item instanceof MessageValue) || item.type !== "JSONPatch") {
       throw new MutationError(`type mismatch: expected JSONPatch but got ${typeName(item)}`);
     }
+    const operand = item.fields.get("value");
+    if (operand instanceof MessageValue) checkTypeNames(operand, operand.type);
     return toJson(item);
   });
   try {

@@ -1,5 +1,5 @@
 /** Checks the JSON types in a webhook's AdmissionReview, for which the generated schemas have no entry. */
-import { goJsonTypeName } from "../../../api/codec/typed.ts";
+import { decodeTyped, goJsonTypeName, TypeMismatchError } from "../../../api/codec/typed.ts";
 import { getPath, isRecord } from "../../../api/json_value.ts";
 
 interface GoType {
@@ -28,13 +28,7 @@ const structs: readonly (readonly [name: string, path: string[], fields: Record<
     auditAnnotations: { name: "map[string]string", accepts: isRecord, element: string },
     warnings: { name: "[]string", accepts: Array.isArray, element: string },
   }],
-  ["Status", ["response", "status"], {
-    status: string,
-    message: string,
-    reason: { ...string, name: "v1.StatusReason" },
-    details: { name: "v1.StatusDetails", accepts: isRecord },
-    code: { name: "int32", accepts: Number.isInteger },
-  }],
+  ["Status", ["response", "status"], { reason: { ...string, name: "v1.StatusReason" } }],
 ];
 
 function* mismatches(value: unknown, type: GoType): Generator<readonly [got: string, expected: string]> {
@@ -55,5 +49,15 @@ export function reviewTypeError(review: unknown, version: string): string | unde
       }
     }
   }
-  return undefined;
+  return statusTypeError(getPath(review, "response", "status"));
+}
+
+function statusTypeError(status: unknown): string | undefined {
+  try {
+    if (isRecord(status)) decodeTyped(status, "io.k8s.apimachinery.pkg.apis.meta.v1.Status");
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof TypeMismatchError)) throw error;
+    return error.message.replace(/Go struct field \w+/, "$&.response.status");
+  }
 }
