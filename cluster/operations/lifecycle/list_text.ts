@@ -1,4 +1,4 @@
-/** Cuts a list that kubectl printed into the texts of its items, by their indentation. */
+/** Cuts a list into the texts of its items, by their indentation. */
 import { JsonSyntaxError, parseJson } from "../../../api/codec/json.ts";
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { items } from "../../../api/json_value.ts";
@@ -27,21 +27,27 @@ interface Layout {
   readonly parse: (text: string) => unknown;
 }
 
-const layouts: readonly Layout[] = [
-  {
-    opening: /^items:\r?\n(?=- )/m,
-    item: /^- /gm,
-    closing: /^(?!- )[^\s#]/m,
+/** Returns the layouts of YAML and of JSON with the document's own indentation. */
+function layoutsOf(document: string): Layout[] {
+  if (!document.includes("items")) return [];
+  const dash = `${/^items:\r?\n( {0,8})- /m.exec(document)?.[1] ?? ""}- `;
+  const indent = /^\{\r?\n([ \t]{1,8})"/m.exec(document)?.[1] ?? "    ";
+  return [{
+    opening: new RegExp(`^items:\\r?\\n(?=${dash})`, "m"),
+    item: new RegExp(`^${dash}`, "gm"),
+    closing: new RegExp(`^(?!${dash})[^\\s#]`, "m"),
     parse: (text) => onlyItemOf(parseYaml(text).value),
-  },
-  { opening: /^ {4}"items": \[\r?\n(?= {8}\{)/m, item: /^ {8}\{/gm, closing: /^ {4}\]/m, parse: parseJsonItem },
-  // A support bundle and jq indent by two spaces.
-  { opening: /^ {2}"items": \[\r?\n(?= {4}\{)/m, item: /^ {4}\{/gm, closing: /^ {2}\]/m, parse: parseJsonItem },
-];
+  }, {
+    opening: new RegExp(`^${indent}"items": \\[\\r?\\n(?=${indent}${indent}\\{)`, "m"),
+    item: new RegExp(`^${indent}${indent}\\{`, "gm"),
+    closing: new RegExp(`^${indent}\\]`, "m"),
+    parse: parseJsonItem,
+  }];
+}
 
-/** Returns null if the document is not laid out as `kubectl get -o yaml` or `-o json` prints a list. */
+/** Returns null if the document is no list in block YAML or in indented JSON. */
 export function splitList(document: string): SplitList | null {
-  for (const { opening, item, closing, parse } of layouts) {
+  for (const { opening, item, closing, parse } of layoutsOf(document)) {
     const found = opening.exec(document);
     if (found === null) continue;
     const before = document.slice(0, found.index + found[0].length);

@@ -70,3 +70,11 @@ Deno.test("parseManifestText() says what a document lacks, and repeats none of i
     );
   }
 });
+
+Deno.test("each item of a list has its own line, however the list is indented", () => {
+  const items = ["a", "b"].map((name) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }));
+  const list = { apiVersion: "v1", kind: "List", items };
+  const lines = (text: string) => Array.from(parseManifests(text), ({ line }) => line);
+  for (const indent of [1, 2, 3, 4, "\t"]) equal(lines(JSON.stringify(list, null, indent)), [5, 12]);
+  for (const indentSeq of [true, false]) equal(lines(stringify(list, { indentSeq })), [4, 8]);
+});

@@ -51,6 +51,10 @@ const derivedTaints = /^node\.(cloudprovider\.)?kubernetes\.io\//;
  */
 export function restoredCluster(dump: Input): RestoredCluster {
   const file = dump.objects[0]?.file ?? "";
+  const places = new Map(
+    dump.objects.map(({ object, file, line }) => [nameOf(object), { file, ...omitUndefined({ line }) }]),
+  );
+  const withPlace = (object: KubeObject) => ({ object, file, ...places.get(nameOf(object)) });
   const all = dump.objects.map(({ object }) => object);
   const assumptions = [...dump.assumptions];
   const rules = new ApiRules(defaultFeatures);
@@ -70,13 +74,13 @@ export function restoredCluster(dump: Input): RestoredCluster {
   selectNodesOfClaims(objects);
   markDisks(objects);
   for (const object of objects) clearServerFields(object);
-  const completed = complete({ objects: objects.map((object) => ({ object, file })), assumptions }, [], {
+  const completed = complete({ objects: objects.map(withPlace), assumptions }, [], {
     keepsPodFields: true,
   });
   const admitted = clearAdmittedFields(completed.objects.map(({ object }) => object));
   const valid = withValidObjects(completed, rules);
   return {
-    objects: [...nodes.map((node) => ({ object: nodePatchOf(node), file })), ...valid.objects],
+    objects: [...nodes.map(nodePatchOf).map(withPlace), ...valid.objects],
     assumptions: [...valid.assumptions, ...admitted, ...nodes.flatMap(nodeAssumptions)],
     gaps: dump.gaps ?? [],
     workerNames: nodes.map(({ metadata }) => metadata?.name ?? ""),
