@@ -38,6 +38,7 @@ import { type CrashTestServers, NodeDisks } from "./volumes/disks.ts";
 import { openNodeRoot } from "./volumes/node_root.ts";
 import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
+import { SimulatedDisks } from "./volumes/simulated_disks.ts";
 import { VolumeMetrics } from "./volumes/volume_metrics.ts";
 import { createVolumes } from "./volumes/volumes.ts";
 import { CredentialClock } from "./volumes/credential_clock.ts";
@@ -203,6 +204,7 @@ class Kubelet {
     const nodeStats = async () => (hasSizeLimit(size) ? await runtime.nodeStats?.() : undefined) ?? {};
     const roots = { nodeRoot, localVolumesDirectory: this.#config.localVolumesDirectory };
     const volumeMetrics = new VolumeMetrics(this.#deps);
+    const simulatedDisks = new SimulatedDisks(client, this.#config.nodeName);
     const volumes = runtime.reachable
       ? createVolumes(dataDirectory, {
         client,
@@ -218,7 +220,7 @@ class Kubelet {
         features: this.#features,
         ...roots,
       })
-      : createSimulatedVolumes(client);
+      : createSimulatedVolumes(client, simulatedDisks);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const config = this.#config;
     const server = await network.http.serve({
@@ -306,14 +308,19 @@ class Kubelet {
     if (this.#stopped) return;
     this.#followShutdownRequests(agent);
     await agent.removeLeftovers();
-    if (!runtime.reachable) return;
+    const listedVolumes = () => agent.node.status?.volumesInUse ?? [];
+    const { configRetryMs } = timingsOf(this.#config.timers);
+    if (!runtime.reachable) {
+      if (listedVolumes().length > 0) this.#every(configRetryMs, () => simulatedDisks.maintain(listedVolumes()));
+      return;
+    }
     if (runtime.isolates) this.#every(limits.hostDnsCheckMs, () => agent.followHostDns());
     // Clocks can diverge only in a multi-host cluster, which is also the only kind with a machine handler.
     const credentialClock = new CredentialClock(clock, this.#deps.machineHandler === undefined ? null : client);
-    this.#every(timingsOf(this.#config.timers).configRetryMs, async () => {
+    this.#every(configRetryMs, async () => {
       agent.refreshVolumes(credentialClock.hasStepped());
       await disks.releaseOrphans((uid) => agent.hasPod(uid));
-      await csi?.volumes.maintain((uid) => agent.hasPod(uid), agent.node.status?.volumesInUse ?? []);
+      await csi?.volumes.maintain((uid) => agent.hasPod(uid), listedVolumes());
     });
   }
 

@@ -16,8 +16,9 @@ import { attachDisk, holderOf, isDisk, needsDisk } from "../core/storage/attach_
 import { attachedVolumeNames, storageIndexNames, uniqueVolumeNames } from "../core/storage/indexes.ts";
 import { areBound } from "../core/storage/objects.ts";
 import { index } from "../informers.ts";
+import * as limits from "../limits.ts";
 import { getLiveObject } from "../look_up.ts";
-import { onAnyChange } from "../owned.ts";
+import { onAnyChange, onLatestState } from "../owned.ts";
 import type { Controller, ReconcileContext } from "../runner.ts";
 import { createChangeEnqueuer, type StorageContext } from "./context.ts";
 
@@ -31,6 +32,8 @@ export function attachDetachController({ informers, client }: StorageContext): C
   const { nodes, pods, csiDrivers } = informers;
   /** When each volume stopped being needed, by key and node. A new leader restarts the wait. */
   const unwantedSince = new Map<string, Map<string, number>>();
+  /** The volumes that each deleted Node listed as in use. As in Kubernetes, a restarted controller does not know them. */
+  const inUseAtDeletion = new Map<string, Set<string>>();
   const keysOfVolume = (volume: Readonly<PersistentVolume>) => [
     ...uniqueVolumeNames(volume),
     ...isDisk(volume) ? [keyOf(volume)] : [],
@@ -47,13 +50,24 @@ export function attachDetachController({ informers, client }: StorageContext): C
     ...attachments.list().flatMap(keysOfAttachment),
   ];
 
+  /** Returns what decides when a volume leaves a node. A deleted Node's volume is forgotten when its wait is over. */
+  function holdOf(nodeName: string, uniqueName: string, unwantedMs: number) {
+    const inUse = inUseAtDeletion.get(nodeName);
+    if (unwantedMs >= limits.forceDetachMs) inUse?.delete(uniqueName);
+    if (inUse?.size === 0) inUseAtDeletion.delete(nodeName);
+    return { node: nodes.get(nodeName), unwantedMs, wasInUseAtDeletion: inUse?.has(uniqueName) === true };
+  }
+
   function usersOf(volume: Readonly<PersistentVolume>): Readonly<Pod>[] {
     const { claimRef, csi } = volume.spec ?? {};
     const claim = claims.get(`${claimRef?.namespace}/${claimRef?.name}`);
     if (claim?.spec?.volumeName !== keyOf(volume) || !areBound(claim, volume)) return [];
     if (csiDrivers.get(csi?.driver ?? "")?.spec?.attachRequired === false) return [];
+    const isManaged = (node: string) =>
+      isAttachManaged(nodes.get(node)) ||
+      uniqueVolumeNames(volume).some((name) => inUseAtDeletion.get(node)?.has(name));
     return pods.byIndex(index.claim, keyOf(claim)).filter((pod) =>
-      needsVolumes(pod) && isAttachManaged(nodes.get(pod.spec?.nodeName ?? ""))
+      needsVolumes(pod) && isManaged(pod.spec?.nodeName ?? "")
     );
   }
 
@@ -76,11 +90,10 @@ export function attachDetachController({ informers, client }: StorageContext): C
       const name = csi === undefined ? "" : attachmentName(csi, nodeName);
       return {
         nodeName,
-        node: nodes.get(nodeName),
         attachmentName: name,
         attachment: attachments.get(name),
         pods: users.get(nodeName) ?? [],
-        unwantedMs: now - (since.get(nodeName) ?? now),
+        ...holdOf(nodeName, key, now - (since.get(nodeName) ?? now)),
       };
     });
   }
@@ -95,7 +108,7 @@ export function attachDetachController({ informers, client }: StorageContext): C
     const since = unwantedSince.get(key)?.get(holder) ?? now;
     if (isWanted) unwantedSince.delete(key);
     else unwantedSince.set(key, new Map([[holder, since]]));
-    await context.execute(attachDisk({ volume, pods: users, node: nodes.get(holder), unwantedMs: now - since }));
+    await context.execute(attachDisk({ volume, pods: users, ...holdOf(holder, uniqueDiskName(key), now - since) }));
   }
 
   /** Deletes the unattached VolumeAttachments of a deleted volume. Those not named in our format belong to others. */
@@ -112,6 +125,9 @@ export function attachDetachController({ informers, client }: StorageContext): C
     name: "attachdetach",
     keys,
     subscribe(enqueue) {
+      onLatestState(nodes, (node) => inUseAtDeletion.delete(keyOf(node)), (node) => {
+        if (node.status?.volumesInUse?.length) inUseAtDeletion.set(keyOf(node), new Set(node.status.volumesInUse));
+      });
       const enqueueOn = createChangeEnqueuer(enqueue);
       enqueueOn(pods, keysOfPod);
       enqueueOn(claims, (claim) => keysOfClaim(keyOf(claim)));

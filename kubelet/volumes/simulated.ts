@@ -4,6 +4,7 @@ import { configMaps, persistentVolumeClaims, persistentVolumes, secrets } from "
 import { claimNameOf, diskAnnotation, whyNotAttached } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { emptyTree } from "../disk_meter.ts";
+import type { SimulatedDisks } from "./simulated_disks.ts";
 import { getOrNull } from "./sources.ts";
 import { type ReadyVolume, VolumeError, type Volumes } from "./types.ts";
 
@@ -11,7 +12,7 @@ import { type ReadyVolume, VolumeError, type Volumes } from "./types.ts";
 const tokenVolumePrefix = "kube-api-access-";
 
 /** Creates volumes for simulated pods. No files are written; the referenced objects are only checked to exist, once. */
-export function createSimulatedVolumes(client: RestClient): Volumes {
+export function createSimulatedVolumes(client: RestClient, disks?: SimulatedDisks): Volumes {
   const checked = new Set<string>();
 
   async function check(pod: Readonly<Pod>, volume: Volume): Promise<void> {
@@ -45,6 +46,7 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
     if (disk?.metadata?.annotations?.[diskAnnotation] !== "true") return;
     const problem = whyNotAttached(disk, pod.spec?.nodeName ?? "");
     if (problem !== null) throw new VolumeError(volume.name, problem);
+    await disks?.use(pod.metadata?.uid ?? "", volumeName);
   }
 
   return {
@@ -66,9 +68,12 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
     isStale: () => false,
     expireCredentials: () => {},
     used: async () => emptyTree,
-    release: async () => {},
+    release: async (podUid) => await disks?.release(podUid),
     unmount: async () => {},
-    tearDown: async (podUid) => void checked.delete(podUid),
+    async tearDown(podUid) {
+      checked.delete(podUid);
+      await disks?.release(podUid);
+    },
   };
 }
 

@@ -16,6 +16,8 @@ export interface VolumeOnNode {
   readonly pods: readonly Readonly<Pod>[];
   /** How long no pod on the node has needed the volume. */
   readonly unwantedMs: number;
+  /** Whether the Node is deleted, and listed the volume as in use until then. */
+  readonly wasInUseAtDeletion?: boolean;
 }
 
 export interface AttachView {
@@ -110,11 +112,12 @@ function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<Volum
   return actions;
 }
 
-/** A mounted volume is detached only if its node is out of service or has timed out while not ready. */
+/** A mounted volume is detached only if its node is out of service or has timed out while not ready or deleted. */
 export function waitBeforeDetach(
   { uniqueName }: Pick<AttachView, "uniqueName">,
-  { node, unwantedMs }: Pick<VolumeOnNode, "node" | "unwantedMs">,
+  { node, unwantedMs, wasInUseAtDeletion }: Pick<VolumeOnNode, "node" | "unwantedMs" | "wasInUseAtDeletion">,
 ): number {
+  if (wasInUseAtDeletion) return limits.forceDetachMs - unwantedMs;
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
   if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;
   const isReady = hasCondition(node, "Ready");

@@ -14,6 +14,8 @@ export interface DiskView {
   readonly node: Readonly<Node> | undefined;
   /** How long no pod on that node has needed the volume. */
   readonly unwantedMs: number;
+  /** Whether the Node is deleted, and listed the volume as in use until then. */
+  readonly wasInUseAtDeletion?: boolean;
 }
 
 export function isDisk(volume: Readonly<PersistentVolume> | undefined): boolean {
