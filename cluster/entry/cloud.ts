@@ -1,43 +1,32 @@
-import { featuresOf } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
 import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
-import { type ScalingTimers, startCloudManager } from "../../controllers/cloud/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { startSimulator } from "../../scheduler/mod.ts";
 import { localCloud } from "../operations/reshape/local_cloud.ts";
+import { addWorkers, reconfigureCluster, removeWorkers } from "../operations/reshape/mod.ts";
 import { readOwnSpec } from "../directory/spec_file.ts";
-import type { TimerProfile } from "../model/timers.ts";
 import { apiTransport } from "../wiring/clients.ts";
+import { startCloudInstance } from "../wiring/cloud.ts";
 import { type EntryContext, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
-const scalingTimers: Readonly<Record<TimerProfile, ScalingTimers>> = {
-  fast: { scanMs: 500, unneededMs: 15_000, patienceMs: 120_000 },
-  network: { scanMs: 1_000, unneededMs: 30_000, patienceMs: 120_000 },
-  upstream: { scanMs: 10_000, unneededMs: 600_000, patienceMs: 900_000 },
-};
+/** The timeout for each step of adding or removing a worker. */
+const waitMs = 120_000;
 
 export async function cloud(entry: EntryContext): Promise<Component> {
-  const { spec, currentSpec, platform } = entry;
+  const { spec, platform, faults } = entry;
   const tls = readIdentity("controller-manager");
   const transport = createBatchingTransport(apiTransport(entry, { tls }));
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-cloud" });
-  const deps = { ...platform, client };
+  const options = { waitMs, client, platform, report: (line: string) => platform.log.info(line) };
+  // The pool scales by the same steps, and under the same lock, as `cluster node add` and `remove`.
   const provider = localCloud(must(spec.cloud, "it is planned for a cloud"), {
     readSpec: readOwnSpec,
-    client,
-    platform,
+    faults,
+    addWorkers: (numbers) => reconfigureCluster(spec.name, options, (reshaping) => addWorkers(reshaping, numbers)),
+    removeWorkers: (names) =>
+      reconfigureCluster(spec.name, options, (reshaping) => removeWorkers(reshaping, names, { force: false })),
   });
-  const trials = provider.pool && startSimulator(deps, featuresOf(spec));
-  const scaling = trials &&
-    {
-      timers: scalingTimers[spec.timers],
-      ready: trials.ready,
-      fit: () => trials.begin(currentSpec().schedulerProfiles),
-    };
-  const manager = startCloudManager({ provider, ...(scaling && { scaling }) }, deps);
-  const stop = async () => void await Promise.all([manager.stop(), trials?.stop()]);
-  return await withMetrics(entry, { ready: manager.ready, stop }, { tls, client });
+  return await withMetrics(entry, startCloudInstance(entry, provider, client), { tls, client });
 }
 
 if (import.meta.main) await runEntry(cloud);

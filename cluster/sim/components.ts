@@ -1,4 +1,7 @@
+import { nodes } from "../../api/resources.ts";
 import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
+import { must } from "../../base/assert.ts";
+import { nullIfNotFound } from "../../client/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { type ControllerManagerConfig, simulatedVolumes } from "../../controllers/mod.ts";
 import { quantitiesOf, startKubelet } from "../../kubelet/portable.ts";
@@ -15,12 +18,15 @@ import {
   kubeletConfig,
   shutdownRequestsOf,
   simulatedFaultsOf,
+  startCloudInstance,
   startControllerManagerInstance,
   startFederationInstance,
   startMachinesInstance,
   startSchedulerInstance,
   startStoreInstance,
 } from "../wiring/portable.ts";
+import { localCloud } from "../operations/reshape/portable.ts";
+import type { SimWorkerPool } from "./worker_pool.ts";
 
 export interface RunningComponent {
   readonly component: Component;
@@ -41,7 +47,11 @@ export interface SimSettings {
   readonly snapshotEntries?: number | undefined;
 }
 
-type Start = (context: InstanceContext, settings: SimSettings) => Promise<RunningComponent> | RunningComponent;
+type Start = (
+  context: InstanceContext,
+  settings: SimSettings,
+  workers: SimWorkerPool,
+) => Promise<RunningComponent> | RunningComponent;
 
 /** Segments are small, because the simulated disk keeps two copies of every byte in memory. */
 const segmentBytes = 256 * 1024;
@@ -74,6 +84,20 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
   scheduler(context) {
     const { scheduler } = startSchedulerInstance(context, {}, {});
     return { component: scheduler, leads: () => scheduler.isLeader };
+  },
+  cloud(context, _settings, workers) {
+    const tls = context.identity("controller-manager");
+    const client = instanceClient(context, { name: "cloud", tls }, apiTransport(context, { tls }));
+    const provider = localCloud(must(context.spec.cloud, "it is planned for a cloud"), {
+      readSpec: context.currentSpec,
+      faults: context.faults,
+      addWorkers: (numbers) => workers.add(numbers),
+      async removeWorkers(names) {
+        await workers.remove(names);
+        for (const name of names) await client.delete(nodes, name).catch(nullIfNotFound);
+      },
+    });
+    return { component: startCloudInstance(context, provider, client) };
   },
   federation: (context) => ({ component: startFederationInstance(context) }),
   kubelet(context, { capacity: common, workerLabels }) {

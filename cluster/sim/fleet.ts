@@ -9,7 +9,7 @@ import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 export interface SimMachineSetOptions
   extends
     StoredOptions,
-    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions">,
+    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions" | "cloud">,
     Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "workerNames" | "workerOptions"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly workerLabels?: SimEnvironment["workerLabels"];
@@ -19,7 +19,7 @@ export interface SimMachineSetOptions
   readonly hasFaultyDisks?: boolean;
   /** Lets the world's seed alone decide names, leaders and the phases of timers, as `repeatable.ts` explains. */
   readonly isRepeatable?: boolean;
-  /** Runs one apiserver without Raft for all control planes. The cluster's machines then cannot be changed. */
+  /** Runs one apiserver without Raft for all control planes. Those then cannot be changed. */
   readonly isAbridged?: boolean;
   /** Set if several clusters share a world: this one's name, and the second octet of its addresses. */
   readonly among?: { readonly name: string; readonly slice: number };

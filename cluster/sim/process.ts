@@ -7,7 +7,15 @@ import { isMemberRemovedError } from "../wiring/portable.ts";
 import type { RunningComponent } from "./components.ts";
 
 /** A `worker` is a kubelet with simulated containers. The `machines` component runs once a machine has joined. */
-export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler" | "worker" | "machines" | "federation";
+export type SimKind =
+  | "store"
+  | "apiserver"
+  | "controller-manager"
+  | "scheduler"
+  | "worker"
+  | "machines"
+  | "federation"
+  | "cloud";
 
 /** One component instance. Each has its own simulated host, so it can be powered off or partitioned individually. */
 export interface SimMachine {

@@ -20,6 +20,7 @@ import type { AbridgedControlPlane } from "./abridged/control_plane.ts";
 import { createDirectClient } from "./abridged/direct_client.ts";
 import { type RunningComponent, simComponentStarters, type SimSettings } from "./components.ts";
 import { SimProcess } from "./process.ts";
+import { SimWorkerPool } from "./worker_pool.ts";
 
 export interface SimEnvironment extends SimSettings {
   readonly world: World;
@@ -44,6 +45,7 @@ export class SimSupervisor {
   pool: InstancePool;
   readonly control: ClusterControl;
   readonly #site: SimEnvironment;
+  readonly #workers: SimWorkerPool;
   readonly #processes = new Map<string, SimProcess>();
   /** The feed of each instance's present process. */
   readonly #feeds = new Map<string, FaultFeed>();
@@ -69,6 +71,7 @@ export class SimSupervisor {
       replace: (name) => changeMutex.run(() => this.pool.replace(name)),
       inDirectory: (work) => work(),
     };
+    this.#workers = new SimWorkerPool(this.control);
   }
 
   get processes(): readonly SimProcess[] {
@@ -154,7 +157,8 @@ export class SimSupervisor {
     platform: Platform,
     reportRole: InstanceContext["reportRole"],
   ): Promise<RunningComponent> {
-    const waitMs = (this.#site.startsAtMs?.(instance) ?? 0) - platform.clock.monotonic();
+    const startsInMs = (this.#site.startsAtMs?.(instance) ?? 0) - platform.clock.monotonic();
+    const waitMs = Math.max(startsInMs, this.#workers.bootWaitMs(instance));
     if (waitMs > 0) await platform.timers.sleep(waitMs);
     const faults = new FaultFeed(this.#faults);
     this.#feeds.set(instance.name, faults);
@@ -176,20 +180,24 @@ export class SimSupervisor {
     };
     const { abridged } = this.#site;
     const start = must(simComponentStarters[instance.kind], "only those are wanted");
-    if (abridged === undefined) return await start(context, this.#site);
+    if (abridged === undefined) return await start(context, this.#site, this.#workers);
     if (instance.kind === "apiserver") return await abridged.startApiServer(context, this.#site);
     if (instance.kind === "store") {
       const suspendable = abridged.election.platformOf(instance.name, context.platform);
-      return await start({ ...context, platform: suspendable }, this.#site);
+      return await start({ ...context, platform: suspendable }, this.#site, this.#workers);
     }
     const link = abridged.link(instance.name, platform);
-    return await start({
-      ...context,
-      // Proxies and the model of requests read only EndpointSlices.
-      spec: { ...this.spec, controllers: ["-endpoints", ...this.spec.controllers ?? ["*"]] },
-      directClient: (tls, overNetwork, clientOver) =>
-        createDirectClient(link, { caller: { peer: peerOf(tls) }, overNetwork, clientOver }),
-    }, this.#site);
+    return await start(
+      {
+        ...context,
+        // Proxies and the model of requests read only EndpointSlices.
+        spec: { ...this.spec, controllers: ["-endpoints", ...this.spec.controllers ?? ["*"]] },
+        directClient: (tls, overNetwork, clientOver) =>
+          createDirectClient(link, { caller: { peer: peerOf(tls) }, overNetwork, clientOver }),
+      },
+      this.#site,
+      this.#workers,
+    );
   }
 
   #newPool(): InstancePool {

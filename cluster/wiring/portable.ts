@@ -4,6 +4,7 @@ export { apiTransport, componentClient, instanceClient } from "./clients.ts";
 export { connectToStore, isMemberRemovedError, startStoreInstance } from "./store.ts";
 export { kubeletConfig } from "./kubelet.ts";
 export { shutdownRequestsOf, simulatedFaultsOf } from "./faults.ts";
+export { startCloudInstance } from "./cloud.ts";
 export { startControllerManagerInstance } from "./controller_manager.ts";
 export { startFederationInstance } from "./federation.ts";
 export { startMachinesInstance } from "./machines.ts";

@@ -1,7 +1,10 @@
-/** Machines that a cloud terminates, in virtual time. */
+/** Machines that a cloud terminates and adds, in virtual time. */
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
 import { deployment } from "../../experiments/engine/input/testing.ts";
+import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { expectedCluster, problemsOf } from "../../experiments/engine/plan/check.ts";
 import { run, runWith } from "./virtual_experiment.ts";
 
 const cluster = { controlPlanes: 1, workers: 2, timers: "upstream" };
@@ -61,4 +64,63 @@ Deno.test("the quarantine of a deleted Node's pods does not depend on the node m
 Deno.test("only machines can be terminated, and not for a time", async () => {
   await assert.rejects(run({ cluster, steps: [{ terminate: "scheduler" }] }), /not a node or a zone/);
   await assert.rejects(run({ cluster, steps: [{ terminate: "worker-1", for: "1s" }] }), /\bfor\b/);
+});
+
+const withDisk = [
+  {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "data" },
+    spec: { storageClassName: "gp3", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  },
+  deployment("web", { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }),
+];
+
+Deno.test("a disk leaves a terminated machine six minutes after its pod, and a drained one at once", async () => {
+  const event = await eventsOf(withDisk, [terminate], { zones: 1 });
+  assertApart(event("deleted pod"), event("started pod"), 359, 370);
+  assert.match(event("started pod").cause, /detached by force/);
+  const drained = await eventsOf(withDisk, [{ drain: terminate.terminate }], { zones: 1 });
+  assertApart(drained("deleted pod"), drained("started pod"), 0, 10);
+});
+
+Deno.test("a node that returns gives up the disk of a pod that was evicted meanwhile", async () => {
+  const event = await eventsOf(withDisk, [{ kill: terminate.terminate, for: "7m" }], { zones: 1 });
+  assertApart(event("healed"), event("started pod"), 0, 45);
+});
+
+const large = deployment(
+  "web",
+  { containers: [{ name: "c", image: "a", resources: { requests: { cpu: "1500m" } } }] },
+  { replicas: 2 },
+);
+
+Deno.test("the autoscaler replaces a terminated machine in a full pool, and adds one beside a hung machine", async () => {
+  for (const [step, maxWorkers] of [[terminate, 2], [{ kill: "worker-1" }, 3]] as const) {
+    const event = await eventsOf([large], [step], { nodeCpus: 2, maxWorkers });
+    assertApart(event("unschedulable"), event("registered node"), 180, 195);
+    assertApart(event("registered node"), event("Ready pod"), 0, 15);
+  }
+});
+
+Deno.test("the autoscaler removes an unneeded machine, and a fault reaches one that it has added", async () => {
+  const scale = (replicas: number) => [{ scale: "deployment/web", replicas }, { wait: "deployment/web" }];
+  const steps = [...scale(3), { kill: "zone=sauropod-c", for: "10s" }, ...scale(1), { sleep: "1m" }];
+  const event = await eventsOf([large], steps, { nodeCpus: 2, maxWorkers: 3, timers: "fast" });
+  assert.equal(event("NotReady").object, "node/worker-3");
+  assert.match(event("deleted node").cause, /autoscaler/);
+});
+
+Deno.test("the full simulation replaces a terminated machine too", async () => {
+  // A fault of a disk needs the full simulation.
+  const steps = [{ "slow-disk": "store-0", by: "1ms", for: "1s" }, terminate];
+  const event = await eventsOf([large], steps, { nodeCpus: 2, maxWorkers: 2, timers: "fast" });
+  assertApart(event("unschedulable"), event("registered node"), 2, 4);
+});
+
+Deno.test("a file without a cluster of its own cannot terminate a machine", async () => {
+  const text = JSON.stringify({ ...experimentFormat, cluster, steps: [{ terminate: "worker-1" }] });
+  const variant = must((await readExperiment(text, "a.yaml")).variants[0], "a file has a variant");
+  const existing = expectedCluster(must(variant.cluster, "the file has a cluster").request, "live");
+  assert.match((await problemsOf({ ...variant, cluster: null }, existing, "live")).join(), /cannot be undone/);
 });

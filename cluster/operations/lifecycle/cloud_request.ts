@@ -1,4 +1,4 @@
-import { usageError } from "../../system/mod.ts";
+import { usageError } from "../../system/portable.ts";
 import { type CloudSpec, maxWorkers as mostWorkers } from "../../model/mod.ts";
 import type { OptionValues } from "../../options/mod.ts";
 

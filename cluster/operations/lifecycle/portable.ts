@@ -2,3 +2,4 @@
 export { applyNodeSettings } from "./node_settings.ts";
 export { applyObjects, deleteObject, isAbsent } from "./apply_objects.ts";
 export { type ListObserver, objectsIn, parseManifestText } from "./manifest_text.ts";
+export { readCloudRequest } from "./cloud_request.ts";

@@ -1,7 +1,6 @@
 /** A cloud provider whose instances are this machine's workers and simulated nodes. */
-import type { RestClient } from "../../../client/mod.ts";
 import type { CloudProvider, Instance, NodePool } from "../../../controllers/cloud/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
+import { type FaultFeed, terminatedNodesOf } from "../../host/faults/mod.ts";
 import {
   type CloudSpec,
   type ClusterSpec,
@@ -10,17 +9,16 @@ import {
   workerNumberOf,
   workerNumbers,
 } from "../../model/mod.ts";
-import { addWorkers, freeWorkerNumbers, reconfigureCluster, removeWorkers } from "./mod.ts";
+import { freeWorkerNumbers } from "./free_workers.ts";
 
 const zones = ["a", "b", "c"];
-/** The timeout for each step of adding or removing a worker. */
-const waitMs = 120_000;
 
 export interface LocalCloudDeps {
   /** Returns the current spec without caching, so that a worker that was just added is included. */
   readSpec(): ClusterSpec;
-  readonly client: RestClient;
-  readonly platform: Platform;
+  readonly faults: Pick<FaultFeed, "table">;
+  addWorkers(numbers: readonly number[]): Promise<void>;
+  removeWorkers(names: readonly string[]): Promise<void>;
 }
 
 export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvider {
@@ -50,24 +48,18 @@ export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvide
   };
 }
 
-/** Returns a pool that scales by the same steps, and under the same lock, as `cluster node add` and `remove`. */
+/** A terminated worker no longer counts, but keeps its number, so that no new machine inherits its fault. */
 function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps): Omit<NodePool, "min" | "max"> {
-  const { readSpec, client, platform } = deps;
-  const { name } = readSpec();
-  const options = { waitMs, client, platform, report: (line: string) => platform.log.info(line) };
+  const { readSpec, faults } = deps;
   return {
     list(nodes) {
       const spec = readSpec();
       const freeInstances = freeWorkerNumbers(spec, nodes).map(describe);
-      return Promise.resolve({ instances: workerNumbers(spec).map(describe), vacancies: freeInstances });
+      const terminated = terminatedNodesOf(faults.table);
+      const instances = workerNumbers(spec).map(describe).filter(({ name }) => !terminated.has(name));
+      return Promise.resolve({ instances, vacancies: freeInstances });
     },
-    create: (names) =>
-      reconfigureCluster(
-        name,
-        options,
-        (reshaping) => addWorkers(reshaping, names.map((node) => workerNumberOf(reshaping.spec, node))),
-      ),
-    remove: (names) =>
-      reconfigureCluster(name, options, (reshaping) => removeWorkers(reshaping, names, { force: false })),
+    create: (names) => deps.addWorkers(names.map((node) => workerNumberOf(readSpec(), node))),
+    remove: (names) => deps.removeWorkers(names),
   };
 }

@@ -10,7 +10,7 @@ export {
   replaceMember,
   withStore,
 } from "./members.ts";
-export { addWorkers, drainNodes, freeWorkerNumbers, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
+export { addWorkers, drainNodes, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
 export { readNewestStoreLog, recoverStore } from "./recover.ts";
 export { applySpecChange, reconfigureCluster, type ReconfigureContext, withReconfigureLock } from "./reshaping.ts";
 export { waitFor } from "./wait_for.ts";

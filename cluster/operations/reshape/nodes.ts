@@ -3,10 +3,8 @@ import { nodes, pods } from "../../../api/resources.ts";
 import { nullIfNotFound } from "../../../client/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
 import {
-  type ClusterSpec,
   commonKubeletSettings,
   isReady,
-  maxWorkers,
   needsPrivateNodeRoot,
   type NodeShape,
   optionsOfWorker,
@@ -15,12 +13,12 @@ import {
   withKindWorkerNames,
   workerName,
   workerNumbers,
-  workerOf,
   type WorkerOptions,
 } from "../../model/mod.ts";
 import { prepareMounts, withAbsoluteMounts, withResolvedMounts } from "../../host/runtime/mod.ts";
 import { checkNodeCounts, checkShape } from "../lifecycle/mod.ts";
 import { drain, listPodsOnNodes } from "./drain.ts";
+import { freeWorkerNumbers } from "./free_workers.ts";
 import {
   applySpecChange,
   nodesLostToFaults,
@@ -72,14 +70,6 @@ export async function scaleWorkers(
     options: spec.isolateNodes ? withResolvedMounts(absolute) : absolute,
     workerNames,
   });
-}
-
-/** Returns the unused worker numbers in ascending order, skipping the names and ranges of joined machines. */
-export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node>[]): number[] {
-  const usedNames = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
-  for (const number of workerNumbers(spec)) usedNames.add(workerName(spec, number));
-  return Array.from({ length: maxWorkers }, (_, i) => i + 1)
-    .filter((number) => !usedNames.has(workerName(spec, number)) && !usedNames.has(workerOf(spec, number).podCidr));
 }
 
 export async function addWorkers(

@@ -2,3 +2,4 @@
 export { drain } from "./drain.ts";
 export { withoutMember } from "./member_list.ts";
 export { disarmNoSpaceAlarms } from "./alarms.ts";
+export { localCloud } from "./local_cloud.ts";

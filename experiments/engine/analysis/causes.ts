@@ -7,6 +7,7 @@ import { podCondition, tolerates } from "../../../api/pods.ts";
 import { parseTime } from "../../../api/time.ts";
 import type { LeaseObject } from "../../../client/mod.ts";
 import { type ClusterTimers, readTimer, type TimerName } from "../../../cluster/model/mod.ts";
+import { forceDetachMs } from "../../../controllers/limits.ts";
 
 /** The timers that a cause may name. tests/sim/cited_timers_test.ts varies each, and sees its event move. */
 export const citedTimers = [
@@ -134,6 +135,15 @@ export function ofOrphanDeletion(
   if (waitedMs < quarantineMs - slackMs) return "its Node was deleted";
   return `its Node was missing for ${timerText(quarantineMs)}, checked every ${timerText(periodMs)}` +
     unexplained(waitedMs, quarantineMs + 2 * periodMs);
+}
+
+/** A kubelet tries a volume again within this time, and then starts its pod. */
+const mountRetryMs = 15_000;
+
+/** Returns a clause for a pod that starts this long after a lost node's pod with the same claim was deleted. */
+export function ofVolumeWait(waitedMs: number): string {
+  if (waitedMs < forceDetachMs - slackMs || waitedMs > forceDetachMs + mountRetryMs) return "";
+  return `; its volume was detached by force ${timerText(forceDetachMs)} after the lost node's pod was deleted`;
 }
 
 export function ofDeletion({ spec, status }: Readonly<Pod>, isNodeLost: boolean): string {

@@ -1,4 +1,5 @@
 /** One run: it applies the manifests, starts the traffic, takes the steps, waits for recovery and heals. */
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
@@ -6,6 +7,7 @@ import { describeFaults } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, readTimer, runtimeOf, timerNames, timersOf } from "../../../cluster/model/mod.ts";
 import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
+import { forceDetachMs } from "../../../controllers/limits.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
@@ -118,7 +120,10 @@ class Run {
     );
     // Simulated pods look up no names and call no API.
     const systemObjects = needsSystemPods ? "all" : subject.dial === null ? "none" : "dependencies";
-    const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, { systemObjects });
+    const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, {
+      bootMs: subject.machineBootMs,
+      systemObjects,
+    });
     const { containers, traffic, finders = new Map() } = variant;
     this.#logs = new RunLogs(subject, view);
     this.#commands = new UserCommands({ subject, view, logs: this.#logs, signal: this.#signal });
@@ -407,12 +412,25 @@ class Run {
   async #awaitTrafficRecovery(): Promise<void> {
     const { monitorGraceMs, podEvictionMs } = this.#timers.node;
     await this.#subject.platform.timers.sleep(this.#quietMs, this.#signal);
-    let waitMs = monitorGraceMs + podEvictionMs + limits.recoveryMarginMs;
+    const marginMs = limits.recoveryMarginMs + (this.#subject.machineBootMs ?? 0);
+    let waitMs = monitorGraceMs + podEvictionMs + marginMs;
     while (await this.#awaitQuiet(this.#quietMs, waitMs) !== null) {
       const taintedAtMs = this.#timeline.events.findLast(({ event }) => event === "tainted")?.atMs ?? -Infinity;
-      waitMs = taintedAtMs + podEvictionMs + limits.recoveryMarginMs - this.#nowMs;
+      waitMs = Math.max(taintedAtMs + podEvictionMs, this.#deletedNodesFreedAtMs()) + marginMs - this.#nowMs;
       if (waitMs < limits.recoveryMarginMs / 2) return;
     }
+  }
+
+  /** Returns by when the pods of deleted Nodes are collected, and the volumes for which new pods wait are detached. */
+  #deletedNodesFreedAtMs(): number {
+    const { periodMs, quarantineMs } = this.#timers.node.podGc;
+    const deletion = this.#timeline.events.findLast(({ event, object }) =>
+      event === "deleted" && object.startsWith("node/")
+    );
+    const awaitsVolume = this.#view.pods.list().some((pod) =>
+      pod.spec?.nodeName && pod.status?.phase === "Pending" && claimKeysOf(pod).length > 0
+    );
+    return (deletion?.atMs ?? -Infinity) + periodMs + quarantineMs + (awaitsVolume ? forceDetachMs : 0);
   }
 
   async #end(endMs: number): Promise<TrafficRecording[]> {

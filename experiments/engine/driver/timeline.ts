@@ -1,6 +1,7 @@
 /** Turns the changes of a cluster's objects into the events of a run's timeline. */
 import type { Endpoint, EndpointSlice, Node, Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod, isPodReady, isPodTerminal, podCondition } from "../../../api/pods.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import type { LeaseObject } from "../../../client/mod.ts";
 import { terminatedNodesOf } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, isReady } from "../../../cluster/model/mod.ts";
@@ -37,6 +38,8 @@ export class Timeline {
   /** When a lost node was last tainted in each zone. */
   readonly #zoneTaintedAtMs = new Map<string, number>();
   readonly #nodeDeletedAtMs = new Map<string, number>();
+  /** When the pod of each claim was deleted from a lost node, until the next one starts. */
+  readonly #claimAbandonedAtMs = new Map<string, number>();
   #controllerManagerElectedAtMs: number | undefined;
   onEvent: (event: TimelineEvent) => void = () => {};
 
@@ -44,14 +47,20 @@ export class Timeline {
     view: ClusterView,
     timers: ClusterTimers,
     clock: Clock,
-    { systemObjects }: { systemObjects: SystemObjects },
+    { systemObjects, bootMs = 0 }: { systemObjects: SystemObjects; bootMs?: number | undefined },
   ) {
     this.#view = view;
     this.#timers = timers;
     this.#clock = clock;
     this.#systemObjects = systemObjects;
+    const initial = new Set(view.nodes.list());
     view.nodes.subscribe({
-      added: ({ metadata }) => void this.#nodeDeletedAtMs.delete(metadata?.name ?? ""),
+      added: (node) => {
+        if (initial.delete(node) || !view.nodes.hasSynced) return;
+        const isBack = this.#nodeDeletedAtMs.delete(node.metadata?.name ?? "");
+        const boot = bootMs > 0 ? `; the autoscaler's machines boot in ${causes.timerText(bootMs)}` : "";
+        this.add("registered", objectText("node", node.metadata), `by its kubelet${isBack ? ", again" : ""}${boot}`);
+      },
       updated: (old, node) => this.#nodeChanged(old, node),
       deleted: (node) => this.#nodeDeleted(node),
     });
@@ -125,6 +134,9 @@ export class Timeline {
 
   #podDeleted(pod: Readonly<Pod>): void {
     const orphanedMs = this.#since(this.#nodeDeletedAtMs.get(pod.spec?.nodeName ?? ""));
+    if (orphanedMs !== undefined || this.#isNodeLost(pod)) {
+      for (const key of claimKeysOf(pod)) this.#claimAbandonedAtMs.set(key, this.#clock.monotonic());
+    }
     const cause = orphanedMs === undefined
       ? causes.ofDeletion(pod, this.#isNodeLost(pod))
       : causes.ofOrphanDeletion(this.#timers, orphanedMs);
@@ -167,7 +179,11 @@ export class Timeline {
     );
     if (started !== undefined) {
       const before = old.status?.containerStatuses?.find(({ name }) => name === started.name);
-      this.#podEvent(pod, "started", causes.ofStart(started, before, this.#view.faults.powerLostAtMs[node ?? ""]));
+      const cause = causes.ofStart(started, before, this.#view.faults.powerLostAtMs[node ?? ""]);
+      const claims = claimKeysOf(pod);
+      const waitedMs = Math.min(...claims.map((key) => this.#since(this.#claimAbandonedAtMs.get(key)) ?? Infinity));
+      for (const key of claims) this.#claimAbandonedAtMs.delete(key);
+      this.#podEvent(pod, "started", cause + causes.ofVolumeWait(waitedMs));
     }
     if (pod.metadata?.deletionTimestamp !== undefined) {
       if (old.metadata?.deletionTimestamp !== undefined || isPodTerminal(old)) return;

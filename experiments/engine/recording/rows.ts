@@ -80,6 +80,7 @@ export type EventName =
   | "two writers"
   | "one writer"
   | "last heartbeat"
+  | "registered"
   | "NotReady"
   | "tainted"
   | "unready"

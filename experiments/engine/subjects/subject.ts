@@ -42,6 +42,8 @@ export interface Subject extends AsyncDisposable {
   readonly isAbridged?: boolean;
   /** Whether it is a simulation that was started with disks that cannot fail. */
   readonly hasFlawlessDisks?: boolean;
+  /** How long a new machine takes to boot, if it is a simulation with an autoscaler. */
+  readonly machineBootMs?: number;
   /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
   /** These two must not be used if the cluster's spec is `storeOnly`. */
@@ -77,9 +79,10 @@ export function inProcessFaults(
   enforcer: FaultEnforcer,
   { client, ...topology }: Pick<FaultableCluster, "spec" | "instances"> & { readonly client: RestClient },
   platform: Platform,
+  currentTopology: TargetSource["topology"] = () => topology,
 ): Subject["changeFaults"] {
   const targets: TargetSource = {
-    topology: () => topology,
+    topology: currentTopology,
     watchObjects: async (onChange) => new TargetObjectCache(onChange, { ...platform, client }),
   };
   const publisher = createFaultPublisher({ save: async () => {}, enforcer, targets }, {

@@ -16,7 +16,7 @@ import {
 } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/portable.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import { applyNodeSettings } from "../../../cluster/operations/lifecycle/portable.ts";
+import { applyNodeSettings, readCloudRequest } from "../../../cluster/operations/lifecycle/portable.ts";
 import {
   formatCpus,
   formatMemory,
@@ -32,6 +32,7 @@ import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { firstUidOf } from "../../../cluster/sim/repeatable.ts";
 import { simulatedOptions } from "../../../cluster/sim/simulated_options.ts";
+import { machineBootMs } from "../../../cluster/sim/worker_pool.ts";
 import { createWorld, type World } from "../../../platform/sim/portable.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
@@ -44,6 +45,9 @@ import { SimLifecycle } from "../../../cluster/sim/lifecycle.ts";
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [
   ...simulatedOptions,
+  "cloud",
+  "minWorkers",
+  "maxWorkers",
   "nodes",
   "nodeCpus",
   "nodeMemory",
@@ -141,7 +145,12 @@ export async function virtualSubject(
   const fleet: SimMachineSet = new SimMachineSet(world, {
     ...storedOptions(request),
     ...resolveVersionSettings(request),
-    ...omitUndefined({ schedulerProfiles, snapshotEntries, workerNames: request.workerNames }),
+    ...omitUndefined({
+      schedulerProfiles,
+      snapshotEntries,
+      workerNames: request.workerNames,
+      cloud: readCloudRequest(request),
+    }),
     workerOptions: Object.fromEntries(nodes.flatMap(({ options }, i) => options ? [[i + 1, options]] : [])),
     workerLabels: nodes.map(({ labels }) => labels),
     controlPlanes,
@@ -167,8 +176,16 @@ export async function virtualSubject(
     await client.create(storageClasses, defaultStorageClass);
     await applyNodeSettings(spec, nodes, client);
   });
+  // The autoscaler changes the spec.
+  const topologies = new WeakMap<ClusterSpec, ReturnType<typeof withSimulatedPods>>();
+  const topology = () => topologies.getOrInsertComputed(supervisor.spec, withSimulatedPods);
   const cluster: FaultableCluster = {
-    ...withSimulatedPods(spec),
+    get spec() {
+      return topology().spec;
+    },
+    get instances() {
+      return topology().instances;
+    },
     states: async () =>
       supervisor.pool.statuses().map((status) => {
         const process = supervisor.processesByInstance.get(status.name);
@@ -180,13 +197,14 @@ export async function virtualSubject(
     ...objectListers(client),
   };
   const enforcer = new SimFaultEnforcer(world, supervisor, fleet.admin);
-  const changeFaults = inProcessFaults(enforcer, { ...cluster, client }, platform);
+  const changeFaults = inProcessFaults(enforcer, { ...cluster, client }, platform, topology);
   const cleanUp = stack.move();
   return {
     system: "virtual",
     world,
     isShared: false,
     isAbridged,
+    ...spec.cloud?.workers && { machineBootMs: machineBootMs[timers] },
     hasFlawlessDisks: !hasFaultyDisks,
     platform,
     client,
