@@ -35,7 +35,8 @@ function read(draw: Draw, hasDevices: boolean): Call {
     `${core}/${object}`,
     `${core}/${object}`,
     `${core}/${object.replace("/", "?fieldSelector=metadata.name%3D")}`,
-    `${draw.one(core, "/api/v1")}/secrets${draw.one("", "?fieldSelector=metadata.name%3Dunused")}`,
+    // A list of all Secrets would race with the stories that run beside this one.
+    `${draw.one(core, "/api/v1")}/secrets?fieldSelector=metadata.${draw.one("namespace%3D$NS", "name%3Dunused")}`,
     `${core}/pods/${pod}${draw.one("", "", "/status", "/log")}`.replace("mine/log", "old/log")
       .replace("theirs/log", "old/log"),
     `${core}/pods${draw.one("", `?fieldSelector=spec.nodeName%3D${node}`, `?fieldSelector=metadata.name%3D${pod}`)}`,

@@ -25,6 +25,13 @@ const conditions = [
   "object == null || object.?metadata.?labels[?'m0'].orValue('') == ''",
   "object == null || object.apiVersion.endsWith('v1')",
   "oldObject == null",
+  "string(request.dryRun ? object.metadata : dyn([1])) != ''",
+  "string(request.dryRun ? 12345678.0 : 0.00001).contains('e')",
+  "request.dryRun ? [object.metadata].isSorted() : [9223372036854775807, 1].sum() > 0",
+  "uint(request.dryRun ? dyn('+1') : dyn(-0.5)) < 2u",
+  "!object.metadata[?oldObject].hasValue()",
+  "!authorizer.group('').resource(request.?subResource.orValue('')).check('get').errored()",
+  "!authorizer.serviceAccount('$NS', request.userInfo.username).path('/').check('get').errored()",
   "!has(oldObject.metadata.deletionTimestamp)",
   "string(double(request.dryRun ? '1e999' : '-inf')) == '-Inf'",
   `'%s'.format([{'b': [1.5], 'a': []}]) == '{"a":[], "b":[1.500000]}'`,
@@ -58,10 +65,10 @@ const conditions = [
   "authorizer.serviceAccount('$NS', 'robot').group('').resource('pods').namespace('$NS').check('create').allowed()",
 ];
 
-/** Exceeds the cost limit of an expression, except in a dry run. */
-const costlySearch = `lists.range(request.dryRun ? 90 : 110).all(i, !'${"a".repeat(999)}'.matches('${
-  "b".repeat(400)
-}'))`;
+/** Exceeds the cost limit of an expression, except in a dry run. It avoids `lists.range`, which 1.34 lacks. */
+const costlySearch = `'${"i".repeat(110)}'.substring(request.dryRun ? 20 : 0).split('').all(i, !'${
+  "a".repeat(999)
+}'.matches('${"b".repeat(400)}'))`;
 
 function drawRule(draw: Draw): Json {
   const [group, version, ...resources] = draw.one(
@@ -134,17 +141,23 @@ function drawPolicy(draw: Draw, index: number): Call[] {
     ...draw.maybe(0.4, { message: " refused " }),
     ...draw.maybe(
       0.3,
-      ...["'in ' + request.operation", "string(object.absent)", "' '", "'a\\n'"].map((each) => (
+      ...["'in ' + request.operation", "string(object.absent)", "string(variables.may)", "' '", "'a\\n'"].map((
+        each,
+      ) => (
         { messageExpression: each }
       )),
     ),
     ...draw.maybe(0.3, ...["Forbidden", "Invalid", "RequestEntityTooLarge"].map((reason) => ({ reason }))),
   }));
-  const valueExpression = draw.one("'a'", "null", "string(object.absent)");
+  const valueExpression = draw.one("'a'", "null", "string(object.absent)", "string(variables.may)");
   const spec = {
     matchConstraints: drawMatch(draw),
     failurePolicy: index === 0 ? draw.one("Fail", "Fail", "Ignore") : "Ignore",
-    variables: [{ name: "first", expression: draw.one(...direct) }, { name: "second", expression: "!variables.first" }],
+    variables: [
+      { name: "first", expression: draw.one(...direct) },
+      { name: "second", expression: "!variables.first" },
+      { name: "may", expression: "authorizer.requestResource.check('get').allowed()" },
+    ],
     validations,
     ...paramKind,
     ...drawMatchConditions(draw, direct),

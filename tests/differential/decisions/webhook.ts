@@ -40,6 +40,10 @@ export const patching: Readonly<Record<string, Behaviour>> = {
   replicas: setting(/^(Scale|Deployment|Widget)$/, { "/spec/replicas": 7 }),
   widen: setting(/^Role$/, { "/rules": [{ apiGroups: [""], resources: ["secrets"], verbs: ["delete"] }] }),
   narrow: setting(/^Role$/, { "/rules": [] }),
+  undated: (object) =>
+    getPath(object, "metadata", "creationTimestamp") && object["kind"] === "Pod"
+      ? patch({ op: "remove", path: "/metadata/creationTimestamp" })
+      : {},
   nothing: () => patch(),
   wrapped: () => ({ patchType: "JSONPatch", patch: "W1\r\n0=\n" }),
 };
@@ -62,6 +66,8 @@ export const failing: Readonly<Record<string, Behaviour>> = {
   garbled: () => ({ patchType: "JSONPatch", patch: btoa("{") }),
   quotedVerdict: () => ({ allowed: "true" }),
   quotedCode: () => ({ status: { code: "200" } }),
+  hugeCode: () => ({ status: { code: 2 ** 40 } }),
+  textCauses: () => ({ status: { details: { causes: "a" } } }),
   textStatus: () => ({ status: "ok" }),
   textWarnings: () => ({ warnings: "a" }),
   numericAnnotation: () => ({ auditAnnotations: { a: 1 } }),
