@@ -1,5 +1,7 @@
 /** Generates a cluster's dump as `kubectl get -o yaml` prints it, with all that the API and the kubelets add to objects. */
 import { dump } from "js-yaml";
+import type { Node, ObjectMeta, PodSpec, VolumeMount } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
 
 const time = "2026-01-31T12:00:00Z";
 const replicas = 14;
@@ -7,11 +9,11 @@ const replicas = 14;
 const replicasPerNode = 28;
 const daemonSets = ["logs", "proxy"];
 
-function digest(n: number): string {
+export function digest(n: number): string {
   return (Math.imul(n + 1, 0x9e3779b1) >>> 0).toString(16).padStart(8, "0");
 }
 
-function metadataOf(name: string, n: number, more: object): object {
+export function metadataOf(name: string, n: number, more: object): ObjectMeta {
   const uid = `${digest(n)}-0000-4000-8000-${String(n).padStart(12, "0")}`;
   return { creationTimestamp: time, name, resourceVersion: `${1_000 + n}`, uid, ...more };
 }
@@ -28,7 +30,7 @@ function ownedBy(kind: string, name: string): object {
   return { ownerReferences: [reference] };
 }
 
-function node(i: number): object {
+export function node(i: number): Node {
   const name = `node-${i}`;
   const labels = {
     "eks.amazonaws.com/nodegroup": `pool-${i % 4}`,
@@ -49,7 +51,7 @@ function node(i: number): object {
 }
 
 /** Every third workload keeps its pods on different nodes. */
-function podSpec(app: string, n: number, volumeMounts: readonly object[] = []): object {
+export function podSpec(app: string, n: number, volumeMounts: VolumeMount[] = []): PodSpec {
   const probe = { failureThreshold: 3, httpGet: { path: "/healthz", port: 8080, scheme: "HTTP" }, periodSeconds: 10 };
   const container = {
     args: ["--port=8080", `--name=${app}`],
@@ -83,9 +85,16 @@ interface Workload {
   readonly namespace: string;
   readonly labels: object;
   readonly owner: object;
+  /** Returns the spec of a pod, given the usual one. */
+  readonly vary?: (spec: PodSpec) => PodSpec;
 }
 
-function pod({ app, number, namespace, labels, owner }: Workload, n: number, nodeName: string): object {
+export function pod(
+  { app, number, namespace, labels, owner, vary }: Workload,
+  n: number,
+  nodeName: string,
+  podName = `${app}-${digest(n)}`,
+): KubeObject {
   const name = `kube-api-access-${digest(n).slice(0, 5)}`;
   const mounts = [{ mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", name, readOnly: true }];
   const fieldRef = { apiVersion: "v1", fieldPath: "metadata.namespace" };
@@ -130,8 +139,9 @@ function pod({ app, number, namespace, labels, owner }: Workload, n: number, nod
     qosClass: "Burstable",
     startTime: time,
   };
-  const metadata = metadataOf(`${app}-${digest(n)}`, n, { generateName: `${app}-`, labels, namespace, ...owner });
-  return { apiVersion: "v1", kind: "Pod", metadata, spec, status };
+  const metadata = metadataOf(podName, n, { generateName: `${app}-`, labels, namespace, ...owner });
+  const object = { apiVersion: "v1", kind: "Pod", metadata, spec: vary?.(spec) ?? spec, status };
+  return object;
 }
 
 function* objectsOf(nodes: number): Generator<object> {

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { prng } from "../../base/prng.ts";
 import type { Cost, Measure } from "./command.ts";
 import { dumpLines } from "./dump.ts";
+import { type ClusterSize, variedDump } from "./varied_dump.ts";
 
 export interface RowContext {
   readonly measure: Measure;
@@ -26,6 +27,8 @@ export interface Row {
 
 const examples = fileURLToPath(new URL("../../examples", import.meta.url));
 const format = { apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment" };
+const mediumCluster = { nodes: 100, pods: 1_400 };
+const largeCluster = { nodes: 1_000, pods: 30_000 };
 
 /** Returns a Deployment and its Service. */
 export function application(name: string, replicas: number): object[] {
@@ -121,6 +124,24 @@ async function addToDump({ measure, write, writeLines }: RowContext, nodes: numb
   return await measure("bench", dump, "--add", await write("app.yaml", ...application("new", nodes / 2)));
 }
 
+async function writeVariedDump({ writeLines }: RowContext, size: ClusterSize): Promise<string> {
+  return await writeLines("cluster.json", [
+    JSON.stringify({ apiVersion: "v1", kind: "List", items: variedDump(size) }),
+  ]);
+}
+
+function nodeLoss({ measure }: RowContext, dump: string): Promise<Cost> {
+  return measure("bench", dump, "--without-nodes", "node-1");
+}
+
+/** Surveys a whole cluster, and notes the cost as a multiple of one capacity question about it. */
+async function clusterSurvey(context: RowContext, size: ClusterSize): Promise<RowResult> {
+  const dump = await writeVariedDump(context, size);
+  const one = await nodeLoss(context, dump);
+  const whole = await context.measure("chaos", "survey", "--cluster", dump);
+  return { ...whole, note: `${(whole.cpuSeconds / one.cpuSeconds).toFixed(1)} times one --without-nodes` };
+}
+
 /** Runs at a size and at a tenth of it, and notes the ratio of their costs. */
 async function withTenth(run: (size: number) => Promise<Cost>, size: number): Promise<RowResult> {
   const whole = await run(size);
@@ -143,6 +164,22 @@ export const rows = {
   manifests: {
     what: "survey of --manifests",
     run: ({ measure, manifests }) => measure("chaos", "survey", "-f", manifests),
+  },
+  "loss-100": {
+    what: "--without-nodes on a dump of 100 nodes and 1,400 pods",
+    run: async (context) => nodeLoss(context, await writeVariedDump(context, mediumCluster)),
+  },
+  "survey-100": {
+    what: "survey of a dump of 100 nodes and 1,400 pods",
+    run: (context) => clusterSurvey(context, mediumCluster),
+  },
+  "loss-1000": {
+    what: "--without-nodes on a dump of 1,000 nodes and 30,000 pods",
+    run: async (context) => nodeLoss(context, await writeVariedDump(context, largeCluster)),
+  },
+  "survey-1000": {
+    what: "survey of a dump of 1,000 nodes and 30,000 pods",
+    run: (context) => clusterSurvey(context, largeCluster),
   },
   start: {
     what: "a run of 1 s, 3 control planes and 6 workers",
