@@ -7,6 +7,7 @@ import { must } from "../../../base/assert.ts";
 import {
   createInformer,
   type Informer,
+  type InformerHandlers,
   isConflict,
   keyOf,
   nullIfNotFound,
@@ -42,6 +43,20 @@ const graceMs = 300;
 /** A pod with this label succeeds as soon as it starts. */
 export const finishesLabel = "example.com/finishes";
 
+interface StartOptions {
+  /** Whether ServiceAccounts, quotas, namespaces' node selectors and autoscalers are in force. */
+  readonly admits?: boolean;
+  readonly apiServerFlags?: readonly string[];
+}
+
+export interface SettleOptions {
+  readonly quietMs?: number;
+  /** Returns the state to which the kubelet brings a new pod. By default every pod becomes ready. */
+  readonly stateOf?: (pod: Pod) => "ready" | "unready" | "pending";
+  /** A further controller, which runs after each change. */
+  readonly reconcile?: (pods: readonly Pod[]) => Promise<void>;
+}
+
 export class RealCluster implements AsyncDisposable {
   readonly client: RestClient;
   readonly #upstream: Upstream;
@@ -65,12 +80,13 @@ export class RealCluster implements AsyncDisposable {
     return informer;
   }
 
-  /** @param admits whether ServiceAccounts, quotas, namespaces' node selectors and autoscalers are in force */
-  static async start({ admits = false } = {}): Promise<RealCluster> {
+  static async start({ admits = false, apiServerFlags = [] }: StartOptions = {}): Promise<RealCluster> {
     const plugins = admits
       ? ["--disable-admission-plugins=TaintNodesByCondition", "--enable-admission-plugins=PodNodeSelector"]
       : ["--disable-admission-plugins=TaintNodesByCondition,ServiceAccount"];
-    const upstream = await startUpstream({ apiServerFlags: [...plugins, "--enable-priority-and-fairness=false"] });
+    const upstream = await startUpstream({
+      apiServerFlags: [...plugins, "--enable-priority-and-fairness=false", ...apiServerFlags],
+    });
     const controllers = [
       "deployment,replicaset,statefulset,daemonset,disruption,persistentvolume-binder,pvc-protection,pv-protection",
       ...admits ? ["job,serviceaccount,resourcequota,ephemeral-volume,horizontalpodautoscaling,garbagecollector"] : [],
@@ -106,6 +122,10 @@ export class RealCluster implements AsyncDisposable {
     return (await this.client.list<Pod>(resources.pods)).items;
   }
 
+  subscribeToPods(handlers: InformerHandlers<Pod>): void {
+    this.#pods.subscribe(handlers);
+  }
+
   async scale(info: resources.ResourceInfo, { metadata }: KubeObject, replicas: number): Promise<void> {
     const { name = "", namespace = "" } = metadata ?? {};
     await this.client.patch(info, { name, namespace }, "merge", { spec: { replicas } });
@@ -139,7 +159,7 @@ export class RealCluster implements AsyncDisposable {
   }
 
   /** Starts and ends pods and provisions volumes until nothing changes, and the scheduler has tried every pod. */
-  async settle({ quietMs = defaultQuietMs } = {}): Promise<readonly Pod[]> {
+  async settle({ quietMs = defaultQuietMs, stateOf, reconcile }: SettleOptions = {}): Promise<readonly Pod[]> {
     await Promise.all([this.#pods, this.#claims, this.#deployments].map((informer) => informer.caughtUp()));
     let state = "";
     let changedAtMs = 0;
@@ -159,7 +179,11 @@ export class RealCluster implements AsyncDisposable {
       const next = [...pods, ...claims].map(({ metadata }) => metadata?.resourceVersion).join();
       if (next !== state) {
         lastWriteAtMs = performance.now();
-        await Promise.all([...pods.map((pod) => this.#runPod(pod)), this.#storage.provision(claims)]);
+        await Promise.all([
+          ...pods.map((pod) => this.#runPod(pod, stateOf)),
+          this.#storage.provision(claims),
+          reconcile?.(pods),
+        ]);
       }
       if (next !== state || busy().length > 0) changedAtMs = performance.now();
       state = next;
@@ -190,14 +214,15 @@ export class RealCluster implements AsyncDisposable {
     return true;
   }
 
-  async #runPod(pod: Pod): Promise<void> {
+  async #runPod(pod: Pod, stateOf: SettleOptions["stateOf"]): Promise<void> {
     const { name = "", namespace = "", deletionTimestamp, resourceVersion } = pod.metadata ?? {};
     if (deletionTimestamp !== undefined || !pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
-    if (!await this.hasConfiguration(pod)) return;
+    const state = stateOf?.(pod) ?? "ready";
+    if (state === "pending" || !await this.hasConfiguration(pod)) return;
     const startTime = new Date().toISOString().replace(/\.\d+/, "");
     const status = pod.metadata?.labels?.[finishesLabel]
       ? { phase: "Succeeded", startTime }
-      : { phase: "Running", startTime, conditions: [{ type: "Ready", status: "True" }] };
+      : { phase: "Running", startTime, conditions: [{ type: "Ready", status: state === "ready" ? "True" : "False" }] };
     const patch = { metadata: { resourceVersion }, status };
     await this.client.patch(resources.pods, { name, namespace, subresource: "status" }, "strategic", patch).catch(
       (error) => {
