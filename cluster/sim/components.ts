@@ -1,7 +1,5 @@
-import { nodes } from "../../api/resources.ts";
 import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
 import { must } from "../../base/assert.ts";
-import { nullIfNotFound } from "../../client/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { type ControllerManagerConfig, simulatedVolumes } from "../../controllers/mod.ts";
 import { quantitiesOf, startKubelet } from "../../kubelet/portable.ts";
@@ -25,6 +23,7 @@ import {
   startSchedulerInstance,
   startStoreInstance,
 } from "../wiring/portable.ts";
+import { deleteRemovedNode } from "../operations/control/portable.ts";
 import { localCloud } from "../operations/reshape/portable.ts";
 import type { SimWorkerPool } from "./worker_pool.ts";
 
@@ -94,7 +93,7 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
       addWorkers: (numbers) => workers.add(numbers),
       async removeWorkers(names) {
         await workers.remove(names);
-        for (const name of names) await client.delete(nodes, name).catch(nullIfNotFound);
+        for (const name of names) await deleteRemovedNode(client, name);
       },
     });
     return { component: startCloudInstance(context, provider, client) };

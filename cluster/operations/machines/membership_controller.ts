@@ -2,11 +2,11 @@ import type { Node } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import { diskLabel, machineAddressAnnotation } from "../../../api/volume_binding.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { nullIfNotFound } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { connectStore, type RemoteStoreConfig, type Store } from "../../../store/mod.ts";
 import { type ClusterSpec, type MachineRoster, type RosterMachine, storeMemberName } from "../../model/mod.ts";
+import { deleteRemovedNode } from "../control/portable.ts";
 import { type MembershipStep, planMembership } from "./membership_plan.ts";
 import { ensureRosterPublished, type StoredRoster, writeRoster } from "./roster_object.ts";
 import { findUnreachablePorts, healthyMembers, queryMembers } from "./survey.ts";
@@ -103,6 +103,6 @@ async function deleteNodesOf(machine: RosterMachine, client: RestClient): Promis
     const isOnMachine = machine.isFirst
       ? address === undefined && (metadata?.labels?.[diskLabel] === "" || /^(worker|hollow)-\d+$/.test(name))
       : address === machine.address && name === machine.name;
-    if (isOnMachine) await client.delete(nodes, name).catch(nullIfNotFound);
+    if (isOnMachine) await deleteRemovedNode(client, name);
   }
 }

@@ -16,6 +16,7 @@ import {
   type WorkerOptions,
 } from "../../model/mod.ts";
 import { prepareMounts, withAbsoluteMounts, withResolvedMounts } from "../../host/runtime/mod.ts";
+import { deleteRemovedNode } from "../control/portable.ts";
 import { checkNodeCounts, checkShape } from "../lifecycle/mod.ts";
 import { drain, listPodsOnNodes } from "./drain.ts";
 import { freeWorkerNumbers } from "./free_workers.ts";
@@ -199,7 +200,7 @@ export async function drainNodes(
 /** Deletes the Nodes before their pods, or DaemonSets would recreate the pods. */
 async function deleteNodes(reshaping: ReconfigureContext, names: readonly string[]): Promise<void> {
   const { client } = reshaping;
-  for (const name of names) await client.delete(nodes, name).catch(nullIfNotFound);
+  for (const name of names) await deleteRemovedNode(client, name);
   for (
     const { metadata: { name = "", namespace, deletionTimestamp } = {} } of await listPodsOnNodes(reshaping, names)
   ) {
