@@ -20,11 +20,12 @@ function nodesOf(target: string): string {
   return target.split(",").map((each) => shownWord(each.replace(/^node\//, ""))).join(" ");
 }
 
-/** Returns the command that does what a resolved step does, or null for one that only waits. */
+/** Returns the command that does what a resolved step does, or null if it only waits or no command does the same. */
 export function commandOf(step: Step): string | null {
   const named = (target: string) => target.replace(/^node\//, "");
   switch (step.kind) {
     case "fault": {
+      if (step.terminates) return null;
       const { verb, targets, options } = step.request;
       const flags = Object.entries(options).flatMap(([name, value]) => {
         const shown = typeof value === "number" && faultKinds[verb].options[name]?.value === "<duration>"

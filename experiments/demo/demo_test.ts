@@ -4,6 +4,7 @@ import { englishOf } from "../../addons/dashboard/mod.ts";
 import type { Fault } from "../../cluster/host/faults/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { requireSound } from "../engine/pipeline.ts";
+import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import { commandOf, fileFlags } from "./commands.ts";
 import { noRequests } from "./incident.ts";
@@ -85,6 +86,12 @@ Deno.test("each step of the demo tour is a valid experiment, with English and Ch
     "kubectl rollout undo deployment/web",
   ]);
   assert.deepEqual(commands(6), ["sauropod chaos kill leader --for 10s"]);
+});
+
+Deno.test("a termination is not shown as chaos kill, which keeps the Node and can be healed", async () => {
+  const text = JSON.stringify({ ...experimentFormat, steps: [{ terminate: "worker-1" }, { kill: "worker-2" }] });
+  const { variants } = await readExperiment(text, "a.yaml");
+  assert.deepEqual(variants[0]?.steps.map(commandOf), [null, "sauropod chaos kill worker-2"]);
 });
 
 Deno.test("the guided demo records a pending rollback if the user quits after its deliberately broken Deployment update", async () => {

@@ -1,6 +1,6 @@
 /** A run tells the pods of workloads apart by their owners, whatever their labels and names are. */
 import assert from "node:assert/strict";
-import { getPath } from "../../api/json_value.ts";
+import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf } from "../../api/pods.ts";
 import { must } from "../../base/assert.ts";
@@ -45,6 +45,16 @@ Deno.test("a workload's recording counts and names only the pods that it has con
   const { counts, pods } = must(recording.traffic[0]?.replicas, "it is workload traffic");
   assert.equal(counts[0]?.ready, 1);
   assert.deepEqual(pods.map((name) => name.split("-")[0]), ["api", "api"]);
+});
+
+Deno.test("a pod without an owner does not count for a Deployment whose labels it has", async () => {
+  const { metadata, spec } = asRecord(getPath(deployment("shop"), "spec", "template"));
+  const bare = { apiVersion: "v1", kind: "Pod", metadata: { ...asRecord(metadata), name: "bare" }, spec };
+  const { objects } = await inputOf([bare, workload("Deployment", "api", 1)]);
+  const { recording } = await record({ objects }, [{ restart: "deployment/api" }, { wait: "deployment/api" }]);
+  const { counts, pods } = must(recording.traffic[0]?.replicas, "it is workload traffic");
+  assert.equal(counts[0]?.ready, 1);
+  assert.ok(!pods.includes("bare"));
 });
 
 Deno.test("a restored dump gives every pod and ReplicaSet to its owner, although all selectors are the same", async () => {

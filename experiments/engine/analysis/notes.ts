@@ -18,8 +18,7 @@ export function simulationNotes(setups: readonly Pick<Setup, "simulation" | "ful
 
 export const modelNote =
   "Requests to simulated pods are modelled. The model knows Kubernetes's reactions, and not the " +
-  "application's code, its dependencies, image pulls, volume attachment, NetworkPolicies, load balancers or the " +
-  "Ingress controller.";
+  "application's code, its dependencies, image pulls, storage drivers, NetworkPolicies or the Ingress controller.";
 
 const sharedNote = "The runs shared a cluster, so each met the pods where the last had left them. A target such as " +
   "node-of/deployment/NAME follows them, and a cluster in the file makes the runs independent.";

@@ -100,7 +100,12 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
     modelled: "accessModes capacity claimRef local nodeAffinity persistentVolumeReclaimPolicy storageClassName " +
       "volumeAttributesClassName volumeMode",
     irrelevant: "mountOptions",
-    ignored: { ...drivenSources, hostPath: "Every node has the path." },
+    ignored: {
+      ...drivenSources,
+      csi:
+        "Its driver does not run, so mounting takes no time. A dump's disk must first be detached from its last node.",
+      hostPath: "Every node has the path.",
+    },
   },
 };
 
