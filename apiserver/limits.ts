@@ -139,7 +139,7 @@ export const limits = {
   celRuleEstimate: 10_000_000,
   celSchemaEstimate: 100_000_000,
   /** The cost limit for all match conditions of one webhook or policy. */
-  celMatchBudget: 1_000_000,
+  celMatchBudget: 2_500_000,
   /** The size limit of a webhook's response, and the limit on its warnings. */
   webhookAnswerBytes: 3 * 1024 * 1024,
   webhookWarnings: 16,

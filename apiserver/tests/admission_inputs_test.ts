@@ -174,3 +174,41 @@ Deno.test("audit annotations and messages have no authorizer, not even through a
   const validations = [{ expression: "!variables.may", messageExpression: "string(variables.may)" }];
   assert.match(await refusalWith({ validations }), /failed expression: !variables.may$/);
 });
+
+/** An authorization check costs 350,000, and the search about 900,000. */
+const checks = (count: number) => Array<string>(count).fill("authorizer.path('/').check('get').allowed()");
+const search = `string('${"a".repeat(30_000)}'.matches('${"b".repeat(1_200)}'))`;
+const conditions = (all: string[]) => ({
+  matchConditions: all.map((expression, i) => ({ name: `c${i}`, expression })),
+});
+const validationsOf = (all: string[]) => all.map((expression) => ({ expression }));
+
+for (
+  const [what, spec, refusal] of [
+    ["allows seven checks in match conditions", conditions(checks(7)), undefined],
+    [
+      "covers match conditions after a false one",
+      conditions(["false", ...checks(8)]),
+      /request: validation failed due/,
+    ],
+    [
+      "voids all validations under Ignore once it is exceeded",
+      { failurePolicy: "Ignore", validations: validationsOf(["false", ...checks(29)]) },
+      undefined,
+    ],
+    [
+      "covers the message of a validation that passes",
+      { validations: [...validationsOf(checks(28)), { expression: "true", messageExpression: search }] },
+      /failed messageExpression: validation failed due/,
+    ],
+  ] as const
+) {
+  Deno.test(`a policy's cost budget ${what}`, async () => {
+    await using server = await start();
+    await enforce(server, "roles", "true");
+    assert.equal((await server.patch(`${admission}/validatingadmissionpolicies/a`, { spec })).code, 200);
+    const { code, body } = await server.post(roles, { metadata });
+    assert.equal(code, refusal === undefined ? 201 : 422);
+    if (refusal !== undefined) assert.match(body.message, refusal);
+  });
+}

@@ -2,6 +2,7 @@ import type { ValidatingAdmissionPolicy, Validation } from "../../../api/gen/typ
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { CelError, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
+import { SharedBudget, SharedBudgetError } from "./budget.ts";
 import { type CelInputs, createPolicyEvaluator, evaluateConditions, evaluationErrorText } from "./scope.ts";
 
 /** A failed validation or an evaluation error, with the message for the client. */
@@ -20,37 +21,66 @@ export interface PolicyResult {
   readonly annotations: readonly (readonly [key: string, value: string])[];
 }
 
+type PolicySpec = NonNullable<ValidatingAdmissionPolicy["spec"]>;
+type Evaluator = (expression: string) => Value;
+
 const emptyResult: PolicyResult = { complaints: [], annotationErrors: [], annotations: [] };
 
 /**
- * Evaluates a policy on a write. Its match conditions, validations, messages and annotations have a cost budget each.
- * An evaluation error counts as a violation unless `failurePolicy` is Ignore.
+ * Evaluates a policy on a write. Its match conditions, its validations with their messages, and its annotations have a
+ * cost budget each. An evaluation error counts as a violation unless `failurePolicy` is Ignore.
  */
 export function evaluatePolicy(
-  spec: NonNullable<ValidatingAdmissionPolicy["spec"]>,
+  spec: PolicySpec,
   sources: CelInputs,
   params: unknown,
   engine: ExpressionEngine,
 ): PolicyResult {
-  const failure = (message: string, index = 0): PolicyViolation[] =>
-    spec.failurePolicy === "Ignore" ? [] : [{ message, reason: "", index }];
   const matches = evaluateConditions(spec, sources, params, engine);
-  if (matches !== true) return { ...emptyResult, complaints: matches === false ? [] : failure(matches) };
-  const run = createPolicyEvaluator(spec.variables, sources.ofExpressions, params, engine);
+  if (matches !== true) return { ...emptyResult, complaints: matches === false ? [] : failure(spec, matches) };
+  const total = new SharedBudget();
+  const run = createPolicyEvaluator(spec.variables, sources.ofExpressions, params, engine, total);
   // As upstream, messages and annotations have no authorizer, and neither have the variables that they use.
   const { authorizer: _, ...textSources } = sources.ofExpressions;
-  const explain = createPolicyEvaluator(spec.variables, textSources, params, engine);
-  const violations = (spec.validations ?? []).flatMap((validation, index) => {
+  const explain = createPolicyEvaluator(spec.variables, textSources, params, engine, total);
+  const annotate = createPolicyEvaluator(spec.variables, textSources, params, engine);
+  try {
+    return { complaints: violationsOf(spec, run, explain), ...annotationsOf(spec, annotate) };
+  } catch (error) {
+    if (!(error instanceof SharedBudgetError)) throw error;
+    return { ...emptyResult, complaints: failure(spec, error.message) };
+  }
+}
+
+function failure(spec: PolicySpec, message: string, index = 0): PolicyViolation[] {
+  return spec.failurePolicy === "Ignore" ? [] : [{ message, reason: "", index }];
+}
+
+function violationsOf(spec: PolicySpec, run: Evaluator, explain: Evaluator): PolicyViolation[] {
+  const results = (spec.validations ?? []).map((validation) => {
     try {
-      if (run(validation.expression) === true) return [];
-      return [{ message: messageOf(validation, explain), reason: validation.reason ?? "", index }];
+      return { validation, isValid: run(validation.expression) === true };
     } catch (error) {
-      return failure(evaluationErrorText(error, validation.expression), index);
+      return { validation, errorText: evaluationErrorText(error, validation.expression) };
     }
   });
+  try {
+    return results.flatMap(({ validation, isValid, errorText }, index) => {
+      // As upstream, a message is charged to the budget even if it is not needed.
+      const message = messageOf(validation, explain);
+      if (errorText !== undefined) return failure(spec, errorText, index);
+      return isValid ? [] : [{ message, reason: validation.reason ?? "", index }];
+    });
+  } catch (error) {
+    if (!(error instanceof SharedBudgetError)) throw error;
+    const message = `failed messageExpression: ${error.message}`;
+    return results.flatMap(({ errorText }, index) => failure(spec, errorText ?? message, index));
+  }
+}
+
+function annotationsOf(spec: PolicySpec, annotate: Evaluator): Omit<PolicyResult, "complaints"> {
   const annotations: [string, string][] = [];
   const annotationErrors: string[] = [];
-  const annotate = createPolicyEvaluator(spec.variables, textSources, params, engine);
   for (const { key, valueExpression } of spec.auditAnnotations ?? []) {
     try {
       const value = annotate(valueExpression);
@@ -59,10 +89,12 @@ export function evaluatePolicy(
         annotations.push([key, value.trim().slice(0, annotationLengthMax)]);
       }
     } catch (error) {
-      annotationErrors.push(...failure(evaluationErrorText(error, valueExpression)).map(({ message }) => message));
+      annotationErrors.push(
+        ...failure(spec, evaluationErrorText(error, valueExpression)).map(({ message }) => message),
+      );
     }
   }
-  return { complaints: violations, annotationErrors, annotations };
+  return { annotationErrors, annotations };
 }
 
 /** Matches upstream's maxAuditAnnotationValueLength. */
@@ -70,7 +102,7 @@ const annotationLengthMax = 10 * 1024;
 /** Matches upstream's MaxEvaluatedMessageExpressionSizeBytes. */
 const messageLengthMax = 5 * 1024;
 
-function messageOf({ expression, message, messageExpression }: Validation, run: (text: string) => Value): string {
+function messageOf({ expression = "", message, messageExpression }: Validation, run: Evaluator): string {
   if (messageExpression !== undefined) {
     try {
       const value = run(messageExpression);

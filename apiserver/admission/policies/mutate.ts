@@ -21,6 +21,7 @@ import {
   evaluateConditions,
   evaluationErrorText,
 } from "./scope.ts";
+import { SharedBudgetError } from "./budget.ts";
 import { matchBindings, type MatchedBinding } from "./select.ts";
 
 const kinds = { policies: mutatingAdmissionPolicies, bindings: mutatingAdmissionPolicyBindings };
@@ -91,8 +92,9 @@ function mutateOnce(
       isApplied = true;
     } catch (error) {
       if (error instanceof ApiError && error.reason === "InternalError") throw error;
-      if (error instanceof MutationError || error instanceof ApiError) recordFailure(problems, bound, error.message);
-      else recordFailure(problems, bound, evaluationErrorText(error, expression));
+      const hasOwnText = error instanceof MutationError || error instanceof ApiError ||
+        error instanceof SharedBudgetError;
+      recordFailure(problems, bound, hasOwnText ? error.message : evaluationErrorText(error, expression));
     }
   }
   return isApplied;

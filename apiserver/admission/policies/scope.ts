@@ -2,7 +2,6 @@ import type { MatchCondition, Variable } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apparentUser, serviceAccountUser } from "../../authn/user.ts";
 import { resourceAttributes } from "../../authz/attributes.ts";
-import { CostBudget } from "../../../api/cel/budget.ts";
 import { evaluate, type Scope, scopeOf } from "../../../api/cel/evaluate.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { type Authorize, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
@@ -12,6 +11,7 @@ import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
 import { admissionRequest, requestNamespace } from "../webhooks/call.ts";
 import type { AdmissionAttributes, AdmissionDeps, DynamicWrite } from "../plugin.ts";
+import { SharedBudget, SharedBudgetError } from "./budget.ts";
 
 /** The variables that every policy's expressions may name. They are built once for each write. */
 export interface CelInputs {
@@ -98,25 +98,18 @@ class Variables extends Map<string, Value> {
 
 /**
  * Returns a function that evaluates one policy's expressions under a shared cost budget, of which each may use a
- * part. That function throws CelError or PatternError.
+ * part. That function throws CelError, PatternError or SharedBudgetError.
  */
 export function createPolicyEvaluator(
   variables: readonly Variable[] | undefined,
   sources: CelInputs["ofExpressions"],
   params: unknown,
   engine: ExpressionEngine,
-  cost: number = limits.celObjectBudget,
+  total: SharedBudget = new SharedBudget(),
 ): (expression: string) => Value {
-  let left = cost;
   // A stored policy may lack an expression, which then fails as an empty one does.
   function run(expression = ""): Value {
-    const granted = Math.min(left, limits.celCallBudget);
-    const budget = new CostBudget(granted);
-    try {
-      return evaluate(engine.parse(expression), scope, budget, engine);
-    } finally {
-      left -= granted - budget.left;
-    }
+    return total.charge((budget) => evaluate(engine.parse(expression), scope, budget, engine));
   }
   const scope: Scope = scopeOf({
     ...sources,
@@ -132,7 +125,10 @@ export function evaluationErrorText(error: unknown, expression: string): string 
   return `expression '${expression}' resulted in error: ${error.message}`;
 }
 
-/** Returns whether all match conditions hold, or the text of their errors. A false one outweighs any error. */
+/**
+ * Returns whether all match conditions hold, or the text of their errors. A false one outweighs any error but that of
+ * their shared budget, so all are evaluated.
+ */
 export function evaluateConditions(
   { matchConditions = [] }: { readonly matchConditions?: readonly MatchCondition[] },
   sources: CelInputs,
@@ -140,15 +136,18 @@ export function evaluateConditions(
   engine: ExpressionEngine,
 ): boolean | string {
   if (matchConditions.length === 0) return true;
-  const run = createPolicyEvaluator([], sources.ofConditions, params, engine, limits.celMatchBudget);
+  const run = createPolicyEvaluator([], sources.ofConditions, params, engine, new SharedBudget(limits.celMatchBudget));
   const errors = new Set<string>();
+  let isMatch = true;
   for (const { expression } of matchConditions) {
     try {
-      if (run(expression) !== true) return false;
+      if (run(expression) !== true) isMatch = false;
     } catch (error) {
+      if (error instanceof SharedBudgetError) return error.message;
       errors.add(evaluationErrorText(error, expression));
     }
   }
+  if (!isMatch) return false;
   const text = [...errors].join(", ");
   return errors.size === 0 || (errors.size === 1 ? text : `[${text}]`);
 }
