@@ -9,7 +9,7 @@ import { loadRegexEngine, type RegexEngine } from "../../api/cel/patterns.ts";
 import { asRecord, getPath, isRecord, text } from "../../api/json_value.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { limits } from "../limits.ts";
-import { fetchJson } from "./answer.ts";
+import { fetchJson, fetchText } from "./answer.ts";
 import type { CelValidationRule, ClaimMapping, JwtIssuer } from "./configuration.ts";
 import { type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { tokenIdExtra, type User, withAuthenticatedGroup } from "./user.ts";
@@ -34,12 +34,14 @@ const algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256
  * @see kubernetes docs "Authenticating", AuthenticationConfiguration; OpenID Connect Discovery 1.0
  */
 export function jwtAuthenticator(issuer: JwtIssuer, deps: Deps): TokenAuthenticator {
-  const keys = new IssuerKeys(issuer, deps);
+  const client = deps.dial(issuer.ca);
+  const keys = new IssuerKeys(issuer, client, deps.timers);
   let engine: Promise<Expressions | null> | null = null;
   return async (token, audiences) => {
     if (issuerOf(token) !== issuer.url) return null;
     const claims = await verifyClaims(token, issuer, keys, deps.clock.now());
     checkStandardClaims(claims);
+    Object.assign(claims, await distributedGroups(claims, issuer, keys, client, deps));
     engine ??= loadExpressions(issuer);
     return { user: userOf(issuer, claims, await engine, deps.features), audiences };
   };
@@ -92,17 +94,53 @@ function checkStandardClaims(claims: JWTPayload): void {
   }
 }
 
+/**
+ * Fetches the groups claim if a verified token only names its endpoint. The response is a JWT for the same audience,
+ * which may have another issuer.
+ * @see OpenID Connect Core 1.0, section 5.6.2
+ */
+async function distributedGroups(
+  claims: JWTPayload,
+  issuer: JwtIssuer,
+  keys: IssuerKeys,
+  client: HttpClient,
+  { clock, timers }: Deps,
+): Promise<JWTPayload> {
+  const { groups } = issuer;
+  if (groups === null || !("claim" in groups) || Object.hasOwn(claims, groups.claim)) return {};
+  const source = getPath(claims, "_claim_sources", text(getPath(claims, "_claim_names", groups.claim)));
+  const endpoint = text(getPath(source, "endpoint"));
+  if (endpoint === "") return {};
+  requireHttps(endpoint);
+  const accessToken = text(getPath(source, "access_token"));
+  const headers = accessToken === "" ? {} : { authorization: `Bearer ${accessToken}` };
+  const request = (signal: AbortSignal) => client.fetch(endpoint, { headers, redirect: "error", signal });
+  const token = (await fetchText(endpoint, timers, request)).trim();
+  const url = text(issuerOf(token));
+  if (url === "") throw new TokenError(`oidc: ${endpoint} does not respond with a JWT`);
+  const signerKeys = url === issuer.url ? keys : new IssuerKeys({ url }, client, timers);
+  const value = (await verifyClaims(token, { ...issuer, url }, signerKeys, clock.now()))[groups.claim];
+  if (value === undefined) throw new TokenError(`oidc: the JWT from ${endpoint} lacks the claim ${groups.claim}`);
+  return { [groups.claim]: value };
+}
+
+function requireHttps(url: string): void {
+  if (!URL.canParse(url) || new URL(url).protocol !== "https:") throw new TokenError(`oidc: ${url} is not https`);
+}
+
+type IssuerAddress = Pick<JwtIssuer, "url"> & Partial<Pick<JwtIssuer, "discoveryUrl">>;
+
 class IssuerKeys {
-  readonly #issuer: JwtIssuer;
+  readonly #issuer: IssuerAddress;
   readonly #client: HttpClient;
   readonly #timers: Timers;
   #keys: Promise<JSONWebKeySet> | null = null;
   #fetchedAt = -Infinity;
 
-  constructor(issuer: JwtIssuer, { dial, timers }: Deps) {
+  constructor(issuer: IssuerAddress, client: HttpClient, timers: Timers) {
     this.#issuer = issuer;
     this.#timers = timers;
-    this.#client = dial(issuer.ca);
+    this.#client = client;
   }
 
   current(now: number): Promise<JSONWebKeySet> {
@@ -138,7 +176,7 @@ class IssuerKeys {
   }
 
   async #get(url: string): Promise<unknown> {
-    if (!URL.canParse(url) || new URL(url).protocol !== "https:") throw new TokenError(`oidc: ${url} is not https`);
+    requireHttps(url);
     return await fetchJson(url, this.#timers, (signal) => this.#client.fetch(url, { redirect: "error", signal }));
   }
 }

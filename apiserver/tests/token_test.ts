@@ -34,8 +34,12 @@ class Provider {
   }
 
   readonly dial = (): HttpClient => ({
-    fetch: async (asked) => {
+    fetch: async (asked, init) => {
       this.asked.push(asked);
+      // The endpoint of distributed claims echoes its access token, so that a test chooses the response.
+      if (asked === `${url}/claims`) {
+        return new Response(new Headers(init?.headers).get("authorization")?.split(" ")[1]);
+      }
       if (asked.endsWith("/.well-known/openid-configuration")) {
         return Response.json({ issuer: url, jwks_uri: `${url}/keys` });
       }
@@ -305,3 +309,20 @@ Deno.test("a token webhook's response with a field of the wrong type authenticat
     assert.equal(await whoami(server, "any"), 401);
   }
 });
+
+Deno.test("distributed groups come from their endpoint, which must respond with a valid JWT that has them", () =>
+  withProvider({ issuer, claimMappings }, async (server, provider) => {
+    const userWith = async (response: string, own = {}) => {
+      const source = { endpoint: `${url}/claims`, access_token: response };
+      const claims = { name: "a", _claim_names: { roles: "source" }, _claim_sources: { source }, ...own };
+      return await whoami(server, await provider.token(claims));
+    };
+    const roles = ["dev"];
+    const groups = [...roles, "system:authenticated"];
+    assert.deepEqual((await userWith(await provider.token({ roles }))).groups, groups);
+    assert.deepEqual((await userWith("{}", { roles })).groups, groups);
+    assert.equal(await userWith("{}"), 401);
+    for (const claims of [{}, { roles, aud: "other" }, { roles, iss: "https://other.example.com" }]) {
+      assert.equal(await userWith(await provider.token(claims)), 401);
+    }
+  }));
