@@ -79,7 +79,7 @@ function nameOf(pod: Readonly<Pod>): string {
 }
 
 /** Returns the expected and the desired healthy pod counts, or an error message if they cannot be determined. */
-function expectedCounts(
+export function expectedCounts(
   { spec }: Readonly<PodDisruptionBudget>,
   pods: readonly Readonly<Pod>[],
   scales: ReadonlyMap<string, ControllerScale>,

@@ -13,13 +13,25 @@ export interface StaticListers {
   readonly set: (object: KubeObject) => void;
 }
 
-/** No handler is ever called, so the inventory of devices stays empty. */
-export function staticListers(objects: readonly KubeObject[], features: Features): StaticListers {
+/**
+ * No handler is ever called, so the inventory of devices stays empty.
+ * @param onChange gets a function that takes back each change
+ */
+export function staticListers(
+  objects: readonly KubeObject[],
+  features: Features,
+  onChange?: (undo: () => void) => void,
+): StaticListers {
   const setters = new Map<string | undefined, (object: KubeObject) => void>();
   function open<T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): SubscribableLister<T> {
     const cache = new ObjectCache<T>(options.indexers ?? {});
-    // The cast is safe, because the setter is looked up by the object's kind.
-    setters.set(info.kind, (object) => cache.set(keyOf(object), object as T));
+    setters.set(info.kind, (object) => {
+      const key = keyOf(object);
+      const before = cache.get(key);
+      onChange?.(() => before === undefined ? cache.delete(key) : cache.set(key, before));
+      // The cast is safe, because the setter is looked up by the object's kind.
+      cache.set(key, object as T);
+    });
     return {
       get: (key) => cache.get(key),
       list: () => cache.list(),

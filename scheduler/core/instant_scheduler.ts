@@ -11,8 +11,11 @@ import { type LargestGrant, preemptsBelow, WaitingForRoom } from "./waiting_for_
 import { type WaitingGang, WaitingGangs } from "./waiting_gangs.ts";
 
 export interface InstantObserver {
-  /** @param failure why the pod got no node, or null if `bound` follows */
-  attempted(pod: PodInfo, failure: string | null): void;
+  /**
+   * @param failure why the pod got no node, or null if `bound` follows
+   * @param feasible the number of nodes that could take it, if it came from the queue
+   */
+  attempted(pod: PodInfo, failure: string | null, feasible?: number): void;
   bound(pod: PodInfo, node: string): void;
   /** The pod has already left its node. */
   preempted(pod: PodInfo, by: PodInfo): void;
@@ -240,7 +243,7 @@ export class InstantScheduler {
     const { view } = this;
     const queued = must(this.#queue.get(pod.uid), "a pod that is tried is in the queue");
     if (!decision.ok && decision.remedy?.kind === "again") return void this.#queue.putBack(pod.uid);
-    this.#observer.attempted(pod, decision.ok ? null : decision.message);
+    this.#observer.attempted(pod, decision.ok ? null : decision.message, decision.feasible);
     if (decision.ok) {
       const started = { ...queued.info, startedAt: nowMs };
       view.release(pod.uid, this.#turn, decision.node);

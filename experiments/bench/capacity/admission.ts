@@ -18,8 +18,7 @@ import { applyRuntimeClass } from "../../../apiserver/admission/runtime_class.ts
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { systemNamespaces } from "../../engine/input/dumps/gaps.ts";
-import { namespaceOf, objectText } from "../../engine/input/mod.ts";
-import { infoOfObject, ofKind } from "../../engine/input/objects.ts";
+import { infoOfObject, namespaceOf, objectText, ofKind } from "../../engine/input/objects.ts";
 import type { Quotas } from "./quotas.ts";
 import { byKey } from "./volumes.ts";
 

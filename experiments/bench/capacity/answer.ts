@@ -8,7 +8,7 @@ import { counted } from "../../engine/report/tables.ts";
 import { poolOf, zoneOf } from "../input/nodes.ts";
 import { ownerText } from "../input/owners.ts";
 import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
-import { budgetsOf } from "./budgets.ts";
+import { budgetResultsOf } from "./budgets.ts";
 import { judgeControlPlane } from "./control_plane.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import { type Remark, remarkOn } from "./remark.ts";
@@ -56,7 +56,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const counts = countOutcomes(pods);
   const nodes = nodeResultsOf(scenario, result);
   const details = {
-    pods: { ...counts, finished: contents.finishedCount },
+    pods: { ...counts, finished: contents.finished.length },
     removedNodes: [...scenario.removedNodes],
     fewestNodes,
     workloads: workloadResultsOf(scenario, result, pods),
@@ -75,12 +75,12 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
       by: keyOf(by.source.pod),
       outcome: outcomeOf(victim, result),
     })),
-    budgets: budgetsOf(contents.objects, simulation.pods),
+    budgets: budgetResultsOf(contents, simulation, result.blockingBudgets),
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
   const remarks = [
-    judgeControlPlane(scenario) ?? [],
+    controlPlaneRemarks(scenario),
     scenario.remarks,
     simulation.provisioner.remarks,
     remarkOn(
@@ -99,7 +99,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? each.text : []);
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
-  const isEmpty = pods.length + contents.finishedCount === 0 && scenario.removedNodes.size > 0 &&
+  const isEmpty = pods.length + contents.finished.length === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
   const scheduled = pods.filter(({ outcome }) => outcome === "placed" || outcome === "moved");
   const preemptors = new Set(simulation.victims.map(({ by }) => by.source));
@@ -116,6 +116,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     ...reasonsOf(scenario, counts),
     ...textsOf("unknown"),
     ...unread,
+    ...orderTextsOf(result),
     summaryOf(scenario, pods, details),
     ...warningsOf(scenario, result, pods),
     ...textsOf("fits"),
@@ -125,6 +126,21 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     summary: sentences.join(" "),
     ...details,
   };
+}
+
+function controlPlaneRemarks({ contents, removedNodes }: Scenario): Remark[] {
+  const remark = judgeControlPlane(contents, removedNodes);
+  if (remark === null) return [];
+  const condition = remark.verdict === "fits" ? "" : " The other figures assume a working control plane.";
+  return [{ ...remark, text: remark.text + condition }];
+}
+
+function orderTextsOf({ orders }: Result): string[] {
+  if (orders === undefined || orders.failed === 0 || orders.failed === orders.tried) return [];
+  return [
+    `The answer depends on the order in which the pods arrive: in ${orders.failed} of ${orders.tried} orders, ` +
+    "a pod finds no node.",
+  ];
 }
 
 function workloadResultsOf(

@@ -6,12 +6,12 @@ import type { Features } from "../../../api/versions/mod.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
-import { type Assumption, nameOf, namespaceOf, objectText } from "../../engine/input/mod.ts";
-import { assumption, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import type { Assumption } from "../../engine/input/mod.ts";
+import { assumption, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../input/owners.ts";
@@ -176,7 +176,7 @@ export function withObjects(
 
 /** Returns the contents with the pods of the workloads of which the input has only the templates. */
 export function withPodsOfTemplates(contents: ClusterContents, features: Features): ClusterContents {
-  const hasPods = contents.pods.length + contents.finishedCount > 0;
+  const hasPods = contents.pods.length + contents.finished.length > 0;
   const withPods = new Set(contents.pods.map(({ owner }) => ownerText(owner)));
   const names = new Set(contents.objects.map(nameOf));
   const isOwned = ({ metadata }: KubeObject) =>

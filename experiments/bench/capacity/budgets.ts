@@ -1,49 +1,133 @@
-/** Tells what the disruption budgets say about the pods that a question evicts. */
+/** The disruption budgets of a cluster, as their controller counts them and as the eviction API applies them. */
 import type { Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
-import { scaledValue } from "../../../api/int_or_string.ts";
-import { matchesSelector, trySelectorFromObject } from "../../../api/labels.ts";
-import type { KubeObject } from "../../../api/meta.ts";
-import { podCondition } from "../../../api/pods.ts";
-import { namespaceOf } from "../../engine/input/mod.ts";
-import { ofKind } from "../../engine/input/objects.ts";
-import type { PodState } from "./simulation.ts";
+import { getPath } from "../../../api/json_value.ts";
+import { controllerOf } from "../../../api/pods.ts";
+import { type ControllerScale, expectedCounts, needsControllerScales } from "../../../controllers/core/disruption.ts";
+import { namespaceOf, ofKind } from "../../engine/input/objects.ts";
+import { LabelIndex } from "../input/label_index.ts";
+import { ownerText } from "../input/owners.ts";
 import type { BudgetResult } from "../report/capacity_types.ts";
+import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
+import type { PodState, Simulation } from "./simulation.ts";
 
-/** A pod that was written by hand, or that the simulation has placed, has no conditions and counts as ready. */
-function isReady(pod: Readonly<Pod>): boolean {
-  return podCondition(pod, "Ready")?.status !== "False";
+export interface Budget {
+  readonly object: Readonly<PodDisruptionBudget>;
+  readonly pods: readonly PodState[];
+  /** The number of its pods that are healthy before any disruption, and the number that it wants. */
+  readonly healthy: number;
+  readonly desired: number;
+  /** The evictions that it allows before any disruption. It is negative if that many pods must first recover. */
+  readonly spare: number;
+  /** Why its controller cannot count its pods, or null. Such a budget allows no eviction of a ready pod. */
+  readonly failure: string | null;
 }
 
-export function budgetsOf(objects: readonly KubeObject[], pods: readonly PodState[]): BudgetResult[] {
-  const counted = pods.filter(({ source, state }) =>
-    source.pod.metadata?.deletionTimestamp === undefined && state !== "gone"
+/** The budgets by the pods that they select. */
+export type Budgets = ReadonlyMap<PodState, readonly Budget[]>;
+
+/** The controllers that have no scale subresource. */
+const unscaledKinds: readonly string[] = ["Job", "CronJob", "DaemonSet"];
+
+/** @param isHealthy tells whether a pod is ready before any disruption */
+export function budgetsOf(
+  contents: ClusterContents,
+  states: readonly PodState[],
+  isHealthy: (pod: PodState) => boolean,
+): Budgets {
+  const objects = ofKind<PodDisruptionBudget>(contents.objects, "PodDisruptionBudget");
+  const byPod = new Map<PodState, Budget[]>();
+  if (objects.length === 0) return byPod;
+  const index = new LabelIndex(states, ({ source }) => source.pod.metadata);
+  const finished = new LabelIndex(contents.finished, ({ pod }) => pod.metadata);
+  const replaced = new LabelIndex(contents.replaced, ({ pod }) => pod.metadata);
+  const scaleOf = scalesOf(contents);
+  for (const object of objects) {
+    const selectedIn = <T>(some: LabelIndex<T>) => some.select(namespaceOf(object), object.spec?.selector);
+    const pods = selectedIn(index);
+    const sources = [...pods.map(({ source }) => source), ...selectedIn(finished)];
+    const isChanged = sources.some(({ isNew }) => isNew) || selectedIn(replaced).length > 0;
+    const healthy = pods.filter(isHealthy).length;
+    const budget = { object, pods, healthy, ...limitsOf(object, { sources, healthy, isChanged, scaleOf }) };
+    for (const pod of pods) byPod.getOrInsert(pod, []).push(budget);
+  }
+  return byPod;
+}
+
+interface Selected {
+  /** The budget's pods, with the finished ones, which the controller counts too. */
+  readonly sources: readonly ClusterPod[];
+  readonly healthy: number;
+  /** Whether these are no longer the pods that the budget's status has counted. */
+  readonly isChanged: boolean;
+  readonly scaleOf: (pod: ClusterPod) => ControllerScale;
+}
+
+/** The status knows what the dump may lack, such as an operator's scale, so the stricter of it and the count holds. */
+function limitsOf(
+  object: Readonly<PodDisruptionBudget>,
+  { sources, healthy, isChanged, scaleOf }: Selected,
+): Pick<Budget, "desired" | "spare" | "failure"> {
+  const { observedGeneration, expectedPods, desiredHealthy = 0, disruptionsAllowed = 0, conditions } = object.status ??
+    {};
+  // A new pod's reference has no UID, so the name of each owner stands in for that.
+  const scales = new Map(
+    needsControllerScales(object) ? sources.map((each) => [ownerText(each.owner), scaleOf(each)]) : [],
   );
-  const byNamespace = Map.groupBy(counted, ({ source }) => namespaceOf(source.pod));
-  const affected = new Set(pods.filter(({ isEvicted }) => isEvicted).map(({ source }) => namespaceOf(source.pod)));
-  return ofKind<PodDisruptionBudget>(objects, "PodDisruptionBudget").flatMap((budget) => {
-    const namespace = namespaceOf(budget);
-    const selector = trySelectorFromObject(budget.spec?.selector);
-    if (selector === undefined || !affected.has(namespace)) return [];
-    const own = byNamespace.get(namespace)?.filter(({ source }) =>
-      matchesSelector(selector, source.pod.metadata?.labels)
-    ) ?? [];
-    const healthy = own.filter(({ source, state, isEvicted }) =>
-      (state === "bound" || isEvicted) && isReady(source.pod)
-    );
-    const disrupted = healthy.filter(({ isEvicted }) => isEvicted).length;
-    if (disrupted === 0) return [];
-    const desired = desiredHealthy(budget, own.length);
-    const allowed = Math.max(0, healthy.length - desired);
-    const after = healthy.filter(({ state }) => state === "bound").length;
-    // Each eviction needs one healthy pod to spare, and the pods that come back can go first.
-    const drain = allowed === 0 || after < desired ? "blocked" : disrupted > allowed ? "in steps" : "at once";
-    return { namespace, name: budget.metadata?.name ?? "", disrupted, allowed, desired, after, drain } as const;
-  });
+  const counts = expectedCounts(object, sources.map(withOwnerAsUid), scales);
+  if (typeof counts === "string" || conditions?.some(({ reason }) => reason === "SyncFailed")) {
+    const failure = typeof counts === "string" ? counts : "its status says SyncFailed";
+    return { desired: desiredHealthy, spare: -Infinity, failure };
+  }
+  const spareWith = (desired: number) => counts.pods === 0 ? -Infinity : healthy - desired;
+  const hasStatus = !isChanged && Boolean(observedGeneration || expectedPods || desiredHealthy || conditions?.length);
+  if (!hasStatus) return { desired: counts.healthy, spare: spareWith(counts.healthy), failure: null };
+  const desired = sources.some(({ owner }) => owner.object === undefined) ? desiredHealthy : counts.healthy;
+  return { desired, spare: Math.min(spareWith(desired), disruptionsAllowed), failure: null };
 }
 
-/** @param expected the number of its pods, which is the sum of their workloads' replicas in a cluster at rest */
-function desiredHealthy({ spec }: Readonly<PodDisruptionBudget>, expected: number): number {
-  const { minAvailable, maxUnavailable } = spec ?? {};
-  if (maxUnavailable !== undefined) return Math.max(0, expected - (scaledValue(maxUnavailable, expected, "up") ?? 0));
-  return minAvailable === undefined ? expected : scaledValue(minAvailable, expected, "up") ?? expected;
+function withOwnerAsUid({ pod, owner }: ClusterPod): Pod {
+  const reference = controllerOf(pod.metadata);
+  return { metadata: { ownerReferences: reference === undefined ? [] : [{ ...reference, uid: ownerText(owner) }] } };
+}
+
+/** An owner that the input lacks is taken to want the pods that it has. */
+function scalesOf({ pods, objects }: ClusterContents): Selected["scaleOf"] {
+  const present = Map.groupBy(pods.filter((each) => !isEnding(each)), ({ owner }) => ownerText(owner));
+  const workloads = new Map(objects.map((each) => [`${each.kind} ${namespaceOf(each)}/${each.metadata?.name}`, each]));
+  return ({ owner }) => {
+    const { kind, namespace, name, managedBy } = owner;
+    const by = ownerText(owner);
+    if (managedBy === "kubelet" || managedBy === "controller" && unscaledKinds.includes(kind)) {
+      return { problem: `it selects a pod of ${by}, which has no scale` };
+    }
+    // An update may have replaced the owner's object.
+    const replicas = owner.object && getPath(workloads.get(`${kind} ${namespace}/${name}`), "spec", "replicas");
+    return { by, replicas: Number(replicas ?? present.get(by)?.length ?? 0) };
+  };
+}
+
+/**
+ * Tells what the budgets say about the pods that a question has evicted.
+ * @param blocking the budgets that stop a drain of the removed nodes, if there are such nodes
+ */
+export function budgetResultsOf(
+  contents: ClusterContents,
+  simulation: Simulation,
+  blocking: ReadonlySet<Budget["object"]> | undefined,
+): BudgetResult[] {
+  if (!simulation.pods.some(({ isEvicted }) => isEvicted)) return [];
+  const wasHealthy = (pod: PodState) => pod.isEvicted ? simulation.wasReady(pod.source) : simulation.isReady(pod);
+  const replaced = new Set(contents.replaced);
+  const present = simulation.pods.filter(({ source }) => !replaced.has(source));
+  const budgets = new Set([...budgetsOf(contents, present, wasHealthy).values()].flat());
+  return [...budgets].flatMap(({ object, pods, desired, spare }) => {
+    const disrupted = pods.filter((pod) => pod.isEvicted && wasHealthy(pod)).length;
+    if (disrupted === 0 && !blocking?.has(object)) return [];
+    const allowed = Math.max(0, spare);
+    const after = pods.filter((pod) => simulation.isReady(pod)).length;
+    const isBlocked = blocking?.has(object) ?? (allowed === 0 || after < desired);
+    const drain = isBlocked ? "blocked" : disrupted > allowed ? "in steps" : "at once";
+    const name = object.metadata?.name ?? "";
+    return { namespace: namespaceOf(object), name, disrupted, allowed, desired, after, drain } as const;
+  });
 }

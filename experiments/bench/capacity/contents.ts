@@ -5,10 +5,11 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import * as resources from "../../../api/resources.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
-import { type Assumption, type Gap, type Input, nameOf, placeOf } from "../../engine/input/mod.ts";
-import { assumption, isBuiltIn, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { isPinnedByCreator } from "../../engine/input/field_origins.ts";
+import type { Assumption, Gap, Input } from "../../engine/input/mod.ts";
+import { assumption, isBuiltIn, nameOf, ofKind, placeOf, podPartOf } from "../../engine/input/objects.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
 import { Owners, ownerText, type PodOwner } from "../input/owners.ts";
@@ -28,6 +29,8 @@ export interface ClusterPod {
   readonly refusal?: string;
   /** The pod of a hook runs alone, before or after the other added pods are placed, and then ends. */
   readonly hook?: HookPhase;
+  /** Whether an operator has made it for its node, as a DaemonSet would. */
+  readonly isForNode?: boolean;
 }
 
 export interface ClusterContents extends KnownObjects {
@@ -36,15 +39,20 @@ export interface ClusterContents extends KnownObjects {
   readonly pods: readonly ClusterPod[];
   /** The pods of the input that the new ones replace. */
   readonly replaced: readonly ClusterPod[];
-  readonly finishedCount: number;
+  readonly finished: readonly ClusterPod[];
   /** The gaps of the input include the kinds that its reader was not allowed to list. */
   readonly gaps: readonly Gap[];
   readonly assumptions: readonly Assumption[];
 }
 
 /** Returns whether a pod comes and goes with its node. */
-export function belongsToNode({ owner }: ClusterPod): boolean {
-  return owner.managedBy === "kubelet" || owner.managedBy === "controller" && owner.kind === "DaemonSet";
+export function belongsToNode({ owner, isForNode = false }: ClusterPod): boolean {
+  return isForNode || owner.managedBy === "kubelet" || owner.kind === "DaemonSet";
+}
+
+/** A node that was written by hand has no conditions, and counts as ready. */
+export function isNodeUnready({ status }: Readonly<Node> = {}): boolean {
+  return status?.conditions?.some(({ type, status }) => type === "Ready" && status !== "True") ?? false;
 }
 
 /** Most controllers have already replaced a terminating pod. A StatefulSet waits until it is gone. */
@@ -62,7 +70,8 @@ export function contentsOf(input: Input): ClusterContents {
   const active = allPods.filter((pod) => !isPodTerminal(pod));
   const given = all.filter(({ kind }) => kind !== "Node" && kind !== "Pod");
   const owners = new Owners(given);
-  const pods = active.map((pod) => ({ pod, owner: owners.of(pod), from: pod.spec?.nodeName || null, isNew: false }));
+  const withOwner = (pod: Pod) => ({ pod, owner: owners.of(pod), from: pod.spec?.nodeName || null, isNew: false });
+  const pods = withNodeAgents(active.map(withOwner));
   // A dump with a class that every cluster has lists them all, so one that it lacks was deleted.
   const hasAllClasses = owners.get("PriorityClass", "default", "system-node-critical") !== undefined;
   const classes = classesOfPods(hasAllClasses ? [] : allPods).filter((each) =>
@@ -75,12 +84,23 @@ export function contentsOf(input: Input): ClusterContents {
     nodes,
     pods,
     replaced: [],
-    finishedCount: allPods.length - active.length,
+    finished: allPods.filter(isPodTerminal).map(withOwner),
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
     listedKinds,
     gaps: input.gaps ?? [],
     assumptions,
   };
+}
+
+/** Marks each pod that an operator has pinned to its node or labelled with it, if its owner has no other pod there. */
+function withNodeAgents(pods: readonly ClusterPod[]): ClusterPod[] {
+  const namesNode = ({ pod, from }: ClusterPod) =>
+    isPinnedByCreator(pod) ||
+    Object.entries(pod.metadata?.labels ?? {}).some(([key, value]) => value === from && /node/i.test(key));
+  const ofOperators = pods.filter(({ owner, from }) => owner.managedBy === "operator" && from !== null);
+  const neighbours = Map.groupBy(ofOperators, ({ owner, from }) => `${ownerText(owner)} ${from}`);
+  const agents = new Set([...neighbours.values()].filter(({ length }) => length === 1).flat().filter(namesNode));
+  return pods.map((each) => agents.has(each) ? { ...each, isForNode: true } : each);
 }
 
 /** Returns the kinds that pods refer to and that were listed from a cluster, so that none of its objects is missing. */
@@ -136,7 +156,9 @@ function assumptionsOnPods(pods: readonly ClusterPod[], nodes: readonly Node[]):
     const homeless = own.filter(({ from }) => from !== null && !nodeNames.has(from)).length;
     const rows = [
       owner.managedBy === "kubelet" && ["", "It is a static pod, which keeps its room and ends with its node."],
-      owner.managedBy === "operator" &&
+      own.some(({ isForNode }) => isForNode) &&
+      ["", "Its operator has chosen or named the node of its pod, so that pod is taken to end with its node."],
+      owner.managedBy === "operator" && !own.every(belongsToNode) &&
       ["", "Its operator does not run. Its pods keep their room, and one that is evicted is replaced by an equal one."],
       scheduler !== "default-scheduler" && [
         "spec.schedulerName",

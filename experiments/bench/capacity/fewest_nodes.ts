@@ -14,9 +14,10 @@ import { belongsToNode, type ClusterPod } from "./contents.ts";
 import { lowerBoundOf } from "./lower_bound.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import { type Member, type NodeGroup, nodeGroupsOf } from "./node_groups.ts";
-import { pendingTestOf, type Scenario, type ScenarioResult, shuffled } from "./scenario.ts";
+import { pendingTestOf, type Scenario, type ScenarioResult } from "./scenario.ts";
 import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "./simulation.ts";
 import type { FewestNodes, LowerBound, ResourceAmounts } from "../report/capacity_types.ts";
+import { shuffled } from "./orders.ts";
 import { createClaims } from "./volumes.ts";
 
 export interface FewestNodesResult extends ScenarioResult {

@@ -54,7 +54,7 @@ export class Provisioner {
   /** The input's volumes, which show what the driver of their class makes. */
   readonly #volumesByClass: ReadonlyMap<string | undefined, readonly PersistentVolume[]>;
   readonly #knowsDrivers: boolean;
-  readonly #doubts = new Map<keyof typeof doubts, string[]>();
+  readonly #doubts: { readonly name: keyof typeof doubts; readonly claim: string }[] = [];
 
   /** Adapts the store's classes and drivers to what the input shows. */
   constructor(store: StaticListers, listedKinds: ReadonlySet<string>) {
@@ -83,7 +83,14 @@ export class Provisioner {
 
   /** Says what keeps the new volumes from being certain. */
   get remarks(): Remark[] {
-    return [...this.#doubts].flatMap(([name, claims]) => remarkOn(doubts[name][0], doubts[name][1], claims));
+    return [...Map.groupBy(this.#doubts, ({ name }) => name)]
+      .flatMap(([name, own]) => remarkOn(doubts[name][0], doubts[name][1], own.map(({ claim }) => claim)));
+  }
+
+  /** Returns a function that forgets the doubts about the volumes that are made from now on. */
+  save(): () => void {
+    const { length } = this.#doubts;
+    return () => this.#doubts.splice(length);
   }
 
   /** Binds the claims that waited for a pod which the scheduler has just placed. */
@@ -113,7 +120,7 @@ export class Provisioner {
     };
     // The cast is safe, because the record has exactly those keys.
     for (const name of Object.keys(found) as (keyof typeof doubts)[]) {
-      if (found[name]) this.#doubts.getOrInsert(name, []).push(keyOf(claim));
+      if (found[name]) this.#doubts.push({ name, claim: keyOf(claim) });
     }
     return newVolume(claim, labelsNamed(node, keys), provisioner);
   }

@@ -12,8 +12,7 @@ import { addAmounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import { charged, usageIncrease } from "../../../apiserver/admission/resource_quota.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { namespaceOf } from "../../engine/input/mod.ts";
-import { infoOfObject, ofKind } from "../../engine/input/objects.ts";
+import { infoOfObject, namespaceOf, ofKind } from "../../engine/input/objects.ts";
 
 export interface QuotaUsers {
   /** The objects and pods that count already. */
@@ -51,6 +50,12 @@ export class Quotas {
       return { ...quota, status: { hard, used: Object.fromEntries(used) } };
     });
     this.#byNamespace = Map.groupBy(quotas, namespaceOf);
+  }
+
+  /** Returns a function that restores the present usage of a namespace. */
+  save(namespace: string): () => void {
+    const quotas = this.#byNamespace.get(namespace);
+    return () => quotas && this.#byNamespace.set(namespace, quotas);
   }
 
   /** Gives back what an object has used. */

@@ -4,8 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { priorIndexFailures } from "../../../controllers/core/job_failures.ts";
 import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../../controllers/core/stateful_pods.ts";
-import { nameOf, objectText } from "../../engine/input/mod.ts";
-import { ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
+import { nameOf, objectText, ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
 import { Admission, type AdmittedPod } from "./admission.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
@@ -20,8 +19,8 @@ export class Replacements {
   readonly #admission: Admission;
   /** The pods that count against the quotas. */
   readonly #charged: Set<ClusterPod>;
-  /** The number of evicted pods of each Job. */
-  readonly #failures = new Map<KubeObject, number>();
+  /** The number of evicted pods of each Job, by its name. */
+  readonly #failures = new Map<string, number>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
@@ -37,6 +36,20 @@ export class Replacements {
     this.#admission = new Admission(objects, { features, listedKinds, quotas: this.#quotas, knowsAccountsOf });
   }
 
+  /** Returns a function that takes back what the other methods do for this pod from now on. */
+  save(source: ClusterPod): () => void {
+    const restoreQuotas = this.#quotas.save(source.owner.namespace);
+    const wasCharged = this.#charged.has(source);
+    const job = ownerNameOf(source.pod);
+    const failures = this.#failures.get(job) ?? 0;
+    return () => {
+      restoreQuotas();
+      if (wasCharged) this.#charged.add(source);
+      else this.#charged.delete(source);
+      this.#failures.set(job, failures);
+    };
+  }
+
   /** Gives back the quota of a pod that ends. @param pod the source's present pod, which may be a replacement */
   release(source: ClusterPod, pod: Readonly<Pod>): void {
     if (!this.#charged.delete(source)) return;
@@ -47,12 +60,12 @@ export class Replacements {
    * Returns the replacement, which keeps what webhooks have added to the pod. It is admitted anew, because the rules of
    * the namespace may have changed. @param pod the one that is evicted, which may be a replacement itself
    */
-  of(source: ClusterPod, pod: Readonly<Pod>): AdmittedPod {
+  of(source: ClusterPod, pod: Readonly<Pod>): AdmittedPod & { readonly hasJobFailed?: true } {
     const { owner } = source;
     const controller = this.#objects.get(ownerNameOf(pod));
     const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
     this.release(source, pod);
-    if (failure !== undefined) return { pod, refusal: failure };
+    if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
     const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
     const successor = successorOf(pod, controller);
     const same = successor !== undefined && isOutdated(pod, controller)
@@ -88,8 +101,8 @@ export class Replacements {
         onPodConditions?.some(({ type, status = "True" }) => type === "DisruptionTarget" && status === "True")
       ) ?? {};
     if (action === "Ignore") return undefined;
-    const evicted = (this.#failures.get(job) ?? 0) + 1;
-    this.#failures.set(job, evicted);
+    const evicted = (this.#failures.get(nameOf(job)) ?? 0) + 1;
+    this.#failures.set(nameOf(job), evicted);
     if (action !== "Count") return `its Job's podFailurePolicy answers a disruption with ${action}`;
     if (priorIndexFailures(pod).counted >= (backoffLimitPerIndex ?? Infinity)) {
       return `its index fails, because it exceeds the Job's backoffLimitPerIndex of ${backoffLimitPerIndex}`;

@@ -1,8 +1,11 @@
 /** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
-import { type Prng, prng } from "../../../base/prng.ts";
-import { keyOf } from "../../../client/cache.ts";
+import { must } from "../../../base/assert.ts";
 import { ownerText } from "../input/owners.ts";
+import { type Budget, budgetsOf } from "./budgets.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
+import { drain } from "./drain.ts";
+import { unreachable } from "./hung_nodes.ts";
+import { type Order, ordersOf } from "./orders.ts";
 import type { Remark } from "./remark.ts";
 import { Replacements } from "./replacements.ts";
 import { type RolloutPlan, Rollouts } from "./rollouts.ts";
@@ -34,17 +37,15 @@ export interface ScenarioResult {
   readonly waitingForDeletion?: readonly ClusterPod[];
   /** The names of the workloads that fit in the end, but not at some step on the way. */
   readonly stuckRollouts?: readonly string[];
-}
-
-const unreachableTaint = { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" };
-
-export function shuffled<T>(items: readonly T[], random: Prng): T[] {
-  return items.map((item) => ({ item, key: random.next() })).sort((a, b) => a.key - b.key).map(({ item }) => item);
+  /** The budgets that stop a drain of the removed nodes. */
+  readonly blockingBudgets?: ReadonlySet<Budget["object"]> | undefined;
+  /** The number of orders of arrival that were tried, and of those that left a pod without a node. */
+  readonly orders?: { readonly tried: number; readonly failed: number };
 }
 
 /** Returns a test of whether a pod without a node lacked one before, so that it does not count against the question. */
 export function pendingTestOf({ contents, added, applied }: Scenario): (pod: ClusterPod) => boolean {
-  const hasPods = contents.finishedCount > 0 || contents.pods.some(({ isNew }) => !isNew);
+  const hasPods = contents.finished.length > 0 || contents.pods.some(({ isNew }) => !isNew);
   // The pods that are made for a real cluster's workload stand for running ones only if the input leaves pods out.
   const isAbsent = ({ owner, refusal }: ClusterPod) =>
     owner.object?.metadata?.uid !== undefined && (hasPods || refusal !== undefined);
@@ -52,18 +53,79 @@ export function pendingTestOf({ contents, added, applied }: Scenario): (pod: Clu
 }
 
 export async function playScenario(scenario: Scenario, deps: SimulationDeps): Promise<ScenarioResult> {
-  const final = await play(scenario, deps, "deleted");
-  const result = { ...final, stuckRollouts: await stuckRolloutsOf(scenario, final.simulation, deps) };
-  const spreading = new Set(
-    result.simulation.pods.filter(({ source, state, isEvicted }) =>
-      isEvicted && state === "bound" &&
-      source.pod.spec?.topologySpreadConstraints?.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule")
-    ).map(({ source }) => source),
+  const { added, removedNodes, hasQuestion } = scenario;
+  const { simulation, present, replaced } = await replay(scenario, deps);
+  const wasPending = pendingTestOf(scenario);
+  const stillPending = present.filter(({ source, state, isEvicted }) =>
+    state !== "bound" && !isEvicted && wasPending(source)
   );
-  if (scenario.removedNodes.size === 0 || spreading.size === 0) return result;
-  const { simulation: { pods } } = await play(scenario, deps, "unreachable");
-  const waiting = pods.filter(({ source, state }) => state === "waiting" && spreading.has(source));
-  return { ...result, waitingForDeletion: waiting.map(({ source }) => source) };
+  const excused = new Set(hasQuestion ? stillPending.map(({ source }) => source) : []);
+  // The pods that stand in for those which the input lacks count as running where they have just been placed.
+  const firstNodes = new Map(
+    hasQuestion ? present.filter(({ source }) => source.isNew).map((each) => [each.source, each.node]) : [],
+  );
+  const remove = async (order: Order) => {
+    simulation.removeNodes(removedNodes, order);
+    await simulation.settle();
+  };
+  const hasFailed = () => simulation.pods.some(({ source, state }) => state === "waiting" && !excused.has(source));
+  const [first, ...others] = ordersOf(deps.seed, added.size + simulation.podsOn(removedNodes).length);
+  const order = must(first, "there are several orders");
+  const failures: boolean[] = [];
+  for (const [i, other] of others.entries()) {
+    const isContended = await simulation.trial(async (trial) => {
+      await addPods(simulation, scenario, replaced, other);
+      await remove(other);
+      failures.push(hasFailed());
+      return trial.isContended;
+    }, i + 1);
+    if (!isContended) break;
+  }
+  await addPods(simulation, scenario, replaced, order);
+  const blockingBudgets = await blockingBudgetsOf(simulation, scenario, order);
+  const unspread = await unspreadWhileUnreachable(simulation, removedNodes, order);
+  await remove(order);
+  failures.push(hasFailed());
+  return {
+    simulation,
+    excused,
+    nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null,
+    stuckRollouts: await stuckRolloutsOf(scenario, simulation, deps),
+    waitingForDeletion: unspread.filter(({ state }) => state === "bound").map(({ source }) => source),
+    blockingBudgets,
+    orders: { tried: failures.length, failed: failures.filter(Boolean).length },
+  };
+}
+
+async function blockingBudgetsOf(
+  simulation: Simulation,
+  { contents, removedNodes }: Scenario,
+  order: Order,
+): Promise<ScenarioResult["blockingBudgets"]> {
+  if (removedNodes.size === 0) return undefined;
+  const present = simulation.pods.filter(({ state }) => state !== "gone");
+  const budgets = budgetsOf(contents, present, (pod) => simulation.isReady(pod));
+  if (!simulation.podsOn(removedNodes).some((pod) => budgets.has(pod))) return new Set();
+  const refusals = await simulation.trial(() => drain(simulation, removedNodes, { budgets, order }));
+  return new Set(refusals.flatMap((each) => each.budgets).map(({ object }) => object));
+}
+
+/** Returns the pods with a required spread whose replacements stay pending while the lost Nodes exist. */
+async function unspreadWhileUnreachable(
+  simulation: Simulation,
+  names: ReadonlySet<string>,
+  order: Order,
+): Promise<PodState[]> {
+  const spreading = simulation.podsOn(names).filter(({ pod }) =>
+    pod.spec?.topologySpreadConstraints?.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule")
+  );
+  if (spreading.length === 0) return [];
+  return await simulation.trial(async () => {
+    simulation.evict(order(simulation.podsOn(names)));
+    for (const name of names) simulation.changeNode(name, unreachable);
+    await simulation.settle();
+    return spreading.filter(({ state }) => state === "waiting");
+  });
 }
 
 /** @param final the simulation of the final placement, whose own failures need no second mention */
@@ -79,7 +141,7 @@ async function stuckRolloutsOf(scenario: Scenario, final: Simulation, deps: Simu
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */
-async function replay({ contents, added }: Scenario, deps: SimulationDeps) {
+export async function replay({ contents, added }: Pick<Scenario, "contents" | "added">, deps: SimulationDeps) {
   const simulation = await Simulation.create(contents, deps);
   simulation.replacements = new Replacements(contents, deps.features);
   for (const node of contents.nodes) simulation.addNode(node);
@@ -91,43 +153,12 @@ async function replay({ contents, added }: Scenario, deps: SimulationDeps) {
   return { simulation, present, replaced };
 }
 
-/** @param fate what becomes of the Node objects of the removed nodes */
-async function play(
-  scenario: Scenario,
-  deps: SimulationDeps,
-  fate: "deleted" | "unreachable",
-): Promise<ScenarioResult> {
-  const { contents, removedNodes, hasQuestion } = scenario;
-  const { simulation, present, replaced } = await replay(scenario, deps);
-  const wasPending = pendingTestOf(scenario);
-  const stillPending = present.filter(({ source, state, isEvicted }) =>
-    state !== "bound" && !isEvicted && wasPending(source)
-  );
-  const excused = new Set(hasQuestion ? stillPending.map(({ source }) => source) : []);
-  // The pods that stand in for those which the input lacks count as running where they have just been placed.
-  const firstNodes = new Map(
-    hasQuestion ? present.filter(({ source }) => source.isNew).map((each) => [each.source, each.node]) : [],
-  );
-
-  const random = prng(deps.seed);
-  await addPods(simulation, scenario, replaced, random);
-  if (removedNodes.size > 0) {
-    simulation.removeNodes(removedNodes, (pods) => shuffled(pods, random));
-    for (const node of fate === "unreachable" ? contents.nodes : []) {
-      if (!removedNodes.has(keyOf(node))) continue;
-      simulation.addNode({ ...node, spec: { ...node.spec, taints: [...node.spec?.taints ?? [], unreachableTaint] } });
-    }
-    await simulation.settle();
-  }
-  return { simulation, excused, nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null };
-}
-
 /** Puts the added pods in place of the replaced ones, between their hooks. */
 async function addPods(
   simulation: Simulation,
   { added }: Scenario,
   replaced: readonly PodState[],
-  random: Prng,
+  order: Order,
 ): Promise<void> {
   const { pre = [], main = [], post = [] } = Object.groupBy(added, ({ hook }) => hook ?? "main");
   // Helm deletes what is left of a hook's last run.
@@ -136,7 +167,7 @@ async function addPods(
   for (const pod of pre) await simulation.runToCompletion(pod);
   for (const pod of replaced) simulation.end(pod);
   // The controllers of several workloads create their pods at the same time, in no fixed order.
-  for (const pod of shuffled(main, random)) simulation.addWaiting(pod);
+  for (const pod of order(main)) simulation.addWaiting(pod);
   await simulation.settle();
   for (const pod of post) await simulation.runToCompletion(pod);
   // A pod that a hook has preempted may return.

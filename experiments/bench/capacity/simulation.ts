@@ -1,6 +1,7 @@
 /** Places a cluster's pods with the scheduler's core, and replaces those that are evicted, as their controllers would. */
 import type { CSINode, Node, Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
+import { podCondition } from "../../../api/pods.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { isAccessibleFromNode } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
@@ -11,12 +12,15 @@ import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
 import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { pinnedTo } from "../input/node_pods.ts";
+import type { PodOwner } from "../input/owners.ts";
 import { tieBreakKey } from "../pod_log.ts";
 import { type StaticListers, staticListers } from "../static_listers.ts";
-import { belongsToNode, type ClusterPod, isEnding } from "./contents.ts";
+import { belongsToNode, type ClusterPod, isEnding, isNodeUnready } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
+import type { Order } from "./orders.ts";
 import { Provisioner } from "./provisioner.ts";
 import type { Replacements } from "./replacements.ts";
+import { Trial } from "./trial.ts";
 import { createClaims, type KnownObjects } from "./volumes.ts";
 
 export interface SimulationDeps {
@@ -40,6 +44,8 @@ export interface PodState {
   node: string | null;
   /** The reason why it has no node. */
   reason: string | null;
+  /** The party that keeps a waiting pod from the scheduler, if any does. */
+  heldBy: "admission" | "job" | "ordinal" | null;
   isEvicted: boolean;
   /** Whether it has run to its end on its node, and takes no room there any more. */
   hasFinished?: boolean;
@@ -80,7 +86,13 @@ export class Simulation {
   readonly #scheduler: InstantScheduler;
   readonly #profiles: ReadonlySet<string>;
   readonly #byUid = new Map<string, PodState>();
-  readonly #scheduled = new Map<PodState, Readonly<Pod>>();
+  readonly #scheduled = new Map<PodState, PodInfo>();
+  readonly #byOwner = new Map<PodOwner, PodState[]>();
+  /** The nodes that were not ready when they were added. */
+  readonly #unreadyNodes = new Set<string | null>();
+  /** The pods that belong to each node, whether or not they have room on it. */
+  readonly #pinned = new Map<string, PodState[]>();
+  #trial: Trial | undefined;
   /** The pods that the scheduler has not been told of yet. */
   #unannounced: PodState[] = [];
   #lastTried: PodInfo | undefined;
@@ -93,13 +105,16 @@ export class Simulation {
     this.#deps = deps;
     this.#random = prng(deps.seed);
     this.#objects = objects;
-    this.#store = staticListers(objects.objects, deps.features);
+    this.#store = staticListers(objects.objects, deps.features, (undo) => this.#trial?.undos.push(undo));
     this.provisioner = new Provisioner(this.#store, objects.listedKinds);
     this.#profiles = new Set(["default-scheduler", ...evaluators.map(({ profile }) => profile.name)]);
     this.#scheduler = new InstantScheduler(evaluators, {
-      attempted: (pod, failure) => {
+      attempted: (pod, failure, feasible = 0) => {
+        const state = this.#stateOf(pod);
         this.#lastTried = pod;
-        this.#stateOf(pod).reason = failure;
+        // A pod that was pending before the trial, and still is, has taken nothing from the others.
+        if (failure === null || state.isEvicted || state.source.isNew) this.#trial?.noteAttempt(pod.pod, feasible);
+        this.#save(state).reason = failure;
       },
       bound: (pod, node) => this.#onBound(pod, node),
       preempted: (pod, by) => this.#onPreempted(this.#stateOf(pod), this.#stateOf(by)),
@@ -110,42 +125,87 @@ export class Simulation {
     return this.#profiles.has(name);
   }
 
+  /** The pods that the present trial has changed. */
+  get changes(): Trial["changes"] {
+    return must(this.#trial, "a trial is running").changes;
+  }
+
+  /** Runs `work`, and then takes back all that it has done. Its cost follows the changes, not the cluster's size. */
+  async trial<T>(work: (trial: Trial) => Promise<T>, tieBreak = this.#trial?.tieBreak ?? 0): Promise<T> {
+    const outer = this.#trial;
+    const trial = this.#trial = new Trial(tieBreak);
+    const unannounced = [...this.#unannounced];
+    const victimCount = this.victims.length;
+    trial.undos.push(this.provisioner.save());
+    try {
+      return await work(trial);
+    } finally {
+      this.#trial = undefined;
+      for (const state of trial.changes.keys()) this.#withdraw(state);
+      for (const undo of trial.undos.reverse()) undo();
+      for (const [state, { before, scheduled }] of trial.changes) {
+        Object.assign(state, before);
+        if (scheduled === undefined) continue;
+        this.#scheduled.set(state, scheduled);
+        if (state.node === null) this.#scheduler.add(scheduled);
+        else this.#scheduler.view.snapshot.setPod(scheduled, state.node);
+      }
+      this.#unannounced = unannounced;
+      this.victims.length = victimCount;
+      this.#trial = outer;
+    }
+  }
+
+  podsOn(nodes: Iterable<string>): PodState[] {
+    const { snapshot } = this.#scheduler.view;
+    const pods = [...nodes].flatMap((name) => [...snapshot.node(name)?.pods.values() ?? []]);
+    // A node lists its pods in an order that earlier trials have changed.
+    return pods.sort((a, b) => a.key < b.key ? -1 : 1).map((each) => this.#stateOf(each));
+  }
+
+  /** Whether a pod was ready in the input. One that was written by hand, or is made here, has no conditions. */
+  wasReady(source: ClusterPod): boolean {
+    return (source.from !== null || source.isNew) && !this.#unreadyNodes.has(source.from) && !isFailing(source);
+  }
+
+  /** A replacement is as ready as its predecessor, unless that had an unready node. An unchecked one is taken to run. */
+  isReady({ source, state, node, isEvicted }: PodState): boolean {
+    const runs = state === "bound" ? !isNodeUnready(this.nodes.get(node ?? "")) : state === "unchecked" && isEvicted;
+    return runs && (!isFailing(source) || isEvicted && this.#unreadyNodes.has(source.from));
+  }
+
   /** @param model the node of which this one is a copy, and whose limits of volumes it gets */
   addNode(node: Readonly<Node>, model?: string): void {
     const csiNode = this.#store.listers.storage.csiNodes.get(model ?? "");
     if (csiNode !== undefined) this.#store.set({ ...csiNode, metadata: { name: keyOf(node) } } satisfies CSINode);
-    this.nodes.set(keyOf(node), node);
-    this.#scheduler.view.setNode(undefined, node, this.#scheduler.now);
+    if (isNodeUnready(node)) this.#unreadyNodes.add(keyOf(node));
+    this.#setNode(keyOf(node), node);
+  }
+
+  changeNode(name: string, change: (node: Readonly<Node>) => Readonly<Node>): void {
+    this.#setNode(name, change(must(this.nodes.get(name), "the node exists")));
   }
 
   /** Adds a pod that runs on a node, whether or not it fits there. */
   addBound(source: ClusterPod, node: string): PodState {
-    const state: PodState = { source, pod: source.pod, state: "bound", node, reason: null, isEvicted: false };
-    this.pods.push(state);
+    const state = Object.assign(this.#add(source), { state: "bound", node });
     const spec = { containers: [], ...source.pod.spec, nodeName: node };
     // Preemption spares the pods that started first. The API has whole seconds, and the seed breaks the ties.
     const startTime = source.pod.status?.startTime?.replace(/(?<=:\d\d)Z$/, `.${100 + this.#random.int(900)}Z`);
-    const pod = this.#register(state, {
+    const info = this.#register(state, {
       ...source.pod,
       spec,
       status: { ...source.pod.status, ...startTime && { startTime } },
     });
-    this.#scheduler.view.setPod(undefined, pod, this.#scheduler.now);
+    this.#scheduler.view.snapshot.setPod(info, node);
     return state;
   }
 
   /** Adds a pod that needs a node. The next `settle` tries it. */
   addWaiting(source: ClusterPod): PodState {
-    const state: PodState = {
-      source,
-      pod: source.pod,
-      state: "waiting",
-      node: null,
-      reason: source.refusal ?? null,
-      isEvicted: false,
-    };
-    this.pods.push(state);
-    if (source.refusal === undefined) this.#unannounced.push(state);
+    const state = this.#add(source);
+    if (source.refusal !== undefined) Object.assign(state, { reason: source.refusal, heldBy: "admission" });
+    else this.#unannounced.push(state);
     return state;
   }
 
@@ -166,23 +226,30 @@ export class Simulation {
     Object.assign(state, { node, hasFinished: true });
   }
 
-  /** Removes nodes at once. @param order decides in which order the replacements of their pods arrive */
-  removeNodes(names: ReadonlySet<string>, order: (pods: PodState[]) => PodState[]): void {
-    const isAffected = (each: PodState) =>
-      !each.hasFinished && names.has(
-        each.node ?? (each.state === "waiting" && belongsToNode(each.source) && targetNode(each.source.pod) || ""),
-      );
-    const affected = order(this.pods.filter(isAffected));
+  /** Adds a further pod like this one, as a scaling would. */
+  addReplica(source: ClusterPod): PodState {
+    const state = this.#add(source);
+    this.#evict(state);
+    return state;
+  }
+
+  /** Ends pods at once. Their replacements arrive in this order. */
+  evict(pods: readonly PodState[]): void {
     // A controller tries again until the quota has room, so all these pods have ended by then.
-    for (const { source, pod } of affected) this.replacements?.release(source, pod);
-    for (const state of affected) {
+    for (const state of pods) this.replacements?.release(this.#save(state).source, state.pod);
+    for (const state of pods) {
       if (belongsToNode(state.source)) this.end(state);
       else this.#evict(state);
     }
-    for (const name of names) {
-      this.nodes.delete(name);
-      this.#scheduler.view.removeNode(name, this.#scheduler.now);
-    }
+  }
+
+  /** Deletes nodes with their pods. @param order decides in which order the replacements of those arrive */
+  removeNodes(names: ReadonlySet<string>, order: Order): void {
+    const pinned = [...names].flatMap((name) => this.#pinned.get(name) ?? []).filter(({ state }) =>
+      state === "waiting"
+    );
+    this.evict(order([...this.podsOn(names), ...pinned]));
+    for (const name of names) this.#setNode(name, undefined);
   }
 
   /**
@@ -191,20 +258,24 @@ export class Simulation {
    */
   async settle({ keepsOrdinals = true } = {}): Promise<void> {
     do {
-      const blockers = keepsOrdinals ? this.#firstWaitingOrdinals() : undefined;
-      const held: PodState[] = [];
+      const blockers = new Map<PodOwner, PodState | undefined>();
+      const held = new Map<PodState, PodState>();
       for (const state of this.#unannounced.splice(0).filter(({ state }) => state === "waiting")) {
-        const blocker = blockers?.get(state.source.owner) ?? state;
-        if (blocker === state) this.#announce(state);
+        const first = keepsOrdinals
+          ? blockers.getOrInsertComputed(state.source.owner, () => this.#firstMissingOrdinal(state))
+          : undefined;
+        if (first === undefined || first === state) this.#announce(this.#save(state));
         else {
-          state.reason = `its StatefulSet waits for ${blocker.source.pod.metadata?.name}, which has no node`;
-          held.push(state);
+          const why = first.state === "waiting" ? "has no node" : "is not ready";
+          const reason = `its StatefulSet waits for ${first.source.pod.metadata?.name}, which ${why}`;
+          Object.assign(this.#save(state), { reason, heldBy: "ordinal" });
+          held.set(state, first);
         }
       }
+      const awaited = [...held.values()].filter(({ state }) => state === "waiting");
       while (!this.#scheduler.run(afterAllStarts, cyclesPerPause)) await this.#deps.pause();
-      const isOver = this.#unannounced.length === 0 &&
-        held.every(({ source }) => blockers?.get(source.owner)?.state !== "bound");
-      this.#unannounced = [...held, ...this.#unannounced];
+      const isOver = this.#unannounced.length === 0 && awaited.every(({ state }) => state !== "bound");
+      this.#unannounced = [...held.keys(), ...this.#unannounced];
       await this.#deps.pause();
       if (isOver) return;
     } while (true);
@@ -212,12 +283,16 @@ export class Simulation {
 
   /** Returns the reason why a pod has no node, and names a volume that no node can reach. */
   explain(state: PodState): string | null {
+    return this.strandedVolumeOf(state) ?? state.reason;
+  }
+
+  /** Returns a sentence about a waiting pod's volume that no ready and uncordoned node can reach, or null. */
+  strandedVolumeOf(state: PodState): string | null {
     const { claims, volumes } = this.#store.listers.storage;
-    const pod = this.#scheduled.get(state);
-    if (state.state !== "waiting" || pod === undefined) return state.reason;
-    for (const key of podInfo(pod).claims) {
+    const open = () => this.nodes.values().filter((node) => !node.spec?.unschedulable && !isNodeUnready(node));
+    for (const key of state.state === "waiting" ? this.#scheduled.get(state)?.claims ?? [] : []) {
       const volume = volumes.get(claims.get(key)?.spec?.volumeName ?? "");
-      if (volume === undefined || this.nodes.values().some((node) => isAccessibleFromNode(volume, node))) continue;
+      if (volume === undefined || open().some((node) => isAccessibleFromNode(volume, node))) continue;
       const terms = volume.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
       const places = terms.flatMap((
         { matchExpressions = [], matchFields = [] },
@@ -227,24 +302,65 @@ export class Simulation {
         places.join(", ")
       }, where no node is left`;
     }
-    return state.reason;
+    return null;
   }
 
-  /** Returns the waiting pod with the lowest ordinal of each StatefulSet that starts its pods in order. */
-  #firstWaitingOrdinals(): Map<ClusterPod["owner"], PodState> {
+  /** If a waiting pod's StatefulSet starts its pods in order, returns the first one for which that waits. */
+  #firstMissingOrdinal({ source: { owner }, isEvicted }: PodState): PodState | undefined {
+    if (getPath(owner.object, "spec", "podManagementPolicy") !== "OrderedReady") return undefined;
     const ordinalOf = ({ source }: PodState) => Number(/\d+$/.exec(source.pod.metadata?.name ?? "")?.[0]);
-    const first = new Map<ClusterPod["owner"], PodState>();
-    for (const each of this.pods) {
-      const { owner } = each.source;
-      if (each.state !== "waiting" || owner.kind !== "StatefulSet") continue;
-      if (getPath(owner.object, "spec", "podManagementPolicy") !== "OrderedReady") continue;
-      if (ordinalOf(each) <= ordinalOf(first.get(owner) ?? each)) first.set(owner, each);
+    // A terminating pod is about to be replaced, and an update may mend one that is not ready.
+    const isUnready = (each: PodState) =>
+      isEvicted && each.state === "bound" && !this.isReady(each) && !each.source.pod.metadata?.deletionTimestamp;
+    return this.#byOwner.get(owner)?.filter((each) => each.state === "waiting" || isUnready(each))
+      .reduce((a, b) => ordinalOf(b) <= ordinalOf(a) ? b : a);
+  }
+
+  #add(source: ClusterPod): PodState {
+    const state: PodState = {
+      source,
+      pod: source.pod,
+      state: "waiting",
+      node: null,
+      reason: null,
+      heldBy: null,
+      isEvicted: false,
+    };
+    const lists = [this.pods, this.#byOwner.getOrInsert(source.owner, [])];
+    if (belongsToNode(source)) lists.push(this.#pinned.getOrInsert(targetNode(source.pod) ?? "", []));
+    for (const list of lists) list.push(state);
+    this.#trial?.undos.push(() => lists.forEach((list) => list.pop()));
+    return this.#save(state);
+  }
+
+  /** Must be called before a pod's state changes. @returns that state */
+  #save(state: PodState): PodState {
+    const trial = this.#trial;
+    if (trial === undefined || trial.changes.has(state)) return state;
+    trial.changes.set(state, {
+      before: { ...state },
+      scheduled: this.#scheduled.get(state),
+      wasReady: this.isReady(state),
+    });
+    if (this.replacements !== undefined) trial.undos.push(this.replacements.save(state.source));
+    return state;
+  }
+
+  #setNode(name: string, node: Readonly<Node> | undefined): void {
+    const { view, now } = this.#scheduler;
+    const before = this.nodes.get(name);
+    this.#trial?.undos.push(() => this.#setNode(name, before));
+    if (node === undefined) {
+      this.nodes.delete(name);
+      return view.removeNode(name, now);
     }
-    return first;
+    this.nodes.set(name, node);
+    view.setNode(before, node, now);
   }
 
   #announce(state: PodState): void {
     const pod = this.#unboundPodOf(state);
+    state.heldBy = null;
     const unchecked = reasonUnchecked(pod, (name) => this.hasProfile(name));
     if (unchecked !== null) {
       state.state = "unchecked";
@@ -255,8 +371,8 @@ export class Simulation {
     const profile = schedulerName === "default-scheduler" ? this.#deps.schedulerName : schedulerName;
     const spec = { containers: [], ...pod.spec, schedulerName: profile };
     const registered = this.#register(state, { ...pod, spec });
-    this.#adoptEphemeralClaims(registered);
-    state.reason = this.#scheduler.add(podInfo(registered));
+    this.#adoptEphemeralClaims(registered.pod);
+    state.reason = this.#scheduler.add(registered);
   }
 
   /** The scheduler uses an ephemeral claim only for its owner, and the pod has a new UID. */
@@ -281,10 +397,11 @@ export class Simulation {
   }
 
   /** Gives a pod the UID by which the scheduler breaks its ties. */
-  #register(state: PodState, pod: Readonly<Pod>): Pod {
-    const uid = tieBreakKey(this.#deps.seed, this.#byUid.size);
-    const registered = { ...pod, metadata: { ...pod.metadata, uid } };
+  #register(state: PodState, pod: Readonly<Pod>): PodInfo {
+    const uid = tieBreakKey(this.#deps.seed + (this.#trial?.tieBreak ?? 0), this.#byUid.size);
+    const registered = podInfo({ ...pod, metadata: { ...pod.metadata, uid } });
     this.#byUid.set(uid, state);
+    this.#trial?.undos.push(() => this.#byUid.delete(uid));
     this.#scheduled.set(state, registered);
     return registered;
   }
@@ -297,6 +414,7 @@ export class Simulation {
     const state = this.#stateOf(pod);
     state.state = "bound";
     state.node = node;
+    this.#scheduled.set(state, pod);
     // Only the pod of the attempt has its claims looked up.
     this.provisioner.bindClaims(this.#lastTried ?? pod, must(this.nodes.get(node), "the scheduler chose it"));
   }
@@ -305,13 +423,13 @@ export class Simulation {
     if (victim.source.pod.metadata?.deletionTimestamp === undefined) {
       this.victims.push({ victim, node: victim.node ?? "", by });
     }
-    this.#scheduled.delete(victim);
+    this.#scheduled.delete(this.#save(victim));
     this.#evict(victim);
   }
 
   #withdraw(state: PodState): void {
-    const pod = this.#scheduled.get(state);
-    if (pod !== undefined) this.#scheduler.remove(podInfo(pod));
+    const pod = this.#scheduled.get(this.#save(state));
+    if (pod !== undefined) this.#scheduler.remove(pod);
     this.#scheduled.delete(state);
     state.node = null;
   }
@@ -329,9 +447,16 @@ export class Simulation {
     const next = belongsToNode(state.source) ? undefined : this.replacements?.of(state.source, state.pod);
     state.pod = next?.pod ?? state.pod;
     state.reason = next?.refusal ?? null;
-    if (next?.refusal !== undefined) return;
+    state.heldBy = next?.hasJobFailed ? "job" : next?.refusal === undefined ? null : "admission";
+    if (state.heldBy !== null) return;
     this.#unannounced.push(state);
     const claims = ephemeralClaimsOf(state.pod);
     if (claims.length > 0) createClaims(claims, this.#objects).objects.forEach(this.#store.set);
   }
+}
+
+/** Whether a pod had a node in the input, and was terminating or did not serve there. */
+function isFailing({ pod, from }: ClusterPod): boolean {
+  const ready = podCondition(pod, "Ready")?.status ?? (pod.status?.phase === "Pending" ? "False" : "True");
+  return pod.metadata?.deletionTimestamp !== undefined || from !== null && ready !== "True";
 }

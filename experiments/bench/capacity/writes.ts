@@ -3,7 +3,7 @@ import type { Node, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
-import { nameOf, objectText } from "../../engine/input/mod.ts";
+import { nameOf, objectText } from "../../engine/input/objects.ts";
 import { ownerText, type PodOwner } from "../input/owners.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterPod } from "./contents.ts";

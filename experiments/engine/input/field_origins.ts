@@ -5,6 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { tryParseJson } from "../../../base/json.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
+const pinAnnotation = "sauropod.dev/pinned-by-creator";
 export const editsAnnotation = "sauropod.dev/edited-fields";
 
 /** Returns whether a claim's manifest named its class or the cluster gave it one, if the dump shows that. */
@@ -20,10 +21,20 @@ export function editsOf({ metadata }: KubeObject): { readonly fields: FieldSet; 
   return fields.length === 0 ? null : { fields: fields.reduce(union), isApplied: getPath(edits, "isApplied") === true };
 }
 
-/** Annotates an object of a cluster for {@linkcode classOriginOf} and {@linkcode editsOf}, in place. */
+/** Returns whether the dump shows that a pod's creator has set its `nodeName`, which no binding records as a field. */
+export function isPinnedByCreator({ metadata }: KubeObject): boolean {
+  return metadata?.annotations?.[pinAnnotation] === "true";
+}
+
+/** Annotates an object of a cluster for the three functions above, in place. */
 export function markFieldOrigins(object: KubeObject): void {
   if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
   const { metadata = {} } = object;
+  const setsNode = (entry: unknown) =>
+    !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
+  if (object.kind === "Pod" && metadata.ownerReferences?.length && items(metadata.managedFields).some(setsNode)) {
+    metadata.annotations = { ...metadata.annotations, [pinAnnotation]: "true" };
+  }
   const { helm, others = [] } = Object.groupBy(
     items(metadata.managedFields),
     (each) => getPath(each, "manager") === "helm" ? "helm" : "others",

@@ -1,0 +1,86 @@
+/** Drains nodes as kubectl does: it asks for every eviction again and again, while replacements become ready. */
+import type { Node } from "../../../api/gen/types.ts";
+import { controllerOf, staysWithNode } from "../../../api/pods.ts";
+import type { Budget, Budgets } from "./budgets.ts";
+import type { Order } from "./orders.ts";
+import type { PodState, Simulation } from "./simulation.ts";
+
+export interface Refusal {
+  readonly pod: PodState;
+  /** The last reason means that an earlier eviction has used up the budget, and its pod has not been replaced. */
+  readonly reason: "no controller" | "several budgets" | "uncountable" | "exhausted" | "awaits replacement";
+  readonly budgets: readonly Budget[];
+}
+
+export interface DrainOptions {
+  readonly budgets: Budgets;
+  readonly order: Order;
+  /** Selects the pods to evict. By default all are. */
+  readonly includes?: (pod: PodState) => boolean;
+  /** Is called with the pods that were without a node at the same time, once their replacements have been tried. */
+  readonly onWave?: (disrupted: ReadonlySet<PodState>) => void;
+}
+
+export function cordoned(node: Readonly<Node>): Node {
+  const taints = [...node.spec?.taints ?? [], { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }];
+  return { ...node, spec: { ...node.spec, unschedulable: true, taints } };
+}
+
+/**
+ * Returns the refusals that remain when the cluster has come to rest. A pod without a controller is among them, but is
+ * evicted as with `--force`, so that the other refusals show too. It must be called in a trial of the simulation.
+ */
+export async function drain(
+  simulation: Simulation,
+  names: Iterable<string>,
+  { budgets, order, includes = () => true, onWave }: DrainOptions,
+): Promise<Refusal[]> {
+  for (const name of names) simulation.changeNode(name, cordoned);
+  let left = order(simulation.podsOn(names).filter((each) => !staysWithNode(each.pod) && includes(each)));
+  const bare = left.filter(({ pod }) => controllerOf(pod.metadata) === undefined);
+  for (;;) {
+    const refusals = refusalsOf(left, simulation, budgets);
+    if (refusals.length === left.length) {
+      return [...bare.map((pod) => ({ pod, reason: "no controller", budgets: [] } as const)), ...refusals];
+    }
+    const refused = new Set(refusals.map(({ pod }) => pod));
+    const evicted = left.filter((pod) => !refused.has(pod));
+    const earlierVictims = simulation.victims.length;
+    simulation.evict(evicted);
+    await simulation.settle();
+    const disrupted = new Set([...evicted, ...simulation.victims.slice(earlierVictims).map(({ victim }) => victim)]);
+    onWave?.(disrupted);
+    left = left.filter((pod) => !disrupted.has(pod));
+  }
+}
+
+/** Asks for the evictions in turn. @see kubernetes pkg/registry/core/pod/storage/eviction.go */
+function refusalsOf(pods: readonly PodState[], simulation: Simulation, byPod: Budgets): Refusal[] {
+  const missing = new Map<Budget, number>();
+  const count = (budget: Budget, change: number) => missing.set(budget, (missing.get(budget) ?? 0) + change);
+  for (const [pod, { wasReady }] of simulation.changes) {
+    for (const budget of byPod.get(pod) ?? []) count(budget, Number(wasReady) - Number(simulation.isReady(pod)));
+  }
+  return pods.flatMap((pod): Refusal[] => {
+    const budgets = byPod.get(pod) ?? [];
+    const [budget] = budgets;
+    const { metadata, status } = pod.source.pod;
+    if (budget === undefined || metadata?.deletionTimestamp !== undefined || status?.phase === "Pending") return [];
+    if (budgets.length > 1) return [{ pod, reason: "several budgets", budgets }];
+    const lacking = missing.get(budget) ?? 0;
+    const isReady = simulation.isReady(pod);
+    if (!isReady && letsUnreadyGo(budget, lacking)) return [];
+    if (budget.spare > lacking) {
+      count(budget, Number(isReady));
+      return [];
+    }
+    const reason = budget.failure !== null ? "uncountable" : budget.spare > 0 ? "awaits replacement" : "exhausted";
+    return [{ pod, reason, budgets }];
+  });
+}
+
+/** The counts in the status of a budget whose controller fails stay as they were. */
+function letsUnreadyGo({ object: { spec, status }, healthy, desired, failure }: Budget, lacking: number): boolean {
+  const current = failure === null ? healthy - lacking : status?.currentHealthy ?? 0;
+  return spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || current >= desired && desired > 0;
+}
