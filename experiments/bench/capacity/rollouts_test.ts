@@ -165,4 +165,7 @@ Deno.test("a manifest with a new restartedAt rolls out, and one without it does 
   assert.equal(await update("Deployment", 3, [restarted("2")], present), "unknown");
   assert.equal(await update("Deployment", 3, [restarted("1")], present), "fits");
   assert.equal(await update("Deployment", 3, [restarted()], present), "fits");
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(restarted("1")) };
+  const applied = { ...present, metadata: { ...present.metadata, annotations } };
+  assert.equal(await update("Deployment", 3, [restarted()], applied), "unknown", "the manifest drops its own");
 });

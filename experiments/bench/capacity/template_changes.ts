@@ -4,6 +4,7 @@ import { clone, equalJson, getPath, isRecord, items } from "../../../api/json_va
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
+import { statedRestart } from "../../engine/input/field_origins.ts";
 import { claimsOf, podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
@@ -49,7 +50,10 @@ export function changesClaimAnnotations(object: KubeObject, before: KubeObject):
 export function keepsValues(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
   // The annotation of `kubectl rollout restart` stays unless the manifest states another.
   const { [restartAnnotation]: time } = annotationsOf(before);
-  const next = { ...time !== undefined && { [restartAnnotation]: time }, ...annotationsOf(object) };
+  const next = {
+    ...time !== undefined && !statedRestart(before) && { [restartAnnotation]: time },
+    ...annotationsOf(object),
+  };
   return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) && equalJson(next, annotationsOf(before));
 }
 
