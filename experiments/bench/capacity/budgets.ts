@@ -20,7 +20,11 @@ export interface Budget {
   readonly spare: number;
   /** Why its controller cannot count its pods, or null. Such a budget allows no eviction of a ready pod. */
   readonly failure: string | null;
+  /** If only finished pods cause that failure, their nodes, and the limits once a drain of those has evicted them. */
+  readonly recovery?: Limits & { readonly nodes: ReadonlySet<string> };
 }
+
+type Limits = Pick<Budget, "desired" | "spare" | "failure">;
 
 /** The budgets by the pods that they select. */
 export type Budgets = ReadonlyMap<PodState, readonly Budget[]>;
@@ -47,7 +51,13 @@ export function budgetsOf(
     const sources = [...pods.map(({ source }) => source), ...selectedIn(finished)];
     const isChanged = sources.some(({ isNew }) => isNew) || selectedIn(replaced).length > 0;
     const healthy = pods.filter(isHealthy).length;
-    const budget = { object, pods, healthy, ...limitsOf(object, { sources, healthy, isChanged, scaleOf }) };
+    const limits = limitsOf(object, { sources, healthy, isChanged, scaleOf });
+    const unscaled = limits.failure === null ? [] : selectedIn(finished).filter((each) => "problem" in scaleOf(each));
+    const recovery = unscaled.length > 0 && {
+      nodes: new Set(unscaled.map(({ from }) => from ?? "")),
+      ...limitsOf({ spec: object.spec ?? {} }, { sources: sources.slice(0, pods.length), healthy, isChanged, scaleOf }),
+    };
+    const budget = { object, pods, healthy, ...limits, ...recovery && { recovery } };
     for (const pod of pods) byPod.getOrInsert(pod, []).push(budget);
   }
   return byPod;
@@ -66,7 +76,7 @@ interface Selected {
 function limitsOf(
   object: Readonly<PodDisruptionBudget>,
   { sources, healthy, isChanged, scaleOf }: Selected,
-): Pick<Budget, "desired" | "spare" | "failure"> {
+): Limits {
   const { observedGeneration, expectedPods, desiredHealthy = 0, disruptionsAllowed = 0, conditions } = object.status ??
     {};
   // A new pod's reference has no UID, so the name of each owner stands in for that.

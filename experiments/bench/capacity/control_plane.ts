@@ -4,7 +4,7 @@ import { type ClusterContents, type ClusterPod, isNodeUnready } from "./contents
 import type { Remark } from "./remark.ts";
 
 /** k3s and RKE run etcd without a pod, on the nodes that have this label. */
-const etcdRole = "node-role.kubernetes.io/etcd";
+export const etcdRole = "node-role.kubernetes.io/etcd";
 const componentAnnotation = "sauropod.dev/component";
 
 /** Returns null if there is nothing to say, as for a managed cluster, whose dump shows no control plane. */
@@ -49,7 +49,7 @@ export function judgeControlPlane(
     : { verdict: "fits", text: mirrors };
 }
 
-function isEtcdMember({ pod: { metadata }, owner }: ClusterPod): boolean {
+export function isEtcdMember({ pod: { metadata }, owner }: ClusterPod): boolean {
   return owner.managedBy === "kubelet" && metadata?.namespace === "kube-system" &&
     metadata.labels?.component === "etcd";
 }

@@ -27,19 +27,22 @@ export function cordoned(node: Readonly<Node>): Node {
 }
 
 /**
- * Returns the refusals that remain when the cluster has come to rest. A pod without a controller is among them, but is
- * evicted as with `--force`, so that the other refusals show too. It must be called in a trial of the simulation.
+ * Returns the refusals that remain when the cluster has come to rest. A pod without a controller is among them, and
+ * stays. The others are evicted nevertheless, so that all refusals show. It must be called in a trial of the simulation.
  */
 export async function drain(
   simulation: Simulation,
-  names: Iterable<string>,
+  names: ReadonlySet<string>,
   { budgets, order, includes = () => true, onWave }: DrainOptions,
 ): Promise<Refusal[]> {
   for (const name of names) simulation.changeNode(name, cordoned);
-  let left = order(simulation.podsOn(names).filter((each) => !staysWithNode(each.pod) && includes(each)));
-  const bare = left.filter(({ pod }) => controllerOf(pod.metadata) === undefined);
+  const { bare = [], managed = [] } = Object.groupBy(
+    simulation.podsOn(names).filter((each) => !staysWithNode(each.pod) && includes(each)),
+    ({ pod }) => controllerOf(pod.metadata) === undefined ? "bare" : "managed",
+  );
+  let left = order(managed);
   for (;;) {
-    const refusals = refusalsOf(left, simulation, budgets);
+    const refusals = refusalsOf(left, simulation, budgets, names);
     if (refusals.length === left.length) {
       return [...bare.map((pod) => ({ pod, reason: "no controller", budgets: [] } as const)), ...refusals];
     }
@@ -55,7 +58,12 @@ export async function drain(
 }
 
 /** Asks for the evictions in turn. @see kubernetes pkg/registry/core/pod/storage/eviction.go */
-function refusalsOf(pods: readonly PodState[], simulation: Simulation, byPod: Budgets): Refusal[] {
+function refusalsOf(
+  pods: readonly PodState[],
+  simulation: Simulation,
+  byPod: Budgets,
+  drained: ReadonlySet<string>,
+): Refusal[] {
   const missing = new Map<Budget, number>();
   const count = (budget: Budget, change: number) => missing.set(budget, (missing.get(budget) ?? 0) + change);
   for (const [pod, { wasReady }] of simulation.changes) {
@@ -68,13 +76,14 @@ function refusalsOf(pods: readonly PodState[], simulation: Simulation, byPod: Bu
     if (budget === undefined || metadata?.deletionTimestamp !== undefined || status?.phase === "Pending") return [];
     if (budgets.length > 1) return [{ pod, reason: "several budgets", budgets }];
     const lacking = missing.get(budget) ?? 0;
+    const present = { ...budget, ...budget.recovery?.nodes.isSubsetOf(drained) && budget.recovery };
     const isReady = simulation.isReady(pod);
-    if (!isReady && letsUnreadyGo(budget, lacking)) return [];
-    if (budget.spare > lacking) {
+    if (!isReady && letsUnreadyGo(present, lacking)) return [];
+    if (present.spare > lacking) {
       count(budget, Number(isReady));
       return [];
     }
-    const reason = budget.failure !== null ? "uncountable" : budget.spare > 0 ? "awaits replacement" : "exhausted";
+    const reason = present.failure !== null ? "uncountable" : present.spare > 0 ? "awaits replacement" : "exhausted";
     return [{ pod, reason, budgets }];
   });
 }
