@@ -6,8 +6,9 @@ import { ownVersion } from "../../cluster/directory/mod.ts";
 import { resolveVersionSettings } from "../../cluster/options/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
-import { createClock, createTimers } from "../../platform/deno/clock.ts";
+import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
+import { pauses } from "../engine/common/pauses.ts";
 import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
 import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
@@ -100,7 +101,9 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       modules: createUserModules(),
       clock: createClock(),
       signal,
-      pause: pauses(onStatus),
+      pause: pauses((share) =>
+        onStatus(share === undefined ? "placing pods" : `${Math.floor(100 * share)} % of the pods have arrived`)
+      ),
     };
     const recording: RunRecording | null = question
       ? await question.answer(contender, seed, deps)
@@ -207,19 +210,6 @@ function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[],
         })),
     ).flat()
   );
-}
-
-/** Returns a function that lets signals and the progress line through a few times a second. */
-function pauses(onStatus: (text: string) => void): (share?: number) => Promise<void> {
-  const clock = createClock();
-  const timers = createTimers();
-  let pausedAtMs = clock.monotonic();
-  return async (share) => {
-    if (clock.monotonic() - pausedAtMs < 200) return;
-    onStatus(share === undefined ? "placing pods" : `${Math.floor(100 * share)} % of the pods have arrived`);
-    await timers.sleep(0);
-    pausedAtMs = clock.monotonic();
-  };
 }
 
 /** @throws CliError if a queue policy is among the contenders, and the input has no single stream of jobs */

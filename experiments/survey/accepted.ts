@@ -7,8 +7,9 @@ import {
   type DocumentNode,
   readDocuments,
 } from "../../cluster/compat/config/portable.ts";
+import { causeNamed, causes } from "./causes/mod.ts";
 import { canonical } from "./selection.ts";
-import { causes, type Weakness } from "./weakness.ts";
+import type { Severity } from "./weakness.ts";
 
 /** An entry without an object accepts its cause everywhere, and one without a cause accepts all of its object. */
 export interface Accepted {
@@ -62,15 +63,14 @@ export function parseAccepted(source: string, file: string): Accepted[] {
 }
 
 function parseCause(text: string): string {
-  const plain = text.trim().toLowerCase().replaceAll("-", " ");
-  const cause = Object.keys(causes).find((each) => each.toLowerCase() === plain);
-  if (cause === undefined) throw new ValueError(`Not one of: ${Object.keys(causes).join(", ")}.`);
-  return cause;
+  const cause = causeNamed(text);
+  if (cause === undefined) throw new ValueError(`Not one of: ${causes.map(({ name }) => name).join(", ")}.`);
+  return cause.name;
 }
 
 export function accepts(
   { object, cause, isOnlyWarning }: Accepted,
-  finding: Pick<Weakness, "object" | "cause" | "severity">,
+  finding: { readonly object: string; readonly cause: string; readonly severity: Severity },
 ): boolean {
   return (object ?? finding.object) === finding.object && (cause ?? finding.cause) === finding.cause &&
     !(isOnlyWarning && finding.severity === "error");

@@ -4,20 +4,23 @@ import type {
   DaemonSet,
   Deployment,
   HorizontalPodAutoscaler,
+  LabelSelector,
+  PersistentVolumeClaim,
   PodDisruptionBudget,
   PodTemplateSpec,
+  PriorityClass,
   Service,
   ServicePort,
   StatefulSet,
 } from "../../api/gen/types.ts";
-import { scaledValue } from "../../api/int_or_string.ts";
 import { asRecord, getPath, text } from "../../api/json_value.ts";
-import { matchesLabelSelector } from "../../api/labels.ts";
+import type { Labels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { allContainers } from "../../api/pods.ts";
+import { allContainers, controllerOf } from "../../api/pods.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import { nameOf, namespaceOf, objectText } from "../engine/input/portable.ts";
-import { groupOf, isBuiltIn } from "../engine/input/objects.ts";
+import { LabelIndex } from "../bench/input/label_index.ts";
+import { isBuiltIn, nameOf, namespaceOf, objectText, ownerNameOf } from "../engine/input/objects.ts";
+import { standsForAnnotation } from "./custom_workloads.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -28,15 +31,32 @@ export interface Named<T extends KubeObject = KubeObject> {
   readonly file: string;
   readonly line: number | null;
   readonly object: T;
+  /** The object in which a change must be made, if a patch of this one is impossible or would be undone. */
+  readonly managedBy?: string | undefined;
 }
 
-export type Budget = Named<PodDisruptionBudget>;
+export interface Budget extends Named<PodDisruptionBudget> {
+  /** The workloads whose pods it selects. */
+  readonly workloads: readonly Workload[];
+}
 
-export interface Workload extends Named<Deployment | StatefulSet | DaemonSet> {
+/** The owner of some pods. One that is known only from its pods has an object without a spec. */
+export interface Controller extends Named<Deployment | StatefulSet | DaemonSet> {
   readonly template: PodTemplateSpec;
-  /** It is null for a DaemonSet. */
+  /** The labels that all its pods have. */
+  readonly labels: Labels;
+  readonly priority: number;
+  /** It is null for a DaemonSet, and for other pods that belong to their nodes. */
   readonly replicas: number | null;
-  readonly budgets: readonly Budget[];
+}
+
+export interface Workload extends Controller {
+  readonly services: SurveyedService[];
+  readonly budgets: Budget[];
+  /** The other workloads that can serve in its place. */
+  readonly standbys: Workload[];
+  /** The names of its claims and claim templates that only one node can mount. */
+  readonly disks: readonly string[];
   readonly autoscaler: Named<HorizontalPodAutoscaler> | undefined;
   /** The ScaledObject of which KEDA makes its autoscaler. */
   readonly scaledObject: { readonly name: string; readonly minimum: number } | undefined;
@@ -58,18 +78,8 @@ export interface Application {
   /** The Services that have a port and select the pods of a workload. */
   readonly services: readonly SurveyedService[];
   readonly budgets: readonly Budget[];
-}
-
-export const quorumAnnotation = "sauropod.dev/quorum";
-
-/** The custom resources of these groups configure other programs, and bring no pods. */
-const podlessGroups =
-  /(^|\.)(cert-manager\.io|external-secrets\.io|istio\.io|traefik\.io|k8s\.io|cilium\.io|keda\.sh|bitnami\.com)$/;
-const podlessKinds = /^(ServiceMonitor|PodMonitor|PrometheusRule|BackendConfig|FrontendConfig|Route)$/;
-
-/** Whether an object is a custom resource whose operator may create pods for it. */
-export function mayBringPods(object: KubeObject): boolean {
-  return !isBuiltIn(object) && !podlessGroups.test(groupOf(object)) && !podlessKinds.test(object.kind ?? "");
+  /** The workloads by the labels of their pods. */
+  readonly index: LabelIndex<Workload>;
 }
 
 /** Returns the objects of a built-in kind. The cast is safe, because it follows a check of the kind. */
@@ -80,70 +90,105 @@ export function namedOfKind<T extends KubeObject>(objects: readonly ManifestObje
 }
 
 export function named({ object, file, line }: ManifestObject): Named {
-  return { name: nameOf(object), namespace: namespaceOf(object), file, line: line ?? null, object };
-}
-
-/** @param context further objects whose budgets and autoscalers apply to the workloads */
-export function applicationOf(
-  objects: readonly ManifestObject[],
-  context: readonly ManifestObject[] = [],
-): Application {
-  const all = [...new Map([...context, ...objects].map((each) => [nameOf(each.object), each])).values()];
-  const budgets = inNamespaces(namedOfKind<PodDisruptionBudget>(all, "PodDisruptionBudget"));
-  const autoscalers = inNamespaces(namedOfKind<HorizontalPodAutoscaler>(all, "HorizontalPodAutoscaler"));
-  const scaledObjects = new Map(
-    all.filter(({ object }) => object.kind === "ScaledObject").map(({ object }) => {
-      const { kind = "Deployment", name } = asRecord(getPath(object, "spec", "scaleTargetRef"));
-      const target = objectText(text(kind).toLowerCase(), { namespace: namespaceOf(object), name: text(name) });
-      return [target, { name: nameOf(object), minimum: Number(getPath(object, "spec", "minReplicaCount")) || 1 }];
-    }),
-  );
-  // The kinds share the fields that are read.
-  const controllers = ["Deployment", "StatefulSet", "DaemonSet"].flatMap((kind) =>
-    namedOfKind<Deployment>(objects, kind)
-  );
-  const deployments = inNamespaces(controllers.filter(({ object }) => object.kind === "Deployment"));
-  const replicaSets = namedOfKind<Deployment>(objects, "ReplicaSet").filter(({ namespace, object }) =>
-    !deployments(namespace).some((each) => selects(each.object.spec?.selector, object.spec?.template))
-  );
-  const workloads = [...controllers, ...replicaSets].map((each): Workload => {
-    const { namespace, object: { kind, metadata, spec } } = each;
-    return {
-      ...each,
-      template: spec?.template ?? {},
-      replicas: kind === "DaemonSet" ? null : spec?.replicas ?? 1,
-      budgets: budgets(namespace).filter(({ object }) => selects(object.spec?.selector, spec?.template)),
-      scaledObject: scaledObjects.get(each.name),
-      autoscaler: autoscalers(namespace).find(({ object }) =>
-        object.spec?.scaleTargetRef.kind === kind && object.spec?.scaleTargetRef.name === metadata?.name
-      ),
-    };
-  });
-  const running = inNamespaces(workloads.filter(({ replicas }) => replicas !== 0));
+  const original = object.metadata?.annotations?.[standsForAnnotation];
+  const managedBy = original ?? (controllerOf(object.metadata) && ownerNameOf(object));
   return {
-    objects,
-    workloads,
-    services: namedOfKind<Service>(objects, "Service").flatMap((each) =>
-      surveyedService(each, running(each.namespace)) ?? []
-    ),
-    budgets: namedOfKind<PodDisruptionBudget>(objects, "PodDisruptionBudget"),
+    name: original ?? nameOf(object),
+    namespace: namespaceOf(object),
+    file,
+    line: line ?? null,
+    object,
+    managedBy,
   };
 }
 
-export function inNamespaces<T extends { readonly namespace: string }>(list: readonly T[]): (namespace: string) => T[] {
-  const groups = Map.groupBy(list, ({ namespace }) => namespace);
-  return (namespace) => groups.get(namespace) ?? [];
+/** Returns the Deployments, StatefulSets and DaemonSets, and the ReplicaSets that nothing owns or will adopt. */
+export function controllersOf(
+  objects: readonly ManifestObject[],
+  context: readonly ManifestObject[] = [],
+): Controller[] {
+  // The kinds share the fields that are read.
+  const [deployments = [], ...others] = ["Deployment", "StatefulSet", "DaemonSet"].map((kind) =>
+    namedOfKind<Deployment>(objects, kind)
+  );
+  const orphans = namedOfKind<Deployment>(objects, "ReplicaSet").filter(({ managedBy }) => managedBy === undefined);
+  const index = new LabelIndex(orphans, ({ object }) => object.metadata);
+  const adopted = new Set(
+    deployments.flatMap(({ namespace, object }) => index.select(namespace, object.spec?.selector)),
+  );
+  const classes = namedOfKind<PriorityClass>([...context, ...objects], "PriorityClass");
+  const priorities = new Map(classes.map(({ object }) => [object.metadata?.name, object.value]));
+  return [...deployments, ...others.flat(), ...orphans.filter((each) => !adopted.has(each))].map((each) => {
+    const { kind, spec: { template = {}, replicas = 1 } = {} } = each.object;
+    return {
+      ...each,
+      template,
+      labels: template.metadata?.labels ?? {},
+      priority: priorities.get(template.spec?.priorityClassName) ?? 0,
+      replicas: kind === "DaemonSet" ? null : replicas,
+    };
+  });
 }
 
-function selects(selector: Parameters<typeof matchesLabelSelector>[0], template: PodTemplateSpec | undefined): boolean {
-  return matchesLabelSelector(selector, template?.metadata?.labels);
+/** @param context further objects whose budgets, claims and autoscalers apply to the workloads */
+export function applicationOf(
+  objects: readonly ManifestObject[],
+  context: readonly ManifestObject[] = [],
+  controllers = controllersOf(objects, context),
+): Application {
+  const all = [...new Map([...context, ...objects].map((each) => [nameOf(each.object), each])).values()];
+  const autoscalers = byTarget(namedOfKind<HorizontalPodAutoscaler>(all, "HorizontalPodAutoscaler"));
+  const scaledObjects = byTarget(all.filter(({ object }) => object.kind === "ScaledObject").map(named));
+  const claims = new Map(
+    namedOfKind<PersistentVolumeClaim>(all, "PersistentVolumeClaim").map(({ name, object }) => [name, object]),
+  );
+  const workloads = controllers.map((each): Workload => {
+    const scaled = scaledObjects.get(each.name);
+    return {
+      ...each,
+      services: [],
+      budgets: [],
+      standbys: [],
+      disks: disksOf(each, claims),
+      autoscaler: autoscalers.get(each.name),
+      scaledObject: scaled &&
+        { name: scaled.name, minimum: Number(getPath(scaled.object, "spec", "minReplicaCount")) || 1 },
+    };
+  });
+  const index = new LabelIndex(workloads, (each) => each);
+  const budgets = namedOfKind<PodDisruptionBudget>(all, "PodDisruptionBudget")
+    .map((each) => ({ ...each, workloads: index.select(each.namespace, each.object.spec?.selector) }));
+  const services = namedOfKind<Service>(objects, "Service").flatMap((each) => surveyedService(each, index) ?? []);
+  for (const budget of budgets) for (const each of budget.workloads) each.budgets.push(budget);
+  for (const service of services) for (const each of service.workloads) each.services.push(service);
+  for (const each of workloads) each.standbys.push(...standbysOf(each));
+  const own = new Set(objects.map(({ object }) => object));
+  return { objects, workloads, services, budgets: budgets.filter(({ object }) => own.has(object)), index };
 }
 
-/** Whether a Service has a selector, and that matches these labels. */
-export function serviceSelects({ spec }: Service, labels: Readonly<Record<string, string>> | undefined): boolean {
-  const matchLabels = spec?.selector ?? {};
-  return Object.keys(matchLabels).length > 0 && spec?.type !== "ExternalName" &&
-    matchesLabelSelector({ matchLabels }, labels);
+function byTarget<T extends Named>(scalers: readonly T[]): Map<string, T> {
+  return new Map(scalers.map((each) => {
+    const { kind = "Deployment", name } = asRecord(getPath(each.object, "spec", "scaleTargetRef"));
+    return [objectText(text(kind).toLowerCase(), { namespace: each.namespace, name: text(name) }), each];
+  }));
+}
+
+function disksOf(
+  { object, template, namespace }: Controller,
+  claims: ReadonlyMap<string, PersistentVolumeClaim>,
+): string[] {
+  const used = (template.spec?.volumes ?? []).flatMap(({ persistentVolumeClaim: source }) =>
+    claims.get(objectText("persistentvolumeclaim", { namespace, name: source?.claimName ?? "" })) ?? []
+  );
+  // The cast is safe, because the other kinds lack the field.
+  return [...(object as StatefulSet).spec?.volumeClaimTemplates ?? [], ...used]
+    .filter(({ spec }) => spec?.accessModes?.every((mode) => mode.startsWith("ReadWriteOnce")))
+    .map(({ metadata }) => metadata?.name ?? "");
+}
+
+/** Returns undefined for a Service that does not choose its own endpoints. */
+export function selectorOfService({ spec: { selector = {}, type } = {} }: Service): LabelSelector | undefined {
+  return Object.keys(selector).length > 0 && type !== "ExternalName" ? { matchLabels: selector } : undefined;
 }
 
 /** Returns the container that declares the target of a Service's port, and the number of that port. */
@@ -162,13 +207,13 @@ export function targetOfPort(
 
 /** Whether a port is only scraped, so that a failed request costs a sample at most. */
 export function isMetricsPort({ name = "", targetPort = "" }: ServicePort): boolean {
-  return /metric|prom|monitor|exporter|telemetry/i.test(`${name} ${targetPort}`);
+  return /(metrics?|\b(prom|prometheus|monitoring|monitor|exporter|telemetry))\b/.test(`${name} ${targetPort}`);
 }
 
-function surveyedService(service: Named<Service>, candidates: readonly Workload[]): SurveyedService | undefined {
+function surveyedService(service: Named<Service>, index: LabelIndex<Workload>): SurveyedService | undefined {
   const { name, namespace, object } = service;
   const { ports = [], clusterIP, publishNotReadyAddresses = false } = object.spec ?? {};
-  const workloads = candidates.filter(({ template }) => serviceSelects(object, template.metadata?.labels));
+  const workloads = index.select(namespace, selectorOfService(object)).filter(({ replicas }) => replicas !== 0);
   // A named port that no container has gets no endpoints.
   const usable = ports.filter((port) =>
     typeof port.targetPort !== "string" || workloads.some((each) => targetOfPort(each, port) !== undefined)
@@ -201,66 +246,18 @@ function surveyedService(service: Named<Service>, candidates: readonly Workload[
   };
 }
 
-/** Returns how many of a workload's replicas a budget keeps. */
-export function keptBy({ object: { spec } }: Budget, replicas: number): number {
-  if (spec?.minAvailable !== undefined) return scaledValue(spec.minAvailable, replicas, "up") ?? 0;
-  return Math.max(0, replicas - (scaledValue(spec?.maxUnavailable ?? replicas, replicas, "up") ?? 0));
-}
-
-export function majorityOf(replicas: number): number {
-  return Math.floor(replicas / 2) + 1;
-}
-
-export function declaredQuorumOf({ object, template }: Workload): string | undefined {
-  return { ...template.metadata?.annotations, ...object.metadata?.annotations }[quorumAnnotation]?.trim().toLowerCase();
-}
-
-/** Returns why a workload is taken to need a majority of its replicas, or undefined if it does not. */
-export function whyQuorum(workload: Workload): string | undefined {
-  const { object, replicas, budgets } = workload;
-  const declared = declaredQuorumOf(workload);
-  if (replicas === null || replicas < 2) return undefined;
-  if (declared !== undefined) return declared === "true" ? `its annotation ${quorumAnnotation}` : undefined;
-  // A majority of an even number tolerates no more than that of one replica fewer, so quorums are odd.
-  if (object.kind !== "StatefulSet" || replicas % 2 === 0) return undefined;
-  const budget = budgets.find((each) => keptBy(each, replicas) >= majorityOf(replicas));
-  return budget && `${budget.name}, which keeps a majority`;
-}
-
-/** A workload that is paused, partitioned or updated by hand does not finish a rollout by itself. */
-export function hasRollout({ object }: Workload): boolean {
-  const { type, rollingUpdate } = (object as StatefulSet).spec?.updateStrategy ?? {};
-  return object.kind !== "ReplicaSet" && type !== "OnDelete" && !rollingUpdate?.partition &&
-    (object as Deployment).spec?.paused !== true;
-}
-
-/** Whether a workload's selector matches a pod, or the template of a ReplicaSet. */
-export function owns(
-  { namespace, object }: Workload,
-  pod: { readonly namespace?: string; readonly labels?: Readonly<Record<string, string>> } | undefined,
-): boolean {
-  return (pod?.namespace ?? "default") === namespace && matchesLabelSelector(object.spec?.selector, pod?.labels);
-}
-
-/** Returns the claims of a workload that only one node can mount: its own templates, and those that it names. */
-export function diskClaimsOf({ object, template, namespace }: Workload, claims: readonly Named[]): string[] {
-  const isDisk = ({ spec }: { readonly spec?: { readonly accessModes?: readonly string[] } }) =>
-    spec?.accessModes?.every((mode) => mode.startsWith("ReadWriteOnce"));
-  const names = new Set(template.spec?.volumes?.map((each) => each.persistentVolumeClaim?.claimName));
-  const used = claims.filter((each) => each.namespace === namespace && names.has(each.object.metadata?.name));
-  // The casts are safe, because the other kinds lack the field, and a claim has its template's fields.
-  const templates = (object as StatefulSet).spec?.volumeClaimTemplates ?? [];
-  return [...templates, ...used.map((each) => each.object as typeof templates[number])].filter(isDisk)
-    .map(({ metadata }) => metadata?.name ?? "");
-}
-
-/** Returns the other workloads that run the same programs behind each of a workload's Services, as one for each zone does. */
-export function standbysOf(workload: Workload, services: readonly SurveyedService[]): Workload[] {
+/**
+ * Returns the other workloads that run the same programs behind each of a workload's Services, as one for each zone does.
+ * A StatefulSet's governing Service only names its pods, and one for metrics serves no client.
+ */
+function standbysOf(workload: Workload): Workload[] {
   const programsOf = ({ template }: Workload) =>
     template.spec?.containers.map(({ image = "" }) => image.replace(/(:[^/]*)?(@.*)?$/, "")).sort().join();
-  const [first, ...others] = services.filter(({ workloads }) => workloads.includes(workload));
+  const isGoverning = ({ isHeadless, object, workloads }: SurveyedService) =>
+    isHeadless && workloads.length === 1 && object.metadata?.name === getPath(workload.object, "spec", "serviceName");
+  const [first, ...others] = workload.services.filter((each) => !isGoverning(each) && !isMetricsPort(each.port));
+  const programs = programsOf(workload);
   return first?.workloads.filter((other) =>
-    other !== workload && programsOf(other) === programsOf(workload) &&
-    others.every(({ workloads }) => workloads.includes(other))
+    other !== workload && programsOf(other) === programs && others.every((each) => other.services.includes(each))
   ) ?? [];
 }

@@ -1,19 +1,19 @@
 /** Says what a survey has judged, and what it has not. */
 import type { Service } from "../../api/gen/types.ts";
-import { controllerOf } from "../../api/pods.ts";
-import { groupOf, nameOf } from "../engine/input/objects.ts";
+import { groupOf } from "../engine/input/objects.ts";
 import { grants } from "../engine/input/rights.ts";
-import { counted } from "../engine/report/tables.ts";
-import { hasRollout, mayBringPods, namedOfKind, whyQuorum, type Workload } from "./application.ts";
+import { namedOfKind, type Workload } from "./application.ts";
+import { causes } from "./causes/mod.ts";
+import { unjudgeableOf } from "./causes/not_judged.ts";
 import type { Examination } from "./examination.ts";
 import type { SurveyInput } from "./input.ts";
-import { losesControlPlane, type Loss, scaleMax } from "./losses.ts";
+import { type Loss, scaleMax } from "./losses.ts";
 import { zonesOf } from "./nodes.ts";
+import { pendingMax } from "./placement/model.ts";
+import { upgradedMax, upgradeWidth } from "./placement/worst_cases.ts";
 import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
 import { routesOf, webhooksOf } from "./routes.ts";
-import type { Trial } from "./trials.ts";
-import type { Cause } from "./weakness.ts";
-import { upgradedMax, upgradeWidth } from "./worst_cases.ts";
+import { hasRollout, isJob, whyQuorum } from "./workloads.ts";
 
 export interface CoveredWorkload {
   readonly name: string;
@@ -28,6 +28,10 @@ export interface CoveredWorkload {
 }
 
 export interface Coverage {
+  /** The names of the workloads that the verdict covers, and of the workloads and custom resources that it does not. */
+  readonly judged: readonly string[];
+  readonly unjudged: readonly string[];
+  /** The workloads that some loss has touched. */
   readonly workloads: readonly CoveredWorkload[];
   /** The Services that got requests. */
   readonly services: readonly string[];
@@ -37,7 +41,7 @@ export interface Coverage {
 
 export interface Check {
   readonly object: string;
-  readonly cause: Cause;
+  readonly cause: string;
 }
 
 const namesMax = 5;
@@ -55,27 +59,36 @@ export function coverageOf(
   missing: readonly string[],
 ): Coverage {
   const { application, given } = input;
-  const { trials } = examination;
-  const kinds = new Map<string, Set<Loss["kind"]>>();
-  for (const { loss, replicas } of trials) {
-    for (const { workload } of replicas) kinds.getOrInsert(workload, new Set()).add(loss.kind);
-  }
+  const evidence = examination.trials.flatMap((each) => each.evidence);
+  const kinds = new Map<Workload, Set<Loss["kind"]>>();
+  for (const { loss, workload } of evidence) kinds.getOrInsert(workload, new Set()).add(loss.kind);
   const users = Map.groupBy([...routesOf(given), ...webhooksOf(given)], ({ service }) => service);
-  const serves = new Map<Workload, string[]>();
-  for (const { name, workloads } of application.services) {
-    const names = [name, ...users.get(name)?.map(({ from }) => from.name) ?? []];
-    for (const workload of workloads) serves.getOrInsert(workload, []).push(...names);
-  }
-  const followed = application.workloads.filter(({ name }) => kinds.has(name));
-  const services = [...new Set(trials.flatMap(({ traffic }) => traffic.map(({ name }) => name)))];
+  const followed = examination.model.workloads.filter((each) => kinds.has(each));
+  const services = [
+    ...new Set(evidence.flatMap(({ times }) => times?.requests.map(({ service }) => service.name) ?? [])),
+  ];
+  const unjudgeable = unjudgeableOf(input).map(({ blamed }) => blamed.name);
+  const judged = new Set(examination.judged.map(({ name }) => name)).difference(new Set([...missing, ...unjudgeable]));
+  // A workload that is meant to have no pod has nothing to lose, and neither has a Job that has yet to start.
+  const stopped = examination.workloads.filter((each) =>
+    examination.model.readyCountOf(each) === 0 && !isJob(each) &&
+    (each.replicas ?? examination.model.podsOf(each).length) > 0
+  );
+  const running = examination.workloads.filter((each) => examination.model.readyCountOf(each) > 0);
+  const unstarted = examination.standing.flatMap((each) => each.kind === "not started" ? each.workload : []);
+  const all = [...[...running, ...stopped, ...unstarted].map(({ name }) => name), ...unjudgeable];
   return {
+    judged: [...judged],
+    unjudged: [...new Set(all).difference(judged)],
     workloads: followed.map((each) => ({
       name: each.name,
       namespace: each.namespace,
       replicas: each.replicas,
       isQuorum: whyQuorum(each) !== undefined,
-      serves: [...new Set(serves.get(each))],
-      losses: [...kinds.get(each.name) ?? []],
+      serves: [
+        ...new Set(each.services.flatMap(({ name }) => [name, ...users.get(name)?.map(({ from }) => from.name) ?? []])),
+      ],
+      losses: [...kinds.get(each) ?? []],
     })),
     services,
     notCovered: [
@@ -97,31 +110,21 @@ export function coverageOf(
       ...only.length > 0
         ? [
           `Everything that --only ${only.join(",")} leaves out${
-            examination.losses.length === 0 ? ", which is every loss" : ""
+            examination.trials.length === 0 ? ", which is every loss" : ""
           }.`,
         ]
         : [],
-      ...trials.filter(({ problem }) => problem !== undefined).map(({ loss, problem }) =>
-        `The ${loss.name} did not run to its end: ${problem}`
-      ),
-      ...only.length > 0 ? [] : unfollowedObjects(input, examination, new Set([...kinds.keys(), ...services])),
+      ...examination.problems,
+      ...examination.unfinished,
+      ...about(unjudgeable, (text) => `The survey cannot see or place the pods of these: ${text}.`),
       ...about(
-        trials.flatMap((trial) => unexplainedShortfallsOf(trial, input)),
-        (text) =>
-          `These did not get all their pods back after a loss, for a reason that the survey did not find: ${text}.`,
+        [...stopped, ...unstarted].map(({ name }) => name),
+        (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
       ),
+      ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
       ...limitsOfLosses(input, examination, followed),
     ],
   };
-}
-
-/** A StatefulSet's pod and a DaemonSet's are meant to wait for their node, so only other workloads count. */
-function unexplainedShortfallsOf({ loss, replicas, weaknesses }: Trial, input: SurveyInput): string[] {
-  const followsRecovery = !loss.isInRollout && !loss.isWorstPlacement && !losesControlPlane(loss, input);
-  return replicas.filter(({ workload, before, after, obstacle }) =>
-    followsRecovery && after < before && obstacle === "" && /^(deployment|replicaset)\//.test(workload) &&
-    !weaknesses.some((each) => each.workload === workload)
-  ).map(({ workload }) => workload);
 }
 
 /** Returns the sentence if there are any names for it. */
@@ -129,42 +132,19 @@ function about(names: readonly string[], sentence: (names: string) => string): s
   return names.length === 0 ? [] : [sentence(namesText(names))];
 }
 
-function unfollowedObjects(input: SurveyInput, { state }: Examination, followed: ReadonlySet<string>): string[] {
-  const { application: { objects, workloads }, isRunning } = input;
-  const missed = workloads.filter(({ name }) => !followed.has(name));
-  const stopped = missed.filter((each) => state.readyPodsOf(each).length === 0);
-  const running = missed.filter((each) => !stopped.includes(each));
-  const owners = [...isRunning ? state.foreignPods : []].flatMap(({ metadata }) => controllerOf(metadata)?.kind ?? []);
-  const jobs = ["Job", "CronJob", "ReplicationController"].flatMap((kind) => namedOfKind(objects, kind));
-  const services = namedOfKind<Service>(objects, "Service").filter(({ name }) => !followed.has(name));
+function unfollowedObjects(
+  { application: { objects, workloads }, isRunning }: SurveyInput,
+  measured: ReadonlySet<string>,
+): string[] {
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return [
+    ...about(names(workloads.filter(({ replicas }) => replicas === 0)), (text) => `These have 0 replicas: ${text}.`),
     ...about(
-      names(stopped),
-      (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
+      names(isRunning ? [] : ["Job", "CronJob"].flatMap((kind) => namedOfKind(objects, kind))),
+      (text) => `Jobs are judged only while they run in a cluster: ${text}.`,
     ),
     ...about(
-      names(running.filter(({ replicas }) => replicas === null)),
-      (text) => `DaemonSets lose only the pods of the lost nodes, and were not followed: ${text}.`,
-    ),
-    ...about(
-      names(running.filter(({ replicas }) => replicas !== null)),
-      (text) => `No run has followed these: ${text}.`,
-    ),
-    ...about(names(jobs), (text) => `Jobs and ReplicationControllers are not judged: ${text}.`),
-    ...about(
-      owners,
-      (text) =>
-        `${
-          counted(owners.length, "pod")
-        } whose controllers do not run here (${text}) kept their room, and were neither judged nor moved.`,
-    ),
-    ...about(
-      input.given.filter(({ object }) => mayBringPods(object)).map(({ object }) => object.kind ?? ""),
-      (text) => `No operator runs, so the pods that these kinds may bring are unknown: ${text}.`,
-    ),
-    ...about(
-      names(services),
+      names(namedOfKind<Service>(objects, "Service")).filter((name) => !measured.has(name)),
       (text) =>
         `These Services got no requests, because they lead to no port of all the pods of a followed workload: ${text}.`,
     ),
@@ -173,10 +153,10 @@ function unfollowedObjects(input: SurveyInput, { state }: Examination, followed:
 
 function limitsOfLosses(
   input: SurveyInput,
-  { state, notTriedInRollouts }: Examination,
+  { model, notTriedInRollouts }: Examination,
   followed: readonly Workload[],
 ): string[] {
-  const { nodes } = state;
+  const { nodes } = model.scene;
   const replicated = followed.filter(({ replicas }) => (replicas ?? 0) > 1);
   const namesOf = (test: (workload: Workload) => boolean) => replicated.filter(test).map(({ name }) => name);
   const given = input.given.map(({ object }) => object);
@@ -193,8 +173,13 @@ function limitsOfLosses(
       ]
       : [],
     ...input.hasRealNodes
-      ? ["The cluster's control plane was never lost, and no autoscaler added nodes."]
+      ? [
+        "No autoscaler added nodes. The control plane was judged only if the cluster's own workloads were, and its nodes are in the input.",
+      ]
       : ["Whether your nodes have room after a loss is unknown, because these are stand-ins. --cluster gives yours."],
+    ...model.contents.pods.filter(({ from, isNew }) => from === null && !isNew).length > pendingMax
+      ? [`Of the pods that are pending now, only ${pendingMax} competed with the replacements.`]
+      : [],
     ...input.isRunning
       ? ["No rollout was tried, and no workload was scaled down to its autoscaler's minimum. -f tries both."]
       : [],
@@ -234,40 +219,6 @@ function limitsOfLosses(
   ];
 }
 
-/** The causes that each kind of loss can show in a workload, in one of its Services, and in one of its budgets. */
-const causesByLoss: Readonly<
-  Record<Loss["kind"], Partial<Record<"workload" | "served" | "service" | "budget", readonly Cause[]>>>
-> = {
-  "installation": {
-    workload: ["slow start", "probe port matches nothing"],
-    service: ["selector matches nothing", "port matches nothing", "local traffic policy"],
-    budget: ["budget selects nothing"],
-  },
-  "rollout": {
-    workload: ["rollout stops all replicas", "step fails", "quota blocks", "grace period too short", "no replica left"],
-    served: ["no readiness probe", "no preStop"],
-  },
-  "node": {
-    workload: [
-      "single replica",
-      "replicas on one node",
-      "quorum lost",
-      "below budget",
-      "volume blocks",
-      "no room",
-      "spread blocks",
-      "never replaced",
-    ],
-    service: ["unready pods published"],
-  },
-  "zone": { workload: ["replicas in one zone"] },
-  "control-plane": {},
-  "drain": { served: ["no readiness probe", "no preStop"], budget: ["budget blocks", "budgets overlap"] },
-  "upgrade": { workload: ["no budget"], budget: ["budget allows too much"] },
-  "scale": { workload: ["cannot scale"] },
-  "webhook": { workload: ["webhook blocks its own pods"] },
-};
-
 /** Returns each object and cause that the losses of the survey could have shown. */
 export function checksOf(
   { application }: SurveyInput,
@@ -275,19 +226,21 @@ export function checksOf(
   isInstallationJudged: boolean,
 ): Check[] {
   const byName = new Map(application.workloads.map((each) => [each.name, each]));
-  const checks = workloads.flatMap(({ name, serves, losses }) =>
-    [...isInstallationJudged ? ["installation" as const] : [], ...losses].flatMap((kind) => {
-      const { workload = [], served = [], service = [], budget = [] } = causesByLoss[kind];
-      const services = serves.filter((each) => each.startsWith("service/"));
-      const pairs = (objects: readonly string[], causes: readonly Cause[]) =>
-        objects.flatMap((object) => causes.map((cause) => ({ object, cause })));
-      return [
-        ...pairs([name], [...workload, ...services.length > 0 ? served : []]),
-        ...pairs(services, service),
-        ...pairs(byName.get(name)?.budgets.map((each) => nameOf(each.object)) ?? [], budget),
-      ];
-    })
-  );
+  const checks = workloads.flatMap(({ name, losses }) => {
+    const { services = [], budgets = [] } = byName.get(name) ?? {};
+    const objects = {
+      "workload": [name],
+      "served workload": services.length > 0 ? [name] : [],
+      "service": services.map((each) => each.name),
+      "budget": budgets.map((each) => each.name),
+    };
+    const kinds = [...isInstallationJudged ? ["installation" as const] : [], ...losses];
+    return kinds.flatMap((kind) =>
+      causes.flatMap(({ name: cause, checks: { [kind]: role } }) =>
+        role ? objects[role].map((object) => ({ object, cause })) : []
+      )
+    );
+  });
   return uniqueChecks(checks);
 }
 

@@ -1,225 +1,271 @@
-/** Installs an application, and decides which losses to run on which of its workloads. */
-import { sortedJson } from "../../api/pods.ts";
+/** Tries the losses: at once by placement where that can answer, and in virtual time where time matters. */
+import { must } from "../../base/assert.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
+import type { PodState } from "../bench/capacity/simulation.ts";
 import type { VirtualPool } from "../engine/driver/virtual_pool.ts";
+import { nameOf } from "../engine/input/objects.ts";
 import type { Setup } from "../engine/recording/rows.ts";
-import type { Workload } from "./application.ts";
-import { diagnoseDrains } from "./diagnose/drains.ts";
-import { podRowsOf } from "./diagnose/evidence.ts";
-import { diagnoseRoutes, webhookLossesOf } from "./diagnose/routes.ts";
-import { diagnoseWiring } from "./diagnose/wiring.ts";
-import { lossSignatures } from "./equivalence.ts";
-import type { Group } from "./groups.ts";
+import { named, namedOfKind, type Workload } from "./application.ts";
+import { type Damage, damagesOf } from "./damage.ts";
+import type { Evidence } from "./evidence.ts";
 import type { Subject } from "./input.ts";
 import { installation, type Loss, movingRolloutsOf, scalingsOf, singleLossesOf } from "./losses.ts";
 import { zonesOf } from "./nodes.ts";
-import { partialCluster } from "./partial_cluster.ts";
-import { install, type SavedState } from "./saved_state.ts";
+import { ClusterModel, type ModelOptions } from "./placement/model.ts";
+import { Placer } from "./placement/placer.ts";
+import { gather, upgradesOf, worstPlacementsOf } from "./placement/worst_cases.ts";
+import { install } from "./runs/installation.ts";
+import { Runner, type RunOptions, type RunPlan } from "./runs/runner.ts";
+import type { SavedState } from "./runs/saved_state.ts";
+import { isAtRiskInRollout, mayNotScale, plansOf, webhookLossesOf } from "./runs/timed_losses.ts";
+import { type CopyResults, Timing } from "./runs/timing.ts";
 import type { Selection } from "./selection.ts";
-import { type Trial, type TrialOptions, TrialRunner } from "./trials.ts";
-import { simpleCauses, type Weakness } from "./weakness.ts";
-import { upgradesOf, worstPlacementsOf } from "./worst_cases.ts";
+import { displacedIn, standingDamagesOf } from "./standing_damage.ts";
+import { isJob } from "./workloads.ts";
+
+/** The outcome of one loss. */
+export interface Trial {
+  readonly loss: Loss;
+  /** The evidence about the judged workloads that it has touched. The full simulation's comes after that of placement. */
+  readonly evidence: readonly Evidence[];
+  readonly damages: readonly Damage[];
+  /** The evidence of placement about all workloads, judged or not. It is undefined if placement was not asked. */
+  readonly placed: readonly Evidence[] | undefined;
+}
 
 export interface Examination {
-  readonly state: SavedState;
+  readonly model: ClusterModel;
+  /** It is undefined for a cluster that is running, since nothing is installed then. */
+  readonly state: SavedState | undefined;
   readonly setup: Setup | null;
-  /** The weaknesses that the installed application shows without any loss. */
-  readonly installed: readonly Weakness[];
-  /** They are in the order of the losses, however the threads have finished. */
+  /** The workloads of the input, and those of them that are selected and have a ready pod. */
+  readonly workloads: readonly Workload[];
+  readonly judged: readonly Workload[];
+  /** The damage that needs no loss. */
+  readonly standing: readonly Damage[];
   readonly trials: readonly Trial[];
-  /** The losses that were judged, and how many simulations that took. */
-  readonly losses: readonly Loss[];
   readonly runs: number;
+  readonly notes: readonly string[];
+  /** A sentence for each run that says nothing about some workload, and for each that only ran out of time. */
+  readonly problems: readonly string[];
+  readonly unfinished: readonly string[];
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
   readonly notTriedInRollouts: readonly string[];
 }
 
-export interface ExaminationOptions extends TrialOptions {
+export interface ExaminationOptions extends RunOptions, ModelOptions {
   readonly selection: Selection;
   readonly pool: VirtualPool;
-  readonly onProgress: (done: number, all: number) => void;
+  readonly copyResults: CopyResults;
+  /** Selects the cases of placement that get times. By default all do. */
+  readonly isTimed?: (evidence: Evidence) => boolean;
+  readonly onProgress: (done: number, all: number, what: "losses" | "runs") => void;
 }
-
-/** A run on stand-in nodes has at most this many workloads and Services, unless they depend on each other. */
-const batchSize = 50;
 
 /** @returns null if the signal ends the installation @throws CliError if the application does not start */
 export async function examine(subject: Subject, options: ExaminationOptions): Promise<Examination | null> {
-  const installed = await install(subject, options);
+  const installed = subject.contents === undefined ? await install(subject, options) : undefined;
   if (installed === null) return null;
-  const { state } = installed;
-  const { selection } = options;
-  const planner = new Planner(subject, state, options);
-  await planner.runAll();
-  const standing = selection.hasLoss(installation)
-    ? [...diagnoseWiring(subject, state), ...diagnoseRoutes(subject)]
+  const contents = must(subject.contents ?? installed?.contents, "it runs or is installed");
+  const model = await ClusterModel.create(subject, contents, options);
+  const examiner = new Examiner(model, installed?.state, options);
+  const result = await examiner.tryAll();
+  const { nodes } = model.scene;
+  const setup = installed?.setup ?? examiner.runner.setup;
+  const size = {
+    controlPlanes: subject.cluster.request.controlPlanes,
+    workers: nodes.length,
+    zones: zonesOf(nodes).length,
+  };
+  const standing = options.selection.hasLoss(installation)
+    ? [...standingDamagesOf(model.scene), ...displacedIn(model)]
     : [];
-  const stopsDrain = ({ blockedNodes = [] }: Weakness) =>
-    blockedNodes.some((place) =>
-      (["installation", "drain", "upgrade"] as const).some((kind) =>
-        selection.hasLoss({ name: `${kind} of ${place}`, kind, place })
-      )
-    );
-  const blockers = diagnoseDrains(subject, state).filter(stopsDrain);
-  const result = planner.result();
-  const setup = installed.setup ?? result.trials[0]?.setup;
   return {
     ...result,
-    state,
-    setup: setup === undefined ? null : { ...setup, workers: state.nodes.length, zones: zonesOf(state.nodes).length },
-    installed: [...installed.weaknesses, ...standing, ...blockers].filter(selection.hasObjectOf),
+    model,
+    state: installed?.state,
+    setup: setup === undefined ? null : { ...setup, ...size },
+    standing: [...installed?.damages ?? [], ...standing],
   };
 }
 
-class Planner {
+class Examiner {
+  readonly runner: Runner;
+  readonly #model: ClusterModel;
   readonly #subject: Subject;
-  readonly #state: SavedState;
+  readonly #state: SavedState | undefined;
   readonly #options: ExaminationOptions;
-  readonly #runner: TrialRunner;
+  readonly #placer: Placer;
   readonly #workloads: readonly Workload[];
-  readonly #trials = new Map<Loss, readonly Trial[]>();
-  #losses: readonly Loss[] = [];
-  #notTriedInRollouts: readonly string[] = [];
+  readonly #selected: ReadonlySet<Workload | undefined>;
+  readonly #judged: readonly Workload[];
+  readonly #placed = new Map<Loss, readonly Evidence[] | undefined>();
+  /** The evidence of each planned run, in the order of the plans however the threads have finished. */
+  readonly #simulated = new Map<Loss, (readonly Evidence[])[]>();
+  readonly #remarks: Record<"notes" | "problems" | "unfinished", string[]> = {
+    notes: [],
+    problems: [],
+    unfinished: [],
+  };
 
-  constructor(subject: Subject, state: SavedState, options: ExaminationOptions) {
+  constructor(model: ClusterModel, state: SavedState | undefined, options: ExaminationOptions) {
+    const { subject } = model.scene;
+    this.#model = model;
     this.#subject = subject;
     this.#state = state;
     this.#options = options;
-    const judged = subject.application.workloads.filter(options.selection.hasWorkload);
-    this.#runner = new TrialRunner({ ...options, subject, state, judged });
-    this.#workloads = state.groups.flatMap((group) => this.#runner.workloadsOf(group));
+    this.#placer = new Placer(model, options.seed);
+    this.runner = new Runner(model.scene, options);
+    const own = new Set(subject.application.objects.map(({ object }) => nameOf(object)));
+    // Whether a Job of the manifests still runs at the end of the installation is a coincidence.
+    this.#workloads = model.workloads.filter((each) =>
+      subject.isRunning || own.has(nameOf(each.object)) && !isJob(each)
+    );
+    this.#selected = new Set(this.#workloads.filter(options.selection.hasWorkload));
+    this.#judged = this.#workloads.filter((each) => this.#selected.has(each) && model.readyCountOf(each) > 0);
   }
 
-  /** The upgrades and the losses in a rollout come second, because they need what the simple losses have shown. */
-  async runAll(): Promise<void> {
-    const subject = this.#subject;
-    const state = this.#state;
-    const workloads = this.#workloads;
-    const selected = (losses: readonly Loss[]) => losses.filter(this.#options.selection.hasLoss);
-    const singles = selected(singleLossesOf(subject, state.nodes));
-    const inRollouts = singles.filter(({ isInRollout }) => isInRollout);
-    const first = [
-      ...singles.filter(({ isInRollout }) => !isInRollout),
-      ...selected([
-        ...worstPlacementsOf(subject, state, workloads),
-        ...scalingsOf(workloads.filter((each) => this.#mayNotScale(each))),
-        ...subject.isRunning ? [] : movingRolloutsOf(subject, workloads),
-        ...webhookLossesOf(subject, workloads),
-      ]),
+  async tryAll(): Promise<Omit<Examination, "model" | "state" | "setup" | "standing">> {
+    const { fullSimulation, isTimed = () => true, signal, pool, onProgress, copyResults } = this.#options;
+    const losses = this.#losses();
+    await this.#placeAll(losses.filter((loss) => this.#isPlaced(loss)));
+    const placed = new Map(
+      [...this.#placed].map(([loss, all = []]) => [loss, all.filter((each) => this.#isJudged(each))]),
+    );
+    const cases = [...placed.values()].flat();
+    const down = new Set(
+      cases.filter(({ loss, isServed }) => !isServed && !loss.isWorstPlacement && loss.kind !== "upgrade")
+        .map(({ workload }) => workload),
+    );
+    const timing = new Timing({ subject: this.#subject, runner: this.runner, state: this.#state, copyResults });
+    const runs = [
+      ...losses.filter((loss) => fullSimulation || !this.#isPlaced(loss)).flatMap((loss) =>
+        this.#runsOf(loss, losses, down)
+      ),
+      ...timing.runsFor(cases.filter(isTimed)),
     ];
-    this.#losses = [...first, ...selected(upgradesOf(state, workloads)), ...inRollouts];
-    await this.#runEach(first, (group, loss) => loss.kind === "rollout" || this.#hasPodIn(group, loss));
-
-    const seen = [...this.#trials].filter(([loss]) => !loss.isWorstPlacement).flatMap(([, trials]) => trials);
-    const namesWith = (test: (weakness: Weakness) => boolean) =>
-      new Set(seen.flatMap(({ weaknesses }) => weaknesses.filter(test)).map(({ workload }) => workload));
-    // One pod that cannot be evicted stops the upgrade for all the others of its run, so its group gets its own.
-    const blocked = namesWith(({ cause }) => cause === "budget blocks" || cause === "budgets overlap");
-    const blockedGroups = new Set([...blocked].map((name) => state.groupOf(name)));
-    const byBlock = Map.groupBy(
-      workloads.filter(({ name }) => !blocked.has(name)),
-      ({ name }) => blockedGroups.has(state.groupOf(name)),
-    );
-    const upgrades = selected([...byBlock.values()].flatMap((some) => upgradesOf(state, some)));
-    const down = namesWith(({ cause }) => simpleCauses.includes(cause));
-    const isOpen = (group: Group) => this.#runner.workloadsOf(group).some(({ name }) => !down.has(name));
-    if (inRollouts.length > 0) {
-      this.#notTriedInRollouts = state.groups.filter((group) => !isOpen(group))
-        .flatMap((group) => this.#runner.workloadsOf(group)).map(({ name }) => name);
-    }
-    const rolledOut = seen.filter(({ loss }) => loss.kind === "rollout").flatMap(({ podsAfter }) => podsAfter);
-    const getsPodIn = (group: Group, { kind, place }: Loss) =>
-      this.#runner.workloadsOf(group).some((workload) =>
-        podRowsOf(workload, rolledOut).some(({ node, zone }) => (kind === "zone" ? zone : node) === place)
-      );
-    this.#losses = [...first, ...upgrades, ...inRollouts];
-    // A lost control plane takes no pod, but it can hold up every rollout.
-    await this.#runEach(
-      [...upgrades, ...inRollouts],
-      (group, loss) =>
-        isOpen(group) && (loss.kind === "control-plane" || this.#hasPodIn(group, loss) || getsPodIn(group, loss)),
-    );
-  }
-
-  /** Whether anything but the size of stand-in nodes could keep a workload from its autoscaler's maximum. */
-  #mayNotScale({ name, template }: Workload): boolean {
-    return this.#subject.hasRealNodes ||
-      /"(requiredDuring\w+|hostPort|hostNetwork|persistentVolumeClaim|nodeName|DoNotSchedule)"/.test(
-        sortedJson(template),
-      ) ||
-      (this.#state.groupOf(name)?.objects.some(({ kind }) => kind === "ResourceQuota") ?? false);
-  }
-
-  #hasPodIn(group: Group, { kind, place }: Loss): boolean {
-    const own = group.pods.filter((pod) => !this.#state.foreignPods.has(pod));
-    const lost = own.filter((pod) => (kind === "zone" ? this.#state.nodeOf(pod)?.zone : pod.spec?.nodeName) === place);
-    // A real cluster's DaemonSets would bring all its nodes into every run, and lose only the pods that belong to a node.
-    const isOfDaemons = !group.objects.some(({ kind }) => /^(Deployment|StatefulSet|ReplicaSet)$/.test(kind ?? ""));
-    return lost.length > 0 && !(this.#subject.hasRealNodes && isOfDaemons && lost.length < own.length);
-  }
-
-  #groupsOf(loss: Loss, isAffected: (group: Group, loss: Loss) => boolean): Group[] {
-    const state = this.#state;
-    if (loss.workloads !== undefined) return [...new Set(loss.workloads.flatMap((name) => state.groupOf(name) ?? []))];
-    const isJudged = (group: Group) => this.#runner.workloadsOf(group).length > 0;
-    const judged = state.groups.filter((group) => isJudged(group) && isAffected(group, loss));
-    if (judged.length === 0 || !this.#subject.hasRealNodes) return judged;
-    // On real nodes, the other pods that the loss takes compete for the room that is left.
-    return [...judged, ...state.groups.filter((group) => !isJudged(group) && this.#hasPodIn(group, loss))];
-  }
-
-  async #runEach(losses: readonly Loss[], isAffected: (group: Group, loss: Loss) => boolean): Promise<void> {
-    const state = this.#state;
-    const { signal, fullSimulation, onProgress } = this.#options;
-    // The first run of some groups shows where their pods are at the instant of each loss of its kind.
-    const firstRuns = new Map<string, { readonly loss: Loss; readonly trial: Promise<Trial | null> }>();
-    const equivalentRuns = new Map<string, Promise<Trial | null>>();
-    const runBatch = async (loss: Loss, groups: readonly Group[]): Promise<Trial | null> => {
-      const run = () => this.#runner.run(loss, groups);
-      if (fullSimulation || this.#subject.hasRealNodes || loss.workloads !== undefined) return await run();
-      const key = [loss.kind, ...groups.map((group) => state.groups.indexOf(group))].join();
-      const first = firstRuns.getOrInsertComputed(key, () => ({ loss, trial: run() }));
-      const trial = await first.trial;
-      if (trial === null || first.loss === loss) return trial;
-      const cluster = partialCluster(state, { groups, keepsRoom: false });
-      const signatureOf = lossSignatures({ cluster, pods: trial.podsBefore, leaders: state.leaders });
-      if (signatureOf(loss) === signatureOf(first.loss)) return trial;
-      return await equivalentRuns.getOrInsertComputed(`${key} ${signatureOf(loss)}`, run);
-    };
-    await mapLimit(losses, 2 * this.#options.pool.size, async (loss) => {
-      if (signal.aborted) return;
-      const groups = this.#groupsOf(loss, fullSimulation ? () => true : isAffected);
-      const trials = await Promise.all(this.#batchesOf(loss, groups).map((batch) => runBatch(loss, batch)));
-      if (signal.aborted) return;
-      this.#trials.set(loss, trials.filter((each) => each !== null).map((each) => ({ ...each, loss })));
-      onProgress(this.#trials.size, this.#losses.length);
+    let done = 0;
+    await mapLimit(runs, 2 * pool.size, async (run) => {
+      if (!signal.aborted) await run();
+      onProgress(++done, runs.length, "runs");
     });
-  }
-
-  #batchesOf(loss: Loss, groups: readonly Group[]): (readonly Group[])[] {
-    if (groups.length === 0) return [];
-    if (this.#options.fullSimulation || this.#subject.hasRealNodes && loss.workloads === undefined) return [groups];
-    const batches: Group[][] = [];
-    let room = 0;
-    for (const group of groups) {
-      const size = this.#runner.workloadsOf(group).length + this.#runner.servicesOf(group).length;
-      if (size > room) {
-        batches.push([]);
-        room = batchSize;
-      }
-      batches.at(-1)?.push(group);
-      room -= size;
-    }
-    return batches;
-  }
-
-  result(): Pick<Examination, "trials" | "losses" | "runs" | "notTriedInRollouts"> {
-    const losses = this.#losses.filter((loss) => this.#trials.has(loss));
+    const trials = losses.filter((loss) => placed.has(loss) || !signal.aborted || this.#simulated.get(loss)?.length)
+      .map((loss) => {
+        const evidence = [
+          ...placed.get(loss)?.map((each) => timing.withTimes(each)) ?? [],
+          ...this.#simulated.get(loss)?.flat() ?? [],
+        ];
+        const damages = [...evidence.flatMap(damagesOf), ...this.#controlPlaneDamagesOf(loss)];
+        return { loss, evidence, damages, placed: this.#placed.get(loss) };
+      });
+    const { notes, problems, unfinished } = this.#remarks;
     return {
-      trials: losses.flatMap((loss) => this.#trials.get(loss) ?? []),
-      losses,
-      runs: this.#runner.runs,
-      notTriedInRollouts: this.#notTriedInRollouts,
+      workloads: this.#workloads,
+      judged: this.#judged,
+      trials,
+      runs: this.runner.runs,
+      notes: [...notes, ...timing.notes].sort(),
+      problems: [...problems, ...timing.problems].sort(),
+      unfinished: unfinished.sort(),
+      notTriedInRollouts: losses.some(({ isInRollout }) => isInRollout) ? [...down].map(({ name }) => name) : [],
     };
+  }
+
+  #losses(): Loss[] {
+    const subject = this.#subject;
+    const judged = this.#judged;
+    const singles = singleLossesOf(subject, this.#model.scene.nodes);
+    return [
+      ...singles.filter(({ isInRollout }) => !isInRollout),
+      ...worstPlacementsOf(this.#model, judged),
+      ...scalingsOf(judged.filter((each) => each.autoscaler !== undefined && mayNotScale(each, subject, this.#state))),
+      ...subject.isRunning ? [] : movingRolloutsOf(judged),
+      ...webhookLossesOf(subject, judged),
+      ...upgradesOf(this.#model, judged),
+      ...singles.filter(({ isInRollout }) => isInRollout),
+    ].filter(this.#options.selection.hasLoss);
+  }
+
+  /** The scaling of manifests is run, because only then do its pods get their own claims. */
+  #isPlaced({ kind, isInRollout }: Loss): boolean {
+    return !isInRollout && ["node", "zone", "drain", "upgrade"].includes(kind) ||
+      kind === "scale" && this.#subject.isRunning;
+  }
+
+  /** The victims of a judged workload are judged too. */
+  #isJudged({ workload, preemptedBy }: Evidence): boolean {
+    return this.#selected.has(workload) || this.#selected.has(preemptedBy);
+  }
+
+  async #placeAll(losses: readonly Loss[]): Promise<void> {
+    const { signal, onProgress } = this.#options;
+    const model = this.#model;
+    const priorityOf = ({ pod }: PodState) => pod.spec?.priority ?? 0;
+    const lowest = this.#judged.flatMap((each) => model.podsOf(each))
+      .reduce((least, pod) => Math.min(least, priorityOf(pod)), Infinity);
+    const mayMatter = (pod: PodState) =>
+      this.#selected.has(model.workloadOf(pod)) || model.workloadOf(pod)?.replicas !== null && priorityOf(pod) > lowest;
+    const isWhole = this.#selected.size === model.workloads.length;
+    for (const loss of losses.filter(({ isWorstPlacement }) => !isWorstPlacement)) {
+      if (signal.aborted) return;
+      const isNeeded = isWhole || loss.workloads !== undefined || this.#placer.podsOf(loss).some(mayMatter);
+      this.#placed.set(loss, isNeeded ? await this.#placer.evidenceOf(loss) : undefined);
+      onProgress(this.#placed.size, losses.length, "losses");
+    }
+    const gathered = await gather(model, losses.filter(({ isWorstPlacement }) => isWorstPlacement));
+    for (const [loss, evidence] of gathered) this.#placed.set(loss, evidence);
+  }
+
+  #controlPlaneDamagesOf(loss: Loss): Damage[] {
+    const remark = this.#placer.controlPlaneLossOf(loss);
+    if (remark === undefined) return [];
+    const [node] = this.#placer.controlPlanesOf(loss);
+    const object = namedOfKind(this.#subject.given, "Node").find((each) => each.object.metadata?.name === node?.name) ??
+      named({ object: node?.object ?? {}, file: "" });
+    return [{ kind: "control plane lost", object, remark }];
+  }
+
+  /** @param down the workloads that a simple loss takes down */
+  #runsOf(loss: Loss, losses: readonly Loss[], down: ReadonlySet<Workload>): (() => Promise<void>)[] {
+    const { fullSimulation } = this.#options;
+    const lost = new Set(this.#placer.nodesOf(loss).map(({ name }) => name));
+    // A lost control plane takes no pod. It can hold up a rollout, which any one of them shows.
+    const isRepeated = loss.kind === "control-plane" &&
+      loss !== losses.find(({ kind, isInRollout }) => kind === "control-plane" && isInRollout);
+    const isNeeded = (workload: Workload) =>
+      loss.kind === "control-plane"
+        ? !isRepeated && !down.has(workload)
+        : !loss.isInRollout || !down.has(workload) && isAtRiskInRollout(workload, lost, this.#model.scene);
+    const chosen = this.#judged.filter(({ name }) => loss.workloads?.includes(name) ?? true);
+    const workloads = chosen.filter((each) =>
+      loss.kind === "webhook" || each.object.spec !== undefined && (fullSimulation || isNeeded(each))
+    );
+    const results = this.#simulated.getOrInsert(loss, []);
+    return plansOf(loss, workloads, this.#subject, fullSimulation ? undefined : this.#state).map(
+      (plan, i) => async () => {
+        const evidence = await this.#run(plan);
+        // A webhook's run may have followed a copy.
+        results[i] = loss.kind === "webhook"
+          ? evidence.flatMap((each) => chosen.map((workload) => ({ ...each, workload })))
+          : evidence;
+      },
+    );
+  }
+
+  async #run(plan: RunPlan): Promise<readonly Evidence[]> {
+    const result = await this.runner.run(plan);
+    if (result === null) return [];
+    const { loss } = plan;
+    const { evidence, missed, notes, problem = "a workload had no ready pod" } = result;
+    // Only placement knows why a drain is refused, and in a rollout a sound budget may hold one up.
+    const isRefused = [...this.#placed].some(([other, all]) =>
+      (other === loss || loss.kind === "upgrade") && all?.some(({ refusals }) => refusals.length > 0)
+    );
+    const isExpected = isRefused || loss.isInRollout || evidence.some(({ isStuck }) => isStuck);
+    const sentence = `The ${loss.name} did not run to its end: ${problem}`;
+    if (missed.length > 0 && !loss.isWorstPlacement) this.#remarks.problems.push(sentence);
+    else if (result.problem !== undefined && !isExpected) this.#remarks.unfinished.push(sentence);
+    this.#remarks.notes.push(...notes);
+    return isRefused ? evidence.map((each) => ({ ...each, refusals: [] })) : evidence;
   }
 }

@@ -2,11 +2,13 @@
 import { stringify } from "yaml";
 import { isCommonPath } from "../engine/common/placeholders.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
-import { type Fields, standbysOf, type Workload } from "./application.ts";
-import { movingSteps } from "./diagnose/start.ts";
-import { type Case, partialCauses } from "./findings.ts";
+import { nameOf } from "../engine/input/objects.ts";
+import type { Fields, Workload } from "./application.ts";
+import { type Case, trafficOf } from "./findings.ts";
 import type { SurveyInput } from "./input.ts";
-import { lossSteps, nodeTarget, targetOf } from "./losses.ts";
+import { followsRecovery, installation, isOutage, lossSteps, nodeTarget, targetOf } from "./losses.ts";
+import { movingSteps } from "./runs/installation.ts";
+import { isBarePod } from "./workloads.ts";
 
 export interface ExperimentFile {
   readonly name: string;
@@ -28,51 +30,61 @@ export function newFileName(
 }
 
 export function experimentFileOf(found: Case, input: SurveyInput, seed: number): Omit<ExperimentFile, "name"> {
-  const { weakness, loss } = found;
-  const workloads = input.application.workloads.filter(({ name }) => name === weakness.workload);
+  const { weakness: { blamed, cause, damage, workload }, loss } = found;
+  // A run has no controller for the pods of an operator or a Job, and so cannot follow them.
+  const workloads = workload?.object.spec === undefined ? [] : [workload];
   // A run needs something to measure, also for a finding that concerns no workload.
   const anyWorkload = input.isRunning ? undefined : input.application.workloads.find(({ replicas }) => replicas !== 0);
   const { traffic, expect } = measurementOf(found, input, workloads[0] ?? anyWorkload);
-  const scalings = workloads.filter(({ name }) => input.rescaled.has(name))
-    .flatMap(({ name, replicas }) => [{ scale: name, replicas }, { wait: name }]);
-  const [blocked] = weakness.blockedNodes ?? [];
-  const steps = blocked !== undefined
-    ? [{ drain: input.isRunning ? nodeTarget(blocked) : `node-of/${weakness.object}`, timeout: "2m" }]
-    : loss.kind === "installation" && weakness.cause === "volume blocks"
-    ? [...movingSteps(workloads), { wait: weakness.workload, timeout: "1m" }]
-    : lossSteps(loss, followingTarget(found, input), workloads);
-  const place = placeOf(found, input);
-  const placed = workloads.flatMap((each) => [each, ...standbysOf(each, input.application.services)]);
+  const scalings = workloads.filter(({ object }) => input.rescaled.has(nameOf(object)))
+    .flatMap(({ object, replicas }) => [{ scale: nameOf(object), replicas }, { wait: nameOf(object) }]);
+  const isBare = workload !== undefined && isBarePod(workload) && damage?.evidence !== undefined;
+  const steps = isBare
+    ? [{ drain: `node-of/${workload.name}`, timeout: "2m" }]
+    : damage?.kind === "not started" && damage.workload.disks.length > 0
+    ? [...movingSteps(workloads), { wait: nameOf(damage.workload.object), timeout: "1m" }]
+    : lossSteps(
+      workloads.length === 0 && loss.kind === "scale" ? installation : loss,
+      followingTarget(found, input),
+      workloads,
+    );
+  const place = workloads.length === 0 ? undefined : placeOf(found, input);
+  const placed = workloads.flatMap((each) => [each, ...each.standbys]).filter(({ object }) =>
+    object.spec !== undefined
+  );
   const fields = {
     ...experimentFormat,
     cluster: {
       ...input.clusterFields,
-      ...place !== undefined && { place: Object.fromEntries(placed.map(({ name }) => [name, place])) },
+      ...place !== undefined && { place: Object.fromEntries(placed.map(({ object }) => [nameOf(object), place])) },
     },
-    traffic: blocked === undefined ? traffic : [],
+    traffic: isBare ? [] : traffic,
     steps: [...scalings, ...steps],
     seed,
-    ...expect !== undefined && { expect },
+    ...expect !== undefined && !isBare && { expect },
   };
-  const fails = expect !== undefined || blocked !== undefined || weakness.cause === "volume blocks" ||
-    loss.kind !== "installation" && weakness.cause !== "grace period too short";
+  const fails = expect !== undefined || isBare || damage?.kind === "stuck" || damage?.kind === "not evicted";
   const outcome = loss.kind === "webhook"
     ? "With real containers, this file fails until that is mended."
+    : input.isRunning && fails
+    ? "This file may end differently, because it makes pods from templates, counts budgets anew and runs no operator."
     : place !== undefined && loss.kind !== "upgrade"
     ? "This file cordons the other nodes while the pods start, so it fails unless a required rule keeps them apart."
     : fails
     ? "This file fails until that is mended."
     : "This file only installs the application and runs its steps, because no figure of a run shows this finding.";
   return {
-    text: `# ${weakness.object}: ${weakness.cause}. ${outcome}`.replaceAll("\n", " ") + "\n" + stringify(fields),
+    text: `# ${blamed.name}: ${cause}. ${outcome}`.replaceAll("\n", " ") + "\n" + stringify(fields),
     isVirtual: input.hasRealNodes || traffic.some((each) => "via" in each),
   };
 }
 
 /** A live cluster places its pods anew, so the target follows the workload. */
-function followingTarget({ weakness: { workload }, loss }: Case, { isRunning }: SurveyInput): string {
-  const follows = workload !== "" && !isRunning && !loss.isWorstPlacement && loss.kind !== "control-plane";
-  return follows ? `${loss.kind === "zone" ? "zone" : "node"}-of/${workload}` : targetOf(loss);
+function followingTarget({ weakness: { workload, damage }, loss }: Case, { isRunning }: SurveyInput): string {
+  const followed = damage?.evidence?.preemptedBy ?? workload;
+  const follows = followed?.object.spec !== undefined && !isRunning && !loss.isWorstPlacement &&
+    loss.kind !== "control-plane";
+  return follows ? `${loss.kind === "zone" ? "zone" : "node"}-of/${nameOf(followed.object)}` : targetOf(loss);
 }
 
 /** Returns where the workload must start, if the finding depends on that. */
@@ -80,9 +92,10 @@ function placeOf({ weakness, loss }: Case, { isRunning }: SurveyInput): string |
   if (loss.isWorstPlacement) return targetOf(loss);
   if (isRunning) return undefined;
   if (loss.kind === "upgrade") return loss.waves?.[0]?.map(nodeTarget).join(",");
-  return weakness.cause === "replicas on one node" || weakness.cause === "replicas in one zone"
-    ? targetOf(loss)
-    : undefined;
+  const { damage, workload } = weakness;
+  const hasSeveral = (workload?.replicas ?? 0) + (workload?.standbys.length ?? 0) > 1;
+  const isTogether = damage?.kind === "down" && hasSeveral && damage.evidence.spared === 0 && followsRecovery(loss);
+  return isTogether ? targetOf(loss) : undefined;
 }
 
 /** A probe's path may hold a token, and another path may not be served, so such traffic only connects. */
@@ -97,40 +110,54 @@ function measurementOf(
   { application }: SurveyInput,
   workload: Workload | undefined,
 ): { readonly traffic: readonly Fields[]; readonly expect?: Fields } {
-  const { cause, needs, object } = weakness;
-  const isLoss = loss.kind === "node" || loss.kind === "zone";
-  const service = application.services.find(({ name }) => name === (weakness.traffic || object));
+  const { damage, blamed } = weakness;
+  const name = trafficOf(weakness) || blamed.name;
+  const service = (weakness.workload?.services ?? application.services).find((each) => each.name === name);
   const requests = service === undefined ? [] : [{ ...withoutPrivatePath(service.traffic), rate: "100rps" }];
-  const samples = workload === undefined
-    ? []
-    : [{ workload: workload.name, ...needs !== undefined && { ready: needs } }];
-  if (cause === "local traffic policy") {
+  const noFailure = { failed: "0%" };
+  const samples = (expect?: Fields, ready?: number) =>
+    workload === undefined
+      ? { traffic: requests }
+      : { traffic: [{ workload: nameOf(workload.object), ...ready && { ready } }], ...expect && { expect } };
+  if (
+    damage?.kind === "no local endpoints" ||
+    damage?.kind === "failed requests" && damage.failure === "no local endpoints"
+  ) {
     const { internalTrafficPolicy, type } = service?.object.spec ?? {};
     const via = internalTrafficPolicy === "Local" ? "nodes" : type === "LoadBalancer" ? "load-balancer" : undefined;
     return via === undefined
       ? { traffic: requests }
-      : { traffic: requests.map((each) => ({ ...each, via })), expect: { failed: "0%" } };
+      : { traffic: requests.map((each) => ({ ...each, via })), expect: noFailure };
   }
-  if (cause === "selector matches nothing" || cause === "port matches nothing") {
-    const [, ...path] = object.split("/");
-    return {
-      traffic: [{ service: path.at(-1), namespace: weakness.namespace, protocol: "tcp" }],
-      expect: { failed: "0%" },
-    };
+  switch (damage?.kind) {
+    case "no endpoints":
+    case "no port":
+    case "endpoints lost":
+      return {
+        traffic: [{ service: blamed.object.metadata?.name, namespace: blamed.namespace, protocol: "tcp" }],
+        expect: noFailure,
+      };
+    case "failed requests":
+      // A sound Service drops a lost pod when its node is NotReady, which takes Kubernetes about a minute.
+      return { traffic: requests, expect: isOutage(loss) ? { outage: "2m" } : noFailure };
+    case "down":
+      return (outage?.gapMs ?? 0) > 1_500 && service?.port.protocol !== "UDP"
+        ? { traffic: requests, expect: { gap: "1500ms" } }
+        : samples(noFailure, 1);
+    case "too few":
+      return samples(noFailure, damage.needs);
+    case "several evicted":
+    case "fills zone":
+      return samples(noFailure, damage.evidence.lowest + 1);
+    case "short":
+      // Any workload is below its size until a lost node's pods are evicted, which takes about six minutes.
+      return samples({ outage: "10m" }, damage.evidence.before);
+    case "not started":
+    case "displaced":
+      return samples(noFailure);
+    case "not evicted":
+      return damage.evidence.before === workload?.replicas ? samples() : { traffic: [] };
+    default:
+      return samples();
   }
-  // A sound Service drops a lost pod when its node is NotReady, which takes Kubernetes about a minute.
-  if (partialCauses.includes(cause) && requests.length > 0) {
-    return { traffic: requests, expect: isLoss ? { outage: "2m" } : { failed: "0%" } };
-  }
-  if (needs === 1 && (outage?.gapMs ?? 0) > 1_500 && service?.port.protocol !== "UDP") {
-    return { traffic: requests, expect: { gap: "1500ms" } };
-  }
-  if (needs === undefined) {
-    const failsToStart = weakness.severity === "error" &&
-      /^(slow start|probe port matches nothing)$/.test(cause);
-    return { traffic: samples, ...failsToStart && { expect: { failed: "0%" } } };
-  }
-  // Any workload is below its size until a lost node's pods are evicted, which takes about six minutes.
-  const isRecovery = /^(spread blocks|no room|never replaced|quota blocks|volume blocks)$/.test(cause);
-  return { traffic: samples, expect: isRecovery ? { outage: "10m" } : { failed: "0%" } };
 }

@@ -1,34 +1,39 @@
 /** Prepares what a survey judges, and the cluster on which it does so. */
-import type { Service, StorageClass } from "../../api/gen/types.ts";
-import { localProvisioner, storageClassNameOf, zonalParameter } from "../../api/volume_binding.ts";
+import type { Service } from "../../api/gen/types.ts";
+import { isPodTerminal } from "../../api/pods.ts";
 import { ValueError } from "../../base/values/mod.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { maxSimWorkers } from "../../cluster/sim/limits.ts";
 import { usageError } from "../../cluster/system/portable.ts";
+import type { ClusterContents } from "../bench/capacity/contents.ts";
+import { maxNodes } from "../bench/limits.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
 import { kubeconfigNameOf } from "../engine/input/kubeconfig_source.ts";
 import type { Assumption, ClusterSource, Gap, Input, ManifestOptions } from "../engine/input/mod.ts";
-import { dumpText, nameOf, placeOf, standardInput } from "../engine/input/portable.ts";
-import { assumption, claimsOf, isBuiltIn, ofKind, ownerNameOf } from "../engine/input/objects.ts";
-import { redactedAssignments } from "../engine/input/option_values.ts";
+import { nameOf, placeOf } from "../engine/input/portable.ts";
+import { assumption, isBuiltIn, ofKind, ownerNameOf } from "../engine/input/objects.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
-import {
-  type Application,
-  applicationOf,
-  declaredQuorumOf,
-  type Fields,
-  hasRollout,
-  quorumAnnotation,
-} from "./application.ts";
+import { type Application, applicationOf, type Fields } from "./application.ts";
+import { standInWorkloadsOf } from "./custom_workloads.ts";
+import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
+import { experimentInputOf } from "./experiment_input.ts";
+import { runningApplicationOf, runningContentsOf } from "./running_application.ts";
+import { declaredQuorumOf, hasRollout, quorumAnnotation } from "./workloads.ts";
 
 /** The part of the input that the runs and the diagnosis need. */
 export interface Subject {
-  /** The cluster with the completed manifests. */
+  /** The cluster with the completed manifests. A running one has its objects only for the full simulation. */
   readonly cluster: ClusterDescription;
+  /** The same without the user's nodes and objects. */
+  readonly plain: ClusterDescription;
+  /** A running cluster as placement sees it. Manifests are first installed. */
+  readonly contents: ClusterContents | undefined;
   readonly application: Application;
   /** The objects as they were read, with those that a simulation leaves out, such as webhooks and routes. */
   readonly given: readonly ManifestObject[];
+  /** The given objects that are judged: the manifests, or else the cluster's. */
+  readonly own: readonly ManifestObject[];
   /** Whether the nodes are the user's own, so that their room and their number mean something. */
   readonly hasRealNodes: boolean;
   /** Whether the workloads are those that a cluster runs now, with their pods. */
@@ -49,22 +54,6 @@ export interface SurveyInput extends Subject {
   readonly rescaled: ReadonlySet<string>;
 }
 
-/** The findings' experiments read copies under these names. */
-const pipedCopy = "piped-manifests.yaml";
-const renderedCopy = "rendered-manifests.yaml";
-const clusterCopy = "input/cluster.yaml";
-const defaultClassFile = "input/default-class.yaml";
-
-/** The default class of nearly every real cluster makes disks, whereas this cluster's own makes shared directories. */
-const defaultDisks: StorageClass = {
-  apiVersion: "storage.k8s.io/v1",
-  kind: "StorageClass",
-  metadata: { name: "default-disks", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
-  provisioner: localProvisioner,
-  volumeBindingMode: "WaitForFirstConsumer",
-  parameters: { [zonalParameter]: "true" },
-};
-
 /** The files of a survey as they were read. */
 export interface ReadInput {
   readonly paths: readonly string[];
@@ -80,83 +69,95 @@ export interface ReadInput {
   readonly source?: ClusterSource | undefined;
   /** The objects of `source`. */
   readonly dump?: Input | undefined;
+  readonly fullSimulation?: boolean | undefined;
   /** Returns a path as the findings' experiments must name it. */
   readonly pathOf: (path: string) => string;
 }
 
 /** @throws CliError */
-export function surveyInputOf(
-  { paths, streams, read, options = {}, plain, fields, source, dump, pathOf }: ReadInput,
-): SurveyInput {
-  const isPiped = (path: string) => path === standardInput.path || streams?.has(path) === true;
-  const hasDefaultDisks = source === undefined && needsDefaultDisks(read);
-  const manifests = hasDefaultDisks ? withDefaultDisks(read) : read;
-  const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
-  const cluster = prepareCluster(described, { isVirtual: true });
-  const isRunning = paths.length === 0 && cluster.objects.length === 0;
+export function surveyInputOf(input: ReadInput): SurveyInput {
+  const { paths, read, plain, source, dump } = input;
   const given = [...dump?.objects ?? [], ...read.objects];
-  const autoscalers = given.filter(({ object }) => /^(HorizontalPodAutoscaler|ScaledObject)$/.test(object.kind ?? ""));
-  const judged = isRunning ? cluster.restored : cluster.objects;
-  const context = [...cluster.restored, ...autoscalers];
-  const scaled = isRunning ? [] : scaleToMinimum(applicationOf(judged, context));
-  const headless = letClientsChoose(judged);
-  const application = applicationOf(judged, context);
-  requireClearQuorums(application);
-  const unrolled = application.workloads.filter((each) => !isRunning && !hasRollout(each)).map(({ object }) =>
-    assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
-  );
-  const appliedKinds = new Set(cluster.objects.map(({ object }) => object.kind));
+  const own = paths.length > 0 ? read.objects : given;
+  const isRunning = paths.length === 0 && given.some(({ object }) => object.kind === "Pod" && !isPodTerminal(object));
+  const standIns = standInWorkloadsOf(isRunning ? [] : read.objects);
+  const whole = {
+    objects: [...read.objects, ...standIns.objects],
+    assumptions: [...read.assumptions, ...standIns.assumptions],
+  };
+  const hasDefaultDisks = source === undefined && needsDefaultDisks(whole);
+  // The experiments get the Services as they were read, so their files are made first.
+  const forExperiments = experimentInputOf(input, { hasDefaultDisks, standIns: standIns.objects });
+  const prepared = isRunning && source && dump
+    ? runningSubjectOf(input, dump, source)
+    : installedSubjectOf(input, hasDefaultDisks ? withDefaultDisks(whole) : whole, given);
+  requireClearQuorums(prepared.application);
+  const appliedKinds = new Set(prepared.cluster.objects.map(({ object }) => object.kind));
   const skipped = read.objects.filter(({ object }) => !isBuiltIn(object) || !appliedKinds.has(object.kind));
-  const from = source && ("kubeconfig" in source || isPiped(source.file) ? clusterCopy : pathOf(source.file));
-  // The experiments are published, so they get a redacted copy of the objects in the place of a --set with a password.
-  const isCopied = options.set?.some((each) => redactedAssignments(each) !== each) || options.values?.some(isPiped);
-  // The copy has only the definitions that have won, so one in the place of the last pipe serves for all.
-  const lastPiped = paths.findLast(isPiped);
-  const repeated = paths.flatMap((path) => path === lastPiped ? [pipedCopy] : isPiped(path) ? [] : [pathOf(path)]);
-  // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
-  const listed = [
-    ...hasDefaultDisks ? [defaultClassFile] : [],
-    ...isCopied ? [renderedCopy] : repeated,
-  ];
   const isListed = dump?.isListed === true && !dump.gaps?.some(({ resource }) => resource === "poddisruptionbudgets");
-  const piped = read.objects.filter(({ file }) => file === standardInput.name || isPiped(file));
   return {
-    cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
-    application,
+    ...prepared,
+    ...forExperiments,
+    plain,
     given,
+    own,
     hasRealNodes: source !== undefined,
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
     gaps: dump?.gaps ?? [],
     skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
-    clusterFields: {
-      ...fields,
-      ...from !== undefined && { from },
-      ...listed.length > 0 && { manifests: listed },
-      ...fieldsOfOptions(isCopied ? { ...options, values: [], set: [] } : options, pathOf),
-    },
-    files: {
-      ...isCopied && { [renderedCopy]: dumpText(read.objects.map(({ object }) => object)) },
-      ...!isCopied && lastPiped !== undefined &&
-        { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
-      ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? [], dump) },
-      ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
-    },
+  };
+}
+
+type Prepared = Pick<SurveyInput, "cluster" | "contents" | "application" | "rescaled">;
+
+function runningSubjectOf({ plain, read, fullSimulation }: ReadInput, dump: Input, source: ClusterSource): Prepared {
+  const headless = letClientsChoose(dump.objects);
+  const contents = runningContentsOf(dump);
+  const from = sourceNameOf(source);
+  requireNodes(contents.nodes.length, from, maxNodes);
+  const cluster = fullSimulation
+    ? prepareCluster(onCluster(plain, dump, read, source), { isVirtual: true })
+    : { ...plain, from };
+  return {
+    cluster: { ...cluster, assumptions: [...contents.assumptions, ...headless] },
+    contents,
+    application: runningApplicationOf(dump.objects, contents.pods),
+    rescaled: new Set(),
+  };
+}
+
+function installedSubjectOf(
+  { plain, source, dump }: ReadInput,
+  manifests: Input,
+  given: readonly ManifestObject[],
+): Prepared {
+  const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
+  const cluster = prepareCluster(described, { isVirtual: true });
+  const autoscalers = given.filter(({ object }) => /^(HorizontalPodAutoscaler|ScaledObject)$/.test(object.kind ?? ""));
+  const context = [...cluster.restored, ...autoscalers];
+  const scaled = scaleToMinimum(applicationOf(cluster.objects, context));
+  const headless = letClientsChoose(cluster.objects);
+  const application = applicationOf(cluster.objects, context);
+  const unrolled = application.workloads.filter((each) => !hasRollout(each)).map(({ object }) =>
+    assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
+  );
+  return {
+    cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
+    contents: undefined,
+    application,
     rescaled: new Set(scaled.map(({ object }) => object)),
   };
 }
 
-/** Returns the fields of an experiment's `cluster` with which `chaos run` reads the manifests as the survey did. */
-function fieldsOfOptions(
-  { namespace, values = [], set = [], recursive }: ManifestOptions,
-  pathOf: ReadInput["pathOf"],
-): Fields {
-  return {
-    ...namespace !== undefined && { namespace },
-    ...values.length > 0 && { values: values.map(pathOf) },
-    ...set.length > 0 && { set },
-    ...recursive && { recursive },
-  };
+function sourceNameOf(source: ClusterSource): string {
+  return "file" in source ? source.file : kubeconfigNameOf(source);
+}
+
+/** @throws CliError */
+function requireNodes(count: number, from: string, max: number): void {
+  if (count === 0) throw usageError(`${from} has no Node`, { hint: "kubectl get nodes,... prints them" });
+  if (count > max) throw usageError(`This survey takes ${max} nodes, and ${from} has more`);
 }
 
 /** The objects of a dump without pods, or of a file of `up`, are installed like manifests. @throws CliError */
@@ -166,7 +167,7 @@ function onCluster(
   manifests: Input,
   source: ClusterSource,
 ): ClusterDescription {
-  const from = "file" in source ? source.file : kubeconfigNameOf(source);
+  const from = sourceNameOf(source);
   let restored: RestoredCluster;
   try {
     restored = restoredCluster(dump);
@@ -174,8 +175,7 @@ function onCluster(
     throw cause instanceof ValueError ? usageError(`Cannot use ${from}: ${cause.message}`, { cause }) : cause;
   }
   const { nodes, workerNames } = restored;
-  if (nodes.length === 0) throw usageError(`${from} has no Node`, { hint: "kubectl get nodes,... prints them" });
-  if (nodes.length > maxSimWorkers) throw usageError(`A survey takes ${maxSimWorkers} nodes, and ${from} has more`);
+  requireNodes(nodes.length, from, maxSimWorkers);
   // A ReplicaSet that is reconstructed from its pods has the place of one of them.
   const pods = dump.objects.filter(({ object }) => object.kind === "Pod");
   const origins = new Map([
@@ -196,23 +196,6 @@ function onCluster(
     restored: objects.filter(isRestored),
     objects: [...objects.filter((each) => !isRestored(each)), ...manifests.objects],
     assumptions: [...restored.assumptions, ...manifests.assumptions],
-  };
-}
-
-/** A claim that many nodes use needs the shared directories of the cluster's own class. */
-function needsDefaultDisks({ objects }: Input): boolean {
-  const all = objects.map(({ object }) => object);
-  const claims = all.flatMap(claimsOf).filter((claim) => storageClassNameOf(claim) === undefined);
-  return claims.length > 0 && ofKind(all, "StorageClass").length === 0 &&
-    claims.every(({ spec }) => !spec?.accessModes?.some((mode) => mode.endsWith("Many")));
-}
-
-function withDefaultDisks({ objects, assumptions }: Input): Input {
-  const assumed = "Claims without a class get a stand-in for a cloud's disk, which stays in its zone and is used on " +
-    "one node at a time.";
-  return {
-    objects: [{ object: defaultDisks, file: defaultClassFile }, ...objects],
-    assumptions: [...assumptions, assumption(defaultDisks, "", assumed)],
   };
 }
 

@@ -2,9 +2,11 @@
 import type { Deployment } from "../../api/gen/types.ts";
 import { zoneAt } from "../../cluster/model/mod.ts";
 import { simulatedSidecarStartupMs, simulatedStartMs, unlessInvalid } from "../../kubelet/portable.ts";
-import { diskClaimsOf, type Fields, hasRollout, namedOfKind, type Workload } from "./application.ts";
+import { nameOf } from "../engine/input/objects.ts";
+import type { Fields, Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
 import { type SurveyNode, zonesOf } from "./nodes.ts";
+import { hasRollout } from "./workloads.ts";
 
 export const lossKinds = [
   "installation",
@@ -34,6 +36,17 @@ export interface Loss {
 
 /** The findings that need no fault, because the installed application shows them, name this loss. */
 export const installation: Loss = { name: "installation", kind: "installation", place: "" };
+
+/** Whether machines with pods lose power. */
+export function isOutage({ kind }: Loss): boolean {
+  return kind === "node" || kind === "zone";
+}
+
+/** Whether the workloads are followed until they have their pods back, or cannot get them. */
+export function followsRecovery(loss: Loss): boolean {
+  return (isOutage(loss) || loss.kind === "drain" || loss.kind === "upgrade") && !loss.isInRollout &&
+    !loss.isWorstPlacement;
+}
 
 /** An upgraded node stays away for this long. */
 const nodeUpgradeTime = "60s";
@@ -74,18 +87,17 @@ export function scalingsOf(workloads: readonly Workload[]): Loss[] {
 }
 
 /** A surge pod shares its predecessor's disk only if it happens to get the same node, so these rollouts deny it that. */
-export function movingRolloutsOf({ application }: Subject, workloads: readonly Workload[]): Loss[] {
-  const claims = namedOfKind(application.objects, "PersistentVolumeClaim");
+export function movingRolloutsOf(workloads: readonly Workload[]): Loss[] {
   // The cast is safe, because the other kinds lack the field.
   const surges = ({ object }: Workload) => (object as Deployment).spec?.strategy?.type === "RollingUpdate";
-  return workloads.filter((each) => surges(each) && hasRollout(each) && diskClaimsOf(each, claims).length > 0).map((
+  return workloads.filter((each) => surges(each) && hasRollout(each) && each.disks.length > 0).map((
     { name },
   ) => ({ name: `rollout of ${name} while its node is full`, kind: "rollout", place: "", workloads: [name] }));
 }
 
 /** Returns the step after which the node of a workload takes no further pod. */
-export function fillNodeStep({ name }: Workload): Fields {
-  return { taint: `node-of/${name}`, with: "sauropod.dev/full=true:NoSchedule" };
+export function fillNodeStep({ object }: Workload): Fields {
+  return { taint: `node-of/${nameOf(object)}`, with: "sauropod.dev/full=true:NoSchedule" };
 }
 
 export function maximumOf({ autoscaler }: Workload): number {
@@ -105,9 +117,9 @@ export function targetOf({ kind, place }: Pick<Loss, "kind" | "place">): string 
 /** Returns the steps of a loss, with `target` for its place. */
 export function lossSteps(loss: Loss, target: string, workloads: readonly Workload[]): Fields[] {
   const rolling = workloads.filter(hasRollout);
-  const restarts = rolling.map(({ name }) => ({ restart: name }));
+  const restarts = rolling.map(({ object }) => ({ restart: nameOf(object) }));
   const waitFor = (some: readonly Workload[]) =>
-    some.map(({ name }) => ({ wait: name, timeout: timeoutOf(workloads, Infinity) }));
+    some.map(({ object }) => ({ wait: nameOf(object), timeout: timeoutOf(workloads, Infinity) }));
   const drain = (nodes: string) => ({ drain: nodes, timeout: timeoutOf(workloads, 2) });
   switch (loss.kind) {
     case "installation":
@@ -115,12 +127,15 @@ export function lossSteps(loss: Loss, target: string, workloads: readonly Worklo
     case "rollout":
       return [...loss.workloads === undefined ? [] : rolling.map(fillNodeStep), ...restarts, ...waitFor(rolling)];
     case "scale":
-      return [...workloads.map((each) => ({ scale: each.name, replicas: maximumOf(each) })), ...waitFor(workloads)];
+      return [
+        ...workloads.map((each) => ({ scale: nameOf(each.object), replicas: maximumOf(each) })),
+        ...waitFor(workloads),
+      ];
     case "webhook":
       return [
-        ...workloads.map(({ name }) => ({ scale: name, replicas: 0 })),
+        ...workloads.map(({ object }) => ({ scale: nameOf(object), replicas: 0 })),
         { sleep: `${Math.max(0, ...workloads.map(replacementSecondsOf))}s` },
-        ...workloads.map(({ name, replicas }) => ({ scale: name, replicas })),
+        ...workloads.map(({ object, replicas }) => ({ scale: nameOf(object), replicas })),
         ...waitFor(workloads),
       ];
     case "upgrade":
@@ -133,7 +148,7 @@ export function lossSteps(loss: Loss, target: string, workloads: readonly Worklo
 }
 
 /** Returns the longest time that a pod can need to stop, and its replacement to become available. */
-function replacementSecondsOf({ template, object }: Workload): number {
+export function replacementSecondsOf({ template, object }: Workload): number {
   const { containers = [], initContainers = [], terminationGracePeriodSeconds = 30 } = template.spec ?? {};
   const probes = containers.flatMap(({ startupProbe = {}, readinessProbe = {} }) => [startupProbe, readinessProbe]);
   const delays = probes.map(({ initialDelaySeconds = 0, periodSeconds = 10 }) => initialDelaySeconds + periodSeconds);
@@ -153,8 +168,9 @@ function timeoutOf(workloads: readonly Workload[], podsMax: number): string {
   return `${Math.min(podsMax === Infinity ? 1_800 : 3_600, Math.max(90, ...seconds))}s`;
 }
 
-/** Whether a loss takes a majority of the control planes, so that nothing reacts to it. */
-export function losesControlPlane({ kind, place }: Loss, { cluster: { request } }: Subject): boolean {
+/** Whether a loss takes a majority of the stand-in control planes, so that nothing reacts to it. */
+export function losesControlPlane({ kind, place }: Loss, { cluster: { request }, hasRealNodes }: Subject): boolean {
+  if (hasRealNodes) return false;
   const { controlPlanes, zones = 0 } = request;
   const inZone = Array.from({ length: controlPlanes }, (_, i) => zoneAt({ zones }, i)).filter((zone) => zone === place);
   return 2 * (kind === "control-plane" ? 1 : kind === "zone" ? inZone.length : 0) >= controlPlanes;

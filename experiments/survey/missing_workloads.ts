@@ -1,22 +1,16 @@
-/** Finds the workloads that a cluster's pods name, and that cannot be judged because its dump lacks them. */
-import type { Pod } from "../../api/gen/types.ts";
-import { controllerOf, isPodTerminal } from "../../api/pods.ts";
-import { nameOf, ownerNameOf } from "../engine/input/objects.ts";
-import { namedOfKind } from "./application.ts";
+/** Finds the workloads that a cluster's pods name, and whose definitions its dump lacks. */
+import { ownerText } from "../bench/input/owners.ts";
 import type { Subject } from "./input.ts";
 import type { Selection } from "./selection.ts";
 
-/** Jobs and ReplicationControllers are not judged even if the dump has them, so their absence changes no verdict. */
-const judgedControllers = /^(apps|extensions)\/\w+ (StatefulSet|DaemonSet|ReplicaSet)$/;
+/** A pod shows neither the order in which these kinds replace it, nor whether they are a quorum or want more pods. */
+const neededKinds: readonly string[] = ["StatefulSet", "DaemonSet"];
 
 /** Returns the names of those that have a selected pod. */
-export function missingWorkloadsOf({ cluster, given, isRunning }: Subject, selection: Selection): string[] {
-  if (!isRunning) return [];
-  const restored = new Set(cluster.restored.map(({ object }) => nameOf(object)));
-  const orphans = namedOfKind<Pod>(given, "Pod").map(({ object }) => object).filter((pod) => {
-    const { apiVersion, kind } = controllerOf(pod.metadata) ?? {};
-    return judgedControllers.test(`${apiVersion} ${kind}`) && !restored.has(ownerNameOf(pod)) &&
-      !isPodTerminal(pod) && pod.metadata?.deletionTimestamp === undefined && selection.hasPod(pod);
-  });
-  return [...new Set(orphans.map(ownerNameOf))];
+export function missingWorkloadsOf({ contents }: Subject, selection: Selection): string[] {
+  const orphans = (contents?.pods ?? []).filter(({ pod, owner: { kind, managedBy, object } }) =>
+    managedBy === "controller" && neededKinds.includes(kind) && object === undefined &&
+    pod.metadata?.deletionTimestamp === undefined && selection.hasPod(pod)
+  );
+  return [...new Set(orphans.map(({ owner }) => ownerText(owner)))];
 }

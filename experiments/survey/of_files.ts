@@ -20,6 +20,7 @@ import { type SurveyInput, surveyInputOf } from "./input.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
 import { createThreadPool } from "../engine/driver/virtual_runs.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
+import { pauses } from "../engine/common/pauses.ts";
 
 export interface SurveyOptions extends JudgeOptions, ManifestOptions {
   /** Files, directories, kustomizations and charts, or `-` for standard input. */
@@ -57,7 +58,18 @@ async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
   for (const path of [...paths, ...options.values ?? [], ...source && "file" in source ? [source.file] : []]) {
     if (await isStream(path)) streams.add(path);
   }
-  return surveyInputOf({ paths, streams, read, options, plain, fields, source, dump, pathOf });
+  return surveyInputOf({
+    paths,
+    streams,
+    read,
+    options,
+    plain,
+    fields,
+    source,
+    dump,
+    pathOf,
+    fullSimulation: options.fullSimulation,
+  });
 }
 
 /** Returns the cluster that these fields of an experiment describe. @throws CliError */
@@ -69,12 +81,15 @@ export async function plainCluster(fields: Fields): Promise<ClusterDescription> 
 }
 
 /** A thread is worth its start-up, which compiles the simulator again, for this many pods. */
-const podsPerThread = 50;
+const podsPerThread = 200;
 
 /** @throws CliError if the input is invalid, has no workload, or does not become ready */
 export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   const input = await readSurveyInput(options);
-  const pods = input.application.workloads.reduce((sum, { replicas }) => sum + (replicas ?? 1), 0);
+  // Only a few small copies of a running cluster's workloads are simulated.
+  const pods = input.isRunning
+    ? 0
+    : input.application.workloads.reduce((sum, { replicas }) => sum + (replicas ?? 1), 0);
   using pool = createThreadPool(options.fullSimulation ? Infinity : Math.floor(pods / podsPerThread));
-  return await judge(input, options, { paths: options.paths, pool, version: ownVersion() });
+  return await judge(input, { ...options, pause: pauses() }, { paths: options.paths, pool, version: ownVersion() });
 }

@@ -2,7 +2,7 @@
 import type { PodAffinityTerm, TopologySpreadConstraint } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { Workload } from "./application.ts";
-import { type SurveyNode, zonesOf } from "./nodes.ts";
+import { factsOfLabel, type SurveyNode } from "./nodes.ts";
 
 export type Domain = "node" | "zone";
 
@@ -19,7 +19,7 @@ function isSoft({ whenUnsatisfiable }: TopologySpreadConstraint): boolean {
 export function unknownKeysOf(workload: Workload, nodes: readonly SurveyNode[]): string[] {
   const rules = [...workload.template.spec?.topologySpreadConstraints?.filter(isSoft) ?? [], ...termsOf(workload)];
   return [...new Set(rules.map(({ topologyKey }) => topologyKey))]
-    .filter((key) => nodes.every(({ object }) => object.metadata?.labels?.[key] === undefined));
+    .filter((key) => factsOfLabel(key, nodes).values === 0);
 }
 
 /**
@@ -50,18 +50,15 @@ export function prefersSpread(workload: Workload, domain: Domain, nodes: readonl
 
 /** Whether pods with different values of a label are in different nodes or zones, and the label has several values. */
 function separates(key: string, domain: Domain, nodes: readonly SurveyNode[]): boolean {
-  const valueOf = ({ object }: SurveyNode) => object.metadata?.labels?.[key];
-  if (new Set(nodes.map(valueOf)).size < 2) return false;
-  if (domain === "node") return true;
-  const pairs = new Set(nodes.filter(({ zone }) => zone !== "").map((node) => `${node.zone} ${valueOf(node)}`));
-  return key !== "kubernetes.io/hostname" && pairs.size === zonesOf(nodes).length;
+  const { values, isOnAll, isPerZone } = factsOfLabel(key, nodes);
+  return values + Number(!isOnAll) > 1 && (domain === "node" || key !== "kubernetes.io/hostname" && isPerZone);
 }
 
 /** Whether old pods count in a Deployment's spread while it rolls out, and leave the scheduler a tie that can bunch the new ones. */
 export function mayBunchInRollout({ object, template, replicas }: Workload, nodes: readonly SurveyNode[]): boolean {
   return object.kind === "Deployment" &&
     (template.spec?.topologySpreadConstraints ?? []).some(({ topologyKey, matchLabelKeys = [] }) => {
-      const domains = new Set(nodes.flatMap(({ object }) => object.metadata?.labels?.[topologyKey] ?? []));
-      return !matchLabelKeys.includes("pod-template-hash") && domains.size > 1 && (replicas ?? 0) >= domains.size;
+      const { values } = factsOfLabel(topologyKey, nodes);
+      return !matchLabelKeys.includes("pod-template-hash") && values > 1 && (replicas ?? 0) >= values;
     });
 }

@@ -1,135 +1,231 @@
-/** Applies the patches of each cause, and repeats the losses that showed it. */
-import { getPath } from "../../api/json_value.ts";
+/** Tries the patches. One is offered only if its damage is gone, and if no workload is worse off with it. */
 import type { KubeObject } from "../../api/meta.ts";
-import { applyStrategicMergePatch } from "../../api/patch/strategic.ts";
-import { resources } from "../../api/resources.ts";
-import { must } from "../../base/assert.ts";
-import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { CliError } from "../../cluster/system/portable.ts";
-import { nameOf, namespaceOf } from "../engine/input/portable.ts";
-import { applicationOf } from "./application.ts";
-import { type ExaminationOptions, examine } from "./examination.ts";
-import { type Case, casesOf, type Effect, effectsIn, worseFirst } from "./findings.ts";
-import type { Subject } from "./input.ts";
-import { losesControlPlane } from "./losses.ts";
-import { partialCluster, reinstalling } from "./partial_cluster.ts";
-import type { SavedState } from "./saved_state.ts";
+import { nameOf } from "../engine/input/objects.ts";
+import type { Workload } from "./application.ts";
+import type { Damage } from "./damage.ts";
+import type { Evidence } from "./evidence.ts";
+import { type Examination, type ExaminationOptions, examine } from "./examination.ts";
+import {
+  type Case,
+  type Effect,
+  Effects,
+  isUncertain,
+  type Sighting,
+  sightingsOf,
+  trafficOf,
+  worseFirst,
+} from "./findings.ts";
+import { followsRecovery, type Loss } from "./losses.ts";
+import { patchedSubject } from "./patched_subject.ts";
 
 export interface RemedyTrial extends Effect {
   readonly removesFinding: boolean;
 }
 
-/** The patches of one cause change different objects, so they are tried together. `all` has every case. */
+interface Outcome {
+  readonly examination: Examination;
+  readonly sightings: readonly Sighting[];
+}
+
+/** The search for the one patch among many that does harm examines about this many pods, in at most this many trials. */
+const searchLimits = { pods: 20_000, trials: 16 };
+
+/** @param known the sightings of the survey itself */
 export async function tryRemedies(
   cases: readonly Case[],
-  { subject, state, all }: { readonly subject: Subject; readonly state: SavedState; readonly all: readonly Case[] },
-  options: ExaminationOptions,
+  { examination, sightings: known }: Outcome,
+  options: Omit<ExaminationOptions, "onProgress"> & { readonly onProgress: (done: number, all: number) => void },
 ): Promise<{ readonly trials: ReadonlyMap<Case, RemedyTrial>; readonly runs: number }> {
-  const patched = cases.filter(({ weakness }) => weakness.remedy.patches.length > 0);
-  const rounds = [...Map.groupBy(patched, ({ weakness }) => weakness.cause).values()];
-  const trials = new Map<Case, RemedyTrial>();
-  const known = new Set(all.map(({ weakness }) => `${weakness.object} ${weakness.cause}`));
-  let runs = 0;
+  const tester = new Tester(examination, known, { ...options, fullSimulation: false, onProgress: () => {} });
+  const rounds = roundsOf(cases);
   for (const [i, round] of rounds.entries()) {
     options.onProgress(i, rounds.length);
-    const changed = patchedSubject(subject, state, round);
-    const names = new Set(round.map(({ weakness }) => weakness.workload));
-    const sorts = new Set(round.map(({ loss }) => `${loss.kind} ${loss.isInRollout === true}`));
-    const selection = {
-      ...options.selection,
-      hasLoss: ({ kind, isInRollout = false }: Case["loss"]) => sorts.has(`${kind} ${isInRollout}`),
-      hasWorkload: ({ name }: { readonly name: string }) => names.has(name),
-    };
-    const result = await examine(changed, { ...options, selection, fullSimulation: false, onProgress: () => {} })
-      // A patch with which the application does not start is no remedy.
-      .catch((error) => error instanceof CliError ? null : Promise.reject(error));
-    if (options.signal.aborted) break;
-    runs += result?.runs ?? 0;
-    const remaining = result === null ? [] : casesOf(result, changed);
-    // The outage of a lost control plane is the same with any patch, and would hide what this one changes.
-    const effects = result?.trials.filter(({ loss }) =>
-      !losesControlPlane(loss, changed) || round.some((each) =>
-        losesControlPlane(each.loss, subject)
-      )
-    ).map((trial) => ({ trial, effectOf: effectsIn(trial, changed) })) ?? [];
+    await tester.test(round);
+  }
+  return tester;
+}
+
+/** The patches of one cause change different objects, so they are tried together, with the cases that have the same patch. */
+function roundsOf(cases: readonly Case[]): Case[][] {
+  const patched = cases.filter(({ weakness }) => weakness.remedy.patches.length > 0);
+  const alike = Map.groupBy(patched, ({ weakness }) => JSON.stringify(weakness.remedy.patches));
+  return [...Map.groupBy(alike.values(), ([first]) => first?.weakness.cause).values()].map((own) => own.flat());
+}
+
+class Tester {
+  readonly trials = new Map<Case, RemedyTrial>();
+  runs = 0;
+  readonly #original: Examination;
+  readonly #known: Set<string>;
+  readonly #options: ExaminationOptions;
+  #searchesLeft: number;
+
+  constructor(original: Examination, known: readonly Sighting[], options: ExaminationOptions) {
+    this.#original = original;
+    this.#known = new Set(known.flatMap(knownHarmsOf));
+    this.#options = options;
+    this.#searchesLeft = Math.min(searchLimits.trials, searchLimits.pods / original.model.contents.pods.length);
+  }
+
+  async test(round: readonly Case[]): Promise<void> {
+    const patches = round.flatMap(({ weakness: { remedy } }) => [...remedy.patches, ...remedy.responses ?? []]);
+    const outcome = await this.#examine(round, patches);
+    if (this.#options.signal.aborted) return;
+    const harmed = outcome === null ? new Set([undefined]) : await this.#harmedIn(outcome, round);
+    const harmsOthers = outcome === null || !harmed.isSubsetOf(new Set(round.map(workloadNameOf)));
+    if ((harmsOthers || harmed.size > 1) && round.length > 1 && (this.#searchesLeft -= 2) >= 0) {
+      const half = Math.ceil(round.length / 2);
+      await this.test(round.slice(0, half));
+      return await this.test(round.slice(half));
+    }
+    const judge = outcome && judgeIn(outcome);
     for (const each of round) {
-      const { object, cause, workload } = each.weakness;
-      const own = effects.filter(({ trial }) =>
-        trial.loss.kind === each.loss.kind && trial.replicas.some((row) => row.workload === workload)
-      );
-      const [worst] = own.map(({ effectOf }) => effectOf(each.weakness)).sort(worseFirst);
-      const wasRun = result !== null &&
-        (each.loss.kind === "installation"
-          ? workload === "" || result.state.groupOf(workload) !== undefined
-          : worst !== undefined);
-      // A patch that trades the finding for a new error is no remedy either. No patch makes a replica single.
-      const remains = remaining.some(({ weakness: other }) =>
-        other.object === object && other.cause === cause ||
-        other.workload === workload && other.severity === "error" && other.cause !== "single replica" &&
-          !known.has(`${other.object} ${other.cause}`)
-      );
-      const removesFinding = wasRun && !remains && own.every(({ trial }) => !trial.stalled.includes(workload));
-      trials.set(each, { outage: worst?.outage ?? null, impact: worst?.impact ?? null, removesFinding });
+      const { isGone = false, outage = null, impact = null } = judge?.(each) ?? {};
+      this.trials.set(each, {
+        outage,
+        impact,
+        removesFinding: isGone && !harmsOthers && !harmed.has(workloadNameOf(each)),
+      });
     }
   }
-  return { trials, runs };
-}
 
-/** Returns the subject with the patches, and without the workloads that cannot affect the patched ones. */
-function patchedSubject(subject: Subject, state: SavedState, cases: readonly Case[]): Subject {
-  const patches = cases.flatMap(({ weakness: { remedy } }) => [...remedy.patches, ...remedy.responses ?? []]);
-  const given = withPatches(subject.given, patches);
-  const groups = [...new Set(cases.flatMap(({ weakness }) => state.groupOf(weakness.workload) ?? []))];
-  const autoscalers = given.filter(({ object }) => object.kind === "HorizontalPodAutoscaler");
-  if (subject.isRunning) {
-    const saved = partialCluster(state, { groups, keepsRoom: true, nodes: [] });
-    const restored = withPatches(saved.restored, patches);
-    const names = new Set(patches.map(nameOf));
-    // A patched workload's pods are replaced, as its rollout would do.
-    const replaced = applicationOf(restored).workloads.filter(({ name }) => names.has(name))
-      .map(({ object, file }) => ({ object, file }));
-    const cluster = reinstalling({ ...saved, restored }, replaced, { keepsVolumes: true });
-    return { ...subject, given, cluster, application: applicationOf(restored, autoscalers) };
+  /** Returns the workloads that are worse off than without the patches. One that did not start could only gain. */
+  async #harmedIn({ sightings }: Outcome, round: readonly Case[]): Promise<Set<string | undefined>> {
+    const patched = new Set(round.map(workloadNameOf));
+    const unstarted = new Set(
+      round.filter(({ weakness }) => weakness.damage?.kind === "not started").map(workloadNameOf),
+    );
+    const isNew = (each: Sighting) =>
+      isHarm(each) && !this.#known.has(harmOf(each)) && !unstarted.has(workloadNameOf(each)) &&
+      (each.weakness.severity === "error" || !patched.has(workloadNameOf(each)));
+    // The survey may have left out the losses that show the same without any patch.
+    const isNarrow = this.#options.selection.isNarrow || this.#original.state !== undefined;
+    const baseline = isNarrow && sightings.some(isNew) ? await this.#examine(round, []) : null;
+    for (const harm of baseline?.sightings.flatMap(knownHarmsOf) ?? []) this.#known.add(harm);
+    return new Set(sightings.filter(isNew).map(workloadNameOf));
   }
-  const kept = new Set(groups);
-  const named = new Set(cases.map(({ weakness }) => weakness.workload));
-  const isInstallation = cases.some(({ loss }) => loss.kind === "installation");
-  const isNeeded = ({ name }: { readonly name: string }) => {
-    const group = state.groupOf(name);
-    return named.has(name) || group !== undefined && (isInstallation || kept.has(group));
+
+  /** @returns null if the application does not start with the patches */
+  async #examine(round: readonly Case[], patches: readonly KubeObject[]): Promise<Outcome | null> {
+    const { state, model: { scene: { subject } } } = this.#original;
+    const names = new Set(round.map(workloadNameOf));
+    const groups = new Set(round.flatMap(({ weakness: { workload } }) => (workload && state?.groupOf(workload)) ?? []));
+    const needsAll = subject.hasRealNodes || round.some(({ loss }) => loss.kind === "installation");
+    const isKept = (workload: Workload) => {
+      const group = state?.groupOf(workload);
+      return names.has(workload.name) || group !== undefined && (needsAll || groups.has(group));
+    };
+    const sorts = new Set(round.map(({ loss }) => sortOf(loss)));
+    const selection = { ...this.#options.selection, ...scopeOf(round, this.#original) };
+    const isTimed = ({ workload, loss }: Evidence) => names.has(workload.name) && sorts.has(sortOf(loss));
+    try {
+      const examination = await examine(patchedSubject(subject, patches, isKept), {
+        ...this.#options,
+        selection,
+        isTimed,
+      });
+      this.runs += examination?.runs ?? 0;
+      return examination && { examination, sightings: sightingsOf(examination, selection) };
+    } catch (error) {
+      if (error instanceof CliError) return null;
+      throw error;
+    }
+  }
+}
+
+/**
+ * Returns what a round must try: the kinds of losses that showed its cases, and those that its patches could make worse.
+ * A changed workload must also get through the rollout of its next version.
+ */
+function scopeOf(
+  round: readonly Case[],
+  { model }: Examination,
+): Pick<ExaminationOptions["selection"], "hasLoss" | "hasWorkload" | "hasObjectOf"> {
+  const { hasRealNodes, isRunning } = model.scene.subject;
+  const targets = new Set(round.flatMap(({ weakness }) => weakness.remedy.patches.map(nameOf)));
+  const changesWorkload = model.workloads.some(({ object }) => targets.has(nameOf(object)));
+  const names = new Set(round.map(workloadNameOf));
+  const hasObjectOf = () => true;
+  if (
+    isRunning &&
+    round.every(({ weakness: { damage } }) => damage?.kind === "failed requests" || damage?.kind === "killed")
+  ) {
+    // Probes and hooks move no pod, so the same losses hit the same pods.
+    const losses = new Set(round.map(({ loss }) => loss.name));
+    return { hasLoss: ({ name }) => losses.has(name), hasWorkload: ({ name }) => names.has(name), hasObjectOf };
+  }
+  const further = ["drain", "upgrade", ...changesWorkload ? ["rollout", "node", "zone"] : []];
+  const sorts = new Set([...round.map(({ loss }) => sortOf(loss)), ...further.map((kind) => `${kind} false`)]);
+  const isConcerned = ({ name, budgets }: Workload) =>
+    names.has(name) || budgets.some((each) => targets.has(each.name));
+  const concerned = new Set(model.workloads.filter(isConcerned).map(({ name }) => name));
+  return {
+    hasLoss: (loss) =>
+      sorts.has(sortOf(loss)) && (!hasRealNodes || (loss.workloads?.some((name) => concerned.has(name)) ?? true)),
+    hasWorkload: (each) => changesWorkload || concerned.has(each.name) || isConcerned(each),
+    hasObjectOf,
   };
-  const dropped = new Set(subject.application.workloads.filter((each) => !isNeeded(each)).map(({ name }) => name));
-  const objects = withPatches(
-    subject.cluster.objects,
-    patches.filter(({ kind }) => !kind?.endsWith("WebhookConfiguration")),
-  )
-    .filter(({ object }) => !dropped.has(nameOf(object)));
-  const application = applicationOf(objects, [...subject.cluster.restored, ...autoscalers]);
-  return { ...subject, given, cluster: { ...subject.cluster, objects }, application };
 }
 
-/** Applies strategic merge patches. A budget that no object has the name of is added. */
-export function withPatches(objects: readonly ManifestObject[], patches: readonly KubeObject[]): ManifestObject[] {
-  const byName = Map.groupBy(patches, nameOf);
-  const patched = objects.flatMap((each) => {
-    const own = byName.get(nameOf(each.object)) ?? [];
-    byName.delete(nameOf(each.object));
-    if (own.some((patch) => getPath(patch, "$patch") === "delete")) return [];
-    return [{ ...each, object: own.reduce(applyPatch, each.object) }];
-  });
-  const added = [...byName.values()].flatMap((own) => own.slice(0, 1)).filter(({ kind }) =>
-    kind === "PodDisruptionBudget"
-  );
-  return [
-    ...patched,
-    ...added.map((object) => ({
-      object: { ...object, metadata: { ...object.metadata, namespace: namespaceOf(object) } },
-      file: "a remedy",
-    })),
-  ];
+/** Returns a function that tells whether a case's damage is gone, whatever would explain it now, and what is left. */
+function judgeIn({ examination, sightings }: Outcome): (found: Case) => Effect & { readonly isGone: boolean } {
+  const { model, trials, problems } = examination;
+  const effects = new Effects(sightings);
+  const remaining = new Set(sightings.flatMap(marksOf));
+  const evidence = Map.groupBy(trials.flatMap((each) => each.evidence), ({ workload }) => workload.name);
+  const workloads = new Map(model.workloads.map((each) => [each.name, each]));
+  return (found) => {
+    const { weakness, loss } = found;
+    const workload = workloads.get(workloadNameOf(found) ?? "");
+    // The outage of a lost control plane is the same with any patch, and would hide what this one changes.
+    const own = (evidence.get(workload?.name ?? "") ?? []).filter((each) => sortOf(each.loss) === sortOf(loss));
+    const attended = own.filter(({ obstacle }) => obstacle?.kind !== "control plane");
+    const [worst = effects.of(undefined, "")] = (attended.length > 0 ? attended : own)
+      .map((each) => effects.of(each, trafficOf(weakness))).sort(worseFirst);
+    const hasStarted = workload === undefined ? weakness.workload === undefined : model.podsOf(workload).length > 0 &&
+      model.podsOf(workload).every((pod) => !pod.source.isNew || model.ready.has(pod));
+    // A loss in a rollout is not run once it can no longer take all pods.
+    const wasTried = own.length > 0 || loss.kind === "installation" || loss.isInRollout === true;
+    return {
+      ...worst,
+      isGone: hasStarted && wasTried && problems.length === 0 && !marksOf(found).some((each) => remaining.has(each)),
+    };
+  };
 }
 
-function applyPatch(object: KubeObject, patch: KubeObject): KubeObject {
-  const { type } = must(resources.find(({ kind }) => kind === object.kind), "remedies patch built-in kinds");
-  return applyStrategicMergePatch(object, patch, type);
+function workloadNameOf({ weakness }: Sighting): string | undefined {
+  return weakness.workload?.name;
+}
+
+function sortOf({ kind, isInRollout = false }: Loss): string {
+  return `${kind} ${isInRollout}`;
+}
+
+/** All ways of having too few ready pods at once count as one. */
+function familyOf(damage: Damage): string {
+  if (damage.kind === "failed requests") return `${damage.failure} ${damage.service.name}`;
+  return ["down", "too few", "several evicted", "fills zone"].includes(damage.kind) ? "dip" : damage.kind;
+}
+
+/** Two sightings share a mark if they are the same finding, or the same damage in the same kind of loss. */
+function marksOf({ weakness: { blamed, cause, damage }, loss }: Sighting): string[] {
+  const marks = [`${blamed.name} ${cause}`, ...damage ? [`${damage.object.name} ${familyOf(damage)}`] : []];
+  return marks.map((mark) => `${mark} ${sortOf(loss)}`);
+}
+
+/** A probe's absence shows only once a workload has several pods, and a tie or a worst placement is no effect of a patch. */
+function isHarm({ weakness, loss }: Sighting): boolean {
+  const kind = weakness.damage?.kind;
+  return kind !== undefined && kind !== "failed requests" && kind !== "killed" && !isUncertain(weakness) &&
+    (followsRecovery(loss) || loss.kind === "rollout" || loss.kind === "installation");
+}
+
+function harmOf({ weakness: { damage, severity } }: Sighting): string {
+  return damage === undefined ? "" : `${damage.object.name} ${familyOf(damage)} ${severity}`;
+}
+
+/** After an error, a warning about the same damage is no worse. */
+function knownHarmsOf(sighting: Sighting): string[] {
+  return [harmOf(sighting), harmOf({ ...sighting, weakness: { ...sighting.weakness, severity: "warning" } })];
 }

@@ -4,7 +4,7 @@ import { asRecord, getPath, text } from "../../api/json_value.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { objectText } from "../engine/input/portable.ts";
 import { groupOf } from "../engine/input/objects.ts";
-import { type Named, named, namedOfKind } from "./application.ts";
+import { type Named, named, namedOfKind, type Workload } from "./application.ts";
 
 export interface Route {
   readonly from: Named;
@@ -57,4 +57,16 @@ export function webhooksOf(objects: readonly ManifestObject[]): Webhook[] {
           : [{ from, hook, service: objectText("service", service), port: service.port }];
       })
     );
+}
+
+/** Returns the webhooks that a workload serves, and without whose answer the API refuses to create a pod. */
+export function podWebhooksOf({ services }: Workload, webhooks: readonly Webhook[]): Webhook[] {
+  const lists = (list: readonly string[] = [], ...items: string[]) =>
+    [...items, "*"].some((each) => list.includes(each));
+  return webhooks.filter(({ service, hook }) =>
+    services.some(({ name }) => name === service) && hook.failurePolicy !== "Ignore" &&
+    hook.rules?.some(({ operations, apiGroups, resources }) =>
+      lists(operations, "CREATE") && lists(apiGroups, "") && lists(resources, "pods", "*/*")
+    )
+  );
 }

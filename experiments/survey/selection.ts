@@ -1,33 +1,43 @@
 /** Reads `--only`, which narrows a survey to some losses, places, workloads or causes. */
 import type { Pod, PodDisruptionBudget, Service } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
+import { controllerOf } from "../../api/pods.ts";
 import { usageError } from "../../cluster/system/portable.ts";
 import { parseObjectReference } from "../engine/file/references.ts";
 import { nameOf, namespaceOf, objectText, ownerNameOf, someOf } from "../engine/input/objects.ts";
 import { namedOfKind, type Workload } from "./application.ts";
+import { causeNamed } from "./causes/mod.ts";
 import type { Subject } from "./input.ts";
 import { type Loss, lossKinds, singleLossesOf } from "./losses.ts";
 import { surveyNodesOf, zonesOf } from "./nodes.ts";
-import { causes, type Weakness } from "./weakness.ts";
+import { workloadNameOf } from "./running_application.ts";
+import type { Weakness } from "./weakness.ts";
 
 export interface Selection {
+  /** Whether anything is left out. */
+  readonly isNarrow: boolean;
   readonly hasLoss: (loss: Loss) => boolean;
   readonly hasWorkload: (workload: Workload) => boolean;
   /** Whether a pod is selected by its place and its names, also if its workload is unknown. */
   readonly hasPod: (pod: Pod) => boolean;
-  readonly hasObjectOf: (weakness: Weakness) => boolean;
+  readonly hasObjectOf: (weakness: Pick<Weakness, "blamed" | "workload">) => boolean;
   readonly hasCause: (cause: string) => boolean;
 }
 
 /** Words of one sort are alternatives, and each sort that has words must match. @throws CliError for an unknown word */
 export function selectionOf(words: readonly string[], subject: Subject, namespace?: string): Selection {
-  const nodes = surveyNodesOf(subject.cluster);
+  const nodes = surveyNodesOf(subject);
   const singles = singleLossesOf(subject, nodes);
   const knownPlaces = new Set([...zonesOf(nodes), ...singles.map(({ place }) => place)]);
   const { objects } = subject.application;
   const knownObjects = new Set(
-    objects.flatMap(({ object }) => [nameOf(object), `namespace/${object.metadata?.namespace ?? "default"}`]),
+    [...objects, ...subject.own, ...subject.application.workloads].flatMap((
+      { object },
+    ) => [nameOf(object), `namespace/${namespaceOf(object)}`]),
   );
+  for (const { pod } of subject.contents?.pods ?? []) {
+    if (controllerOf(pod.metadata)) knownObjects.add(ownerNameOf(pod));
+  }
   const chosen = {
     losses: new Set<string>(),
     places: new Set<string>(),
@@ -37,7 +47,7 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
   for (const word of words) {
     const place = word.replace(/^(node\/|zone[=/])/, "");
     const object = canonical(word);
-    const cause = Object.keys(causes).find((each) => each.toLowerCase() === word.toLowerCase().replaceAll("-", " "));
+    const cause = causeNamed(word)?.name;
     if (lossKinds.some((kind) => kind === word) || singles.some(({ name }) => name === word)) chosen.losses.add(word);
     else if (place !== "" && knownPlaces.has(place)) chosen.places.add(place);
     else if (knownObjects.has(object)) chosen.objects.add(object);
@@ -61,7 +71,14 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
     ...namedOfKind<PodDisruptionBudget>(objects, "PodDisruptionBudget")
       .map((each) => ({ ...each, selector: each.object.spec?.selector })),
   ].filter(({ name, selector }) => chosen.objects.has(name) && selector !== undefined);
+  const servedNames = new Set([...served].map(({ name }) => name));
+  // A pod or a ReplicaSet selects the workload that it belongs to.
+  const owners = new Set(
+    subject.contents?.pods.filter(({ pod }) => chosen.objects.has(nameOf(pod)) || chosen.objects.has(ownerNameOf(pod)))
+      .map(({ owner }) => workloadNameOf(owner)),
+  );
   return {
+    isNarrow: words.length > 0,
     hasPod(pod) {
       const node = pod.spec?.nodeName ?? "";
       const selecting = selectors.filter((each) =>
@@ -76,16 +93,15 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
       allows(chosen.losses, kind, name, ...kind === "drain" && !isInRollout ? ["upgrade"] : []) &&
       allows(chosen.places, place),
     hasWorkload: (workload) =>
-      served.has(workload) ||
+      servedNames.has(workload.name) || owners.has(workload.name) ||
       allows(
         chosen.objects,
         workload.name,
         `namespace/${workload.namespace}`,
         ...workload.budgets.map(({ name }) => name),
       ),
-    hasObjectOf: ({ object, workload, namespace }) =>
-      [...served].some(({ name }) => name === workload) ||
-      allows(chosen.objects, object, workload, `namespace/${namespace}`),
+    hasObjectOf: ({ blamed, workload: { name = "" } = {} }) =>
+      servedNames.has(name) || allows(chosen.objects, blamed.name, name, `namespace/${blamed.namespace}`),
     hasCause: (cause) => allows(chosen.causes, cause),
   };
 }

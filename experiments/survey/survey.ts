@@ -1,4 +1,4 @@
-/** Tries losses on an application or a cluster in virtual time, names the causes of its outages, and tries remedies. */
+/** Tries losses on an application or a cluster, names the causes of their damage, and tries remedies. */
 import { stringify } from "yaml";
 import type { Service } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -9,28 +9,36 @@ import { nameOf } from "../engine/input/portable.ts";
 import type { Setup } from "../engine/recording/rows.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { namedOfKind } from "./application.ts";
+import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
+import { unjudgeableOf } from "./causes/not_judged.ts";
 import { type Check, checksOf, type Coverage, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
-import { examine } from "./examination.ts";
+import type { DamageKind } from "./damage.ts";
+import { type Examination, examine } from "./examination.ts";
+import { excuseFor } from "./excuses.ts";
 import { type ExperimentFile, experimentFileOf, newFileName } from "./experiment_file.ts";
 import {
   type Case,
   casesOf,
   type Effect,
+  Effects,
   type Impact,
-  impactsOf,
+  isUncertain,
   type Outage,
-  outagesOf,
+  sightingsOf,
+  trafficOf,
   worseFirst,
 } from "./findings.ts";
 import type { SurveyInput } from "./input.ts";
 import { installation } from "./losses.ts";
 import { missingWorkloadsOf } from "./missing_workloads.ts";
+import { type NodeRow, nodeRowsOf } from "./node_table.ts";
+import type { ModelOptions } from "./placement/model.ts";
 import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
+import type { RunOptions } from "./runs/runner.ts";
 import { selectionOf } from "./selection.ts";
-import type { TrialOptions } from "./trials.ts";
-import type { Severity, Weakness } from "./weakness.ts";
+import type { Severity } from "./weakness.ts";
 
-export interface JudgeOptions extends TrialOptions {
+export interface JudgeOptions extends RunOptions, ModelOptions {
   /** The losses, places, objects and causes to look at. By default all are. */
   readonly only?: readonly string[] | undefined;
   /** The namespace that decides between workloads of `only` with the same name. */
@@ -38,7 +46,7 @@ export interface JudgeOptions extends TrialOptions {
   readonly accepted?: readonly Accepted[] | undefined;
   /** The lowest severity that makes the survey fail. The default is `error`. */
   readonly failOn?: Severity | undefined;
-  readonly onProgress: (done: number, all: number, what: "losses" | "remedies") => void;
+  readonly onProgress: (done: number, all: number, what: "losses" | "runs" | "remedies") => void;
 }
 
 export interface Patch {
@@ -58,7 +66,22 @@ export interface PatchFile {
   readonly isNewObject: boolean;
 }
 
-export interface Finding extends Omit<Weakness, "remedy" | "needs" | "blockedNodes">, Effect {
+export interface Finding extends Effect {
+  readonly cause: string;
+  readonly severity: Severity;
+  /** The object to change, such as `deployment/shop`, and its place in the input. */
+  readonly object: string;
+  readonly namespace: string;
+  readonly file: string;
+  readonly line: number | null;
+  /** The workload that suffers, and the Service whose requests show it. Either may be "". */
+  readonly workload: string;
+  readonly traffic: string;
+  /** The kind of damage that it explains, or null if no loss here can show any. */
+  readonly damage: DamageKind | null;
+  /** It is present if only some orders in which the pods arrive lead to the damage. */
+  readonly dependsOnOrder?: true;
+  readonly explanation: string;
   readonly remedy: string;
   /** The losses that show it. `outage` and `impact` are those of the first. */
   readonly losses: readonly string[];
@@ -81,7 +104,7 @@ export interface SurveyReport {
   readonly seed: number;
   readonly setup: Setup | null;
   readonly losses: number;
-  /** The number of simulations. Equivalent losses share one, and a loss that takes no pod needs none. */
+  /** The number of simulations. Placement answers most losses without one. */
   readonly runs: number;
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
   readonly notTriedInRollouts: readonly string[];
@@ -97,6 +120,12 @@ export interface SurveyReport {
   /** Every weakness that the survey looks for, whether or not it found it. */
   readonly checks: readonly Check[];
   readonly coverage: Coverage;
+  /** The words of `--only`. */
+  readonly only: readonly string[];
+  /** It is present for a cluster's own nodes. */
+  readonly nodes?: readonly NodeRow[];
+  /** A sentence for each kind of damage that was seen and is no finding, with its bound. */
+  readonly excuses: readonly string[];
   /** How the traffic treated the Services, and the entries of `--accept` that match no finding. */
   readonly notes: readonly string[];
   /** Every loss in which a request failed, for each Service, with the worst first. */
@@ -134,56 +163,51 @@ export async function judge(
   { paths, pool, version }: JudgeContext,
 ): Promise<SurveyResult> {
   const { seed, signal, only = [], accepted = [], failOn = "error" } = options;
-  const { application, cluster } = input;
-  if (!application.workloads.some(({ replicas }) => replicas !== 0)) {
-    const source = paths.length > 0 ? paths.join(", ") : cluster.from;
-    throw usageError(`A survey needs a Deployment, StatefulSet or DaemonSet with pods, and ${source} has none`);
-  }
+  const { cluster } = input;
+  requireWorkloads(input, paths);
   const selection = selectionOf(only, input, options.namespace);
   const missing = missingWorkloadsOf(input, selection);
-  const optionsFor = (what: "losses" | "remedies") => (
-    { ...options, selection, pool, onProgress: (done: number, all: number) => options.onProgress(done, all, what) }
-  );
-  const examination = await examine(input, optionsFor("losses"));
-  const { trials = [], losses = [], notTriedInRollouts = [], setup = null } = examination ?? {};
-  const all = examination === null ? [] : casesOf(examination, input);
-  const cases = all.filter(({ weakness }) => selection.hasCause(weakness.cause));
+  const settings = { ...options, selection, pool, copyResults: new Map() };
+  const examination = await examine(input, settings);
+  const { trials = [], problems = [], notes = [], notTriedInRollouts = [], setup = null } = examination ?? {};
+  const losses = trials.map(({ loss }) => loss);
+  const sightings = examination === null ? [] : sightingsOf(examination, selection);
+  const cases = casesOf(sightings).filter(({ weakness }) => selection.hasCause(weakness.cause));
   const shownName = shownNames(input);
-  const entryOf = ({ weakness }: Case) =>
-    accepted.find((each) =>
-      [weakness.object, shownName(weakness.object)].some((object) => accepts(each, { ...weakness, object }))
-    );
+  const entries = new Map(cases.map((found) => {
+    const { blamed: { name }, cause, severity } = found.weakness;
+    return [
+      found,
+      accepted.find((each) => [name, shownName(name)].some((object) => accepts(each, { object, cause, severity }))),
+    ];
+  }));
   const remedies = examination === null || signal.aborted ? undefined : await tryRemedies(
-    cases.filter((each) => entryOf(each) === undefined),
-    { subject: input, state: examination.state, all },
-    optionsFor("remedies"),
+    cases.filter((each) => entries.get(each) === undefined),
+    { examination, sightings },
+    { ...settings, onProgress: (done, all) => options.onProgress(done, all, "remedies") },
   );
   const fileNames = new Set<string>();
   const findings = cases.map((each) => {
-    const object = shownName(each.weakness.object);
+    const object = shownName(each.weakness.blamed.name);
     const fileName = newFileName({ object, cause: each.weakness.cause }, fileNames);
     return {
       ...findingOf(each, remedies?.trials.get(each), { fileName, input }),
       object,
-      accepted: entryOf(each)?.reason ?? null,
+      accepted: entries.get(each)?.reason ?? null,
       experiment: { name: fileName, ...experimentFileOf(each, input, seed) },
     };
   });
   const coverage = examination === null
-    ? { workloads: [], services: [], notCovered: [] }
+    ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [] }
     : coverageOf(input, examination, only, missing);
   const unread = input.gaps.flatMap(({ resource }) => resource ?? []);
   const isComplete = !signal.aborted && missing.length === 0 && !unread.some((each) => neededResources.test(each)) &&
-    trials.every(({ loss, replicas, problem }) =>
-      problem === undefined || replicas.length > 0 || loss.isWorstPlacement
-    ) &&
+    problems.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
-  const unused = only.length > 0 || signal.aborted
-    ? []
-    : accepted.filter((each) => !cases.some((found) => entryOf(found) === each));
+  const unused = only.length > 0 || signal.aborted ? [] : [...new Set(accepted).difference(new Set(entries.values()))];
   // The installation has shown what such a policy does, so its requests need not follow it.
   const isJudgedOtherwise = (note: string) =>
-    findings.some(({ object, cause }) => cause === "local traffic policy" && note.startsWith(`${object} has `));
+    findings.some(({ object, cause }) => cause === localTrafficPolicy.name && note.startsWith(`${object} has `));
   const checks = uniqueChecks([
     ...checksOf(input, coverage, selection.hasLoss(installation)).map((each) => ({
       ...each,
@@ -191,6 +215,8 @@ export async function judge(
     })),
     ...findings,
   ]);
+  const effects = new Effects(sightings);
+  const rows = trials.map((each) => effects.rowsOf(each));
   return {
     clock: "virtual",
     files: paths,
@@ -210,15 +236,18 @@ export async function judge(
     findings,
     checks: checks.filter(({ cause }) => selection.hasCause(cause)),
     coverage,
+    only,
+    ...examination !== null && input.hasRealNodes && { nodes: nodeRowsOf(examination) },
+    excuses: examination === null ? [] : excusesOf(examination),
     notes: [
-      ...mergedNotes(trials.flatMap(({ notes }) => notes)).filter((note) => !isJudgedOtherwise(note)),
+      ...mergedNotes(notes).filter((note) => !isJudgedOtherwise(note)),
       ...unused.map(({ line }) =>
         `The entry on line ${line} of the accepted findings matches none, and can be removed.`
       ),
     ],
-    outages: trials.flatMap((each) => outagesOf(each, input)).filter(({ failed }) => failed > 0)
+    outages: rows.flatMap(({ outages }) => outages).filter(({ failed }) => failed > 0)
       .sort((a, b) => worseFirst({ outage: a }, { outage: b })),
-    impacts: trials.flatMap(impactsOf).filter(({ lowest, before }) => lowest < before)
+    impacts: rows.flatMap(({ impacts }) => impacts).filter(({ lowest, before }) => lowest < before)
       .sort((a, b) => worseFirst({ impact: a }, { impact: b })),
     unmeasured: unmeasuredOf(input, coverage),
     skippedKinds: input.skippedKinds,
@@ -227,17 +256,36 @@ export async function judge(
   };
 }
 
+/** @throws CliError that names the custom resources, if the input has nothing else */
+function requireWorkloads(input: SurveyInput, paths: readonly string[]): void {
+  if (input.application.workloads.some(({ replicas }) => replicas !== 0)) return;
+  const source = paths.length > 0 ? paths.join(", ") : input.cluster.from;
+  const hidden = unjudgeableOf(input);
+  const kinds = namesText(hidden.map(({ blamed }) => blamed.object.kind ?? ""));
+  throw usageError(
+    `A survey needs a Deployment, StatefulSet or DaemonSet with pods, and ${source} has none`,
+    hidden[0] && { hint: `no operator runs for its objects of these kinds: ${kinds}. ${hidden[0].remedy.advice}` },
+  );
+}
+
+function excusesOf({ standing, trials, model: { scene } }: Examination): string[] {
+  const damages = [...standing, ...trials.flatMap((each) => each.damages)];
+  return [...new Set(damages.flatMap((each) => excuseFor(each, scene.subject) ?? []))].sort();
+}
+
 export function isFailing({ severity, accepted }: Finding, failOn: Severity): boolean {
   return accepted === null && (severity === "error" || failOn === "warning");
 }
 
 function findingOf(
-  { weakness: { remedy, needs: _needs, blockedNodes: _nodes, ...weakness }, losses, outage, impact }: Case,
+  { weakness, losses, outage, impact }: Case,
   trial: RemedyTrial | undefined,
   { fileName, input }: { readonly fileName: string; readonly input: SurveyInput },
 ): Omit<Finding, "accepted" | "experiment"> {
+  const { cause, severity, explanation, remedy, damage, workload, blamed: { name: object, namespace, file, line } } =
+    weakness;
   const name = `remedies/${fileName}`;
-  const files = remedy.patches.map((each, i) =>
+  const files = (trial?.removesFinding ? remedy.patches : []).map((each, i) =>
     patchFileOf(each, i === 0 ? name : name.replace(/\.yaml$/, `.${i + 1}.yaml`), input)
   );
   const patch = trial?.removesFinding
@@ -249,7 +297,17 @@ function findingOf(
     }
     : null;
   return {
-    ...weakness,
+    cause,
+    severity,
+    explanation: explanation + (isUncertain(weakness) ? " That depends on the order in which the pods arrive." : ""),
+    object,
+    namespace,
+    file,
+    line,
+    traffic: trafficOf(weakness),
+    workload: workload?.name ?? "",
+    damage: damage?.kind ?? null,
+    ...isUncertain(weakness) && { dependsOnOrder: true },
     remedy: remedy.advice,
     losses,
     outage,

@@ -30,11 +30,16 @@ async function* findingsOf(
 }
 
 Deno.test("a survey names each planted weakness and nothing else, and its patches remove them", async () => {
+  const found: Record<string, object> = {};
+  const wanted: Record<string, object> = {};
   for await (const { application: { name, findings: expected }, findings, seed } of findingsOf(planted, "weak")) {
-    assert.deepEqual(findings.map(({ severity, cause }) => `${severity}: ${cause}`), expected, `${name}, seed ${seed}`);
-    assert.equal(findings.some((each) => each.isPatchRejected), withoutRemedy.includes(name), `${name}, seed ${seed}`);
+    const key = `${name}, seed ${seed}`;
+    const causes = findings.map(({ severity, cause }) => `${severity}: ${cause}`);
+    found[key] = { causes, isPatchRejected: findings.some((each) => each.isPatchRejected) };
+    wanted[key] = { causes: expected, isPatchRejected: withoutRemedy.includes(name) };
     for (const { line } of findings) assert.ok(line !== null && line > 0);
   }
+  assert.deepEqual(found, wanted);
 });
 
 Deno.test("a survey finds nothing in the sound twin of any planted weakness", async () => {

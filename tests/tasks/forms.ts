@@ -54,6 +54,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:kube-scheduler": onlyLoaded,
   // tests/long runs two of its seeds.
   "soak:capacity": onlyLoaded,
+  "soak:survey": onlyLoaded,
   // tests/long runs twenty of its seeds.
   "soak:installation": onlyLoaded,
   "soak:node-monitor": { args: ["--virtual", "most-of-a-small-zone"], prints: passed },

@@ -2,7 +2,7 @@
 import { isAbsolute, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Finding, SurveyReport } from "../survey.ts";
-import { causes } from "../weakness.ts";
+import { causes } from "../causes/mod.ts";
 import * as words from "./sentences.ts";
 
 function ruleIdOf(cause: string): string {
@@ -10,7 +10,7 @@ function ruleIdOf(cause: string): string {
 }
 
 export function surveySarif(report: SurveyReport, out: string): string {
-  const rules = Object.entries(causes).map(([cause, text]) => ({
+  const rules = causes.map(({ name: cause, meaning: text }) => ({
     id: ruleIdOf(cause),
     shortDescription: { text: cause },
     fullDescription: { text },
@@ -44,7 +44,7 @@ function resultOf(finding: Finding, out: string): object {
     .trim();
   return {
     ruleId: ruleIdOf(cause),
-    ruleIndex: Object.keys(causes).indexOf(cause),
+    ruleIndex: causes.findIndex(({ name }) => name === cause),
     level: severity,
     message: { text: plain(text) },
     locations: [{

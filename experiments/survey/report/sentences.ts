@@ -2,9 +2,9 @@
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
 import { placeOf, standardInput } from "../../engine/input/portable.ts";
 import { counted, setupText, type Table, timeText } from "../../engine/report/tables.ts";
-import { type Effect, type Impact, type Outage, partialCauses } from "../findings.ts";
+import { causeNamed } from "../causes/mod.ts";
+import type { Effect, Impact, Outage } from "../findings.ts";
 import type { Finding, Patch, SurveyReport } from "../survey.ts";
-import { causes } from "../weakness.ts";
 
 export interface FindingGroup {
   /** Such as `error: single replica`. */
@@ -17,7 +17,7 @@ export interface FindingGroup {
 export function groupsOf({ findings }: SurveyReport): FindingGroup[] {
   const open = findings.filter(({ accepted }) => accepted === null);
   return [...Map.groupBy(open, ({ severity, cause }) => `${severity}: ${cause}`)].map(([title, own]) => (
-    { title, meaning: own[0] === undefined ? "" : causes[own[0].cause], findings: own }
+    { title, meaning: causeNamed(own[0]?.cause ?? "")?.meaning ?? "", findings: own }
   ));
 }
 
@@ -73,8 +73,8 @@ function podsText({ before, lowest, after, downMs }: Impact): string {
 }
 
 /** Returns the figure that a cause changes: the failed requests if the Service kept its pods, and else the ready pods. */
-function effectText({ cause }: Finding, { impact, outage }: Effect): string {
-  if (outage !== null && partialCauses.includes(cause)) {
+function effectText({ damage }: Finding, { impact, outage }: Effect): string {
+  if (outage !== null && damage === "failed requests") {
     return outage.failed === 0
       ? "no request failed"
       : `${counted(outage.failed, "request")} failed within ${timeText(outage.outageMs)}`;
@@ -92,9 +92,9 @@ export function seenText(finding: Finding): string {
 }
 
 export function patchText(finding: Finding, out: string | null): string {
-  const { patch, isPatchRejected, cause } = finding;
+  const { patch, isPatchRejected, damage } = finding;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
-  const others = partialCauses.includes(cause) && patch.after.outage?.failed ? ", for other reasons" : "";
+  const others = damage === "failed requests" && patch.after.outage?.failed ? ", for other reasons" : "";
   const effect = effectText(finding, patch.after) + others;
   const isPreference = patch.text.includes("ScheduleAnyway") && finding.losses[0]?.endsWith("worst placement");
   const limit = isPreference
@@ -145,11 +145,8 @@ export function coveredText({ coverage: { workloads, services } }: SurveyReport)
     }.`;
 }
 
-export function notesOf({ outages, notes }: SurveyReport): string[] {
-  const own =
-    "A pod on a lost node gets its share of the requests until the node is NotReady, which takes about a minute. " +
-    "No change of the manifests prevents those failures, so they are no finding.";
-  return [...outages.length > 0 ? [own] : [], ...notes, modelNote];
+export function notesOf({ excuses, notes }: SurveyReport): string[] {
+  return [...excuses, ...notes, modelNote];
 }
 
 export function conclusionOf(report: SurveyReport): string {

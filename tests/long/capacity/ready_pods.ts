@@ -43,10 +43,12 @@ export class ReadyPods {
     for (const group of this.#groups.values()) group.before = group.lowest = group.ready.size;
   }
 
-  /** Returns the name of the outermost owner. */
+  /** Returns the name of the Deployment or StatefulSet, which an operator may own, or else of the outermost owner. */
   workloadOf(object: KubeObject): string {
     const reference = controllerOf(object.metadata);
-    if (reference === undefined) return fullName(object.kind ?? "Pod", object);
+    if (reference === undefined || object.kind === "Deployment" || object.kind === "StatefulSet") {
+      return fullName(object.kind ?? "Pod", object);
+    }
     const owner = this.#byUid.get(reference.uid);
     return owner === undefined ? fullName(reference.kind, object, reference.name) : this.workloadOf(owner);
   }

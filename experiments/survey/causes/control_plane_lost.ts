@@ -1,0 +1,15 @@
+import { advice } from "../remedies.ts";
+import type { Cause } from "../weakness.ts";
+
+export const controlPlaneLost: Cause = {
+  name: "control plane lost",
+  meaning: "One loss takes the cluster's own control plane, so that no pod is replaced.",
+  checks: {},
+  explains: {
+    "control plane lost": ({ remark: { verdict, text } }) => ({
+      severity: verdict === "unknown" ? "warning" : "error",
+      explanation: text.replace("The removed", "The lost"),
+      remedy: advice("Run three control-plane nodes in different zones, or list it in --accept if this is tolerable."),
+    }),
+  },
+};

@@ -1,0 +1,50 @@
+import { lossTolerationOf, unreachableKey } from "../../bench/capacity/hung_nodes.ts";
+import { advice } from "../remedies.ts";
+import type { Cause } from "../weakness.ts";
+import { shortText } from "./_sentences.ts";
+
+export const neverReplaced: Cause = {
+  name: "never replaced",
+  meaning: "A lost pod gets no replacement, as when it tolerates its lost node.",
+  checks: { node: "workload" },
+  explains: {
+    "short"(damage) {
+      const { workload, obstacle, after } = damage;
+      const common = { severity: "warning", explanation: shortText(damage) } as const;
+      switch (obstacle?.kind) {
+        case "toleration": {
+          const seconds = lossTolerationOf(workload.template)?.tolerationSeconds;
+          return {
+            ...common,
+            explanation:
+              `It stays at ${after} of ${workload.replicas} ready pods, because its pods tolerate ${unreachableKey}.`,
+            remedy: advice(
+              seconds === undefined
+                ? "Narrow that toleration, or give it tolerationSeconds."
+                : `Lower its tolerationSeconds of ${seconds}.`,
+            ),
+          };
+        }
+        case "terminating":
+          return workload.disks.length > 0
+            ? undefined
+            : { ...common, remedy: advice("Have lost nodes deleted, or tainted node.kubernetes.io/out-of-service.") };
+        case "job":
+          return {
+            ...common,
+            remedy: advice("Give it a podFailurePolicy that ignores the condition DisruptionTarget."),
+          };
+        case "ordinal":
+          return { ...common, remedy: advice("Mend that pod, or use the podManagementPolicy Parallel.") };
+        case "admission":
+          return {
+            ...common,
+            severity: "error",
+            remedy: advice("Change its template, or the rule that now refuses its pods."),
+          };
+        default:
+          return undefined;
+      }
+    },
+  },
+};

@@ -1,0 +1,45 @@
+import type { KubeObject } from "../../../api/meta.ts";
+import { reasonUnchecked } from "../../bench/capacity/simulation.ts";
+import { nameOf } from "../../engine/input/objects.ts";
+import { named, type Workload } from "../application.ts";
+import { mayBringPods } from "../custom_workloads.ts";
+import type { Subject } from "../input.ts";
+import { advice } from "../remedies.ts";
+import type { Cause, Doubt } from "../weakness.ts";
+
+export const notJudged: Cause = {
+  name: "not judged",
+  meaning: "An object makes workloads that the survey cannot see, or has pods that it cannot place.",
+  checks: {},
+  doubts: ({ subject }) => unjudgeableOf(subject),
+};
+
+/** A running cluster shows the pods of every custom resource, whereas manifests do not. */
+export function unjudgeableOf({ own, application: { workloads }, isRunning }: Subject): Doubt[] {
+  if (isRunning) return workloads.filter(({ replicas }) => replicas).flatMap(unplaceable);
+  const known = new Set(workloads.map(({ name }) => name));
+  return own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((each) => ({
+    blamed: named(each),
+    severity: "warning",
+    explanation: "Its operator does not run here, so the workloads that it may make were not judged.",
+    remedy: advice(adviceFor(each.object)),
+  }));
+}
+
+function unplaceable(workload: Workload): Doubt[] {
+  const why = reasonUnchecked(workload.template, () => true);
+  return why === null ? [] : [{
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation: `Its replacements are taken to find a node, because ${why}.`,
+    remedy: advice("Check by hand that other nodes have what its pods need."),
+  }];
+}
+
+function adviceFor(object: KubeObject): string {
+  const installed = "sauropod chaos survey --kubeconfig ~/.kube/config";
+  return /^Helm(Release|Chart)$/.test(object.kind ?? "")
+    ? `Judge its chart with helm template CHART --values VALUES | sauropod chaos survey -f -, or the installed release with ${installed}.`
+    : `Once it is installed, judge its pods with ${installed}.`;
+}

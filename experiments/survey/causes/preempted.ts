@@ -1,0 +1,31 @@
+import { counted } from "../../engine/report/tables.ts";
+import type { Evidence } from "../evidence.ts";
+import { advice } from "../remedies.ts";
+import type { Cause, Diagnosis } from "../weakness.ts";
+
+export const preempted: Cause = {
+  name: "preempted",
+  meaning: "Pods of a higher priority take the room of a workload's pods.",
+  checks: { node: "workload" },
+  explains: {
+    "down": ({ evidence }) => ofLoss(evidence, 1),
+    "too few": ({ evidence, needs }) => ofLoss(evidence, needs),
+    "displaced": ({ before, after }) => ({
+      severity: "error",
+      explanation: `It has ${after} of its ${counted(before, "ready pod")} once the manifests are installed.`,
+      remedy: advice("Add nodes, or lower the priority of the manifests' pods."),
+    }),
+  },
+};
+
+/** Preemption is to blame if the pods outside the lost place would have been enough. */
+function ofLoss({ preemptedBy, spared, lowest }: Evidence, needs: number): Diagnosis | undefined {
+  if (preemptedBy === undefined || spared < needs) return undefined;
+  return {
+    severity: "error",
+    explanation: `The replacements of ${preemptedBy.name} have a higher priority, and preempt ${
+      spared - lowest
+    } of its pods.`,
+    remedy: advice("Add nodes, or give it the same priority."),
+  };
+}

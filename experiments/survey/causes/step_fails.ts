@@ -1,0 +1,42 @@
+import { advice, rollWithoutSurge } from "../remedies.ts";
+import type { Cause, Diagnosis } from "../weakness.ts";
+import { isBarePod } from "../workloads.ts";
+import { stuckText } from "./_sentences.ts";
+
+export const stepFails: Cause = {
+  name: "step fails",
+  meaning: "A rollout or a drain does not finish.",
+  checks: { rollout: "workload" },
+  explains: {
+    "stuck"({ workload, evidence }, { subject }) {
+      const { kind } = evidence.obstacle ?? {};
+      if (
+        evidence.loss.kind !== "rollout" || !["room", "spread", "exclusion", "volume", "no node"].includes(kind ?? "")
+      ) return undefined;
+      return {
+        severity: kind === "room" && !subject.hasRealNodes ? "warning" : "error",
+        explanation: stuckText(evidence),
+        remedy: rollWithoutSurge(workload, "Leave a node for the surge pod"),
+      };
+    },
+    "not evicted": ({ refusal: { reason, node }, workload }) => {
+      if (reason !== "no controller") return undefined;
+      return isBarePod(workload) ? barePodOn(node) : {
+        severity: "error",
+        explanation: `Its pods do not name it as their controller, so kubectl drain refuses ${node}.`,
+        remedy: advice("Drain with --force, if it replaces such a pod."),
+      };
+    },
+    "down": ({ workload }, { hostsOf }) => isBarePod(workload) ? barePodOn(hostsOf(workload)[0]) : undefined,
+    "short": ({ workload, obstacle }, { hostsOf }) =>
+      obstacle?.kind === "no controller" ? barePodOn(hostsOf(workload)[0]) : undefined,
+  },
+};
+
+function barePodOn(node = "its node"): Diagnosis {
+  return {
+    severity: "error",
+    explanation: `It has no controller, so kubectl drain refuses ${node}, and nothing replaces it after a loss.`,
+    remedy: advice("Run it in a Deployment or a Job."),
+  };
+}

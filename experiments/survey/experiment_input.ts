@@ -1,0 +1,63 @@
+/** Tells the findings' experiments how to read the survey's input again. */
+import type { ManifestObject } from "../../cluster/model/mod.ts";
+import type { ManifestOptions } from "../engine/input/mod.ts";
+import { redactedAssignments } from "../engine/input/option_values.ts";
+import { dumpText, standardInput } from "../engine/input/portable.ts";
+import type { Fields } from "./application.ts";
+import { defaultClassFile, defaultDisks } from "./default_disks.ts";
+import type { ReadInput, SurveyInput } from "./input.ts";
+
+/** The findings' experiments read copies under these names. */
+const pipedCopy = "piped-manifests.yaml";
+const renderedCopy = "rendered-manifests.yaml";
+const clusterCopy = "input/cluster.yaml";
+const standInFile = "input/stand-in-workloads.yaml";
+
+export function experimentInputOf(
+  { paths, streams, read, options = {}, fields, source, dump, pathOf }: ReadInput,
+  { hasDefaultDisks, standIns }: { readonly hasDefaultDisks: boolean; readonly standIns: readonly ManifestObject[] },
+): Pick<SurveyInput, "clusterFields" | "files"> {
+  const isPiped = (path: string) => path === standardInput.path || streams?.has(path) === true;
+  const from = source && ("kubeconfig" in source || isPiped(source.file) ? clusterCopy : pathOf(source.file));
+  // The experiments are published, so they get a redacted copy of the objects in the place of a --set with a password.
+  const isCopied = options.set?.some((each) => redactedAssignments(each) !== each) || options.values?.some(isPiped);
+  // The copy has only the definitions that have won, so one in the place of the last pipe serves for all.
+  const lastPiped = paths.findLast(isPiped);
+  const repeated = paths.flatMap((path) => path === lastPiped ? [pipedCopy] : isPiped(path) ? [] : [pathOf(path)]);
+  // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
+  const listed = [
+    ...hasDefaultDisks ? [defaultClassFile] : [],
+    ...isCopied ? [renderedCopy] : repeated,
+    ...standIns.length > 0 ? [standInFile] : [],
+  ];
+  const piped = read.objects.filter(({ file }) => file === standardInput.name || isPiped(file));
+  return {
+    clusterFields: {
+      ...fields,
+      ...from !== undefined && { from },
+      ...listed.length > 0 && { manifests: listed },
+      ...fieldsOfOptions(isCopied ? { ...options, values: [], set: [] } : options, pathOf),
+    },
+    files: {
+      ...isCopied && { [renderedCopy]: dumpText(read.objects.map(({ object }) => object)) },
+      ...!isCopied && lastPiped !== undefined &&
+        { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
+      ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? [], dump) },
+      ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
+      ...standIns.length > 0 && { [standInFile]: dumpText(standIns.map(({ object }) => object)) },
+    },
+  };
+}
+
+/** Returns the fields of an experiment's `cluster` with which `chaos run` reads the manifests as the survey did. */
+function fieldsOfOptions(
+  { namespace, values = [], set = [], recursive }: ManifestOptions,
+  pathOf: ReadInput["pathOf"],
+): Fields {
+  return {
+    ...namespace !== undefined && { namespace },
+    ...values.length > 0 && { values: values.map(pathOf) },
+    ...set.length > 0 && { set },
+    ...recursive && { recursive },
+  };
+}

@@ -1,0 +1,54 @@
+/** Says for each node of a real cluster whether it can be drained, and what goes down with it. */
+import { damagesOf } from "./damage.ts";
+import type { Evidence } from "./evidence.ts";
+import type { Examination } from "./examination.ts";
+import { excuseFor } from "./excuses.ts";
+import { isNodeUnready } from "../bench/capacity/contents.ts";
+import { isJob } from "./workloads.ts";
+
+export interface NodeRow {
+  readonly name: string;
+  readonly zone: string;
+  /** The pods of an unready node can be evicted, but do not finish terminating. */
+  readonly isReady: boolean;
+  /** Whether the API allows every eviction in the end. It is null if the drain was not tried. */
+  readonly canDrain: boolean | null;
+  /** The budgets that refuse an eviction, and the pods without a controller. */
+  readonly blockedBy: readonly string[];
+  /** The workloads that have no ready pod for some time when the node is lost, and when it is drained. A standby may serve for one. */
+  readonly takesDown: readonly string[];
+  readonly drainTakesDown: readonly string[];
+  readonly isLossTried: boolean;
+  readonly losesControlPlane: boolean;
+}
+
+export function nodeRowsOf({ trials, model: { scene: { nodes, subject } } }: Examination): NodeRow[] {
+  const plain = trials.filter(({ loss }) => !loss.isInRollout && !loss.isWorstPlacement);
+  const byPlace = new Map(plain.map((each) => [`${each.loss.kind} ${each.loss.place}`, each]));
+  const isDown = (evidence: Evidence) =>
+    evidence.lowest === 0 &&
+    damagesOf({ ...evidence, isServed: false }).some((damage) =>
+      (damage.kind === "down" || damage.kind === "short" && damage.after === 0 && isJob(evidence.workload)) &&
+      excuseFor(damage, subject) === undefined
+    );
+  const downIn = (all: readonly Evidence[] = []) => all.filter(isDown).map(({ workload }) => workload.name).sort();
+  return nodes.map(({ name, zone, object }) => {
+    const lost = byPlace.get(`node ${name}`);
+    const drained = byPlace.get(`drain ${name}`)?.placed;
+    const refusals = drained?.flatMap((each) => each.refusals) ?? [];
+    const blockers = refusals.flatMap(({ pod, budgets }) =>
+      budgets.length === 0 ? [pod] : budgets.map((each) => each.name)
+    );
+    return {
+      name,
+      zone,
+      isReady: !isNodeUnready(object),
+      canDrain: drained === undefined ? null : refusals.length === 0,
+      blockedBy: [...new Set(blockers)].sort(),
+      takesDown: downIn(lost?.placed),
+      drainTakesDown: downIn(drained),
+      isLossTried: lost?.placed !== undefined,
+      losesControlPlane: lost?.damages.some(({ kind }) => kind === "control plane lost") ?? false,
+    };
+  });
+}

@@ -1,0 +1,141 @@
+/** A cluster at rest, in the model that the capacity questions use, with each pod under its workload. */
+import type { Node, PersistentVolume, Service } from "../../../api/gen/types.ts";
+import { defaultFeatures } from "../../../api/versions/mod.ts";
+import { claimKeysOf, diskAnnotation } from "../../../api/volume_binding.ts";
+import { createFastEvaluator } from "../../../scheduler/hot/evaluator.ts";
+import { profileWithUserPlugins } from "../../../scheduler/plugins/settings.ts";
+import { type Budgets, budgetsOf } from "../../bench/capacity/budgets.ts";
+import type { ClusterContents } from "../../bench/capacity/contents.ts";
+import { replay } from "../../bench/capacity/scenario.ts";
+import type { PodState, Simulation } from "../../bench/capacity/simulation.ts";
+import { isShared } from "../../bench/capacity/volumes.ts";
+import { LabelIndex } from "../../bench/input/label_index.ts";
+import { nameOf, ofKind } from "../../engine/input/objects.ts";
+import { sharedProvisioners } from "../../engine/input/storage.ts";
+import { type Budget, type Named, namedOfKind, selectorOfService, type Workload } from "../application.ts";
+import type { Subject } from "../input.ts";
+import { runningApplicationOf, workloadNameOf } from "../running_application.ts";
+import { type Scene, sceneOf } from "../scene.ts";
+
+export interface ModelOptions {
+  readonly seed: number;
+  /** Is called often, and lets signals and output through now and then. */
+  readonly pause?: (() => Promise<void>) | undefined;
+}
+
+/** A Service that selects some pods of a workload and not the others, such as that of a database's primary. */
+export interface PartialService {
+  readonly service: Named<Service>;
+  readonly pods: readonly PodState[];
+}
+
+/** Every loss tries the pods again that were pending before it, so only this many take part, by their priority. */
+export const pendingMax = 100;
+
+export class ClusterModel {
+  readonly contents: ClusterContents;
+  readonly simulation: Simulation;
+  readonly scene: Scene;
+  /** The application's workloads, and the owners of all other pods. */
+  readonly workloads: readonly Workload[];
+  readonly budgets: Budgets;
+  readonly budgetsByName: ReadonlyMap<string, Budget>;
+  /** The pods that are ready before any loss. */
+  readonly ready: ReadonlySet<PodState>;
+  readonly partialServices = new Map<PodState, PartialService[]>();
+  /** For each pod with a volume that only one node can attach, all the pods that use such a volume of it. */
+  readonly diskUsers = new Map<PodState, PodState[]>();
+  readonly #workloadsByPod = new Map<PodState, Workload>();
+  readonly #pods = new Map<Workload, PodState[]>();
+  readonly #hosts = new Map<Workload, string[]>();
+
+  static async create(subject: Subject, given: ClusterContents, { seed, pause }: ModelOptions): Promise<ClusterModel> {
+    const contents = subject.hasRealNodes ? given : { ...given, nodes: given.nodes.map(withAmpleRoom) };
+    const schedulerName = "default-scheduler";
+    const names = new Set([schedulerName, ...contents.pods.flatMap(({ pod }) => pod.spec?.schedulerName ?? [])]);
+    const evaluatorOf = (name: string) =>
+      createFastEvaluator(profileWithUserPlugins([], { schedulerName: name }, defaultFeatures));
+    const { simulation } = await replay({ contents: { ...contents, replaced: [] }, added: new Set() }, {
+      features: defaultFeatures,
+      seed,
+      schedulerName,
+      evaluators: async () => [...names].map(evaluatorOf),
+      pause: pause ?? (async () => {}),
+    });
+    const pending = simulation.pods.filter(({ state }) => state === "waiting")
+      .sort((a, b) => (b.pod.spec?.priority ?? 0) - (a.pod.spec?.priority ?? 0));
+    for (const pod of pending.slice(pendingMax)) simulation.end(pod);
+    return new ClusterModel(subject, contents, simulation);
+  }
+
+  private constructor(subject: Subject, contents: ClusterContents, simulation: Simulation) {
+    const { application, isRunning, given } = subject;
+    this.contents = contents;
+    this.simulation = simulation;
+    const whole = isRunning ? application : runningApplicationOf(given, contents.pods);
+    const byName = new Map([...whole.workloads, ...application.workloads].map((each) => [nameOf(each.object), each]));
+    this.workloads = [...byName.values()];
+    this.budgetsByName = new Map([...whole.budgets, ...application.budgets].map((each) => [each.name, each]));
+    this.ready = new Set(simulation.pods.filter((pod) => simulation.wasReady(pod.source) && simulation.isReady(pod)));
+    this.budgets = budgetsOf(contents, simulation.pods, (pod) => simulation.isReady(pod));
+    for (const pod of simulation.pods) {
+      const workload = byName.get(workloadNameOf(pod.source.owner));
+      if (workload === undefined) continue;
+      this.#workloadsByPod.set(pod, workload);
+      this.#pods.getOrInsert(workload, []).push(pod);
+      if (this.ready.has(pod)) this.#hosts.getOrInsert(workload, []).push(pod.node ?? "");
+    }
+    this.scene = sceneOf(subject, contents.pods.map(({ pod }) => pod), (each) => this.#hosts.get(each) ?? []);
+    this.#findPartialServices();
+    this.#findDiskUsers();
+  }
+
+  /** Returns undefined for a pod that a trial has added, and for the last terminating pods of a deleted workload. */
+  workloadOf(pod: PodState): Workload | undefined {
+    return this.#workloadsByPod.get(pod);
+  }
+
+  podsOf(workload: Workload): readonly PodState[] {
+    return this.#pods.get(workload) ?? [];
+  }
+
+  readyCountOf(workload: Workload): number {
+    return this.scene.hostsOf(workload).length;
+  }
+
+  #findPartialServices(): void {
+    const { objects, index: workloads } = this.scene.subject.application;
+    const index = new LabelIndex(this.ready, ({ pod }) => pod.metadata);
+    for (const service of namedOfKind<Service>(objects, "Service")) {
+      const selector = selectorOfService(service.object);
+      const whole = new Set<Workload | undefined>(workloads.select(service.namespace, selector));
+      const partial = { service, pods: index.select(service.namespace, selector) };
+      const parts = partial.pods.filter((pod) => !whole.has(this.workloadOf(pod)));
+      for (const pod of parts) this.partialServices.getOrInsert(pod, []).push(partial);
+    }
+  }
+
+  #findDiskUsers(): void {
+    const users = new Map<string, PodState[]>();
+    for (const each of this.ready) for (const key of claimKeysOf(each.pod)) users.getOrInsert(key, []).push(each);
+    for (const { spec } of ofKind<PersistentVolume>(this.contents.objects, "PersistentVolume").filter(isDisk)) {
+      const pods = users.get(`${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`) ?? [];
+      // Pods that run on several nodes show that the driver does not enforce the access mode.
+      if (new Set(pods.map(({ node }) => node)).size > 1) continue;
+      for (const pod of pods) this.diskUsers.getOrInsert(pod, []).push(...pods);
+    }
+  }
+}
+
+function isDisk(volume: PersistentVolume): boolean {
+  const { csi, accessModes } = volume.spec ?? {};
+  return accessModes !== undefined && !isShared(volume) &&
+    (volume.metadata?.annotations?.[diskAnnotation] !== undefined ||
+      csi !== undefined && !sharedProvisioners.test(csi.driver));
+}
+
+/** The size of a stand-in node is arbitrary, so no verdict may depend on what else it holds. */
+function withAmpleRoom(node: Node): Node {
+  const allocatable = { ...node.status?.allocatable, cpu: "10000", memory: "100Ti", pods: "100000" };
+  return { ...node, status: { ...node.status, allocatable } };
+}

@@ -1,0 +1,158 @@
+/** Follows the ready pods of the workloads through one trial of the model. */
+import { belongsToNode } from "../../bench/capacity/contents.ts";
+import type { Refusal } from "../../bench/capacity/drain.ts";
+import { outstaysLoss } from "../../bench/capacity/hung_nodes.ts";
+import type { PodState } from "../../bench/capacity/simulation.ts";
+import { nameOf } from "../../engine/input/objects.ts";
+import type { Workload } from "../application.ts";
+import type { Ending, Evidence, RefusedEviction } from "../evidence.ts";
+import type { Loss } from "../losses.ts";
+import { attachedElsewhere, type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
+import type { ClusterModel, PartialService } from "./model.ts";
+
+interface Dip {
+  lowest: number;
+  isServed: boolean;
+  readonly emptied: Set<PartialService["service"]>;
+}
+
+export class Observation {
+  readonly #model: ClusterModel;
+  readonly #loss: Loss;
+  /** The ready pods in the place of the loss, by workload. */
+  readonly #inPlace: ReadonlyMap<Workload | undefined, readonly PodState[]>;
+  readonly #hungNodes: ReadonlySet<string | null>;
+  readonly #earlierVictims: number;
+  readonly #dips = new Map<Workload, Dip>();
+  /** The pods that were ready before the loss, and were not when the cluster last came to rest. */
+  #missing: readonly PodState[] = [];
+
+  /** @param pods those in the place of the loss @param hungNodes the nodes that keep their volumes attached */
+  constructor(model: ClusterModel, loss: Loss, pods: readonly PodState[], hungNodes: Iterable<string> = []) {
+    this.#model = model;
+    this.#loss = loss;
+    this.#inPlace = Map.groupBy(pods.filter((pod) => model.ready.has(pod)), (pod) => model.workloadOf(pod));
+    this.#hungNodes = new Set(hungNodes);
+    this.#earlierVictims = model.simulation.victims.length;
+  }
+
+  get missing(): readonly PodState[] {
+    return this.#missing;
+  }
+
+  get victims(): ClusterModel["simulation"]["victims"] {
+    return this.#model.simulation.victims.slice(this.#earlierVictims);
+  }
+
+  /** Notes that these pods were down at the same time, beside those that were still missing. */
+  wave(disrupted: Iterable<PodState>): void {
+    const model = this.#model;
+    const down = new Set([...this.#missing, ...disrupted].filter((pod) => model.ready.has(pod)));
+    const byWorkload = Map.groupBy(down, (pod) => model.workloadOf(pod));
+    const leftOf = (workload: Workload) => model.readyCountOf(workload) - (byWorkload.get(workload)?.length ?? 0);
+    for (const [workload, pods] of byWorkload) {
+      if (workload === undefined) continue;
+      const dip = this.#dipOf(workload);
+      dip.lowest = Math.min(dip.lowest, leftOf(workload));
+      dip.isServed &&= leftOf(workload) > 0 || workload.standbys.some((each) => leftOf(each) > 0);
+      for (const partial of new Set(pods.flatMap((pod) => model.partialServices.get(pod) ?? []))) {
+        if (leftOf(workload) > 0 && partial.pods.every((pod) => down.has(pod))) dip.emptied.add(partial.service);
+      }
+    }
+    this.#missing = [...down].filter((pod) => !this.#serves(pod));
+  }
+
+  /** Returns the evidence about each workload that has lost a ready pod, or has one that could not be evicted. */
+  finish(refusals: readonly Refusal[] = [], newNodesFor?: (pod: PodState) => Obstacle["newNodes"]): Evidence[] {
+    const model = this.#model;
+    const byWorkload = <T>(items: Iterable<T>, podOf: (item: T) => PodState) =>
+      Map.groupBy(items, (item) => model.workloadOf(podOf(item)));
+    const refused = byWorkload(refusals, ({ pod }) => pod);
+    const preempted = byWorkload(this.victims, ({ victim }) => victim);
+    const missing = byWorkload(this.#missing, (pod) => pod);
+    // A pod that was pending before may get the node that an equal replacement would otherwise have got.
+    const started = byWorkload(
+      model.simulation.changes.entries().filter(([pod, { wasReady }]) => !wasReady && this.#serves(pod)),
+      ([pod]) => pod,
+    );
+    for (const workload of refused.keys()) if (workload !== undefined) this.#dipOf(workload);
+    return [...this.#dips].map(([workload, { lowest, isServed, emptied }]) => {
+      const before = model.readyCountOf(workload);
+      const [preemption] = preempted.get(workload) ?? [];
+      const own = missing.get(workload) ?? [];
+      const after = Math.min(before, before - own.length + (started.get(workload)?.length ?? 0));
+      return {
+        loss: this.#loss,
+        workload,
+        before,
+        spared: before - (this.#inPlace.get(workload)?.length ?? 0),
+        lowest,
+        isServed,
+        after,
+        obstacle: after < before ? this.#firstObstacleOf(own, newNodesFor) : null,
+        preemptedBy: preemption && model.workloadOf(preemption.by),
+        refusals: refused.get(workload)?.map((each) => this.#describe(each)) ?? [],
+        emptied: [...emptied],
+      };
+    });
+  }
+
+  obstacleOf(pod: PodState): Obstacle {
+    const { state, heldBy, reason, source } = pod;
+    if (state === "lost") return { kind: "no controller", text: `${reason}.` };
+    if (state !== "waiting") {
+      if (belongsToNode(source)) return standingObstacles.ownNode;
+      if (this.#model.simulation.isReady(pod)) return attachedElsewhere;
+      const waits = source.owner.kind === "StatefulSet" || !outstaysLoss(pod.pod);
+      return waits ? standingObstacles.terminating : standingObstacles.toleration;
+    }
+    const stranded = this.#model.simulation.strandedVolumeOf(pod);
+    return stranded === null
+      ? obstacleOfMessage(reason ?? "", heldBy ?? "other")
+      : { kind: "volume", text: `${stranded}.` };
+  }
+
+  /** An obstacle that no excuse covers must come first. A later pod of a StatefulSet only waits its turn. */
+  #firstObstacleOf(
+    pods: readonly PodState[],
+    newNodesFor?: (pod: PodState) => Obstacle["newNodes"],
+  ): Ending["obstacle"] {
+    const mild: readonly Obstacle["kind"][] = ["attachment", "volume", "terminating", "own node", "ordinal"];
+    const rankOf = ({ kind }: Obstacle) => kind === "room" ? -2 : mild.indexOf(kind);
+    const [first] = pods.map((pod) => ({ pod, obstacle: this.obstacleOf(pod) }))
+      .sort((a, b) => rankOf(a.obstacle) - rankOf(b.obstacle));
+    const newNodes = first && newNodesFor?.(first.pod);
+    return first === undefined ? null : { ...first.obstacle, ...newNodes && { newNodes } };
+  }
+
+  /** A volume stays on the node of a pod that has not moved, and else goes to that of its first user. */
+  #serves(pod: PodState): boolean {
+    const { simulation, diskUsers } = this.#model;
+    const users = pod.isEvicted ? diskUsers.get(pod) : undefined;
+    if (users === undefined || !simulation.isReady(pod)) return simulation.isReady(pod);
+    const holder = users.find(({ isEvicted }) => !isEvicted) ?? users.find(({ node }) => node !== null);
+    return !this.#hungNodes.has(pod.source.from) && holder?.node === pod.node;
+  }
+
+  #dipOf(workload: Workload): Dip {
+    return this.#dips.getOrInsertComputed(
+      workload,
+      () => ({ lowest: this.#model.readyCountOf(workload), isServed: true, emptied: new Set() }),
+    );
+  }
+
+  #describe({ pod, reason, budgets }: Refusal): RefusedEviction {
+    const model = this.#model;
+    const awaited = reason === "awaits replacement"
+      ? this.#missing.filter((each) => model.budgets.get(each)?.some((budget) => budget === budgets[0]))
+      : [];
+    return {
+      pod: nameOf({ ...pod.source.pod, kind: "Pod" }),
+      node: pod.node ?? pod.source.from ?? "",
+      isReady: model.ready.has(pod),
+      reason,
+      budgets: budgets.flatMap(({ object }) => model.budgetsByName.get(nameOf(object)) ?? []),
+      detail: reason === "uncountable" ? budgets[0]?.failure ?? "" : this.#firstObstacleOf(awaited)?.text ?? "",
+    };
+  }
+}

@@ -1,0 +1,227 @@
+/** Answers at once what a loss does to the pods, by the scheduler's core and the rules of the budgets. */
+import { must } from "../../../base/assert.ts";
+import { etcdRole, isEtcdMember, judgeControlPlane } from "../../bench/capacity/control_plane.ts";
+import { drain, type Refusal } from "../../bench/capacity/drain.ts";
+import { dependsOnDeletion, hangNodes, unreachable } from "../../bench/capacity/hung_nodes.ts";
+import { hasAutoscaler, NewNodes } from "../../bench/capacity/new_nodes.ts";
+import { type Order, ordersOf } from "../../bench/capacity/orders.ts";
+import type { Remark } from "../../bench/capacity/remark.ts";
+import type { PodState } from "../../bench/capacity/simulation.ts";
+import { isControlPlane } from "../../bench/input/nodes.ts";
+import type { Workload } from "../application.ts";
+import { damagesOf } from "../damage.ts";
+import type { Evidence } from "../evidence.ts";
+import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
+import type { SurveyNode } from "../nodes.ts";
+import { type Obstacle, standingObstacles } from "../obstacles.ts";
+import type { ClusterModel } from "./model.ts";
+import { Observation } from "./observation.ts";
+import { withoutOwnClaims } from "./worst_cases.ts";
+
+/** Pods do not compete for the room of stand-in nodes, so a few orders show what their rules allow. */
+const standInOrders = 4;
+
+export class Placer {
+  readonly #model: ClusterModel;
+  readonly #orders: readonly Order[];
+  readonly #nodesByPlace = new Map<string, SurveyNode[]>();
+  readonly #workloads: ReadonlyMap<string, Workload>;
+  readonly #newNodes: NewNodes | undefined;
+  readonly #etcdPods: ClusterModel["contents"]["pods"];
+
+  constructor(model: ClusterModel, seed: number) {
+    const { contents, scene: { nodes, subject } } = model;
+    this.#model = model;
+    this.#orders = ordersOf(seed, contents.pods.length).slice(0, subject.hasRealNodes ? undefined : standInOrders);
+    for (const node of nodes) {
+      for (const key of [`node ${node.name}`, `zone ${node.zone}`]) this.#nodesByPlace.getOrInsert(key, []).push(node);
+    }
+    this.#workloads = new Map(model.workloads.map((each) => [each.name, each]));
+    this.#newNodes = subject.hasRealNodes && hasAutoscaler(contents) ? new NewNodes(contents) : undefined;
+    this.#etcdPods = contents.pods.filter(isEtcdMember);
+  }
+
+  nodesOf({ kind, place }: Loss): readonly SurveyNode[] {
+    return this.#nodesByPlace.get(`${kind === "zone" ? "zone" : "node"} ${place}`) ?? [];
+  }
+
+  podsOf(loss: Loss): PodState[] {
+    return this.#model.simulation.podsOn(this.#namesOf(loss));
+  }
+
+  /** Returns the lost nodes that have a role in the control plane, or a static pod of etcd. */
+  controlPlanesOf(loss: Loss): SurveyNode[] {
+    return this.nodesOf(loss).filter(({ name, object }) =>
+      isControlPlane(object) || etcdRole in (object.metadata?.labels ?? {}) ||
+      this.#etcdPods.some(({ from }) => from === name)
+    );
+  }
+
+  /** Returns what a loss does to a running cluster's own control plane, unless that certainly survives. */
+  controlPlaneLossOf(loss: Loss): Remark | undefined {
+    const { contents: { nodes }, scene: { subject } } = this.#model;
+    if (!subject.isRunning || !isOutage(loss) || loss.isWorstPlacement) return undefined;
+    if (this.controlPlanesOf(loss).length === 0) return undefined;
+    const remark = judgeControlPlane({ nodes, pods: this.#etcdPods }, this.#namesOf(loss));
+    return remark === null || remark.verdict === "fits" ? undefined : remark;
+  }
+
+  /** Returns the evidence about each workload that a lost node or zone, a drain, an upgrade or a scaling touches. */
+  async evidenceOf(loss: Loss): Promise<Evidence[]> {
+    const { simulation, scene: { subject } } = this.#model;
+    const workloads = (loss.workloads ?? []).flatMap((name) => this.#workloads.get(name) ?? []);
+    if (loss.kind === "drain") return await this.#inOrders((order) => this.#drain(loss, order));
+    if (loss.kind === "upgrade") return await simulation.trial(() => this.#upgrade(loss, workloads));
+    if (loss.kind === "scale") {
+      return await simulation.trial(() => this.#scale(loss, must(workloads[0], "it names one")));
+    }
+    if (losesControlPlane(loss, subject) || this.controlPlaneLossOf(loss)?.verdict === "does not fit") {
+      return await simulation.trial(async () => this.#withoutControlPlane(loss));
+    }
+    const deleted = await this.#inOrders((order) => this.#lose(loss, order, "deleted"));
+    const differs = this.podsOf(loss).some(dependsOnDeletion);
+    return withBothFates(differs ? await this.#inOrders((order) => this.#lose(loss, order, "hung")) : deleted, deleted);
+  }
+
+  #namesOf(loss: Loss): Set<string> {
+    return new Set(this.nodesOf(loss).map(({ name }) => name));
+  }
+
+  /** Tries further orders of arrival if the pods compete, and keeps the worst outcome of each workload. */
+  async #inOrders(work: (order: Order) => Promise<Evidence[]>): Promise<Evidence[]> {
+    const results: Evidence[][] = [];
+    for (const [i, order] of this.#orders.entries()) {
+      const isContended = await this.#model.simulation.trial(async (trial) => {
+        results.push(await work(order));
+        return trial.isContended;
+      }, i);
+      if (i === 0 && !isContended) return results.flat();
+    }
+    return [...Map.groupBy(results.flat(), ({ workload }) => workload).values()].map((own) => {
+      const worst = must(own.toSorted(worseFirst)[0], "a group has a member");
+      const kindsOf = (evidence: Evidence) => damagesOf(evidence).map(({ kind }) => kind);
+      const uncertain = kindsOf(worst)
+        .filter((kind) => own.length < results.length || own.some((each) => !kindsOf(each).includes(kind)));
+      return { ...worst, uncertain };
+    });
+  }
+
+  async #lose(loss: Loss, order: Order, fate: "deleted" | "hung"): Promise<Evidence[]> {
+    const { simulation } = this.#model;
+    const names = this.#namesOf(loss);
+    const pods = simulation.podsOn(names);
+    const observation = new Observation(this.#model, loss, pods, fate === "hung" ? names : []);
+    if (fate === "hung") hangNodes(simulation, names, order);
+    else simulation.removeNodes(names, order);
+    await simulation.settle();
+    observation.wave([...pods, ...observation.victims.map(({ victim }) => victim)]);
+    return observation.finish([], await this.#newNodesFor(loss, observation));
+  }
+
+  #withoutControlPlane(loss: Loss): Evidence[] {
+    const pods = this.podsOf(loss);
+    const observation = new Observation(this.#model, loss, pods);
+    for (const name of this.#namesOf(loss)) this.#model.simulation.changeNode(name, unreachable);
+    observation.wave(pods);
+    return observation.finish().map((each) => ({ ...each, obstacle: standingObstacles.controlPlane }));
+  }
+
+  async #drain(loss: Loss, order: Order): Promise<Evidence[]> {
+    const { simulation, budgets } = this.#model;
+    const observation = new Observation(this.#model, loss, this.podsOf(loss));
+    const refusals = await drain(simulation, this.#namesOf(loss), {
+      budgets,
+      order,
+      onWave: (pods) => observation.wave(pods),
+    });
+    return observation.finish(refusals, await this.#newNodesFor(loss, observation));
+  }
+
+  /** Only the pods of these workloads move, since the drains of single nodes have shown whether all others can. */
+  async #upgrade(loss: Loss, workloads: readonly Workload[]): Promise<Evidence[]> {
+    const model = this.#model;
+    const { simulation, budgets } = model;
+    const found: Evidence[] = [];
+    for (const workload of workloads) {
+      await simulation.trial(async () => {
+        const pods = model.podsOf(workload);
+        const observation = new Observation(model, loss, pods);
+        const options = {
+          budgets,
+          order: must(this.#orders[0], "there are several orders"),
+          includes: (pod: PodState) => model.workloadOf(pod) === workload,
+          onWave: (disrupted: Iterable<PodState>) => observation.wave(disrupted),
+        };
+        let refusals: Refusal[] = [];
+        for (const wave of loss.waves ?? []) {
+          if (!pods.some(({ node }) => wave.includes(node ?? ""))) continue;
+          const nodes = wave.map((name) => [name, must(simulation.nodes.get(name), "it is a node")] as const);
+          refusals = await drain(simulation, new Set(wave), options);
+          if (refusals.length > 0) break;
+          for (const [name, node] of nodes) simulation.changeNode(name, () => node);
+          await simulation.settle();
+          observation.wave([]);
+        }
+        found.push(...observation.finish(refusals).filter((each) => each.workload === workload));
+      });
+    }
+    return found;
+  }
+
+  async #scale(loss: Loss, workload: Workload): Promise<Evidence[]> {
+    const model = this.#model;
+    const { simulation } = model;
+    const ready = model.podsOf(workload).filter((pod) => model.ready.has(pod));
+    const first = must(ready[0], "only a workload with a ready pod is scaled");
+    const pod = withoutOwnClaims(first.pod, workload);
+    const added = Array.from({ length: maximumOf(workload) - (workload.replicas ?? 0) }, (_, i) => {
+      const metadata = { ...pod.metadata, name: `${workload.object.metadata?.name}-${(workload.replicas ?? 0) + i}` };
+      return simulation.addReplica({ ...first.source, pod: { ...pod, metadata }, from: null, isNew: true });
+    });
+    const observation = new Observation(model, loss, []);
+    await simulation.settle({ keepsOrdinals: false });
+    const sharesDisk = workload.object.kind !== "StatefulSet" && model.diskUsers.has(first);
+    const waiting = added.filter((each) => !simulation.isReady(each) || sharesDisk && each.node !== first.node);
+    const before = ready.length;
+    const after = before + added.length - waiting.length;
+    const obstacle = waiting[0] === undefined ? null : observation.obstacleOf(waiting[0]);
+    const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
+    return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null }];
+  }
+
+  async #newNodesFor(loss: Loss, observation: Observation): Promise<(pod: PodState) => Obstacle["newNodes"]> {
+    const lacksNode = (pod: PodState) => ["room", "no node", "ordinal"].includes(observation.obstacleOf(pod).kind);
+    const pods = this.#newNodes === undefined ? [] : observation.missing.filter(lacksNode);
+    const lost = {
+      nodes: this.nodesOf(loss).map(({ object }) => object),
+      zone: loss.kind === "zone" ? loss.place : undefined,
+    };
+    const needed = pods.length === 0 ? undefined : await this.#newNodes?.neededFor(this.#model.simulation, pods, lost);
+    return (pod) => needed?.helped.has(pod) ? needed.counts : undefined;
+  }
+}
+
+function worseFirst(a: Evidence, b: Evidence): number {
+  const lacksRoom = ({ obstacle }: Evidence) => Number(obstacle?.kind === "room");
+  return Math.sign(b.refusals.length) - Math.sign(a.refusals.length) || a.lowest - b.lowest ||
+    lacksRoom(b) - lacksRoom(a) || a.after - b.after;
+}
+
+/** Joins what a machine that hangs does to each workload with what a terminated one does. Either may spare it. */
+function withBothFates(hung: readonly Evidence[], deleted: readonly Evidence[]): Evidence[] {
+  const [ifHung, ifDeleted] = [hung, deleted].map((all) => new Map(all.map((each) => [each.workload, each])));
+  return [...Map.groupBy([...hung, ...deleted], ({ workload }) => workload)].map(([workload, own]) => {
+    const worst = own.reduce((a, b) => b.lowest < a.lowest ? b : a);
+    const endingIn = (all: ReadonlyMap<Workload, Evidence> | undefined) => {
+      const { after = worst.before, obstacle = null } = all?.get(workload) ?? {};
+      return { after, obstacle };
+    };
+    return {
+      ...worst,
+      ...endingIn(ifHung),
+      ifDeleted: endingIn(ifDeleted),
+      isServed: own.every(({ isServed }) => isServed),
+      uncertain: own.flatMap(({ uncertain = [] }) => uncertain),
+    };
+  });
+}

@@ -1,0 +1,28 @@
+/** A scene is what a cause may know besides its damage: the input, the nodes, and where the pods are before any loss. */
+import type { KubeObject } from "../../api/meta.ts";
+import { LabelIndex } from "../bench/input/label_index.ts";
+import { nameOf, namespaceOf, podPartOf } from "../engine/input/objects.ts";
+import type { Workload } from "./application.ts";
+import type { Subject } from "./input.ts";
+import { type SurveyNode, surveyNodesOf } from "./nodes.ts";
+
+export interface Scene {
+  readonly subject: Subject;
+  readonly nodes: readonly SurveyNode[];
+  /** The pods, and the workloads by their templates, since those may have no pods now. */
+  readonly podsAndTemplates: LabelIndex<KubeObject>;
+  /** The names of all objects of the input. */
+  readonly names: ReadonlySet<string>;
+  /** Returns the node of each ready pod. */
+  readonly hostsOf: (workload: Workload) => readonly string[];
+}
+
+/** @param pods those that the installation has made */
+export function sceneOf(subject: Subject, pods: readonly KubeObject[], hostsOf: Scene["hostsOf"]): Scene {
+  const objects = [...subject.given, ...subject.application.objects].map(({ object }) => object);
+  const podsAndTemplates = new LabelIndex(
+    new Set([...pods, ...objects.filter(podPartOf)]),
+    (each) => ({ namespace: namespaceOf(each), labels: podPartOf(each)?.pod.metadata?.labels }),
+  );
+  return { subject, nodes: surveyNodesOf(subject), podsAndTemplates, names: new Set(objects.map(nameOf)), hostsOf };
+}

@@ -1,0 +1,83 @@
+/** Finds the damage that an application has without any loss. */
+import type { Pod, Service } from "../../api/gen/types.ts";
+import { isPodReady } from "../../api/pods.ts";
+import { Owners } from "../bench/input/owners.ts";
+import { nameOf, ofKind } from "../engine/input/objects.ts";
+import { type Named, namedOfKind, selectorOfService, targetOfPort } from "./application.ts";
+import type { Damage } from "./damage.ts";
+import type { ClusterModel } from "./placement/model.ts";
+import { routesOf } from "./routes.ts";
+import { runningApplicationOf, workloadNameOf } from "./running_application.ts";
+import type { Scene } from "./scene.ts";
+
+export function standingDamagesOf(scene: Scene): Damage[] {
+  const { application, isRunning } = scene.subject;
+  const unready = application.workloads.filter((each) =>
+    isRunning && each.replicas && scene.hostsOf(each).length === 0
+  );
+  return [
+    ...namedOfKind<Service>(application.objects, "Service").flatMap((each) => ofService(each, scene)),
+    ...ofRoutes(scene),
+    ...unready.map((workload) => ({ kind: "not ready", object: workload, workload } as const)),
+  ];
+}
+
+/** Finds the workloads of a real cluster that have fewer pods once manifests of a higher priority are installed. */
+export function displacedIn(model: ClusterModel): Damage[] {
+  const { isRunning, given, application } = model.scene.subject;
+  if (isRunning) return [];
+  const objects = given.map(({ object }) => object);
+  const owners = new Owners(objects);
+  const highest = application.workloads.flatMap((each) => model.podsOf(each))
+    .reduce((most, { pod }) => Math.max(most, pod.spec?.priority ?? 0), -Infinity);
+  const own = new Set(application.objects.map(({ object }) => nameOf(object)));
+  const pods = ofKind<Pod>(objects, "Pod")
+    .filter((pod) => isPodReady(pod) && !pod.metadata?.deletionTimestamp && (pod.spec?.priority ?? 0) < highest)
+    .map((pod) => ({ pod, owner: owners.of(pod), from: pod.spec?.nodeName ?? null, isNew: false }))
+    .filter(({ owner }) => !own.has(workloadNameOf(owner)));
+  const names = new Set(model.ready.values().map(({ pod }) => nameOf(pod)));
+  const installed = new Map(model.workloads.map((each) => [each.name, model.readyCountOf(each)]));
+  const byWorkload = Map.groupBy(pods, ({ owner }) => workloadNameOf(owner));
+  return (pods.length === 0 ? [] : runningApplicationOf(given, pods).workloads).flatMap((workload): Damage[] => {
+    const earlier = byWorkload.get(workload.name) ?? [];
+    const after = installed.get(workload.name) ?? earlier.filter(({ pod }) => names.has(nameOf(pod))).length;
+    const before = Math.min(earlier.length, workload.replicas ?? Infinity);
+    return after < before ? [{ kind: "displaced", object: workload, workload, before, after }] : [];
+  });
+}
+
+function ofService(service: Named<Service>, scene: Scene): Damage[] {
+  const { ports: all = [], internalTrafficPolicy, externalTrafficPolicy, type, clusterIP } = service.object.spec ?? {};
+  const selector = selectorOfService(service.object);
+  const common = { object: service, service };
+  if (selector === undefined) return [];
+  if (scene.podsAndTemplates.select(service.namespace, selector).length === 0) {
+    return [{ ...common, kind: "no endpoints" }];
+  }
+  const workloads = scene.subject.application.index.select(service.namespace, selector);
+  const [workload] = workloads;
+  if (workload === undefined) return [];
+  const found: Damage[] = [];
+  const ports = all.filter((port) =>
+    typeof port.targetPort === "string" && workloads.every((each) => targetOfPort(each, port) === undefined)
+  );
+  if (ports.length > 0) found.push({ ...common, kind: "no port", workload, ports });
+  const isLocal = internalTrafficPolicy === "Local" && clusterIP !== "None" ||
+    externalTrafficPolicy === "Local" && type === "NodePort";
+  const hosts = isLocal ? new Set(workloads.flatMap((each) => scene.hostsOf(each))).size : 0;
+  if (hosts > 0 && hosts < scene.nodes.length) found.push({ ...common, kind: "no local endpoints", workload, hosts });
+  return found;
+}
+
+function ofRoutes({ subject: { given, own, isRunning } }: Scene): Damage[] {
+  const services = new Map(namedOfKind<Service>(given, "Service").map((each) => [each.name, each]));
+  // A dump without any Service says nothing about them.
+  if (isRunning && services.size === 0) return [];
+  return routesOf(own).flatMap((route): Damage[] => {
+    const backend = services.get(route.service);
+    const { ports = [], type } = backend?.object.spec ?? {};
+    const hasPort = route.port === undefined || type === "ExternalName" ||
+      ports.some(({ name, port }) => name === route.port || port === route.port);
+    return backend !== undefined && hasPort ? [] : [{ kind: "no backend", object: route.from, route, backend }];
+  });
+}
