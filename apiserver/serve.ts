@@ -1,5 +1,6 @@
 import type { Component, Platform } from "../platform/mod.ts";
 import type { Store } from "../store/types.ts";
+import { issuerClient } from "./authn/issuer_client.ts";
 import type { ApiServerConfig, ServerDeps } from "./config.ts";
 import { createApiServer } from "./server.ts";
 
@@ -21,7 +22,7 @@ export async function startApiServer(
     kubelets: kubeletClient,
     backends: backendClient,
     ...more,
-    dialHttps: (ca) => platform.network.http.client({ ...(ca === undefined ? {} : { tls: { ca } }), http2: false }),
+    dialHttps: (ca) => issuerClient(platform.network.http, ca),
   });
   const listener = await platform.network.http.serve({
     address: config.address,
