@@ -3,7 +3,6 @@ import type { Service } from "../../api/gen/types.ts";
 import type { Refusal } from "../bench/capacity/drain.ts";
 import type { TrafficResult } from "../engine/analysis/run_result.ts";
 import type { Budget, Named, SurveyedService, Workload } from "./application.ts";
-import type { DamageKind } from "./damage.ts";
 import type { Loss } from "./losses.ts";
 import type { Obstacle } from "./obstacles.ts";
 
@@ -69,6 +68,6 @@ export interface Evidence extends Ending {
   /** Whether its worst placement has a pod on every node of a zone, and more elsewhere. */
   readonly fillsZone?: boolean;
   /** The kinds of its damage that some orders of arrival did not show. */
-  readonly uncertain?: readonly DamageKind[];
+  readonly uncertain?: readonly string[];
   readonly times?: Times;
 }

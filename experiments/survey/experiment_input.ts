@@ -1,11 +1,37 @@
 /** Tells the findings' experiments how to read the survey's input again. */
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import type { ManifestOptions } from "../engine/input/mod.ts";
+import type { ClusterDescription } from "../engine/file/types.ts";
+import type { ClusterSource, Input, ManifestOptions } from "../engine/input/mod.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
 import { dumpText, standardInput } from "../engine/input/portable.ts";
 import type { Fields } from "./application.ts";
 import { defaultClassFile, defaultDisks } from "./default_disks.ts";
-import type { ReadInput, SurveyInput } from "./input.ts";
+
+/** The files of a survey as they were read. */
+export interface ReadInput {
+  readonly paths: readonly string[];
+  /** The paths of the input that an experiment could not read again, such as pipes. */
+  readonly streams?: ReadonlySet<string>;
+  /** The objects of `paths`. */
+  readonly read: Input;
+  /** The settings with which they were read. */
+  readonly options?: ManifestOptions;
+  /** The cluster without objects, and the fields of an experiment that describe it. */
+  readonly plain: ClusterDescription;
+  readonly fields: Fields;
+  readonly source?: ClusterSource | undefined;
+  /** The objects of `source`. */
+  readonly dump?: Input | undefined;
+  readonly fullSimulation?: boolean | undefined;
+  /** Returns a path as the findings' experiments must name it. */
+  readonly pathOf: (path: string) => string;
+}
+
+export interface ExperimentInput {
+  /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
+  readonly clusterFields: Fields;
+  readonly files: Readonly<Record<string, string>>;
+}
 
 /** The findings' experiments read copies under these names. */
 const pipedCopy = "piped-manifests.yaml";
@@ -16,7 +42,7 @@ const standInFile = "input/stand-in-workloads.yaml";
 export function experimentInputOf(
   { paths, streams, read, options = {}, fields, source, dump, pathOf }: ReadInput,
   { hasDefaultDisks, standIns }: { readonly hasDefaultDisks: boolean; readonly standIns: readonly ManifestObject[] },
-): Pick<SurveyInput, "clusterFields" | "files"> {
+): ExperimentInput {
   const isPiped = (path: string) => path === standardInput.path || streams?.has(path) === true;
   const from = source && ("kubeconfig" in source || isPiped(source.file) ? clusterCopy : pathOf(source.file));
   // The experiments are published, so they get a redacted copy of the objects in the place of a --set with a password.

@@ -9,15 +9,15 @@ import type { ClusterContents } from "../bench/capacity/contents.ts";
 import { maxNodes } from "../bench/limits.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
 import { kubeconfigNameOf } from "../engine/input/kubeconfig_source.ts";
-import type { Assumption, ClusterSource, Gap, Input, ManifestOptions } from "../engine/input/mod.ts";
+import type { Assumption, ClusterSource, Gap, Input } from "../engine/input/mod.ts";
 import { nameOf, placeOf } from "../engine/input/portable.ts";
 import { assumption, isBuiltIn, ofKind, ownerNameOf } from "../engine/input/objects.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
-import { type Application, applicationOf, type Fields } from "./application.ts";
+import { type Application, applicationOf } from "./application.ts";
 import { standInWorkloadsOf } from "./custom_workloads.ts";
 import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
-import { experimentInputOf } from "./experiment_input.ts";
+import { type ExperimentInput, experimentInputOf, type ReadInput } from "./experiment_input.ts";
 import { runningApplicationOf, runningContentsOf } from "./running_application.ts";
 import { declaredQuorumOf, hasRollout, quorumAnnotation } from "./workloads.ts";
 
@@ -42,36 +42,13 @@ export interface Subject {
   readonly knowsBudgets: boolean;
 }
 
-export interface SurveyInput extends Subject {
+export interface SurveyInput extends Subject, ExperimentInput {
   /** The kinds of objects that need an operator or a running pod. */
   readonly skippedKinds: readonly string[];
   /** The gaps of the dump, if there is one. */
   readonly gaps: readonly Gap[];
-  /** The `cluster` of a finding's experiment, and the files by name that it needs beside it. */
-  readonly clusterFields: Fields;
-  readonly files: Readonly<Record<string, string>>;
   /** The workloads that were scaled to their autoscalers' minimum. */
   readonly rescaled: ReadonlySet<string>;
-}
-
-/** The files of a survey as they were read. */
-export interface ReadInput {
-  readonly paths: readonly string[];
-  /** The paths of the input that an experiment could not read again, such as pipes. */
-  readonly streams?: ReadonlySet<string>;
-  /** The objects of `paths`. */
-  readonly read: Input;
-  /** The settings with which they were read. */
-  readonly options?: ManifestOptions;
-  /** The cluster without objects, and the fields of an experiment that describe it. */
-  readonly plain: ClusterDescription;
-  readonly fields: Fields;
-  readonly source?: ClusterSource | undefined;
-  /** The objects of `source`. */
-  readonly dump?: Input | undefined;
-  readonly fullSimulation?: boolean | undefined;
-  /** Returns a path as the findings' experiments must name it. */
-  readonly pathOf: (path: string) => string;
 }
 
 /** @throws CliError */

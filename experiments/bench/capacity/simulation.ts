@@ -92,7 +92,7 @@ export class Simulation {
   readonly #unreadyNodes = new Set<string | null>();
   /** The pods that belong to each node, whether or not they have room on it. */
   readonly #pinned = new Map<string, PodState[]>();
-  #trial: Trial | undefined;
+  #trial: Trial<PodState> | undefined;
   /** The pods that the scheduler has not been told of yet. */
   #unannounced: PodState[] = [];
   #lastTried: PodInfo | undefined;
@@ -126,14 +126,14 @@ export class Simulation {
   }
 
   /** The pods that the present trial has changed. */
-  get changes(): Trial["changes"] {
+  get changes(): Trial<PodState>["changes"] {
     return must(this.#trial, "a trial is running").changes;
   }
 
   /** Runs `work`, and then takes back all that it has done. Its cost follows the changes, not the cluster's size. */
-  async trial<T>(work: (trial: Trial) => Promise<T>, tieBreak = this.#trial?.tieBreak ?? 0): Promise<T> {
+  async trial<T>(work: (trial: Trial<PodState>) => Promise<T>, tieBreak = this.#trial?.tieBreak ?? 0): Promise<T> {
     const outer = this.#trial;
-    const trial = this.#trial = new Trial(tieBreak);
+    const trial = this.#trial = new Trial<PodState>(tieBreak);
     const unannounced = [...this.#unannounced];
     const victimCount = this.victims.length;
     trial.undos.push(this.provisioner.save());

@@ -2,11 +2,10 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import { hostLabel } from "../input/shapes.ts";
-import type { PodState } from "./simulation.ts";
 
-export interface Change {
+export interface Change<State> {
   /** The pod as it was before the trial, and as the scheduler knew it then. */
-  readonly before: Readonly<PodState>;
+  readonly before: Readonly<State>;
   readonly scheduled: PodInfo | undefined;
   readonly wasReady: boolean;
 }
@@ -14,8 +13,8 @@ export interface Change {
 /** A pod that could choose among more nodes than this is taken to find one in any order. */
 const ampleNodes = 8;
 
-export class Trial {
-  readonly changes = new Map<PodState, Change>();
+export class Trial<State> {
+  readonly changes = new Map<State, Change<State>>();
   /** These take back the changes of everything but the pods, and run in reverse. */
   readonly undos: (() => void)[] = [];
   /** The scheduler breaks ties differently for each number. */
