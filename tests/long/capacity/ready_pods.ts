@@ -1,7 +1,8 @@
-/** Follows the ready pods of each workload and budget through a disruption. It shares no code with the survey. */
-import type { Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
+/** Follows the ready pods of each workload, budget and Service through a disruption. It shares no code with the survey. */
+import type { Pod, PodDisruptionBudget, Service } from "../../../api/gen/types.ts";
 import { isBeingDeleted, type KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../../api/pods.ts";
+import { ofKind } from "../../../experiments/engine/input/objects.ts";
 
 export interface ReadyCounts {
   readonly before: number;
@@ -27,6 +28,7 @@ export function selects({ metadata, spec }: PodDisruptionBudget, pod: Pod): bool
 export class ReadyPods {
   readonly #byUid: ReadonlyMap<string | undefined, KubeObject>;
   readonly #budgets: readonly PodDisruptionBudget[];
+  readonly #services: readonly Service[];
   readonly #groups = new Map<string, { readonly ready: Set<string>; before: number; lowest: number }>();
   /** The UIDs of the running pods that never become ready. */
   readonly #unready = new Set<string>();
@@ -36,6 +38,7 @@ export class ReadyPods {
   constructor(objects: readonly KubeObject[], pods: readonly Pod[], budgets: readonly PodDisruptionBudget[]) {
     this.#byUid = new Map(objects.map((each) => [each.metadata?.uid, each]));
     this.#budgets = budgets;
+    this.#services = ofKind(objects, "Service");
     for (const pod of pods) {
       this.observe(pod);
       if (pod.status?.phase === "Running" && !isPodReady(pod)) this.#unready.add(pod.metadata?.uid ?? "");
@@ -57,10 +60,16 @@ export class ReadyPods {
     return this.#budgets.filter((each) => selects(each, pod)).map((each) => fullName("PodDisruptionBudget", each));
   }
 
+  servicesOf(pod: Pod): string[] {
+    return this.#services.filter(({ metadata = {}, spec }) =>
+      spec?.selector !== undefined && selects({ metadata, spec: { selector: { matchLabels: spec.selector } } }, pod)
+    ).map((each) => fullName("Service", each));
+  }
+
   observe(pod: Pod, { isGone = false } = {}): void {
     const uid = pod.metadata?.uid ?? "";
     if ((isGone || isBeingDeleted(pod)) && this.#unready.delete(uid)) this.#unreplaced.push(this.#identityOf(pod));
-    for (const name of [this.workloadOf(pod), ...this.budgetsOf(pod)]) {
+    for (const name of [this.workloadOf(pod), ...this.budgetsOf(pod), ...this.servicesOf(pod)]) {
       const group = this.#groups.getOrInsert(name, { ready: new Set(), before: 0, lowest: 0 });
       if (!isGone && serves(pod)) group.ready.add(uid);
       else group.ready.delete(uid);

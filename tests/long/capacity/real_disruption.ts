@@ -19,6 +19,8 @@ export interface WorkloadOutcome extends ReadyCounts {
   readonly controller: string;
   /** Whether one of its budgets lost pods, and then had fewer ready ones than its `minAvailable`. */
   readonly fellBelowBudget: boolean;
+  /** Whether its Service had an endpoint throughout, as that of a canary has while the stable version runs. */
+  readonly keptEndpoint: boolean;
   readonly isEvictionRefused: boolean;
   /** Kubernetes's messages about the pods that are missing in the end. */
   readonly messages: readonly string[];
@@ -141,6 +143,9 @@ class Disruption {
       pods: own.length,
       controller: controllerOf(own[0]?.metadata)?.kind ?? "",
       fellBelowBudget: this.#budgets.some((each) => own.some((pod) => selects(each, pod)) && this.#fellBelow(each)),
+      keptEndpoint: own.flatMap((pod) => this.#ready.servicesOf(pod)).some((each) =>
+        this.#ready.countsOf(each).lowest > 0
+      ),
       isEvictionRefused: own.some((pod) => remaining.has(pod)),
       messages: messages.get(name) ?? [],
     }));

@@ -1,30 +1,10 @@
 /** Compares a survey's report with what Kubernetes did. */
+import type { NodeRow } from "../../../experiments/survey/node_table.ts";
+import type { Finding, SurveyReport } from "../../../experiments/survey/survey.ts";
 import type { Outcome, WorkloadOutcome } from "./real_disruption.ts";
 
-interface Finding {
-  readonly severity: string;
-  readonly cause: string;
-  readonly object: string;
-  readonly workload: string;
-  readonly losses: readonly string[];
-  readonly damage?: string | null | undefined;
-  readonly dependsOnOrder?: boolean | undefined;
-}
-
-interface NodeAnswer {
-  readonly name: string;
-  readonly canDrain: boolean | null;
-  readonly blockedBy: readonly string[];
-  readonly takesDown: readonly string[];
-}
-
 /** The fields of report.json that are compared. */
-export interface Report {
-  readonly green: boolean;
-  readonly findings: readonly Finding[];
-  readonly nodes?: readonly NodeAnswer[] | null | undefined;
-  readonly coverage: object & { readonly judged?: readonly string[] };
-}
+export type Report = Pick<SurveyReport, "green" | "findings" | "nodes" | "coverage">;
 
 export const differenceKinds = [
   "passes although damaged",
@@ -59,7 +39,7 @@ function isDown({ controller, before, lowest, after }: WorkloadOutcome): boolean
 function expectationOf(workload: WorkloadOutcome): Expectation {
   const says = (pattern: RegExp) => workload.messages.some((each) => pattern.test(each));
   if (isFailedJob(workload)) return { needs: "finding", allowsError: true };
-  if (isDown(workload)) return { needs: "error", allowsError: true };
+  if (isDown(workload) && !workload.keptEndpoint) return { needs: "error", allowsError: true };
   if (workload.after >= workload.before) return { needs: "nothing", allowsError: false };
   // If some nodes lack room and a rule excludes the others, either may be called the cause.
   const lacksRoom = says(/Insufficient/);
@@ -96,14 +76,14 @@ export function differencesOf(report: Report, outcome: Outcome): Difference[] {
         `no ${needs} on ${name}, with ${before}, ${lowest} and then ${after} ready pods. ${messages[0] ?? ""}`,
       );
     }
-    if (before > 0 && report.coverage.judged?.includes(name) === false && lowest < before) {
+    if (before > 0 && !report.coverage.judged.includes(name) && lowest < before) {
       add("workload not judged", name);
     }
   }
   for (const { dependsOnOrder, cause, damage, object } of errors.filter((each) => !isShown(each, outcome))) {
     add(dependsOnOrder ? "tie" : "error that Kubernetes does not show", `${object}: ${cause}, damage ${damage}`);
   }
-  return [...differences, ...report.nodes ? nodeDifferences(report.nodes, present, outcome) : []];
+  return [...differences, ...nodeDifferences(report.nodes ?? [], present, outcome)];
 }
 
 function isError({ severity }: Finding): boolean {
@@ -134,7 +114,7 @@ function isShown(finding: Finding, outcome: Outcome): boolean {
   }
 }
 
-function nodeDifferences(nodes: readonly NodeAnswer[], findings: readonly Finding[], outcome: Outcome): Difference[] {
+function nodeDifferences(nodes: readonly NodeRow[], findings: readonly Finding[], outcome: Outcome): Difference[] {
   const kind = "wrong entry in nodes";
   const entry = nodes.find(({ name }) => name === outcome.node);
   if (entry === undefined) return [{ kind, detail: "the node has none" }];
