@@ -1,4 +1,4 @@
-/** Cuts a list into the texts of its items, by their indentation. */
+/** Cuts a list into the texts of its items, without parsing it. */
 import { JsonSyntaxError, parseJson } from "../../../api/codec/json.ts";
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { items } from "../../../api/json_value.ts";
@@ -17,51 +17,52 @@ export interface SplitList {
   readonly withoutItems: string;
 }
 
-interface Layout {
-  /** Matches the line before the first item. */
-  readonly opening: RegExp;
-  /** Matches the start of each item. */
-  readonly item: RegExp;
-  /** Matches the start of the first line after the items. */
-  readonly closing: RegExp;
-  readonly parse: (text: string) => unknown;
-}
-
-/** Returns the layouts of YAML and of JSON with the document's own indentation. */
-function layoutsOf(document: string): Layout[] {
-  if (!document.includes("items")) return [];
-  const dash = `${/^items:\r?\n( {0,8})- /m.exec(document)?.[1] ?? ""}- `;
-  const indent = /^\{\r?\n([ \t]{1,8})"/m.exec(document)?.[1] ?? "    ";
-  return [{
-    opening: new RegExp(`^items:\\r?\\n(?=${dash})`, "m"),
-    item: new RegExp(`^${dash}`, "gm"),
-    closing: new RegExp(`^(?!${dash})[^\\s#]`, "m"),
-    parse: (text) => onlyItemOf(parseYaml(text).value),
-  }, {
-    opening: new RegExp(`^${indent}"items": \\[\\r?\\n(?=${indent}${indent}\\{)`, "m"),
-    item: new RegExp(`^${indent}${indent}\\{`, "gm"),
-    closing: new RegExp(`^${indent}\\]`, "m"),
-    parse: parseJsonItem,
-  }];
-}
-
-/** Returns null if the document is no list in block YAML or in indented JSON. */
+/** Returns null if the document is no list in block YAML or in JSON. */
 export function splitList(document: string): SplitList | null {
-  for (const { opening, item, closing, parse } of layoutsOf(document)) {
-    const found = opening.exec(document);
-    if (found === null) continue;
-    const before = document.slice(0, found.index + found[0].length);
-    const rest = document.slice(before.length);
-    const body = rest.slice(0, closing.exec(rest)?.index);
-    const starts = Array.from(body.matchAll(item), ({ index }) => index);
-    const texts = starts.map((start, i) => body.slice(start, starts[i + 1]));
-    return {
-      before,
-      items: texts.map((text) => ({ text, parse: () => parse(text) })),
-      withoutItems: before + rest.slice(body.length),
-    };
+  if (!document.includes("items")) return null;
+  const isJson = /^\s*\{\s*"/.test(document);
+  const bounds = isJson ? jsonBoundsOf(document) : yamlBoundsOf(document);
+  if (bounds.length < 2) return null;
+  const parse = isJson ? parseJsonItem : (text: string) => onlyItemOf(parseYaml(text).value);
+  const before = document.slice(0, bounds[0]);
+  const texts = bounds.slice(1).map((end, i) => document.slice(bounds[i], end));
+  return {
+    before,
+    items: texts.map((text) => ({ text, parse: () => parse(text) })),
+    withoutItems: before + document.slice(bounds.at(-1)),
+  };
+}
+
+/** Returns where each item begins, and then where the last one ends. It goes by the document's own indentation. */
+function yamlBoundsOf(document: string): number[] {
+  const found = /^items:\r?\n(?=( {0,8}- ))/m.exec(document);
+  if (found === null) return [];
+  const [opening, dash] = found;
+  const start = found.index + opening.length;
+  const rest = document.slice(start);
+  const body = rest.slice(0, new RegExp(`^(?!${dash})[^\\s#]`, "m").exec(rest)?.index);
+  return [
+    ...Array.from(body.matchAll(new RegExp(`^${dash}`, "gm")), ({ index }) => start + index),
+    start + body.length,
+  ];
+}
+
+/** Returns the same by the brackets, since the API and `jq -c` print a list on one line. */
+function jsonBoundsOf(document: string): number[] {
+  const opening = /"items"\s*:\s*\[\s*\{/y;
+  const bounds: number[] = [];
+  let isInItems = false;
+  for (let at = 0, depth = 0; at < document.length; at++) {
+    const mark = document[at];
+    if (mark === '"') {
+      opening.lastIndex = at;
+      isInItems ||= depth === 1 && opening.test(document);
+      for (at++; at < document.length && document[at] !== '"'; at++) if (document[at] === "\\") at++;
+    } else if (mark === "{" || mark === "[") {
+      if (depth++ === 2 && isInItems) bounds.push(at);
+    } else if ((mark === "}" || mark === "]") && --depth === 1 && isInItems) return [...bounds, at];
   }
-  return null;
+  return [];
 }
 
 function onlyItemOf(list: unknown): unknown {

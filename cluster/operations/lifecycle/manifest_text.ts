@@ -9,7 +9,7 @@ import type { ManifestObject } from "../../model/mod.ts";
 
 export interface ParsedManifest {
   readonly object: KubeObject;
-  /** The object's first line, counted from 1. An item of a list that is not indented has the list's line. */
+  /** The object's first line, counted from 1. An item of a list in YAML's flow style has the list's line. */
   readonly line: number;
 }
 
