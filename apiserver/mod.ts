@@ -12,3 +12,4 @@ export { embedTokenWebhookFiles, parseTokenWebhook } from "./authn/webhook_kubec
 export type { Exchange, Filter } from "./exchange.ts";
 export { createStoredCodec, isObjectKey, type StoredCodec, UnreadableValueError } from "./stored_codec.ts";
 export { isEncrypted } from "./encryption/transform.ts";
+export { issuerClient } from "./authn/issuer_client.ts";

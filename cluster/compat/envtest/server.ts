@@ -1,6 +1,6 @@
 import { simulatedBalancerCidr, simulatedIpv6Cidr } from "../../../api/simulated.ts";
 import { defaultFeatures, type Features } from "../../../api/versions/mod.ts";
-import { createApiServer, type ServerConfig, type ServerDeps } from "../../../apiserver/mod.ts";
+import { createApiServer, issuerClient, type ServerConfig, type ServerDeps } from "../../../apiserver/mod.ts";
 
 import { callHttps, certificates, postHttps, upgradeHttps } from "../../../platform/deno/mod.ts";
 import {
@@ -68,7 +68,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
       { commonName: "kube-apiserver", organizations: [] },
       nextTurn,
     ),
-    dialHttps: (ca) => platform.network.http.client({ ...ca === undefined ? {} : { tls: { ca } }, http2: false }),
+    dialHttps: (ca) => issuerClient(platform.network.http, ca),
     postHttps,
     callHttps,
     upgradeHttps,
