@@ -44,6 +44,8 @@ export interface Examination {
   /** The damage that needs no loss. */
   readonly standing: readonly Damage[];
   readonly trials: readonly Trial[];
+  /** The names of the losses in which a pod had few nodes to choose from. */
+  readonly scarce: ReadonlySet<string>;
   readonly runs: number;
   readonly notes: readonly string[];
   /** A sentence for each run that says nothing about some workload, and for each that only ran out of time. */
@@ -57,6 +59,8 @@ export interface ExaminationOptions extends RunOptions, ModelOptions {
   readonly selection: Selection;
   readonly pool: VirtualPool;
   readonly copyResults: CopyResults;
+  /** Tells from the workloads in its place whether a loss needs no placement after all. */
+  readonly isKnown?: (loss: Loss, workloads: readonly Workload[]) => boolean;
   /** Selects the cases of placement that get times. By default all do. */
   readonly isTimed?: (evidence: Evidence) => boolean;
   readonly onProgress: (done: number, all: number, what: "losses" | "runs") => void;
@@ -163,6 +167,7 @@ class Examiner {
       workloads: this.#workloads,
       judged: this.#judged,
       trials,
+      scarce: this.#placer.scarce,
       runs: this.runner.runs,
       notes: [...notes, ...timing.notes].sort(),
       problems: [...problems, ...timing.problems].sort(),
@@ -198,7 +203,7 @@ class Examiner {
   }
 
   async #placeAll(losses: readonly Loss[]): Promise<void> {
-    const { signal, onProgress } = this.#options;
+    const { signal, onProgress, isKnown } = this.#options;
     const model = this.#model;
     const priorityOf = ({ pod }: PodState) => pod.spec?.priority ?? 0;
     const lowest = this.#judged.flatMap((each) => model.podsOf(each))
@@ -208,7 +213,9 @@ class Examiner {
     const isWhole = this.#selected.size === model.workloads.length;
     for (const loss of losses.filter(({ isWorstPlacement }) => !isWorstPlacement)) {
       if (signal.aborted) return;
-      const isNeeded = isWhole || loss.workloads !== undefined || this.#placer.podsOf(loss).some(mayMatter);
+      const pods = this.#placer.podsOf(loss);
+      const isNeeded = loss.workloads !== undefined ||
+        (isWhole || pods.some(mayMatter)) && !isKnown?.(loss, pods.flatMap((pod) => model.workloadOf(pod) ?? []));
       this.#placed.set(loss, isNeeded ? await this.#placer.evidenceOf(loss) : undefined);
       onProgress(this.#placed.size, losses.length, "losses");
     }

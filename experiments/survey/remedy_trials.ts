@@ -119,11 +119,17 @@ class Tester {
     const sorts = new Set(round.map(({ loss }) => sortOf(loss)));
     const selection = { ...this.#options.selection, ...scopeOf(round, this.#original) };
     const isTimed = ({ workload, loss }: Evidence) => names.has(workload.name) && sorts.has(sortOf(loss));
+    // A loss that had ample room, and takes no pod of a patched workload or budget, ends as it did before.
+    const targets = new Set(patches.map(nameOf));
+    const isKnown = (loss: Loss, workloads: readonly Workload[]) =>
+      subject.isRunning && !this.#options.selection.isNarrow && !this.#original.scarce.has(loss.name) &&
+      !workloads.some(({ name, budgets }) => names.has(name) || budgets.some((each) => targets.has(each.name)));
     try {
       const examination = await examine(patchedSubject(subject, patches, isKept), {
         ...this.#options,
         selection,
         isTimed,
+        isKnown,
       });
       this.runs += examination?.runs ?? 0;
       return examination && { examination, sightings: sightingsOf(examination, selection) };

@@ -1,5 +1,6 @@
 /** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
 import type { Job, Pod, StatefulSet } from "../../../api/gen/types.ts";
+import { equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { priorIndexFailures } from "../../../controllers/core/job_failures.ts";
@@ -21,6 +22,8 @@ export class Replacements {
   readonly #charged: Set<ClusterPod>;
   /** The number of evicted pods of each Job, by its name. */
   readonly #failures = new Map<string, number>();
+  /** Every trial that evicts a pod gets the same successor, which admission prepares once. */
+  readonly #successors = new WeakMap<Readonly<Pod>, AdmittedPod>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
@@ -66,22 +69,29 @@ export class Replacements {
     const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
     this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
-    const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
-    const successor = successorOf(pod, controller);
-    const same = successor !== undefined && isOutdated(pod, controller)
-      ? undefined
-      : this.#prepareAgain({ ...pod, spec }, owner);
-    // The template may get other defaults than the pod once did, and be admitted where the pod is not.
-    const next = same !== undefined && (same.refusal === undefined || successor === undefined)
-      ? same
-      : this.#admission.prepare(withInjectedContainers(successor ?? pod, pod), owner);
-    if (pod.spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= pod.spec.overhead;
+    const next = this.#successors.getOrInsertComputed(pod, () => this.#successorOf(pod, controller, owner));
     const refusal = next.refusal ??
       ephemeralClaimsOf(next.pod).values().map((each) => this.#admission.refusalOf(each)).find(Boolean) ??
       this.#admission.charge(next.pod);
     if (refusal !== undefined) return { pod: next.pod, refusal };
     this.#charged.add(source);
     return next;
+  }
+
+  #successorOf(pod: Readonly<Pod>, controller: KubeObject | undefined, owner: object): AdmittedPod {
+    const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
+    const successor = successorOf(pod, controller);
+    const same = successor !== undefined && isOutdated(pod, controller)
+      ? undefined
+      : this.#prepareAgain({ ...pod, spec, status: {} }, owner);
+    // The template may get other defaults than the pod once did, and be admitted where the pod is not.
+    const next = same !== undefined && (same.refusal === undefined || successor === undefined)
+      ? same
+      : this.#admission.prepare(withInjectedContainers(successor ?? pod, pod), owner);
+    if (pod.spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= pod.spec.overhead;
+    // Admission seldom changes anything, and then the copy need not be kept.
+    const isSame = next === same && equalJson(next.pod.spec, pod.spec);
+    return isSame ? { ...next, pod: { ...pod, status: {} } } : next;
   }
 
   /** A LimitRange's present defaults count only if they are larger, because a webhook may have raised the pod's. */

@@ -112,8 +112,9 @@ export class Simulation {
       attempted: (pod, failure, feasible = 0) => {
         const state = this.#stateOf(pod);
         this.#lastTried = pod;
-        // A pod that was pending before the trial, and still is, has taken nothing from the others.
-        if (failure === null || state.isEvicted || state.source.isNew) this.#trial?.noteAttempt(pod.pod, feasible);
+        // No order helps a pod that was pending before the trial, or whose volume no node can reach.
+        const competes = () => (state.isEvicted || state.source.isNew) && this.strandedVolumeOf(state) === null;
+        if (this.#trial !== undefined && (failure === null || competes())) this.#trial.noteAttempt(pod.pod, feasible);
         this.#save(state).reason = failure;
       },
       bound: (pod, node) => this.#onBound(pod, node),

@@ -31,6 +31,11 @@ export class Trial<State> {
     return this.#attempts > 1 && this.#fewestNodes <= Math.min(this.#attempts, ampleNodes);
   }
 
+  /** Whether some pod had so few nodes to choose from that a small change of the cluster might leave it none. */
+  get isScarce(): boolean {
+    return this.#fewestNodes <= 2 * ampleNodes;
+  }
+
   /** @param feasible the number of nodes that could take the pod */
   noteAttempt(pod: Readonly<Pod>, feasible: number): void {
     this.#attempts++;

@@ -7,28 +7,35 @@ interface Labelled {
   readonly labels?: Labels | undefined;
 }
 
+interface Entry<T> {
+  readonly item: T;
+  readonly labels: Labels;
+}
+
 export class LabelIndex<T> {
-  /** Each item is under its namespace, and under each of its labels in that namespace. */
-  readonly #buckets = new Map<string, { readonly item: T; readonly labels: Labels }[]>();
+  readonly #byNamespace = new Map<string, Entry<T>[]>();
+  /** The entries of a namespace by the value of a label. Most labels are in no selector, and are never indexed. */
+  readonly #byLabel = new Map<string, Map<string | undefined, Entry<T>[]>>();
 
   constructor(items: Iterable<T>, metadataOf: (item: T) => Labelled | undefined) {
     for (const item of items) {
       const { namespace = "default", labels = {} } = metadataOf(item) ?? {};
-      const entry = { item, labels };
-      for (const key of keysOf(namespace, labels)) this.#buckets.getOrInsert(key, []).push(entry);
+      this.#byNamespace.getOrInsert(namespace, []).push({ item, labels });
     }
   }
 
   /** Returns the items in their order. An absent or invalid selector matches none. */
   select(namespace: string, given: LabelSelector | undefined): T[] {
     const selector = trySelectorFromObject(given);
-    if (selector === undefined) return [];
-    const buckets = keysOf(namespace, given?.matchLabels ?? {}).map((key) => this.#buckets.get(key) ?? []);
-    return buckets.reduce((a, b) => b.length < a.length ? b : a)
+    const all = this.#byNamespace.get(namespace);
+    if (selector === undefined || all === undefined) return [];
+    const buckets = Object.entries(given?.matchLabels ?? {}).map(([key, value]) =>
+      this.#byLabel.getOrInsertComputed(
+        `${namespace} ${key}`,
+        () => Map.groupBy(all.filter(({ labels }) => key in labels), ({ labels }) => labels[key]),
+      ).get(value) ?? []
+    );
+    return buckets.reduce((a, b) => b.length < a.length ? b : a, all)
       .filter(({ labels }) => matchesSelector(selector, labels)).map(({ item }) => item);
   }
-}
-
-function keysOf(namespace: string, labels: Labels): string[] {
-  return [namespace, ...Object.entries(labels).map(([key, value]) => `${namespace} ${key}=${value}`)];
 }

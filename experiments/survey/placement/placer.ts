@@ -22,6 +22,8 @@ import { withoutOwnClaims } from "./worst_cases.ts";
 const standInOrders = 4;
 
 export class Placer {
+  /** The names of the losses in which a pod had few nodes to choose from. */
+  readonly scarce = new Set<string>();
   readonly #model: ClusterModel;
   readonly #orders: readonly Order[];
   readonly #nodesByPlace = new Map<string, SurveyNode[]>();
@@ -70,7 +72,7 @@ export class Placer {
   async evidenceOf(loss: Loss): Promise<Evidence[]> {
     const { simulation, scene: { subject } } = this.#model;
     const workloads = (loss.workloads ?? []).flatMap((name) => this.#workloads.get(name) ?? []);
-    if (loss.kind === "drain") return await this.#inOrders((order) => this.#drain(loss, order));
+    if (loss.kind === "drain") return await this.#inOrders(loss, (order) => this.#drain(loss, order));
     if (loss.kind === "upgrade") return await simulation.trial(() => this.#upgrade(loss, workloads));
     if (loss.kind === "scale") {
       return await simulation.trial(() => this.#scale(loss, must(workloads[0], "it names one")));
@@ -78,9 +80,12 @@ export class Placer {
     if (losesControlPlane(loss, subject) || this.controlPlaneLossOf(loss)?.verdict === "does not fit") {
       return await simulation.trial(async () => this.#withoutControlPlane(loss));
     }
-    const deleted = await this.#inOrders((order) => this.#lose(loss, order, "deleted"));
+    const deleted = await this.#inOrders(loss, (order) => this.#lose(loss, order, "deleted"));
     const differs = this.podsOf(loss).some(dependsOnDeletion);
-    return withBothFates(differs ? await this.#inOrders((order) => this.#lose(loss, order, "hung")) : deleted, deleted);
+    return withBothFates(
+      differs ? await this.#inOrders(loss, (order) => this.#lose(loss, order, "hung")) : deleted,
+      deleted,
+    );
   }
 
   #namesOf(loss: Loss): Set<string> {
@@ -88,11 +93,12 @@ export class Placer {
   }
 
   /** Tries further orders of arrival if the pods compete, and keeps the worst outcome of each workload. */
-  async #inOrders(work: (order: Order) => Promise<Evidence[]>): Promise<Evidence[]> {
+  async #inOrders(loss: Loss, work: (order: Order) => Promise<Evidence[]>): Promise<Evidence[]> {
     const results: Evidence[][] = [];
     for (const [i, order] of this.#orders.entries()) {
       const isContended = await this.#model.simulation.trial(async (trial) => {
         results.push(await work(order));
+        if (trial.isScarce) this.scarce.add(loss.name);
         return trial.isContended;
       }, i);
       if (i === 0 && !isContended) return results.flat();
