@@ -27,6 +27,7 @@ export interface ChaosSurveyOptions
 const defaultDirectory = "sauropod-survey";
 /** A log, unlike a terminal, gets a line of progress only this often. */
 const logEveryMs = 10_000;
+const progressCheckMs = 250;
 
 /** @return the exit code */
 export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> {
@@ -34,8 +35,8 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
   const cluster = clusterSourceOf(options);
   const accepted = accept === undefined ? [] : parseAccepted(await readUserFile(accept), accept);
   return await runInterruptible(async (signal) => {
-    const line = progressLine({ logEveryMs });
-    printNote("trying every single loss in virtual time");
+    printNote("trying every single loss");
+    const line = repeatedProgress("reading and preparing the input");
     const onProgress = (done: number, all: number, what: string) => line.show(`${done} of ${all} ${what}`);
     const resolved = { ...options, out, workers, zones, controlPlanes, cluster, accepted, signal, onProgress };
     const { inputFiles, ...report } = await survey(resolved).finally(line.clear);
@@ -49,6 +50,24 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
     if (Object.keys(files).length > 0) await writeFiles(out, files);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   });
+}
+
+/** Returns a progress line that repeats its latest text, so that a log is not silent during one long step. */
+function repeatedProgress(first: string): ReturnType<typeof progressLine> {
+  const line = progressLine({ logEveryMs });
+  let latest = first;
+  // A terminal keeps its line, and may be showing the prompt of a credential plug-in.
+  const timer = Deno.stderr.isTerminal() ? undefined : setInterval(() => line.show(latest), progressCheckMs);
+  return {
+    show(text) {
+      latest = text;
+      line.show(text);
+    },
+    clear() {
+      clearInterval(timer);
+      line.clear();
+    },
+  };
 }
 
 /** @throws CliError if the flags contradict each other */

@@ -21,7 +21,6 @@ import {
   casesOf,
   type Effect,
   Effects,
-  type Impact,
   isUncertain,
   type Outage,
   sightingsOf,
@@ -34,6 +33,7 @@ import { missingWorkloadsOf } from "./missing_workloads.ts";
 import { type NodeRow, nodeRowsOf } from "./node_table.ts";
 import type { ModelOptions } from "./placement/model.ts";
 import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
+import { markedImpact, markedImpacts, type ReportedImpact, type TriedLoss, triedLossOf } from "./report/rows.ts";
 import type { RunOptions } from "./runs/runner.ts";
 import { selectionOf } from "./selection.ts";
 import type { Severity } from "./weakness.ts";
@@ -57,6 +57,8 @@ export interface Patch {
   /** Each object has a file, because `kubectl patch` reads one document, and Kustomize's `patches` creates no object. */
   readonly files: readonly PatchFile[];
   readonly after: Effect;
+  /** It is present if the patch only asks the scheduler to avoid the worst placement. */
+  readonly isPreference?: true;
 }
 
 export interface PatchFile {
@@ -67,6 +69,7 @@ export interface PatchFile {
 }
 
 export interface Finding extends Effect {
+  readonly impact: ReportedImpact | null;
   readonly cause: string;
   readonly severity: Severity;
   /** The object to change, such as `deployment/shop`, and its place in the input. */
@@ -103,7 +106,10 @@ export interface SurveyReport {
   readonly version: string;
   readonly seed: number;
   readonly setup: Setup | null;
+  /** Whether the workloads are those that the cluster runs now, instead of installed manifests. */
+  readonly isRunning: boolean;
   readonly losses: number;
+  readonly triedLosses: readonly TriedLoss[];
   /** The number of simulations. Placement answers most losses without one. */
   readonly runs: number;
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
@@ -131,7 +137,7 @@ export interface SurveyReport {
   /** Every loss in which a request failed, for each Service, with the worst first. */
   readonly outages: readonly Outage[];
   /** Every loss that took a ready pod, for each workload, with the worst first. */
-  readonly impacts: readonly Impact[];
+  readonly impacts: readonly ReportedImpact[];
   /** The workloads and Services that got no requests. */
   readonly unmeasured: readonly string[];
   /** The kinds of objects that were not applied, because they need an operator. */
@@ -216,7 +222,10 @@ export async function judge(
     ...findings,
   ]);
   const effects = new Effects(sightings);
-  const rows = trials.map((each) => effects.rowsOf(each));
+  const rows = trials.map((each) => {
+    const { impacts, outages } = effects.rowsOf(each);
+    return { impacts: markedImpacts(impacts, each), outages };
+  });
   return {
     clock: "virtual",
     files: paths,
@@ -224,7 +233,9 @@ export async function judge(
     version,
     seed,
     setup,
+    isRunning: input.isRunning,
     losses: losses.length,
+    triedLosses: trials.map(triedLossOf),
     runs: (examination?.runs ?? 0) + (remedies?.runs ?? 0),
     notTriedInRollouts,
     interrupted: signal.aborted,
@@ -278,7 +289,7 @@ export function isFailing({ severity, accepted }: Finding, failOn: Severity): bo
 }
 
 function findingOf(
-  { weakness, losses, outage, impact }: Case,
+  { weakness, loss, losses, outage, impact }: Case,
   trial: RemedyTrial | undefined,
   { fileName, input }: { readonly fileName: string; readonly input: SurveyInput },
 ): Omit<Finding, "accepted" | "experiment"> {
@@ -288,12 +299,13 @@ function findingOf(
   const files = (trial?.removesFinding ? remedy.patches : []).map((each, i) =>
     patchFileOf(each, i === 0 ? name : name.replace(/\.yaml$/, `.${i + 1}.yaml`), input)
   );
-  const patch = trial?.removesFinding
+  const patch: Patch | null = trial?.removesFinding
     ? {
       name,
       text: files.map(({ text }) => text).join("---\n"),
       files,
       after: { outage: trial.outage, impact: trial.impact },
+      ...loss.isWorstPlacement && files.some(({ text }) => text.includes("ScheduleAnyway")) && { isPreference: true },
     }
     : null;
   return {
@@ -311,7 +323,7 @@ function findingOf(
     remedy: remedy.advice,
     losses,
     outage,
-    impact,
+    impact: impact && markedImpact(impact, damage?.evidence),
     patch,
     isPatchRejected: trial?.removesFinding === false,
   };

@@ -87,7 +87,7 @@ try {
   await student.sees("zone-c is cut off", account);
   await student.click("Manifests");
   await student.click("Find its weak points");
-  await student.sees("It did not cover", page.getByRole("dialog"));
+  await student.sees("Not covered", page.getByRole("dialog"));
   await picture("survey");
   await page.getByLabel("File").selectOption("mine.yaml");
   await page.getByLabel("YAML").fill("{ apiVersion: v1, kind: ConfigMap, metadata: { name: pasted } }");

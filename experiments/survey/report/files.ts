@@ -1,10 +1,9 @@
 /** The survey's report as files. */
 import { cliInvocation, withOwnCommand } from "../../../cluster/system/mod.ts";
 import { junitSuite, type TestCase } from "../../engine/common/formats.ts";
-import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
-import { assumptionsHtml } from "../../engine/report/assumptions.ts";
 import { setupText } from "../../engine/report/tables.ts";
 import { isFailing, type SurveyReport } from "../survey.ts";
+import { surveyHtml } from "./html.ts";
 import { surveyMarkdown } from "./markdown.ts";
 import { surveySarif } from "./sarif.ts";
 import * as words from "./sentences.ts";
@@ -19,39 +18,6 @@ export function surveyFiles(report: SurveyReport, out: string): Record<string, s
     "report.sarif": surveySarif(report, out),
     "summary.md": surveyMarkdown(report, out),
   };
-}
-
-function surveyHtml(report: SurveyReport, out: string): string {
-  const paragraph = (text: string) => `<p>${escapeHtml(text)}</p>`;
-  const list = (title: string, items: readonly string[]) =>
-    items.length === 0
-      ? []
-      : [`<h2>${title}</h2>`, `<ul>${items.map((each) => `<li>${escapeHtml(each)}</li>`).join("")}</ul>`];
-  const html = [
-    ...words.headOf(report).map(paragraph),
-    `<h1 class="${report.green ? "good" : "bad"}">${words.conclusionOf(report)}</h1>`,
-    paragraph(words.coveredText(report)),
-    ...words.groupsOf(report).flatMap(({ title, meaning, findings }) => [
-      `<h2>${escapeHtml(title)}</h2>`,
-      paragraph(meaning),
-      ...findings.flatMap((finding) => [
-        `<h3>${escapeHtml(`${finding.object} (${words.sourceText(finding)})`)}</h3>`,
-        ...words.findingLines(finding, out).map(paragraph),
-        ...finding.patch === null
-          ? []
-          : [`<details><summary>The patch</summary><pre>${escapeHtml(finding.patch.text)}</pre></details>`],
-      ]),
-    ]),
-    ...list("Accepted", words.acceptedLines(report)),
-    ...list("Not covered", report.coverage.notCovered),
-    "<h2>Ready pods</h2>",
-    htmlTable(words.impactTable(report.impacts), "words"),
-    "<h2>Outages</h2>",
-    htmlTable(words.outageTable(report.outages), "words"),
-    ...words.notesOf(report).map(paragraph),
-    ...assumptionsHtml(report.assumptions),
-  ];
-  return htmlPage("Survey", html.join("\n"));
 }
 
 /** Every check is a case, so that a finding which is mended turns green in a CI server instead of vanishing. */
@@ -72,7 +38,7 @@ function surveyJunit(report: SurveyReport, out: string): string {
   const whole = {
     classname: "survey",
     name: "every loss was tried",
-    output: [words.coveredText(report), ...report.coverage.notCovered, ...words.notesOf(report)],
+    output: [words.scopeOf(report), ...words.caveatsOf(report).flatMap(({ title, items }) => [`${title}:`, ...items])],
     ...!isComplete && { failure: { message: interrupted ? "interrupted" : "incomplete", text: "" } },
   };
   const cluster = setup === null ? "" : `${setupText(setup)}, `;

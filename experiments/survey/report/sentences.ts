@@ -1,10 +1,12 @@
-/** The sentences and tables that every form of the survey's report shares. */
+/** The sentences that every form of the survey's report shares. */
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
 import { placeOf, standardInput } from "../../engine/input/portable.ts";
-import { counted, setupText, type Table, timeText } from "../../engine/report/tables.ts";
+import { counted, setupText, timeText } from "../../engine/report/tables.ts";
 import { causeNamed } from "../causes/mod.ts";
-import type { Effect, Impact, Outage } from "../findings.ts";
+import type { Effect } from "../findings.ts";
 import type { Finding, Patch, SurveyReport } from "../survey.ts";
+import type { Severity } from "../weakness.ts";
+import type { ReportedImpact } from "./rows.ts";
 
 export interface FindingGroup {
   /** Such as `error: single replica`. */
@@ -13,10 +15,10 @@ export interface FindingGroup {
   readonly findings: readonly Finding[];
 }
 
-/** Groups the findings that are not accepted by severity and cause, in their order. */
-export function groupsOf({ findings }: SurveyReport): FindingGroup[] {
-  const open = findings.filter(({ accepted }) => accepted === null);
-  return [...Map.groupBy(open, ({ severity, cause }) => `${severity}: ${cause}`)].map(([title, own]) => (
+/** Groups the findings of one severity that are not accepted by cause, in their order. */
+export function groupsOf({ findings }: SurveyReport, severity: Severity): FindingGroup[] {
+  const open = findings.filter((each) => each.accepted === null && each.severity === severity);
+  return [...Map.groupBy(open, ({ cause }) => `${severity}: ${cause}`)].map(([title, own]) => (
     { title, meaning: causeNamed(own[0]?.cause ?? "")?.meaning ?? "", findings: own }
   ));
 }
@@ -26,68 +28,81 @@ export function inputText({ files, cluster }: SurveyReport): string {
   return [files.map(nameOf).join(", "), nameOf(cluster ?? "")].filter((each) => each !== "").join(" on ");
 }
 
-export function headOf(report: SurveyReport): string[] {
-  const { losses, runs, seed, setup } = report;
-  return [
-    virtualNote,
-    `${inputText(report)}: ${losses} losses with seed ${seed}, in ${counted(runs, "run")}`,
-    ...setup === null ? [] : [setupText(setup)],
-  ];
+/** Says what was surveyed. The setup's control planes are a simulation's, which says nothing about a user's cluster. */
+export function headOf(report: SurveyReport): string {
+  const { losses, setup, nodes, cluster } = report;
+  const tried = `${inputText(report)}: ${losses} ${losses === 1 ? "loss" : "losses"}`;
+  if (nodes === undefined) return setup === null || cluster !== null ? tried : `${tried} on ${setupText(setup)}`;
+  const zones = new Set(nodes.flatMap(({ zone }) => zone || [])).size;
+  return `${tried} on ${counted(nodes.length, "node")}${zones > 0 ? ` in ${counted(zones, "zone")}` : ""}`;
+}
+
+/** Returns the first items, and a last one that counts the others. */
+export function firstOf(items: readonly string[], max: number): string[] {
+  return [...items.slice(0, max), ...items.length > max ? [moreText(items.length - max)] : []];
+}
+
+export function moreText(count: number): string {
+  return `and ${count} more, which -o json and report.json list`;
+}
+
+export function estimateMark({ isEstimate }: { readonly isEstimate?: true }): string {
+  return isEstimate ? "~" : "";
 }
 
 export function sourceText({ file, line }: Finding): string {
   return placeOf({ file, ...line !== null && { line } });
 }
 
-export function outageTable(outages: readonly Outage[]): Table {
-  return [
-    ["loss", "traffic", "gap", "outage", "failed", "cause"],
-    ...outages.map(({ loss, traffic, gapMs, outageMs, failed, hasRecovered, causes }) => {
-      const time = (ms: number) => (hasRecovered ? "" : "over ") + timeText(ms);
-      return [loss, traffic, gapMs < 1_000 ? "-" : time(gapMs), time(outageMs), `${failed}`, causes.join(", ") || "-"];
-    }),
-  ];
+/** Returns the time without a ready pod, or "" if no run has timed it. */
+export function downText(impact: ReportedImpact): string {
+  const { after, downMs } = impact;
+  return downMs === 0 ? "" : (after === 0 ? "over " : "") + estimateMark(impact) + timeText(downMs);
 }
 
-export function impactTable(impacts: readonly Impact[]): Table {
-  return [
-    ["loss", "namespace", "workload", "ready before", "lowest", "at the end", "without a pod"],
-    ...impacts.map(({ loss, namespace, workload, before, lowest, after, downMs }) => [
-      loss,
-      namespace,
-      workload.replace(`/${namespace}/`, "/"),
-      `${before}`,
-      `${lowest}`,
-      `${after}`,
-      lowest > 0 ? "-" : (after === 0 ? "over " : "") + timeText(downMs),
-    ]),
-  ];
+/** Returns the outcome for a machine that is terminated and whose Node is deleted, or "" if it is unknown. */
+export function terminatedText(impact: ReportedImpact): string {
+  if (impact.ifTerminated === undefined) return "";
+  const { after, downMs } = impact.ifTerminated;
+  if (downMs === null) return "no pod returns";
+  return impact.lowest === 0 && downMs > 0 ? estimateMark(impact) + timeText(downMs) : `${after} at the end`;
 }
 
-function podsText({ before, lowest, after, downMs }: Impact): string {
+function podsText(impact: ReportedImpact): string {
+  const { before, lowest, after } = impact;
   if (lowest >= before) return "all pods stayed ready";
-  const end = lowest > 0 && after < before ? `, and ${after} at the end` : "";
-  return `${lowest} of ${before} pods ready${
-    lowest === 0 ? ` for ${after === 0 ? "over " : ""}${timeText(downMs)}` : end
-  }`;
+  const time = lowest === 0 ? downText(impact) : "";
+  const end = time !== "" ? ` for ${time}` : after < before ? `, and ${after} at the end` : "";
+  const terminated = terminatedText(impact);
+  return `${lowest} of ${before} pods ready${end}` +
+    (terminated && ` if the machine hangs (${terminated} if it is terminated and its Node deleted)`);
 }
 
 /** Returns the figure that a cause changes: the failed requests if the Service kept its pods, and else the ready pods. */
 function effectText({ damage }: Finding, { impact, outage }: Effect): string {
+  const mark = estimateMark(outage ?? {});
   if (outage !== null && damage === "failed requests") {
     return outage.failed === 0
       ? "no request failed"
-      : `${counted(outage.failed, "request")} failed within ${timeText(outage.outageMs)}`;
+      : `${mark}${counted(outage.failed, "request")} failed within ${mark}${timeText(outage.outageMs)}`;
   }
   if (impact === null) return "";
   const gap = impact.lowest === 0 && outage !== null && outage.gapMs >= 1_000;
-  return podsText(impact) + (gap ? `, and no request succeeded for ${timeText(outage.gapMs)}` : "");
+  return podsText(impact) + (gap ? `, and no request succeeded for ${mark}${timeText(outage.gapMs)}` : "");
 }
+
+/** The ready pods say nothing about these kinds of damage. */
+const damageTexts: ReadonlyMap<Finding["damage"], string> = new Map([
+  ["not evicted", "the drain is blocked"],
+  ["stuck", "it did not finish"],
+  ["killed", "a container was killed before it had shut down"],
+  ["endpoints lost", "a Service lost all its endpoints"],
+]);
 
 export function seenText(finding: Finding): string {
   const { losses } = finding;
   const more = losses.length > 1 ? ` and ${losses.length - 1} more` : "";
-  const effect = effectText(finding, finding);
+  const effect = damageTexts.get(finding.damage) ?? effectText(finding, finding);
   return `Seen in the ${losses[0]}${more}${effect && `: ${effect}`}.`;
 }
 
@@ -96,8 +111,7 @@ export function patchText(finding: Finding, out: string | null): string {
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
   const others = damage === "failed requests" && patch.after.outage?.failed ? ", for other reasons" : "";
   const effect = effectText(finding, patch.after) + others;
-  const isPreference = patch.text.includes("ScheduleAnyway") && finding.losses[0]?.endsWith("worst placement");
-  const limit = isPreference
+  const limit = patch.isPreference
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
     : "";
   const named = out === null ? "the patch below" : filesText(patch, out);
@@ -137,7 +151,7 @@ export function acceptedLines({ findings }: SurveyReport): string[] {
     .map(({ object, cause, accepted }) => `${object}: ${cause}${accepted ? ` (${accepted})` : ""}`);
 }
 
-export function coveredText({ coverage: { workloads, services } }: SurveyReport): string {
+function coveredText({ coverage: { workloads, services } }: SurveyReport): string {
   const kinds = [...new Set(workloads.flatMap(({ losses }) => losses))];
   return `The survey followed the ready pods of ${counted(workloads.length, "workload")} and requests to ` +
     `${counted(services.length, "Service")}${
@@ -145,21 +159,65 @@ export function coveredText({ coverage: { workloads, services } }: SurveyReport)
     }.`;
 }
 
-export function notesOf({ excuses, notes }: SurveyReport): string[] {
-  return [...excuses, ...notes, modelNote];
+export interface Caveat {
+  readonly title: string;
+  readonly items: readonly string[];
 }
 
+/** Returns the lists that follow the findings. */
+export function caveatsOf(report: SurveyReport): Caveat[] {
+  const { coverage, excuses } = report;
+  return [
+    { title: "Accepted", items: acceptedLines(report) },
+    { title: "Not judged", items: coverage.unjudged },
+    { title: "Not covered", items: coverage.notCovered },
+    { title: "Seen, and not counted as findings", items: excuses },
+    { title: "Method", items: methodOf(report) },
+  ].filter(({ items }) => items.length > 0);
+}
+
+function methodOf(report: SurveyReport): string[] {
+  const { runs, seed, setup, notes, outages, impacts } = report;
+  const hasEstimates = [...outages, ...impacts].some(({ isEstimate }) => isEstimate);
+  return [
+    coveredText(report),
+    `The scheduler's placement answers drains and the losses of nodes and zones. Times and other losses come from ${
+      counted(runs, "run")
+    } with seed ${seed}${setup === null ? "" : ` and timers ${setup.timerProfile}`}. ${virtualNote}`,
+    ...hasEstimates
+      ? ["A figure with ~ is an estimate, from a small copy of the workload or from a case that behaves alike."]
+      : [],
+    modelNote,
+    ...notes,
+  ];
+}
+
+/** Returns a text such as "20 of 36 workloads judged." */
+export function scopeOf({ coverage: { judged, unjudged }, only }: SurveyReport): string {
+  const limit = only.length > 0 ? `, limited by --only ${only.join(",")}` : "";
+  return `${judged.length} of ${counted(judged.length + unjudged.length, "workload")} judged${limit}.`;
+}
+
+export function outcomeOf({ green, interrupted }: SurveyReport): string {
+  return green ? "Passed" : interrupted ? "Interrupted" : "Failed";
+}
+
+/** Returns the last line of the log, which scripts read. */
 export function conclusionOf(report: SurveyReport): string {
-  const caveat =
-    " Drains were tried without PodDisruptionBudgets, because the input has none and may have left them out.";
-  return verdictOf(report) + (report.drainedWithoutBudgets ? caveat : "");
+  return verdictOf(report) + budgetsCaveatOf(report);
 }
 
-function verdictOf({ findings, interrupted, isComplete, failOn }: SurveyReport): string {
+export function budgetsCaveatOf({ drainedWithoutBudgets }: SurveyReport): string {
+  return drainedWithoutBudgets
+    ? " Drains were tried without PodDisruptionBudgets, because the input has none and may have left them out."
+    : "";
+}
+
+export function verdictOf({ findings, coverage, interrupted, isComplete, failOn }: SurveyReport): string {
   const count = (severity: string) =>
     findings.filter((each) => each.accepted === null && each.severity === severity).length;
   const accepted = findings.filter((each) => each.accepted !== null).length;
-  const found = findings.length === 0
+  const found = findings.length === 0 && coverage.unjudged.length === 0 && !interrupted
     ? "No weakness found"
     : `${counted(count("error"), "error")}, ${counted(count("warning"), "warning")}${
       accepted > 0 ? `, ${accepted} accepted` : ""

@@ -26,8 +26,8 @@ Deno.test("a warning fails a survey only with failOn, and an accepted error neve
   assert.match(surveyText(green, "out"), /0 errors, 1 warning, 1 accepted\.$/);
   const files = surveyFiles(green, "out");
   const { results } = JSON.parse(files["report.sarif"] ?? "").runs[0];
-  assert.deepEqual(results[0].suppressions, [{ kind: "external", justification: "a <b>test</b> | @team" }]);
-  assert.deepEqual([results[1].level, results[1].locations[0].physicalLocation.region], ["warning", { startLine: 1 }]);
+  assert.equal(results.length, 1, "an accepted finding opens no alert");
+  assert.deepEqual([results[0].level, results[0].locations[0].physicalLocation.region], ["warning", { startLine: 1 }]);
   assert.match(files["junit.xml"] ?? "", /failures="0"[^]*name="no readiness probe"\/>/);
   assert.doesNotMatch(files["summary.md"] ?? "", /<b>|@team| \| @/);
   assert.equal((await surveyOf(objects, { ...options, accepted, failOn: "warning" })).green, false);

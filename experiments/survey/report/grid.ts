@@ -1,0 +1,57 @@
+/** The grid of workloads against losses. */
+import type { Impact } from "../findings.ts";
+import type { SurveyReport } from "../survey.ts";
+import type { TriedLoss } from "./rows.ts";
+
+/** With more losses than this, a column stands for a kind of loss. */
+const columnsMax = 12;
+
+export interface GridCell {
+  /** The impact with the fewest ready pods, if any loss of the column took one. */
+  worst?: Impact;
+  isBlocked?: true;
+  hasFinding?: true;
+}
+
+export interface Grid {
+  readonly columns: readonly string[];
+  /** Every judged workload has a row, with the worst first. */
+  readonly rows: readonly { readonly workload: string; readonly cells: readonly Readonly<GridCell>[] }[];
+}
+
+export function gridOf({ triedLosses, impacts, findings, coverage }: SurveyReport): Grid {
+  const isByKind = new Set(triedLosses.map(({ name }) => name)).size > columnsMax;
+  const columnOf = new Map(triedLosses.map((loss) => [loss.name, isByKind ? kindText(loss) : loss.name]));
+  const columns = [...new Set(columnOf.values())];
+  const byWorkload = new Map(coverage.judged.map((name) => [name, new Map<string | undefined, GridCell>()]));
+  const cellOf = (workload: string, loss: string): GridCell =>
+    byWorkload.getOrInsertComputed(workload, () => new Map()).getOrInsert(columnOf.get(loss), {});
+  for (const impact of impacts) {
+    const cell = cellOf(impact.workload, impact.loss);
+    if (impact.lowest < (cell.worst?.lowest ?? Infinity)) cell.worst = impact;
+  }
+  for (const { name, notEvicted } of triedLosses) {
+    for (const workload of notEvicted) cellOf(workload, name).isBlocked = true;
+  }
+  for (const { workload, losses } of findings.filter((each) => byWorkload.has(each.workload))) {
+    for (const loss of losses) cellOf(workload, loss).hasFinding = true;
+  }
+  const rows = [...byWorkload].map(([workload, own]) => ({
+    workload,
+    cells: columns.map((each) => own.get(each) ?? {}),
+  }));
+  return { columns, rows: rows.sort((a, b) => weightOf(b.cells) - weightOf(a.cells)) };
+}
+
+function kindText({ kind, isInRollout, isWorstPlacement }: TriedLoss): string {
+  if (isInRollout) return "loss in a rollout";
+  if (isWorstPlacement) return "worst placement";
+  return ["node", "zone", "control-plane"].includes(kind) ? `${kind} loss` : kind;
+}
+
+function weightOf(cells: readonly GridCell[]): number {
+  return cells.reduce(
+    (sum, { worst, isBlocked, hasFinding }) => sum + (worst?.lowest === 0 ? 400 : isBlocked ? 20 : hasFinding ? 1 : 0),
+    0,
+  );
+}

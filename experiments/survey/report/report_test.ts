@@ -1,0 +1,182 @@
+import assert from "node:assert/strict";
+import type { NodeRow } from "../node_table.ts";
+import type { Finding, SurveyReport } from "../survey.ts";
+import { surveyFiles } from "./files.ts";
+import type { ReportedImpact, TriedLoss } from "./rows.ts";
+import { surveyText } from "./text.ts";
+
+const web = "deployment/web";
+const coverage = { judged: [web], unjudged: [], workloads: [], services: [], notCovered: [] };
+
+function report(fields: Partial<SurveyReport> = {}): SurveyReport {
+  return {
+    clock: "virtual",
+    files: ["app.yaml"],
+    cluster: null,
+    version: "1",
+    seed: 1,
+    setup: null,
+    isRunning: false,
+    losses: 2,
+    triedLosses: [],
+    runs: 1,
+    notTriedInRollouts: [],
+    interrupted: false,
+    isComplete: true,
+    failOn: "error",
+    green: true,
+    findings: [],
+    checks: [],
+    coverage,
+    only: [],
+    excuses: [],
+    notes: [],
+    outages: [],
+    impacts: [],
+    unmeasured: [],
+    skippedKinds: [],
+    assumptions: [],
+    ...fields,
+  };
+}
+
+function impact(fields: Partial<ReportedImpact> = {}): ReportedImpact {
+  const pods = { before: 1, lowest: 0, after: 1 };
+  return { loss: "loss of a", workload: web, namespace: "default", ...pods, downMs: 350_000, obstacle: "", ...fields };
+}
+
+function finding(fields: Partial<Finding> = {}): Finding {
+  return {
+    cause: "single replica",
+    severity: "error",
+    object: web,
+    namespace: "default",
+    file: "app.yaml",
+    line: 3,
+    workload: web,
+    traffic: "",
+    damage: "down",
+    explanation: "It has one pod.",
+    remedy: "Run two.",
+    losses: ["loss of a"],
+    outage: null,
+    impact: impact(),
+    patch: null,
+    isPatchRejected: false,
+    accepted: null,
+    experiment: { name: "web.yaml", text: "", isVirtual: true },
+    ...fields,
+  };
+}
+
+function node(name: string, fields: Partial<NodeRow> = {}): NodeRow {
+  const effects = { blockedBy: [], takesDown: [], drainTakesDown: [], losesControlPlane: false };
+  return { name, zone: "z", isReady: true, canDrain: true, isLossTried: true, ...effects, ...fields };
+}
+
+function loss(name: string, fields: Partial<TriedLoss> = {}): TriedLoss {
+  return { name, kind: "node", place: "", notEvicted: [], ...fields };
+}
+
+function log(fields: Partial<SurveyReport>): string {
+  return surveyText(report(fields), "out");
+}
+
+function file(name: string, fields: Partial<SurveyReport>): string {
+  return surveyFiles(report(fields), "out")[name] ?? assert.fail(name);
+}
+
+Deno.test("every report gives the verdict, the errors, the nodes, the warnings and the caveats, in that order", () => {
+  const findings = [finding(), finding({ severity: "warning", cause: "no preStop" })];
+  const fields = { green: false, findings, nodes: [node("a")], excuses: ["An excuse."] };
+  for (const text of [log(fields), file("report.html", fields), file("summary.md", fields)]) {
+    assert.match(
+      text,
+      /1 of 1 workload judged[^]*error: single[^]*Nodes[^]*warning: no preStop[^]*Seen, and not counted/,
+    );
+    assert.equal(text.match(/An excuse/g)?.length, 1);
+  }
+  assert.match(
+    log(fields),
+    /^Failed: .*\napp.yaml: 2 losses on 1 node in 1 zone\n\nerror: single.*\n {2}deployment\/web /,
+  );
+  assert.match(log(fields), /\n1 error, 1 warning\.$/);
+});
+
+Deno.test("the verdict says that no weakness was found only if every workload was judged, and names --only", () => {
+  assert.match(log({}), /\n1 of 1 workload judged\.\nNo weakness found\.$/);
+  assert.match(log({ only: ["drain"] }), /^Passed: .* limited by --only drain\./);
+  const partial = log({ coverage: { ...coverage, unjudged: ["helmrelease/db"] } });
+  assert.match(partial, /Not judged:\n- helmrelease\/db\n[^]*1 of 2 workloads judged\.\n0 errors, 0 warnings\.$/);
+  assert.doesNotMatch(partial + log({ interrupted: true }) + log({ isComplete: false }), /No weakness/);
+});
+
+Deno.test("the log lists the troubled nodes with the worst first, and counts the others", () => {
+  const nodes = [
+    node("sound"),
+    node("a", { isReady: false, canDrain: null, isLossTried: false }),
+    node("b", { canDrain: false, blockedBy: ["pdb/web"] }),
+    node("c", { losesControlPlane: true, takesDown: [web] }),
+  ];
+  assert.deepEqual(log({ nodes }).split("\n\n")[1]?.replace(/ {2,}/g, "|").split("\n").slice(2), [
+    "c|z|yes|-|-|the control plane, deployment/web",
+    "b|z|no|pdb/web|-|-",
+    "a (not ready)|z|not tried|-|not tried|not tried",
+    "On 1 other node, nothing that was tried is blocked or takes a workload down.",
+  ]);
+});
+
+Deno.test("a finding gives both times of an outage, and says that a drain is blocked", () => {
+  const seen = (fields: Partial<Finding>) => log({ findings: [finding(fields)] });
+  const timed = impact({ isEstimate: true, ifTerminated: { after: 1, downMs: 100_000 } });
+  assert.match(seen({ impact: timed }), /for ~350.0 s if the machine hangs \(~100.0 s if it is terminated/);
+  assert.match(seen({ impact: impact({ ifTerminated: { after: 0, downMs: null } }) }), /no pod returns if it is/);
+  assert.match(seen({ damage: "not evicted", impact: impact({ lowest: 1 }) }), /: the drain is blocked\./);
+});
+
+Deno.test("equal estimates share a row, and a running cluster's table has no worst placement, whatever its name", () => {
+  const impacts = [..."abc"].map((name) => impact({ loss: name, isEstimate: true })).concat(impact({ loss: "d" }));
+  const text = log({ isRunning: true, impacts, triedLosses: [loss("a", { isWorstPlacement: true })] });
+  assert.match(text, /\nb and 1 more .* ~350.0 s.*\nd .* 350.0 s/);
+});
+
+Deno.test("the grid says in words what is down or blocked, and merges many losses by kind", () => {
+  const few = [loss("loss of a"), loss("drain of a", { kind: "drain", notEvicted: [web] })];
+  const grid = (triedLosses: TriedLoss[]) =>
+    file("report.html", { triedLosses, impacts: [impact()], findings: [finding()] })
+      .match(/<table class="grid">.*/)?.[0].replace(/(<[^>]*>)+/g, "|");
+  assert.equal(grid(few), "|workload|loss of a|drain of a|deployment/web|! down 0/1|blocked|");
+  const many = [...few, ...Array.from({ length: 20 }, (_, i) => loss(`loss of ${i}`))];
+  assert.equal(grid(many), "|workload|node loss|drain|deployment/web|! down 0/1|blocked|");
+});
+
+Deno.test("the page and the summary of 1,000 nodes stay small, and the input's text stays text", () => {
+  const names = Array.from({ length: 1_000 }, (_, i) => `"><script>${i}`);
+  const fields = {
+    files: ["<script>"],
+    only: ["<script>"],
+    nodes: names.map((name) => node(name, { zone: name, takesDown: names.slice(0, 30) })),
+    triedLosses: names.map((name) => loss(name)),
+    impacts: names.map((name) => impact({ loss: name, workload: name })),
+    findings: names.map((name) => finding({ object: name, explanation: name, file: name })),
+    assumptions: names.map((name) => ({ object: name, field: name, assumed: name })),
+    coverage: { ...coverage, judged: names, unjudged: names },
+  };
+  for (const [name, lengthMax] of [["report.html", 100_000], ["summary.md", 65_536]] as const) {
+    const text = file(name, fields);
+    assert.ok(text.length < lengthMax, `${name} has ${text.length} characters`);
+    assert.doesNotMatch(text, /<script/);
+  }
+});
+
+Deno.test("the SARIF has help for each rule, no accepted result, and a fingerprint where a line gives none", () => {
+  const run = (fields: Partial<SurveyReport>) => JSON.parse(file("report.sarif", fields)).runs[0];
+  const { tool, results } = run({ findings: [finding(), finding({ line: 9, accepted: "" })] });
+  for (const rule of tool.driver.rules) assert.ok(rule.help.text);
+  assert.equal(results.length, 1);
+  assert.equal(results[0].partialFingerprints.primaryLocationLineHash, undefined);
+  const [a, b] = run({ findings: [finding(), finding({ object: "deployment/db" })] }).results;
+  assert.notEqual(a.partialFingerprints.primaryLocationLineHash, b.partialFingerprints.primaryLocationLineHash);
+  const [live] = run({ files: [], cluster: "config", findings: [finding({ file: "config", line: null })] }).results;
+  assert.equal(live.locations[0].physicalLocation.artifactLocation.uri, "cluster/deployment/web");
+});
