@@ -12,15 +12,15 @@ jobs:
   build:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with: { node-version: 22 }
       # Only the export of the package carries the licences of the libraries that the site bundles.
       - name: Install the package
         run: npm install --global --prefix "$RUNNER_TEMP/sauropod" "./$(npm pack --quiet | tail -n 1)"
       - name: Export the demo
         run: '"$RUNNER_TEMP/sauropod/bin/sauropod" demo --export site'
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with: { path: site }
   deploy:
     needs: build
@@ -33,4 +33,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
