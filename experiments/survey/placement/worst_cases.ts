@@ -101,10 +101,11 @@ async function gatherOne(
   const isServed = lowest > 0 || ofStandbys.flat().some(({ node }) => !inside.has(node));
   const fillsZone = loss.kind === "zone" && !subject.hasRealNodes && lowest > 0 && hosts.length > 1 &&
     new Set(hosts).size === inside.size && whyQuorum(workload) === undefined && !hasZoneRule(workload);
-  const ending = workload.object.kind === "StatefulSet"
-    ? { after: lowest, obstacle: standingObstacles.terminating }
-    : { after: before, obstacle: null };
-  return { loss, workload, before, spared: lowest, lowest, isServed, ...ending, refusals: [], fillsZone };
+  // The pods have just come from other nodes, and so are taken to find those again unless their disks hold them back.
+  const ifDeleted = { after: loss.kind === "zone" && workload.disks.length > 0 ? lowest : before, obstacle: null };
+  const waits = workload.object.kind === "StatefulSet";
+  const ending = waits ? { after: lowest, obstacle: standingObstacles.terminating } : ifDeleted;
+  return { loss, workload, before, spared: lowest, lowest, isServed, ...ending, ifDeleted, refusals: [], fillsZone };
 }
 
 function hasZoneRule({ template }: Workload): boolean {
