@@ -14,7 +14,7 @@ export const standsForAnnotation = "sauropod.dev/stands-for";
 
 /** The custom resources of these groups and kinds configure other programs, and bring no pods. */
 const podlessGroups =
-  /(^|\.)(cert-manager\.io|external-secrets\.io|(networking|security|telemetry)\.istio\.io|traefik\.(io|containo\.us)|k8s\.io|cilium\.io|keda\.sh|bitnami\.com|metallb\.io|(source|notification|image)\.toolkit\.fluxcd\.io)$/;
+  /(^|\.)(cert-manager\.io|external-secrets\.io|(networking|security|telemetry)\.istio\.io|traefik\.(io|containo\.us)|(?<!operator\.)k8s\.io|cilium\.io|keda\.sh|bitnami\.com|metallb\.io|(source|notification|image)\.toolkit\.fluxcd\.io)$/;
 const podlessKinds =
   /(Monitor|Probe|Rules?|Config|Route|Dashboard|Datasource|Folder|Policy|Secret|Template|Class|Topic|User|Project|Constraints|Backup)$/;
 

@@ -36,6 +36,8 @@ interface Details {
   /** A workload of the cluster has lost pods to those of the manifests. */
   "displaced": { readonly workload: Workload; readonly before: number; readonly after: number };
   "no endpoints": { readonly service: Named<Service> };
+  /** A Service selects only some pods of a workload, and none of those is ready. */
+  "no ready endpoints": { readonly service: Named<Service> };
   "no port": { readonly service: Named<Service>; readonly workload: Workload; readonly ports: readonly ServicePort[] };
   "no local endpoints": { readonly service: Named<Service>; readonly workload: Workload; readonly hosts: number };
   "no backend": { readonly route: Route; readonly backend: Named<Service> | undefined };
@@ -95,7 +97,7 @@ function dipOf(evidence: Evidence): Damage[] {
   const replicas = workload.replicas ?? 0;
   const isCrossed = (needs: number) => lowest < needs && needs <= before;
   if (whyQuorum(workload) !== undefined) {
-    return isCrossed(majorityOf(replicas)) ? [{ ...common, kind: "too few", needs: majorityOf(replicas) }] : [];
+    return lowest < majorityOf(replicas) ? [{ ...common, kind: "too few", needs: majorityOf(replicas) }] : [];
   }
   // No placement over a few zones keeps more than about half, whatever the budget asks for.
   const neededBy = (budget: Budget) => Math.min(keptBy(budget, replicas), Math.ceil(replicas / 2));

@@ -1,9 +1,10 @@
 /** The damage that is no finding, each kind with its reason and its bound. A report lists the excuses that it has used. */
-import { isMetricsPort } from "./application.ts";
+import type { Service } from "../../api/gen/types.ts";
+import { sortedJson } from "../../api/pods.ts";
+import { isMetricsPort, type Named, namedOfKind } from "./application.ts";
 import { applyTo, type ByDamage, type Damage } from "./damage.ts";
-import type { Evidence } from "./evidence.ts";
 import type { Subject } from "./input.ts";
-import { isOutage, losesControlPlane } from "./losses.ts";
+import { isOutage, losesControlPlane, lostControlPlanesOf } from "./losses.ts";
 import { declaredQuorumOf, hasPreStop, isJob, isPlaceholder, keptBy, majorityOf, takesRequests } from "./workloads.ts";
 
 interface Excuse extends ByDamage<Subject, boolean> {
@@ -12,9 +13,16 @@ interface Excuse extends ByDamage<Subject, boolean> {
 
 const podNameLabels = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
-/** The zones of stand-in nodes hold the control planes. */
-function hitsControlPlane({ loss }: Evidence, { hasRealNodes }: Subject): boolean {
-  return loss.kind === "control-plane" || loss.kind === "zone" && !hasRealNodes;
+/** Whether another replica has a Service of its own too, to which the clients of this one can turn. */
+function isOneOfSeveral({ namespace, object }: Named<Service>, { application }: Subject): boolean {
+  const key = podNameLabels.find((each) => each in (object.spec?.selector ?? {}));
+  if (key === undefined) return false;
+  const replicaOf = ({ spec }: Service) => spec?.selector?.[key];
+  const setOf = (each: Service) => sortedJson({ ...each.spec?.selector, [key]: replicaOf(each)?.replace(/\d+$/, "") });
+  return namedOfKind<Service>(application.objects, "Service").some((other) =>
+    other.namespace === namespace && replicaOf(other.object) !== replicaOf(object) &&
+    setOf(other.object) === setOf(object)
+  );
 }
 
 const excuses: readonly Excuse[] = [
@@ -31,7 +39,8 @@ const excuses: readonly Excuse[] = [
   {
     text: "Endpoints do not follow the pods until a lost control plane has a successor.",
     "failed requests": ({ failure, evidence }, subject) =>
-      losesControlPlane(evidence.loss, subject) || failure !== "late" && hitsControlPlane(evidence, subject),
+      losesControlPlane(evidence.loss, subject) ||
+      failure !== "late" && lostControlPlanesOf(evidence.loss, subject) > 0,
   },
   {
     text: "No pod is replaced until a lost majority of the control plane returns.",
@@ -45,8 +54,8 @@ const excuses: readonly Excuse[] = [
     text: "Despite its preStop hook, a pod keeps its endpoint until it has stopped if it is the last one of a Local " +
       "policy on its node, or if unready pods are published.",
     "failed requests": ({ failure, service, workload }) => {
-      const { internalTrafficPolicy, externalTrafficPolicy } = service.object.spec ?? {};
-      const isLocal = internalTrafficPolicy === "Local" || externalTrafficPolicy === "Local";
+      const { internalTrafficPolicy, externalTrafficPolicy, type } = service.object.spec ?? {};
+      const isLocal = internalTrafficPolicy === "Local" || externalTrafficPolicy === "Local" && type === "LoadBalancer";
       return failure === "stopped" && hasPreStop(workload, service.port) && (isLocal || service.publishesUnready);
     },
   },
@@ -57,6 +66,10 @@ const excuses: readonly Excuse[] = [
     "down": ({ workload, evidence: { loss, before, preemptedBy } }, { hasRealNodes }) =>
       workload.replicas === null && preemptedBy === undefined &&
       (loss.kind === "rollout" ? before === 1 : !hasRealNodes || !takesRequests(workload)),
+  },
+  {
+    text:
+      "The clients of a DaemonSet's Service with a Local policy are taken to call it only on the nodes that run it.",
     "no local endpoints": ({ workload }) => workload.replicas === null,
   },
   {
@@ -70,8 +83,8 @@ const excuses: readonly Excuse[] = [
       (obstacle?.kind === "terminating" || obstacle?.kind === "volume" || obstacle?.kind === "attachment"),
   },
   {
-    text: "The Service of a single replica has no endpoint until that replica returns.",
-    "endpoints lost": ({ service }) => podNameLabels.some((key) => key in (service.object.spec?.selector ?? {})),
+    text: "The Service of a single replica has no endpoint until that replica returns, while the others have theirs.",
+    "endpoints lost": ({ service }, subject) => isOneOfSeveral(service, subject),
   },
   {
     text: "A Job makes no progress until its pod has started again. Whether it does is judged by itself.",
@@ -113,7 +126,8 @@ const excuses: readonly Excuse[] = [
   {
     text: "A workload that can run only on its present node does not roll out for as long as that node is full.",
     "stuck": ({ evidence: { loss, obstacle } }) =>
-      loss.kind === "rollout" && loss.workloads !== undefined && obstacle !== null && obstacle.kind !== "attachment",
+      loss.kind === "rollout" && loss.workloads !== undefined &&
+      ["room", "volume", "spread", "exclusion", "no node"].includes(obstacle?.kind ?? ""),
   },
 ];
 

@@ -131,6 +131,7 @@ function measurementOf(
   }
   switch (damage?.kind) {
     case "no endpoints":
+    case "no ready endpoints":
     case "no port":
     case "endpoints lost":
       return {

@@ -169,9 +169,14 @@ function timeoutOf(workloads: readonly Workload[], podsMax: number): string {
 }
 
 /** Whether a loss takes a majority of the stand-in control planes, so that nothing reacts to it. */
-export function losesControlPlane({ kind, place }: Loss, { cluster: { request }, hasRealNodes }: Subject): boolean {
-  if (hasRealNodes) return false;
+export function losesControlPlane(loss: Loss, subject: Subject): boolean {
+  return 2 * lostControlPlanesOf(loss, subject) >= subject.cluster.request.controlPlanes;
+}
+
+/** Returns how many stand-in control planes a loss takes. The zones of stand-in nodes hold them. */
+export function lostControlPlanesOf({ kind, place }: Loss, { cluster: { request }, hasRealNodes }: Subject): number {
+  if (hasRealNodes) return 0;
   const { controlPlanes, zones = 0 } = request;
   const inZone = Array.from({ length: controlPlanes }, (_, i) => zoneAt({ zones }, i)).filter((zone) => zone === place);
-  return 2 * (kind === "control-plane" ? 1 : kind === "zone" ? inZone.length : 0) >= controlPlanes;
+  return kind === "control-plane" ? 1 : kind === "zone" ? inZone.length : 0;
 }

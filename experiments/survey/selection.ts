@@ -72,21 +72,24 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
       .map((each) => ({ ...each, selector: each.object.spec?.selector })),
   ].filter(({ name, selector }) => chosen.objects.has(name) && selector !== undefined);
   const servedNames = new Set([...served].map(({ name }) => name));
-  // A pod or a ReplicaSet selects the workload that it belongs to.
+  const isSelected = (pod: Pod) =>
+    selectors.some((each) =>
+      each.namespace === namespaceOf(pod) && matchesLabelSelector(each.selector, pod.metadata?.labels)
+    );
+  // A pod selects the workload that it belongs to, and so do its ReplicaSet, its Services and its budgets.
   const owners = new Set(
-    subject.contents?.pods.filter(({ pod }) => chosen.objects.has(nameOf(pod)) || chosen.objects.has(ownerNameOf(pod)))
+    subject.contents?.pods.filter(({ pod }) =>
+      chosen.objects.has(nameOf(pod)) || chosen.objects.has(ownerNameOf(pod)) || isSelected(pod)
+    )
       .map(({ owner }) => workloadNameOf(owner)),
   );
   return {
     isNarrow: words.length > 0,
     hasPod(pod) {
       const node = pod.spec?.nodeName ?? "";
-      const selecting = selectors.filter((each) =>
-        each.namespace === namespaceOf(pod) && matchesLabelSelector(each.selector, pod.metadata?.labels)
-      );
       const names = [nameOf(pod), ownerNameOf(pod), `namespace/${namespaceOf(pod)}`];
       return [chosen.places, lostPlaces].every((places) => allows(places, node, zones.get(node) ?? "")) &&
-        (selecting.length > 0 || allows(chosen.objects, ...names));
+        (isSelected(pod) || allows(chosen.objects, ...names));
     },
     // An upgrade drains every node, so whatever blocks a drain blocks it too.
     hasLoss: ({ kind, name, place, isInRollout }) =>
@@ -101,7 +104,8 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
         ...workload.budgets.map(({ name }) => name),
       ),
     hasObjectOf: ({ blamed, workload: { name = "" } = {} }) =>
-      servedNames.has(name) || allows(chosen.objects, blamed.name, name, `namespace/${blamed.namespace}`),
+      servedNames.has(name) || owners.has(name) ||
+      allows(chosen.objects, blamed.name, name, `namespace/${blamed.namespace}`),
     hasCause: (cause) => allows(chosen.causes, cause),
   };
 }

@@ -1,6 +1,7 @@
 /** Finds the damage that an application has without any loss. */
 import type { Pod, Service } from "../../api/gen/types.ts";
-import { isPodReady } from "../../api/pods.ts";
+import { isPodReady, isPodTerminal } from "../../api/pods.ts";
+import { belongsToNode, isNodeUnready } from "../bench/capacity/contents.ts";
 import { Owners } from "../bench/input/owners.ts";
 import { nameOf, ofKind } from "../engine/input/objects.ts";
 import { type Named, namedOfKind, selectorOfService, targetOfPort } from "./application.ts";
@@ -11,9 +12,12 @@ import { runningApplicationOf, workloadNameOf } from "./running_application.ts";
 import type { Scene } from "./scene.ts";
 
 export function standingDamagesOf(scene: Scene): Damage[] {
-  const { application, isRunning } = scene.subject;
+  const { application, isRunning, contents } = scene.subject;
+  const readyNodes = new Set(scene.nodes.filter(({ object }) => !isNodeUnready(object)).map(({ name }) => name));
+  const agents = contents?.pods.filter((each) => belongsToNode(each) && readyNodes.has(each.from ?? ""));
+  const wanted = new Set(agents?.map(({ owner }) => workloadNameOf(owner)));
   const unready = application.workloads.filter((each) =>
-    isRunning && each.replicas && scene.hostsOf(each).length === 0
+    isRunning && (each.replicas || wanted.has(each.name)) && scene.hostsOf(each).length === 0
   );
   return [
     ...namedOfKind<Service>(application.objects, "Service").flatMap((each) => ofService(each, scene)),
@@ -51,12 +55,15 @@ function ofService(service: Named<Service>, scene: Scene): Damage[] {
   const selector = selectorOfService(service.object);
   const common = { object: service, service };
   if (selector === undefined) return [];
-  if (scene.podsAndTemplates.select(service.namespace, selector).length === 0) {
-    return [{ ...common, kind: "no endpoints" }];
-  }
+  const selected = scene.podsAndTemplates.select(service.namespace, selector);
+  if (selected.length === 0) return [{ ...common, kind: "no endpoints" }];
   const workloads = scene.subject.application.index.select(service.namespace, selector);
   const [workload] = workloads;
-  if (workload === undefined) return [];
+  if (workload === undefined) {
+    const pods = ofKind<Pod>(selected, "Pod").filter((pod) => !isPodTerminal(pod));
+    const isDown = scene.subject.isRunning && pods.length > 0 && !pods.some((pod) => isPodReady(pod));
+    return isDown ? [{ ...common, kind: "no ready endpoints" }] : [];
+  }
   const found: Damage[] = [];
   const ports = all.filter((port) =>
     typeof port.targetPort === "string" && workloads.every((each) => targetOfPort(each, port) === undefined)

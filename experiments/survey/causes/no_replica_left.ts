@@ -21,7 +21,12 @@ export const noReplicaLeft: Cause = {
     "not ready": ({ workload }) => ({
       // A dump may have caught it while it was starting.
       severity: "warning",
-      explanation: `None of its ${workload.replicas} replicas is ready now.`,
+      explanation: `None of its ${workload.replicas === null ? "pods" : `${workload.replicas} replicas`} is ready now.`,
+      remedy: advice("Find out why."),
+    }),
+    "no ready endpoints": () => ({
+      severity: "warning",
+      explanation: "None of the pods that it selects is ready now.",
       remedy: advice("Find out why."),
     }),
     "endpoints lost": ({ service, workload }) => ({

@@ -97,7 +97,14 @@ export class Timing {
       });
       const circumstances = isOriginal ? this.#circumstancesOf(evidence) : "";
       const isAwaited = hit.isDown && returns && event !== "drain" && (!isOriginal || after === before);
-      return { key: `${event} ${circumstances} ${text}`, event, behaviour, evidence, isAwaited, isOriginal };
+      return {
+        key: `${event} ${isAwaited} ${circumstances} ${text}`,
+        event,
+        behaviour,
+        evidence,
+        isAwaited,
+        isOriginal,
+      };
     };
     const isTerminated = first === "kill" && lowest === 0 && (ifDeleted?.after ?? 0) > 0;
     return [needOf(first, after > 0, isInstalled), ...isTerminated ? [needOf("terminate", true, false)] : []];

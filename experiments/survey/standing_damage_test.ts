@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { must } from "../../base/assert.ts";
+import { unreachable } from "../bench/capacity/hung_nodes.ts";
+import { node } from "../bench/test_cluster.ts";
+import { applicationOf } from "./application.ts";
+import { ClusterModel } from "./placement/model.ts";
+import { displacedIn, standingDamagesOf } from "./standing_damage.ts";
+import {
+  app,
+  fixture,
+  ingress,
+  inputOf,
+  objectOf,
+  type Objects,
+  podNameLabel,
+  service,
+  threeNodes,
+} from "./testing.ts";
+
+async function kindsIn(...objects: Objects): Promise<string> {
+  return standingDamagesOf((await fixture(objects)).scene).map(({ kind }) => kind).join();
+}
+
+Deno.test("standingDamagesOf() finds the workloads and Services that do not serve", async () => {
+  assert.equal(await kindsIn(app({ unready: 1 }), app({ name: "off", on: [] }), service()), "");
+  assert.equal(await kindsIn(app({ unready: 2 }), service()), "not ready");
+  assert.equal(await kindsIn(app({ name: "other" }), service()), "no endpoints");
+  assert.equal(await kindsIn(app(), service({ selector: {} })), "");
+  const http = app({ container: { ports: [{ name: "http", containerPort: 80 }] } });
+  assert.equal(await kindsIn(http, service({ ports: [{ port: 1, targetPort: "http" }] })), "");
+  assert.equal(await kindsIn(http, service({ ports: [{ port: 1, targetPort: "http", protocol: "UDP" }] })), "no port");
+});
+
+Deno.test("standingDamagesOf() finds a Local policy only where clients reach a node without a pod", async () => {
+  const local = { internalTrafficPolicy: "Local" };
+  assert.equal(await kindsIn(app(), service(local)), "no local endpoints");
+  assert.equal(await kindsIn(app({ on: threeNodes }), service(local)), "");
+  assert.equal(await kindsIn(app(), service({ ...local, clusterIP: "None" })), "");
+  assert.equal(await kindsIn(app(), service({ type: "LoadBalancer", externalTrafficPolicy: "Local" })), "");
+});
+
+Deno.test("standingDamagesOf() follows routes by a port's name or number, if the dump has Services", async () => {
+  const backend = service({ ports: [{ name: "http", port: 80 }] });
+  assert.equal(await kindsIn(app(), backend, ingress("web", { name: "http" })), "");
+  assert.equal(await kindsIn(app(), backend, ingress("web", { name: "use-annotation" })), "");
+  assert.equal(await kindsIn(app(), ingress("web", { name: "http" })), "");
+  const route = (port: number) =>
+    objectOf("gateway.networking.k8s.io/v1", "HTTPRoute", "r", {
+      spec: { rules: [{ backendRefs: [{ name: "web", port }] }] },
+    });
+  assert.equal(await kindsIn(app(), backend, route(80)), "");
+  assert.equal(await kindsIn(app(), backend, route(81)), "no backend");
+});
+
+Deno.test("displacedIn() finds the pods of a cluster that manifests of a higher priority have removed", async () => {
+  const { given } = await inputOf([app()]);
+  const displaced = async (priority: number, on: string[]) => {
+    const input = await inputOf([app({ on }), app({ name: "new", pod: { priority } })]);
+    const application = applicationOf(input.given.filter(({ object }) => object.metadata?.name === "new"));
+    const subject = { ...input, given, application, isRunning: false };
+    return displacedIn(await ClusterModel.create(subject, must(input.contents, "it runs"), { seed: 1 }));
+  };
+  assert.partialDeepStrictEqual(await displaced(1, ["n0"]), [{ kind: "displaced", before: 2, after: 1 }]);
+  assert.deepEqual(await displaced(1, ["n0", "n1"]), []);
+  assert.deepEqual(await displaced(0, ["n0"]), []);
+});
+
+Deno.test("standingDamagesOf() finds a DaemonSet none of whose pods is ready, unless their nodes are down", async () => {
+  assert.equal(await kindsIn(app({ kind: "DaemonSet", unready: 2 })), "not ready");
+  assert.equal(await kindsIn(app({ kind: "DaemonSet", on: ["n0"] }), unreachable(node("n0"))), "");
+  assert.equal(await kindsIn(app({ kind: "DaemonSet", on: [] }), app()), "");
+});
+
+Deno.test("standingDamagesOf() finds a Service that selects only the unready pods of a workload", async () => {
+  const database = app({ kind: "StatefulSet", unready: 1 });
+  assert.equal(await kindsIn(database, service({ selector: { [podNameLabel]: "web-1" } })), "no ready endpoints");
+  assert.equal(await kindsIn(database, service({ selector: { [podNameLabel]: "web-0" } })), "");
+});
