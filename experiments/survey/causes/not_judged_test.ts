@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { app, asManifests, fixture, objectOf } from "../testing.ts";
+import { notJudged } from "./not_judged.ts";
+
+Deno.test("notJudged warns of a custom resource of manifests, with the command that would judge it", async () => {
+  const release = objectOf("helm.toolkit.fluxcd.io/v2", "HelmRelease", "shop");
+  assert.match((await fixture([app(), release], asManifests)).atRest(notJudged), /^warning helmrelease.*helm template/);
+  assert.match(
+    (await fixture([app(), objectOf("example.com/v1", "Database", "db")], asManifests)).atRest(notJudged),
+    /Once it is installed.*--kubeconfig/,
+  );
+  assert.equal((await fixture([app(), release])).atRest(notJudged), "");
+});
+
+Deno.test("notJudged warns of running pods that the model cannot place", async () => {
+  const web = await fixture([app({ pod: { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }] } })]);
+  assert.match(web.atRest(notJudged), /^warning deployment.*claims of devices/);
+});

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { app, asManifests, fixture, service } from "../testing.ts";
+import { portMatchesNothing } from "./port_matches_nothing.ts";
+
+Deno.test("portMatchesNothing is an error if no port of a Service of manifests has endpoints", async () => {
+  const stray = { name: "a", port: 81, targetPort: "http" };
+  const objects = [app(), service({ ports: [stray] })];
+  assert.match(
+    (await fixture(objects, asManifests)).atRest(portMatchesNothing),
+    /^error: Its port 81 leads to http.*port:81,targetPort:80/,
+  );
+  assert.match((await fixture(objects)).atRest(portMatchesNothing), /^warning/);
+  assert.match(
+    (await fixture([app(), service({ ports: [stray, { name: "b", port: 80 }] })], asManifests)).atRest(
+      portMatchesNothing,
+    ),
+    /^warning.*container\.$/,
+  );
+});
+
+Deno.test("portMatchesNothing doubts a number that nothing else mentions", async () => {
+  const doubt = async (container: object, spec = {}) =>
+    (await fixture([app({ container }), service({ ports: [{ port: 90 }], ...spec })], asManifests)).atRest(
+      portMatchesNothing,
+    );
+  assert.match(await doubt({ args: ["--port=9090"] }), /^warning service.*leads to 90/);
+  assert.equal(await doubt({ args: ["--port=90"] }), "");
+  assert.equal(await doubt({ livenessProbe: { tcpSocket: { port: 90 } } }), "");
+  assert.equal(await doubt({ ports: [] }), "");
+  assert.equal(await doubt({}, { clusterIP: "None" }), "");
+});

@@ -1,0 +1,20 @@
+import assert from "node:assert/strict";
+import { zonedNodes } from "../../bench/test_cluster.ts";
+import type { Evidence } from "../evidence.ts";
+import { app, fixture, lossOf, type Objects, quorum } from "../testing.ts";
+import { quorumLost } from "./quorum_lost.ts";
+
+Deno.test("quorumLost claims a lost majority, with advice that fits the replicas and the nodes", async () => {
+  const lost = async (objects: Objects, facts: Partial<Evidence> = {}) =>
+    (await fixture(objects)).claim(quorumLost, "too few", { lowest: 1, ...facts }, { needs: 2 });
+  assert.match(
+    await lost([app(quorum)], { loss: lossOf("zone") }),
+    /^error: One lost zone leaves 1 of its 3 .*three zones.*maxSkew/,
+  );
+  assert.match(await lost([app(quorum)], { loss: lossOf("rollout") }), /updateStrategy.*maxUnavailable:1/);
+  assert.match(await lost([app({ ...quorum, on: ["n0", "n1"] })]), /Run three replicas/);
+  assert.match(await lost([app({ ...quorum, unready: 1 })]), /Find out why/);
+  assert.match(await lost([app({ ...quorum, on: ["n0", "n0", "n1"] }), zonedNodes(2)]), /Use a third node/);
+  assert.equal(await lost([app()]), "");
+  assert.equal(await lost([app(quorum)], { preemptedBy: (await fixture()).workload }), "");
+});

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { app, asManifests, fixture, objectOf, type Objects, service } from "../testing.ts";
+import { selectorMatchesNothing } from "./selector_matches_nothing.ts";
+
+async function selecting(selector: Record<string, string>, ...more: Objects): Promise<string> {
+  return (await fixture([app({ labels: { version: "1" } }), service({ selector }, "front"), ...more], asManifests))
+    .atRest(selectorMatchesNothing);
+}
+
+Deno.test("selectorMatchesNothing offers only the labels that the next version keeps", async () => {
+  assert.match(
+    await selecting({ name: "web" }),
+    /^error: No pod has the labels name=web.*selector:{name:null,app:web}/,
+  );
+  assert.equal(await selecting({ app: "web" }), "");
+  assert.match(
+    (await fixture([app(), service({ selector: { app: "old" } })])).atRest(selectorMatchesNothing),
+    /^warning.*delete it\.$/,
+  );
+});
+
+Deno.test("selectorMatchesNothing is lowered only by evidence about this selector", async () => {
+  const database = objectOf("example.com/v1", "Database", "pg");
+  assert.match(await selecting({ app: "pg" }, database), /^warning.*may create or label/);
+  assert.match(await selecting({ app: "wbe" }, database), /^error/);
+  const apiGroup = "rbac.authorization.k8s.io";
+  const right = (verb: string, account = "default") => [
+    objectOf(`${apiGroup}/v1`, "Role", "r", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: [verb] }] }),
+    objectOf(`${apiGroup}/v1`, "RoleBinding", "r", {
+      roleRef: { apiGroup, kind: "Role", name: "r" },
+      subjects: [{ kind: "ServiceAccount", name: account }],
+    }),
+  ];
+  assert.match(await selecting({ app: "web", role: "primary" }, right("patch")), /^warning/);
+  assert.match(await selecting({ app: "web", role: "primary" }, right("patch", "other")), /^error/);
+  assert.match(await selecting({ app: "worker" }, right("patch")), /^error/);
+  assert.match(await selecting({ app: "worker" }, right("create")), /^warning/);
+});
