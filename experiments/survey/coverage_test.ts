@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { node } from "../bench/test_cluster.ts";
+import { checksOf, coverageOf, namesText } from "./coverage.ts";
+import { missingWorkloadsOf } from "./missing_workloads.ts";
+import { app, budget, examined, ingress, type Objects, quorum, service, webhook } from "./testing.ts";
+
+async function covered(objects: Objects, only: string[] = []) {
+  const { input, examination, options } = await examined(objects, only);
+  const coverage = coverageOf(input, examination, only, missingWorkloadsOf(input, options.selection));
+  return { ...coverage, input, text: coverage.notCovered.join("\n") };
+}
+
+Deno.test("coverageOf() counts as unjudged what is not ready, not defined, not placeable or not selected", async () => {
+  const { judged, unjudged, text } = await covered([
+    app(),
+    app({ name: "off", on: [] }),
+    app({ name: "job", kind: "Job", unready: 2 }),
+    app({ name: "broken", unready: 2 }),
+    app({ name: "db", kind: "StatefulSet" }).slice(1),
+    app({ name: "gpu", pod: { resourceClaims: [{ name: "a", resourceClaimName: "a" }] } }),
+  ]);
+  assert.deepEqual(judged, ["deployment/web"]);
+  assert.deepEqual(unjudged.toSorted(), ["deployment/broken", "deployment/gpu", "statefulset/db"]);
+  for (
+    const sentence of [
+      /0 replicas: deployment.off\./,
+      /no loss: deployment.broken\./,
+      /not judged: statefulset.db\./,
+      /of these: deployment.gpu\./,
+    ]
+  ) assert.match(text, sentence);
+  const narrow = await covered([app(), app({ name: "b" })], ["deploy/b"]);
+  assert.deepEqual(narrow.unjudged, ["deployment/web"]);
+  assert.match(narrow.text, /--only deploy\/b leaves out\./);
+});
+
+Deno.test("coverageOf() states a limit only where it applies", async () => {
+  const small = await covered([
+    node("n0"),
+    node("n1"),
+    app({ kind: "StatefulSet", on: ["n0", "n0", "n1"] }),
+    service(),
+  ]);
+  const usual = await covered([app(quorum), webhook()]);
+  for (
+    const limit of [
+      /No zone was lost/,
+      /No upgrade was tried/,
+      /not taken for quorums/,
+      /got no requests/,
+      /no admission webhooks/,
+    ]
+  ) {
+    assert.match(small.text, limit);
+    assert.doesNotMatch(usual.text, limit);
+  }
+  assert.match(usual.text, /No rollout was tried/);
+  assert.doesNotMatch(usual.text, /stand-ins|at most|pending now|Lease|Preferences/);
+});
+
+Deno.test("checksOf() lists only what the tried losses could have shown", async () => {
+  const coverage = await covered([app(quorum), budget(), service(), ingress("web", { number: 80 })], ["drain"]);
+  assert.partialDeepStrictEqual(coverage.workloads, [{
+    isQuorum: true,
+    serves: ["service/web", "ingress/front"],
+    losses: ["drain"],
+  }]);
+  assert.deepEqual(checksOf(coverage.input, coverage, false).map(({ object, cause }) => `${object} ${cause}`), [
+    "poddisruptionbudget/web budget blocks",
+    "poddisruptionbudget/web budgets overlap",
+    "statefulset/web no readiness probe",
+    "statefulset/web no preStop",
+  ]);
+});
+
+Deno.test("namesText() shows five distinct names", () => {
+  assert.equal(namesText([..."aabcde"]), "a, b, c, d, e");
+  assert.equal(namesText([..."abcdef"]), "a, b, c, d, e and 1 more");
+});

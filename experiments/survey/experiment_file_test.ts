@@ -1,0 +1,136 @@
+import assert from "node:assert/strict";
+import { zonedNodes } from "../bench/test_cluster.ts";
+import { readExperiment } from "../engine/file/read.ts";
+import { requireSound } from "../engine/pipeline.ts";
+import { groupsOf } from "../engine/plan/runs.ts";
+import { unexplainedDiagnosis } from "./causes/unexplained.ts";
+import type { Damage } from "./damage.ts";
+import { experimentFileOf, newFileName } from "./experiment_file.ts";
+import { casesOf, sightingsOf } from "./findings.ts";
+import { installation } from "./losses.ts";
+import {
+  allDown,
+  app,
+  asManifests,
+  autoscaler,
+  budget,
+  examined,
+  Fixture,
+  fixture,
+  ingress,
+  lossOf,
+  podNameLabel,
+  quorum,
+  service,
+} from "./testing.ts";
+import { parse } from "yaml";
+
+function fileOf(web: Fixture, damage: Damage): string {
+  const weakness = {
+    ...unexplainedDiagnosis(damage),
+    cause: "unexplained",
+    damage,
+    blamed: damage.object,
+    workload: web.workload,
+  };
+  return experimentFileOf(
+    { weakness, loss: damage.evidence?.loss ?? installation, losses: [], outage: null, impact: null },
+    web.input,
+    7,
+  ).text;
+}
+
+Deno.test("chaos run accepts the file of every finding, and of every kind of loss", async () => {
+  const objects = [
+    zonedNodes(3),
+    app({ cpu: 5 }),
+    autoscaler(9),
+    service({ internalTrafficPolicy: "Local" }),
+    ingress("none", { number: 1 }),
+    service({ selector: { app: "none" } }, "empty"),
+    service({ selector: { [podNameLabel]: "db-0" } }, "primary"),
+    service({ ports: [{ port: 1, targetPort: "none" }] }, "stray"),
+    app({ ...quorum, name: "db", cpu: 0 }),
+    app({ name: "broken", unready: 2, cpu: 0 }),
+    app({ name: "bare", kind: "Pod", on: ["n2"] }),
+    app({ name: "pg", kind: "Database", on: ["n2", "n2"] }),
+    budget({ minAvailable: 2, selector: { matchLabels: { app: "pg" } } }),
+  ];
+  const { input, examination, options } = await examined(objects);
+  const cases = casesOf(sightingsOf(examination, options.selection));
+  assert.ok(cases.length > 12);
+  const web = await fixture(objects);
+  const losses = [
+    lossOf("rollout"),
+    lossOf("rollout", { workloads: [] }),
+    lossOf("webhook"),
+    lossOf("drain", { isInRollout: true }),
+  ];
+  const texts = [
+    ...cases.map((each) => experimentFileOf(each, input, 1).text),
+    ...losses.map((loss) => fileOf(web, web.damage("failed requests", { loss }))),
+  ];
+  const directory = await Deno.makeTempDir();
+  try {
+    await Deno.writeTextFile(
+      `${directory}/dump.yaml`,
+      JSON.stringify({ apiVersion: "v1", kind: "List", items: objects.flat() }),
+    );
+    for (const text of texts) {
+      await assert.doesNotReject(async () => {
+        const experiment = await readExperiment(text, `${directory}/finding.yaml`);
+        await requireSound(experiment, groupsOf(experiment, ["virtual"]));
+      }, text);
+    }
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("experimentFileOf() expects what the damage breaks", async () => {
+  const web = await fixture([app(), service()]);
+  const expect = { failed: "0%" };
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("down", allDown))), {
+    seed: 7,
+    traffic: [{ ready: 1 }],
+    steps: [{ kill: "node/n0" }],
+    expect,
+  });
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("too few", {}, { needs: 2 }))), {
+    traffic: [{ ready: 2 }],
+    expect,
+  });
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("several evicted"))), { traffic: [{ ready: 2 }], expect });
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("short"))), {
+    traffic: [{ ready: 2 }],
+    expect: { outage: "10m" },
+  });
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("failed requests"))), {
+    traffic: [{ service: "web" }],
+    expect: { outage: "2m" },
+  });
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("failed requests", { loss: lossOf("rollout") }))), {
+    steps: [{ restart: "deployment/web" }, { wait: "deployment/web" }],
+    expect,
+  });
+});
+
+Deno.test("experimentFileOf() places and follows the pods of manifests, and copies no private path", async () => {
+  const web = await fixture([
+    app({ container: { readinessProbe: { httpGet: { port: 80, path: "/?token=secret" } } } }),
+    service(),
+  ], asManifests);
+  assert.partialDeepStrictEqual(parse(fileOf(web, web.damage("down", { ...allDown, loss: lossOf("zone") }))), {
+    cluster: { place: { "deployment/web": "zone=a" } },
+    steps: [{ kill: "zone-of/deployment/web" }],
+  });
+  assert.doesNotMatch(fileOf(web, web.damage("failed requests")), /secret|place:/);
+});
+
+Deno.test("newFileName() numbers a name that is taken", () => {
+  const taken = new Set<string>();
+  assert.deepEqual(["a/b", "a-b"].map((object) => newFileName({ object, cause: "no preStop" }, taken)), [
+    "a-b-no-prestop.yaml",
+    "a-b-no-prestop-2.yaml",
+  ]);
+});

@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { unreachable } from "../bench/capacity/hung_nodes.ts";
+import { node } from "../bench/test_cluster.ts";
+import { nodeRowsOf } from "./node_table.ts";
+import { app, budget, examined } from "./testing.ts";
+
+Deno.test("nodeRowsOf() says what blocks each node's drain, and what goes down with it", async () => {
+  const objects = [
+    app({ on: ["n0"] }),
+    budget({ minAvailable: 1 }),
+    app({ name: "bare", kind: "Pod", on: ["n1"] }),
+    ...["Deployment", "DaemonSet", "Job"].map((kind) => app({ name: kind.toLowerCase(), kind, on: ["n2"] })),
+    app({ name: "spread" }),
+  ];
+  const rows = nodeRowsOf((await examined(objects)).examination);
+  assert.deepEqual(rows.map((each) => [each.canDrain, each.blockedBy, each.takesDown, each.drainTakesDown]), [
+    [false, ["poddisruptionbudget/web"], ["deployment/web"], []],
+    [false, ["pod/bare-0"], ["pod/bare-0"], []],
+    [true, [], ["deployment/deployment"], ["deployment/deployment"]],
+  ]);
+});
+
+Deno.test("nodeRowsOf() claims nothing about a loss that was not tried", async () => {
+  const master = { ...node("n0"), metadata: { name: "n0", labels: { "node-role.kubernetes.io/control-plane": "" } } };
+  assert.partialDeepStrictEqual(
+    nodeRowsOf((await examined([master, unreachable(node("n1")), app()], ["n0"])).examination),
+    [{ isReady: true, canDrain: true, isLossTried: true, losesControlPlane: true }, {
+      isReady: false,
+      canDrain: null,
+      isLossTried: false,
+      losesControlPlane: false,
+    }],
+  );
+});

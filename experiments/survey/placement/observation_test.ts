@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
+import { apart, zonedNodes } from "../../bench/test_cluster.ts";
+import type { Evidence } from "../evidence.ts";
+import {
+  app,
+  type AppShape,
+  disk,
+  fixture,
+  type Objects,
+  podNameLabel,
+  quorum,
+  service,
+  threeNodes,
+  withDisk,
+} from "../testing.ts";
+
+async function lose(...objects: Objects): Promise<Record<string, Evidence>> {
+  return await (await fixture(objects)).place();
+}
+
+Deno.test("Observation names what keeps a pod from returning, while its Node exists and once that is deleted", async () => {
+  const endings = async (shape: AppShape, ...more: Objects) =>
+    Object.values(await lose(app({ on: ["n0"], ...shape }), ...more)).flatMap((each) => [each, each.ifDeleted]).map((
+      each,
+    ) => each?.obstacle?.kind ?? each?.after);
+  assert.deepEqual(await endings({}), [1, 1]);
+  assert.deepEqual(await endings({ cpu: 5, on: threeNodes }), ["room", "room"]);
+  assert.deepEqual(await endings({ kind: "StatefulSet" }), ["terminating", 1]);
+  assert.deepEqual(await endings({ kind: "DaemonSet" }), ["own node", "own node"]);
+  assert.deepEqual(await endings({ kind: "Pod" }), ["no controller", "no controller"]);
+  assert.deepEqual(await endings({ pod: { tolerations: [{ operator: "Exists" }] } }), ["toleration", 1]);
+  assert.deepEqual(await endings({ pod: { nodeSelector: { [zoneLabel]: "a" } } }), ["no node", "no node"]);
+  assert.deepEqual(await endings({ on: threeNodes, pod: apart("web", hostLabel) }), ["exclusion", "exclusion"]);
+  assert.deepEqual(await endings(withDisk, disk()), ["attachment", 1]);
+  const required = { nodeSelectorTerms: [{ matchExpressions: [{ key: zoneLabel, operator: "In", values: ["a"] }] }] };
+  assert.deepEqual(await endings(withDisk, disk("ReadWriteOnce", { nodeAffinity: { required } })), [
+    "volume",
+    "volume",
+  ]);
+});
+
+Deno.test("Observation follows the victims of a preemption", async () => {
+  const { web } = await lose(
+    zonedNodes(2),
+    app({ on: ["n1"], cpu: 5 }),
+    app({ name: "high", on: ["n0"], cpu: 5, pod: { priority: 9 } }),
+  );
+  assert.partialDeepStrictEqual(web, {
+    spared: 1,
+    lowest: 0,
+    after: 0,
+    isServed: false,
+    preemptedBy: { name: "deployment/high" },
+  });
+});
+
+Deno.test("Observation counts a standby only if that survives", async () => {
+  const labels = { tier: "front" };
+  for (const host of ["n0", "n1"]) {
+    const { web } = await lose(
+      app({ on: ["n0"], labels }),
+      app({ name: "b", on: [host], labels }),
+      service({ selector: labels }),
+    );
+    assert.partialDeepStrictEqual(web, { lowest: 0, isServed: host === "n1" });
+  }
+});
+
+Deno.test("Observation sees a Service lose the only pod that it selects", async () => {
+  const { web } = await lose(
+    app(quorum),
+    service(),
+    ["web-0", "web-1"].map((name) => service({ selector: { [podNameLabel]: name } }, name)),
+  );
+  assert.deepEqual(web?.emptied?.map(({ name }) => name), ["service/web-0"]);
+});

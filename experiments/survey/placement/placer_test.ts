@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { node, zonedNodes } from "../../bench/test_cluster.ts";
+import { app, budget, fixture, lossOf } from "../testing.ts";
+import { Placer } from "./placer.ts";
+
+Deno.test("Placer takes the pods of a node or a zone at once, and those of a drain as their budget allows", async () => {
+  const cluster = await fixture([zonedNodes(4), app({ on: ["n0", "n0", "n3", "n1"] }), budget()]);
+  assert.partialDeepStrictEqual(await cluster.place(), { web: { before: 4, spared: 2, lowest: 2, after: 4 } });
+  assert.partialDeepStrictEqual(await cluster.place(lossOf("zone")), { web: { spared: 1, lowest: 1, after: 4 } });
+  assert.partialDeepStrictEqual(await cluster.place(lossOf("drain")), { web: { spared: 2, lowest: 3, after: 4 } });
+  assert.deepEqual(await cluster.place(lossOf("node", { place: "n2" })), {});
+});
+
+Deno.test("Placer says which replacement a blocked drain waits for", async () => {
+  const { web } =
+    await (await fixture([node("n0"), node("n1", { cpu: 1 }), app({ on: ["n0", "n0"], cpu: 2 }), budget()])).place(
+      lossOf("drain"),
+    );
+  assert.partialDeepStrictEqual(web, {
+    after: 1,
+    refusals: [{ node: "n0", isReady: true, reason: "awaits replacement" }],
+  });
+  assert.match(web?.refusals[0]?.detail ?? "", /Insufficient cpu/);
+});
+
+Deno.test("Placer keeps the worst order of arrival, and marks the damage that others do not show", async () => {
+  const rivals = ["a", "b"].map((name) => app({ name, on: ["n0"], cpu: 3 }));
+  const { a, b } = await (await fixture([node("n0"), node("n1", { cpu: 4 }), ...rivals])).place(lossOf("drain"));
+  for (const each of [a, b]) assert.deepEqual([each?.after, each?.uncertain], [0, ["short"]]);
+});
+
+Deno.test("Placer opens the nodes of an upgrade again after each step", async () => {
+  const loss = lossOf("upgrade", { workloads: ["deployment/web"], waves: [["n0", "n1"], ["n2"]] });
+  assert.partialDeepStrictEqual(await (await fixture()).place(loss), { web: { lowest: 0, after: 2 } });
+  assert.partialDeepStrictEqual(await (await fixture([app(), budget()])).place(loss), { web: { lowest: 1, after: 2 } });
+  assert.partialDeepStrictEqual(await (await fixture([app(), budget({ minAvailable: 2 })])).place(loss), {
+    web: { lowest: 2, refusals: [{ reason: "exhausted" }] },
+  });
+});
+
+Deno.test("Placer replaces no pod once the only control plane is lost", async () => {
+  const master = { ...node("n0"), metadata: { name: "n0", labels: { "node-role.kubernetes.io/control-plane": "" } } };
+  const cluster = await fixture([master, node("n1"), app()]);
+  assert.partialDeepStrictEqual(await cluster.place(), { web: { after: 1, obstacle: { kind: "control plane" } } });
+  assert.equal(new Placer(cluster.model, 1).controlPlaneLossOf(lossOf("drain")), undefined);
+});

@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
+import { apart, zonedNodes } from "../../bench/test_cluster.ts";
+import { app, type AppShape, fixture, threeNodes } from "../testing.ts";
+import { gather, upgradesOf, worstPlacementsOf } from "./worst_cases.ts";
+
+Deno.test("gather() puts a workload in one place as far as its rules and the room allow", async () => {
+  const left = async (shape: AppShape) => {
+    const { model } = await fixture([zonedNodes(6), app(shape)]);
+    const results = await gather(model, worstPlacementsOf(model, model.workloads));
+    return [...results.values()].flat().map(({ loss, lowest, isServed }) => `${loss.kind} ${lowest} ${isServed}`);
+  };
+  const preferring = (topologyKey: string, name = "web") => ({
+    pod: {
+      topologySpreadConstraints: [{
+        topologyKey,
+        maxSkew: 1,
+        whenUnsatisfiable: "ScheduleAnyway",
+        labelSelector: { matchLabels: { app: name } },
+      }],
+    },
+  });
+  assert.deepEqual(await left({}), ["node 0 false", "zone 0 false"]);
+  assert.deepEqual(await left({ cpu: 5 }), ["node 1 true", "zone 0 false"]);
+  assert.deepEqual(await left({ pod: apart("web", zoneLabel) }), ["node 1 true", "zone 1 true"]);
+  assert.deepEqual(await left(preferring(hostLabel)), ["zone 0 false"]);
+  assert.deepEqual(await left(preferring(zoneLabel, "other")), await left({}));
+  for (const shape of [preferring(zoneLabel), { on: ["n0", "n0"] }, { on: threeNodes, unready: 1 }, { kind: "Job" }]) {
+    assert.deepEqual(await left(shape), []);
+  }
+});
+
+Deno.test("worstPlacementsOf() chooses the workload's place with most room", async () => {
+  const { model } = await fixture([app(), app({ name: "other", on: ["n0"] })]);
+  assert.deepEqual(worstPlacementsOf(model, model.workloads).map(({ place }) => place), ["n1", "b"]);
+});
+
+Deno.test("upgradesOf() begins with the fullest nodes, and needs three nodes and two replicas", async () => {
+  const waves = async (nodes: number, on: string[]) => {
+    const { model } = await fixture([zonedNodes(nodes), app({ on })]);
+    return upgradesOf(model, model.workloads).flatMap((each) => each.waves ?? []).join(" ");
+  };
+  assert.equal(await waves(5, ["n1", "n2", "n4", "n4"]), "n1,n4 n0,n2 n3");
+  assert.equal(await waves(13, threeNodes), "n0,n1 n2");
+  assert.equal(await waves(2, ["n0", "n1"]), "");
+  assert.equal(await waves(3, ["n0"]), "");
+});

@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { hostLabel } from "../bench/input/shapes.ts";
+import { node, zonedNodes } from "../bench/test_cluster.ts";
+import { nameOf } from "../engine/input/objects.ts";
+import type { Named } from "./application.ts";
+import { casesOf, sightingsOf } from "./findings.ts";
+import { patchOf } from "./remedies.ts";
+import { tryRemedies } from "./remedy_trials.ts";
+import { app, budget, examined, type Objects, threeNodes } from "./testing.ts";
+
+/** Tries the remedy of each case of a cause. @param patchFor gives a patch in place of the cause's own */
+async function tried(objects: Objects, cause: string, patchFor?: (blamed: Named) => object) {
+  const { examination, options } = await examined(objects);
+  const sightings = sightingsOf(examination, options.selection);
+  const cases = casesOf(sightings).filter(({ weakness }) => weakness.cause === cause).map(({ weakness, ...rest }) => ({
+    ...rest,
+    weakness: { ...weakness, ...patchFor && { remedy: { advice: "", patches: [patchFor(weakness.blamed)] } } },
+  }));
+  const { trials } = await tryRemedies(cases, { examination, sightings }, { ...options, onProgress() {} });
+  return {
+    offered: Object.fromEntries(
+      cases.map((each) => [each.weakness.blamed.object.metadata?.name, trials.get(each)?.removesFinding]),
+    ),
+    patches: cases.flatMap(({ weakness }) => weakness.remedy.patches),
+  };
+}
+
+Deno.test("tryRemedies() offers a patch that removes the damage, and none that only changes its cause", async () => {
+  assert.deepEqual((await tried([app({ on: ["n0"] })], "single replica")).offered, { web: true });
+  const pinned = app({ on: ["n0"], pod: { nodeSelector: { [hostLabel]: "n0" } } });
+  assert.deepEqual(
+    (await tried([pinned], "single replica", (each) => patchOf(each, { spec: { replicas: 2 } }))).offered,
+    { web: false },
+  );
+});
+
+Deno.test("tryRemedies() rejects a patch whose pod finds no room, and keeps the others of its round", async () => {
+  const objects = [
+    node("n0", { cpu: 32 }),
+    zonedNodes(3).slice(1),
+    app({ on: ["n0"] }),
+    app({ name: "big", on: ["n0"], cpu: 20 }),
+  ];
+  assert.deepEqual((await tried(objects, "single replica")).offered, { web: true, big: false });
+});
+
+Deno.test("tryRemedies() rejects a patch that takes the room which another workload needs after a loss", async () => {
+  const beside = async (cpu: number) =>
+    (await tried(
+      [zonedNodes(4), app({ on: ["n0"], cpu: 3 }), app({ name: "other", on: ["n1", "n2"], cpu })],
+      "single replica",
+    )).offered;
+  assert.deepEqual(await beside(1), { web: true });
+  assert.deepEqual(await beside(6), { web: false });
+});
+
+Deno.test("tryRemedies() rejects a budget that stops the damage by blocking the drain", async () => {
+  const objects = [app(), budget({ maxUnavailable: 2 })];
+  assert.deepEqual((await tried(objects, "budget allows too much")).offered, { web: true });
+  assert.deepEqual(
+    (await tried(objects, "budget allows too much", (each) => patchOf(each, { spec: { maxUnavailable: 0 } }))).offered,
+    { web: false },
+  );
+});
+
+Deno.test("a new budget does not replace one that has its name", async () => {
+  const taken = budget({ maxUnavailable: 1, selector: { matchLabels: { app: "other" } } });
+  const { offered, patches } = await tried([app(), app({ name: "other" }), taken], "no budget");
+  assert.deepEqual([offered, patches.map((each) => nameOf(each))], [{ web: true }, ["poddisruptionbudget/web-pods"]]);
+});
+
+Deno.test("a spread names no zones if the nodes have none", async () => {
+  const nodes = threeNodes.map((name) => ({ ...node(name), metadata: { name, labels: { [hostLabel]: name } } }));
+  const { offered, patches } = await tried([nodes, app({ on: ["n0", "n0"] })], "replicas on one node");
+  assert.deepEqual(offered, { web: true });
+  assert.doesNotMatch(JSON.stringify(patches), /zone/);
+});

@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import {
+  type PodRow,
+  type Replicas,
+  requestErrors,
+  type RequestRow,
+  type TrafficRecording,
+} from "../../engine/recording/rows.ts";
+import type { Loss } from "../losses.ts";
+import { app, type AppShape, autoscaler, fixture, lossOf, service } from "../testing.ts";
+import { evidenceInRun, type Recorded, type RunEvidence } from "./recording.ts";
+
+const pods: PodRow[] = [0, 1].map((i) => ({
+  namespace: "default",
+  name: `web-${i}`,
+  labels: {},
+  node: `n${i}`,
+  zone: "ab".charAt(i),
+  isReady: true,
+  isTerminating: false,
+  unschedulable: "",
+}));
+
+interface Story extends Partial<Recorded["run"]> {
+  readonly shape?: AppShape;
+  readonly replicas?: Partial<Replicas>;
+  readonly requests?: readonly RequestRow[];
+}
+
+/** @param ready the number of ready pods in each second */
+async function read(
+  kind: Loss["kind"],
+  ready: number[],
+  { shape, replicas, requests = [], ...more }: Story = {},
+): Promise<RunEvidence | undefined> {
+  const web = await fixture([app(shape), service(), autoscaler(3)]);
+  const counts = ready.map((count, i) => ({ atMs: i * 1_000, ready: count, desired: 2 }));
+  const common = { rate: 1, requests, isFailing: false };
+  const traffic: TrafficRecording[] = [
+    { ...common, kind: "service", name: "service/web" },
+    {
+      ...common,
+      kind: "workload",
+      name: web.workload.name,
+      replicas: {
+        counts,
+        endMs: ready.length * 1_000,
+        pods: ["web-0", "web-1"],
+        isRolledOut: true,
+        obstacle: "",
+        ...replicas,
+      },
+    },
+  ];
+  return evidenceInRun(web.workload, {
+    loss: lossOf(kind),
+    run: { traffic, timeline: [], podsBefore: pods, podsAfter: [], problems: [], ...more },
+    results: [{ name: "service/web", requests: 9, failed: 1, outageMs: 1, gapMs: 1, hasRecovered: true }],
+    losesControlPlane: false,
+  });
+}
+
+Deno.test("evidenceInRun() counts the ready pods, and the time without them", async () => {
+  assert.partialDeepStrictEqual(await read("rollout", [2, 1, 0, 0, 1]), {
+    before: 2,
+    lowest: 0,
+    after: 1,
+    isServed: false,
+    shortMs: 4_000,
+    times: { downMs: 2_000, hasStoppedPod: true },
+  });
+  assert.partialDeepStrictEqual(await read("zone", [2, 0, 2]), {
+    spared: 1,
+    lowest: 1,
+    isServed: true,
+    times: { hasStoppedPod: false },
+  });
+  assert.equal((await read("drain", [2]))?.times.hasStoppedPod, false);
+  assert.equal(await read("node", [0, 2]), undefined);
+});
+
+Deno.test("evidenceInRun() tells a stuck step from a slow one", async () => {
+  const stuck = async (kind: Loss["kind"], ready: number, replicas: Partial<Replicas>) =>
+    (await read(kind, [2, ready], { replicas }))?.isStuck;
+  const obstacle = "exceeded quota";
+  assert.equal(await stuck("rollout", 2, { isRolledOut: false, endMs: 41_000 }), false);
+  assert.equal(await stuck("rollout", 2, { isRolledOut: false, endMs: 41_001 }), true);
+  assert.equal(await stuck("rollout", 2, { obstacle }), false);
+  assert.deepEqual([await stuck("scale", 2, { obstacle }), await stuck("scale", 3, { obstacle })], [true, false]);
+  assert.deepEqual([await stuck("webhook", 0, { obstacle }), await stuck("webhook", 1, { obstacle })], [true, false]);
+});
+
+Deno.test("evidenceInRun() explains the pods that remain in the place of the loss", async () => {
+  const obstacle = async (shape: AppShape) => (await read("node", [2, 1], { shape, podsAfter: pods }))?.obstacle?.kind;
+  assert.equal(await obstacle({}), undefined);
+  assert.equal(await obstacle({ kind: "StatefulSet" }), "terminating");
+  assert.equal(await obstacle({ kind: "DaemonSet" }), "own node");
+  assert.equal(await obstacle({ pod: { tolerations: [{ operator: "Exists" }] } }), "toleration");
+  assert.deepEqual(
+    (await read("drain", [2], { podsAfter: pods, problems: ["timeout"] }))?.refusals.map(({ pod }) => pod),
+    ["pod/web-0"],
+  );
+  assert.deepEqual((await read("drain", [2], { podsAfter: pods }))?.refusals, []);
+});
+
+Deno.test("evidenceInRun() sorts the failed requests of its own pods, and drops none that it does not know", async () => {
+  const timeline = [{ atMs: 50_000, event: "NotReady" as const, object: "node/n0", detail: "", cause: "" }];
+  const failure = async (kind: Loss["kind"], error: string, dueMs = 0, pod = "web-0") =>
+    (await read(kind, [2], { timeline, requests: [{ error, dueMs, pod, latencyMs: 1 }] }))?.times.requests[0]?.failures
+      .join();
+  assert.equal(await failure("node", requestErrors.timeout, 70_000), "lost pod");
+  assert.equal(await failure("node", requestErrors.timeout, 70_001), "late");
+  assert.equal(await failure("drain", requestErrors.timeout), "other");
+  assert.equal(await failure("drain", requestErrors.starting), "starting");
+  assert.equal(await failure("drain", requestErrors.stopped), "stopped");
+  assert.equal(await failure("drain", requestErrors.noEndpoints, 0, ""), "no endpoints");
+  assert.equal(await failure("drain", requestErrors.stopped, 0, "web-other"), "");
+  assert.equal(await failure("drain", ""), "");
+});
