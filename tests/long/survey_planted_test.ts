@@ -1,5 +1,16 @@
 import assert from "node:assert/strict";
+import { must } from "../../base/assert.ts";
+import { VirtualPool } from "../../experiments/engine/driver/virtual_pool.ts";
+import { objectsOfText } from "../../experiments/engine/input/portable.ts";
+import { manifestText } from "../../experiments/engine/input/testing.ts";
+import { causes } from "../../experiments/survey/causes/mod.ts";
+import { examine } from "../../experiments/survey/examination.ts";
+import { casesOf, sightingsOf } from "../../experiments/survey/findings.ts";
+import { type SurveyInput, surveyInputOf } from "../../experiments/survey/input.ts";
+import { plainCluster } from "../../experiments/survey/of_files.ts";
+import { selectionOf } from "../../experiments/survey/selection.ts";
 import type { Finding } from "../../experiments/survey/survey.ts";
+import type { Cause } from "../../experiments/survey/weakness.ts";
 import { inNamespace, surveyOf } from "../sim/survey/manifests.ts";
 import { type Planted, planted } from "../sim/survey/planted.ts";
 
@@ -47,4 +58,56 @@ Deno.test("a survey finds nothing in the sound twin of any planted weakness", as
   for await (const { application, findings, seed } of findingsOf(distinct, "twin")) {
     assert.deepEqual(findings.map(({ explanation }) => explanation), [], `${application.name}, seed ${seed}`);
   }
+});
+
+async function weakInputOf(applications: readonly Planted[], dump: Planted["dump"]): Promise<SurveyInput> {
+  const read = (objects: readonly object[]) => objectsOfText(manifestText(objects), "input.yaml");
+  const fields = { timers: "upstream", ...dump ? { controlPlanes: 1 } : { controlPlanes: 3, workers: 6, zones: 3 } };
+  return surveyInputOf({
+    paths: ["input.yaml"],
+    read: await read(applications.flatMap(({ name, weak }) => inNamespace(name, weak))),
+    ...dump && { source: { file: "cluster.yaml" }, dump: await read(dump) },
+    plain: await plainCluster(fields),
+    fields,
+    pathOf: (path) => path,
+  });
+}
+
+Deno.test("without the cause that explains it, a planted weakness is still an error", async () => {
+  using pool = new VirtualPool();
+  const passed: string[] = [];
+  for (const [dump, some] of Map.groupBy(planted, (each) => each.dump)) {
+    const input = await weakInputOf(some, dump);
+    const selection = selectionOf([], input);
+    const options = {
+      seed: 1,
+      signal: new AbortController().signal,
+      selection,
+      pool,
+      copyResults: new Map(),
+      onProgress() {},
+    };
+    const examination = must(await examine(input, options), "nothing interrupts it");
+    const weaknessesBy = (list: readonly Cause[]) =>
+      Map.groupBy(
+        casesOf(sightingsOf(examination, selection, list)).map(({ weakness }) => weakness),
+        ({ workload, blamed }) => (workload ?? blamed).namespace,
+      );
+    const usual = weaknessesBy(causes);
+    assert.deepEqual(new Set(usual.keys()), new Set(some.map(({ name }) => name)));
+    for (const omitted of causes) {
+      const left = weaknessesBy(causes.filter((each) => each !== omitted));
+      for (const [name, own] of usual) {
+        const errors = left.get(name)?.filter(({ severity }) => severity === "error") ?? [];
+        for (const { damage, severity } of own.filter(({ cause }) => cause === omitted.name)) {
+          // The damage itself must be reported, since another error of the same application could hide its silence.
+          const isReported = damage === undefined
+            ? severity === "warning" || errors.length > 0
+            : errors.some((each) => each.cause === "unexplained" && each.blamed === damage.object);
+          if (!isReported) passed.push(`${name} without ${omitted.name}`);
+        }
+      }
+    }
+  }
+  assert.deepEqual(passed, []);
 });
