@@ -44,6 +44,9 @@ const cpuBound: readonly string[] = [
   "tests/sim/",
 ];
 
+/** These parts of experiments/ start no cluster, and have many small test files. */
+const pureExperiments: readonly string[] = ["experiments/bench/capacity/", "experiments/survey/"];
+
 /**
  * Packages whose test files are loaded into one isolate. That halves their CPU time, since each module is compiled and
  * optimised once, but their tests must not depend on a module's state being fresh.
@@ -58,6 +61,7 @@ const sharesIsolate: readonly string[] = [
   "cluster/",
   "containers/",
   "controllers/",
+  ...pureExperiments,
   "federation/",
   "kubelet/",
   "platform/",
@@ -137,7 +141,8 @@ function isIn(prefixes: readonly string[], file: string): boolean {
 function jobNameOf(file: string): string {
   if (isIn(["tests/sim/", "tests/long/sim/"], file)) return file.replace(/[^/]+$/, "");
   if (isIn(live, file) || isIn(runsAlone, file)) return file;
-  return file.split("/").slice(0, file.startsWith("tests/") ? 2 : 1).join("/") + "/";
+  return pureExperiments.find((each) => file.startsWith(each)) ??
+    file.split("/").slice(0, file.startsWith("tests/") ? 2 : 1).join("/") + "/";
 }
 
 function rankOf({ name, runsAlone }: Job): number {
