@@ -69,7 +69,7 @@ function deploymentFor(object: KubeObject, byName: ReadonlyMap<string, KubeObjec
       spec: {
         replicas: replicas ?? 1,
         minReadySeconds: minReadySeconds ?? 0,
-        selector: { matchLabels: labels },
+        selector: { matchLabels: getPath(selector, "matchLabels") ?? labels },
         template: { metadata: { ...asRecord(metadata), labels }, spec },
       },
     };

@@ -33,7 +33,7 @@ interface Details {
   /** The kinds from here on need no loss. This one has a pod that did not start, and all pods that have a node. */
   "not started": { readonly workload: Workload; readonly pod: Pod; readonly pods: readonly Pod[] };
   "not ready": { readonly workload: Workload };
-  /** A workload of the cluster has lost pods to those of the manifests. */
+  /** A workload of the cluster has lost pods to those of the manifests, or to pods that were pending. */
   "displaced": { readonly workload: Workload; readonly before: number; readonly after: number };
   "no endpoints": { readonly service: Named<Service> };
   /** A Service selects only some pods of a workload, and none of those is ready. */
@@ -92,7 +92,9 @@ function dipOf(evidence: Evidence): Damage[] {
   const { loss, workload, before, lowest } = evidence;
   const common = { object: workload, workload, evidence };
   if (lowest >= before || loss.kind === "webhook") return [];
-  if (loss.kind === "upgrade" && before - lowest > 1) return [{ ...common, kind: "several evicted" }];
+  if (loss.kind === "upgrade" && before - lowest > 1 && evidence.preemptedBy === undefined) {
+    return [{ ...common, kind: "several evicted" }];
+  }
   if (lowest === 0) return [{ ...common, kind: "down" }];
   const replicas = workload.replicas ?? 0;
   const isCrossed = (needs: number) => lowest < needs && needs <= before;

@@ -33,8 +33,10 @@ const excuses: readonly Excuse[] = [
   },
   {
     text: "Requests fail while a workload has no ready pod, which is judged by itself.",
-    "failed requests": ({ failure, service, evidence }) =>
-      !evidence.isServed && !(failure === "late" && service.publishesUnready),
+    "failed requests": ({ failure, service, evidence: { isServed, lowest, workload } }) => {
+      const hasStandby = isServed && workload.standbys.some((each) => service.workloads.includes(each));
+      return lowest === 0 && !hasStandby && !(failure === "late" && service.publishesUnready);
+    },
   },
   {
     text: "Endpoints do not follow the pods until a lost control plane has a successor.",
@@ -81,6 +83,11 @@ const excuses: readonly Excuse[] = [
     "short": ({ workload, after, obstacle, evidence }) =>
       workload.object.kind === "StatefulSet" && (after > 0 || evidence.isServed) &&
       (obstacle?.kind === "terminating" || obstacle?.kind === "volume" || obstacle?.kind === "attachment"),
+  },
+  {
+    text: "A StatefulSet stays down until its lost Node is deleted, and that outage is judged by itself.",
+    "short": ({ workload, obstacle, after }) =>
+      obstacle?.kind === "terminating" && after === 0 && workload.disks.length === 0,
   },
   {
     text: "The Service of a single replica has no endpoint until that replica returns, while the others have theirs.",

@@ -121,7 +121,8 @@ Deno.test("a StatefulSet's replica may wait for its node or volume while another
   const excuse = await excusesIn([app({ kind: "StatefulSet" })]);
   for (const kind of ["terminating", "volume", "attachment"] as const) {
     assert.match(excuse("short", { ...blocked(kind), ...allDown }), /replica waits/);
-    assert.equal(excuse("short", { ...blocked(kind), ...allDown, after: 0 }), "");
+    const whenDown = excuse("short", { ...blocked(kind), ...allDown, after: 0 });
+    assert.match(whenDown, kind === "terminating" ? /judged by itself/ : /^$/);
   }
   assert.equal(excuse("short", blocked("room")), "");
 });
@@ -204,4 +205,22 @@ Deno.test("a rollout away from a full node is excused only if the scheduler find
   for (const kind of ["attachment", "quota", "webhook", "other"] as const) {
     assert.equal(excuse("stuck", { ...blocked(kind), loss }), "");
   }
+});
+
+Deno.test("a workload's own Service may fail while a standby serves the shared one, and the shared one may not", async () => {
+  const member = (name: string) =>
+    app({ name, kind: "StatefulSet", on: ["n0"], labels: { tier: "store" }, spec: { serviceName: name } });
+  const cluster = await fixture([
+    member("web"),
+    member("other"),
+    service({ clusterIP: "None" }),
+    service({ selector: { tier: "store" } }, "all"),
+  ]);
+  const excuses = cluster.workload.services.map((service) =>
+    excuseFor(
+      cluster.damage("failed requests", { ...allDown, isServed: true }, { failure: "no endpoints", service }),
+      cluster.input,
+    )
+  );
+  assert.deepEqual(excuses.map(Boolean), [true, false]);
 });

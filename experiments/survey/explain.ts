@@ -1,5 +1,6 @@
 /** Gives each damage its causes. What neither a cause nor an excuse claims is an error. */
 import { nameOf } from "../engine/input/objects.ts";
+import type { Named } from "./application.ts";
 import { causes as allCauses } from "./causes/mod.ts";
 import { unexplained, unexplainedDiagnosis } from "./causes/unexplained.ts";
 import { applyTo, type Damage } from "./damage.ts";
@@ -38,9 +39,12 @@ function softened(weakness: Weakness, { subject }: Scene): Weakness {
 /** An operator would undo a patch of what it manages, and its pods have no selector that a new object could use. */
 function withOwnersAdvice(weakness: Weakness): Weakness {
   const { blamed, workload, remedy: { advice, patches } } = weakness;
-  const isPatched = workload?.managedBy !== undefined &&
-    patches.some((each) => nameOf(each) === nameOf(workload.object));
-  const owner = blamed.managedBy ?? (isPatched ? workload.managedBy : undefined);
-  if (owner === undefined || patches.length === 0) return weakness;
-  return { ...weakness, remedy: { advice: `${advice} Make that change in ${owner}.`, patches: [] } };
+  const isPatched = ({ object }: Named) => patches.some((each) => nameOf(each) === nameOf(object));
+  const owner = [blamed, workload].find((each) => each?.managedBy !== undefined && isPatched(each))?.managedBy;
+  if (owner !== undefined) {
+    return { ...weakness, remedy: { advice: `${advice} Make that change in ${owner}.`, patches: [] } };
+  }
+  return blamed === workload && workload.object.spec === undefined
+    ? { ...weakness, remedy: { advice, patches: [] } }
+    : weakness;
 }

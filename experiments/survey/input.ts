@@ -14,7 +14,7 @@ import { nameOf, placeOf } from "../engine/input/portable.ts";
 import { assumption, isBuiltIn, ofKind, ownerNameOf } from "../engine/input/objects.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
-import { type Application, applicationOf } from "./application.ts";
+import { type Application, applicationOf, named } from "./application.ts";
 import { standInWorkloadsOf } from "./custom_workloads.ts";
 import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
 import { type ExperimentInput, experimentInputOf, type ReadInput } from "./experiment_input.ts";
@@ -58,8 +58,12 @@ export function surveyInputOf(input: ReadInput): SurveyInput {
   const own = paths.length > 0 ? read.objects : given;
   const isRunning = paths.length === 0 && given.some(({ object }) => object.kind === "Pod" && !isPodTerminal(object));
   const standIns = standInWorkloadsOf(isRunning ? [] : read.objects);
+  const replaced = new Set(standIns.objects.map((each) => named(each).name));
   const whole = {
-    objects: [...read.objects, ...standIns.objects],
+    objects: [
+      ...read.objects.filter(({ object }) => isBuiltIn(object) || !replaced.has(nameOf(object))),
+      ...standIns.objects,
+    ],
     assumptions: [...read.assumptions, ...standIns.assumptions],
   };
   const hasDefaultDisks = source === undefined && needsDefaultDisks(whole);

@@ -161,7 +161,11 @@ function scopeOf(
     const losses = new Set(round.map(({ loss }) => loss.name));
     return { hasLoss: ({ name }) => losses.has(name), hasWorkload: ({ name }) => names.has(name), hasObjectOf };
   }
-  const further = ["drain", "upgrade", ...changesWorkload ? ["rollout", "node", "zone"] : []];
+  const further = [
+    "drain",
+    "upgrade",
+    ...changesWorkload ? [isRunning ? "installation" : "rollout", "node", "zone"] : [],
+  ];
   const sorts = new Set([...round.map(({ loss }) => sortOf(loss)), ...further.map((kind) => `${kind} false`)]);
   const isConcerned = ({ name, budgets }: Workload) =>
     names.has(name) || budgets.some((each) => targets.has(each.name));

@@ -29,7 +29,7 @@ export function standingDamagesOf(scene: Scene): Damage[] {
 /** Finds the workloads of a real cluster that have fewer pods once manifests of a higher priority are installed. */
 export function displacedIn(model: ClusterModel): Damage[] {
   const { isRunning, given, application } = model.scene.subject;
-  if (isRunning) return [];
+  if (isRunning) return preemptedAtRest(model);
   const objects = given.map(({ object }) => object);
   const owners = new Owners(objects);
   const highest = application.workloads.flatMap((each) => model.podsOf(each))
@@ -47,6 +47,18 @@ export function displacedIn(model: ClusterModel): Damage[] {
     const after = installed.get(workload.name) ?? earlier.filter(({ pod }) => names.has(nameOf(pod))).length;
     const before = Math.min(earlier.length, workload.replicas ?? Infinity);
     return after < before ? [{ kind: "displaced", object: workload, workload, before, after }] : [];
+  });
+}
+
+/** A dump may have caught a pod just before its preemption, and a remedy's new pods may preempt too. */
+function preemptedAtRest(model: ClusterModel): Damage[] {
+  const { simulation } = model;
+  const victims = new Set(simulation.victims.map(({ victim }) => victim));
+  const lost = victims.values().filter((pod) => simulation.wasReady(pod.source) && !model.ready.has(pod));
+  return [...Map.groupBy(lost, (pod) => model.workloadOf(pod))].flatMap(([workload, { length }]): Damage[] => {
+    if (workload === undefined) return [];
+    const after = model.readyCountOf(workload);
+    return [{ kind: "displaced", object: workload, workload, before: after + length, after }];
   });
 }
 

@@ -25,10 +25,6 @@ export const neverReplaced: Cause = {
             ),
           };
         }
-        case "terminating":
-          return workload.disks.length > 0
-            ? undefined
-            : { ...common, remedy: advice("Have lost nodes deleted, or tainted node.kubernetes.io/out-of-service.") };
         case "job":
           return {
             ...common,

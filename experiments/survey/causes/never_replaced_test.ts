@@ -8,7 +8,7 @@ Deno.test("neverReplaced names what holds a replacement back, and leaves room an
     web.claim(neverReplaced, "short", blocked("toleration")),
     /^warning: It stays at 1 of 2 .*Narrow that toleration/,
   );
-  assert.match(web.claim(neverReplaced, "short", blocked("terminating")), /^warning.*out-of-service/);
+
   assert.match(web.claim(neverReplaced, "short", blocked("job")), /^warning.*podFailurePolicy/);
   assert.match(web.claim(neverReplaced, "short", blocked("ordinal")), /^warning.*Parallel/);
   assert.match(web.claim(neverReplaced, "short", blocked("admission")), /^error.*Change its template/);

@@ -104,7 +104,12 @@ export class Placer {
       if (i === 0 && !isContended) return results.flat();
     }
     return [...Map.groupBy(results.flat(), ({ workload }) => workload).values()].map((own) => {
-      const worst = must(own.toSorted(worseFirst)[0], "a group has a member");
+      const worst = {
+        ...must(own.toSorted(worseFirst)[0], "a group has a member"),
+        refusals: own.find(({ refusals }) => refusals.length > 0)?.refusals ?? [],
+        emptied: [...new Set(own.flatMap(({ emptied = [] }) => emptied))],
+        isServed: own.every(({ isServed }) => isServed),
+      };
       const kindsOf = (evidence: Evidence) => damagesOf(evidence).map(({ kind }) => kind);
       const uncertain = kindsOf(worst)
         .filter((kind) => own.length < results.length || own.some((each) => !kindsOf(each).includes(kind)));
@@ -168,7 +173,7 @@ export class Placer {
           await simulation.settle();
           observation.wave([]);
         }
-        found.push(...observation.finish(refusals).filter((each) => each.workload === workload));
+        found.push(...observation.finish(refusals));
       });
     }
     return found;
@@ -180,19 +185,22 @@ export class Placer {
     const ready = model.podsOf(workload).filter((pod) => model.ready.has(pod));
     const first = must(ready[0], "only a workload with a ready pod is scaled");
     const pod = withoutOwnClaims(first.pod, workload);
+    if (!workload.template.spec?.nodeName) delete pod.spec?.nodeName;
     const added = Array.from({ length: maximumOf(workload) - (workload.replicas ?? 0) }, (_, i) => {
       const metadata = { ...pod.metadata, name: `${workload.object.metadata?.name}-${(workload.replicas ?? 0) + i}` };
       return simulation.addReplica({ ...first.source, pod: { ...pod, metadata }, from: null, isNew: true });
     });
     const observation = new Observation(model, loss, []);
     await simulation.settle({ keepsOrdinals: false });
+    observation.wave(observation.victims.map(({ victim }) => victim));
+    const victims = observation.finish().map((each) => ({ ...each, preemptedBy: workload }));
     const sharesDisk = workload.object.kind !== "StatefulSet" && model.diskUsers.has(first);
     const waiting = added.filter((each) => !simulation.isReady(each) || sharesDisk && each.node !== first.node);
     const before = ready.length;
     const after = before + added.length - waiting.length;
     const obstacle = waiting[0] === undefined ? null : observation.obstacleOf(waiting[0]);
     const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
-    return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null }];
+    return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null }, ...victims];
   }
 
   async #newNodesFor(loss: Loss, observation: Observation): Promise<(pod: PodState) => Obstacle["newNodes"]> {
@@ -209,7 +217,7 @@ export class Placer {
 
 function worseFirst(a: Evidence, b: Evidence): number {
   const lacksRoom = ({ obstacle }: Evidence) => Number(obstacle?.kind === "room");
-  return Math.sign(b.refusals.length) - Math.sign(a.refusals.length) || a.lowest - b.lowest ||
+  return a.lowest - b.lowest ||
     lacksRoom(b) - lacksRoom(a) || a.after - b.after;
 }
 

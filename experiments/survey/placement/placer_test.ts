@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { node, zonedNodes } from "../../bench/test_cluster.ts";
-import { app, budget, fixture, lossOf } from "../testing.ts";
+import { app, autoscaler, budget, fixture, lossOf } from "../testing.ts";
 import { Placer } from "./placer.ts";
 
 Deno.test("Placer takes the pods of a node or a zone at once, and those of a drain as their budget allows", async () => {
@@ -36,6 +36,15 @@ Deno.test("Placer opens the nodes of an upgrade again after each step", async ()
   assert.partialDeepStrictEqual(await (await fixture([app(), budget({ minAvailable: 2 })])).place(loss), {
     web: { lowest: 2, refusals: [{ reason: "exhausted" }] },
   });
+});
+
+Deno.test("Placer scales a workload as far as the nodes have room", async () => {
+  for (const maximum of [6, 7]) {
+    const cluster = await fixture([app({ cpu: 4 }), autoscaler(maximum)]);
+    assert.partialDeepStrictEqual(await cluster.place(lossOf("scale", { workloads: ["deployment/web"] })), {
+      web: { after: 6, isStuck: maximum > 6 },
+    });
+  }
 });
 
 Deno.test("Placer replaces no pod once the only control plane is lost", async () => {
