@@ -207,6 +207,12 @@ function limitsOfLosses(
       autoscaled.filter((each) => (each.autoscaler?.object.spec?.maxReplicas ?? 0) > scaleMax).map(({ name }) => name),
       (text) => `These were scaled to at most ${scaleMax} replicas: ${text}.`,
     ),
+    ...about(
+      input.isRunning && !model.contents.listedKinds.has("RuntimeClass")
+        ? followed.flatMap(({ template }) => template.spec?.runtimeClassName ?? [])
+        : [],
+      (text) => `The input has no RuntimeClasses, so these were taken to exist: ${text}.`,
+    ),
     ...elects
       ? [
         "A workload that elects a leader through a Lease was judged by its ready pods. A standby takes over only when the Lease expires, which the figures leave out.",

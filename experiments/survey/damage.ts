@@ -5,7 +5,7 @@ import type { Budget, Named, SurveyedService, Workload } from "./application.ts"
 import type { Ending, Evidence, Failure, RefusedEviction } from "./evidence.ts";
 import { followsRecovery, isOutage } from "./losses.ts";
 import type { Route } from "./routes.ts";
-import { cutContainerOf, keptBy, majorityOf, whyQuorum } from "./workloads.ts";
+import { cutContainerOf, keptBy, majorityOf, selectorsMissingTemplateOf, whyQuorum } from "./workloads.ts";
 
 interface OfLoss {
   readonly evidence: Evidence;
@@ -24,10 +24,14 @@ interface Details {
   /** It did not get all its pods back. */
   "short": OfLoss & Ending;
   "stuck": OfLoss;
+  /** A drain has finished, but has not emptied its node. */
+  "back on node": OfLoss;
   "not evicted": OfLoss & { readonly refusal: RefusedEviction };
   "failed requests": OfLoss & { readonly service: SurveyedService; readonly failure: Failure };
   /** A container was killed before it had shut down. */
   "killed": OfLoss & { readonly container: Container };
+  /** This Service or budget has selected a lost pod, and would not select one that is made from the template. */
+  "deselected": OfLoss & { readonly by: Named };
   "endpoints lost": OfLoss & { readonly service: Named<Service> };
   "control plane lost": { readonly remark: Remark };
   /** The kinds from here on need no loss. This one has a pod that did not start, and all pods that have a node. */
@@ -76,7 +80,12 @@ export function damagesOf(evidence: Evidence): Damage[] {
     if (after < before) found.push({ ...common, kind: "short", after, obstacle });
   }
   if (evidence.isStuck) found.push({ ...common, kind: "stuck" });
+  if (evidence.isBackOnNode) found.push({ ...common, kind: "back on node" });
   if (evidence.fillsZone) found.push({ ...common, kind: "fills zone" });
+  const isReplaced = followsRecovery(loss) && evidence.lowest < before;
+  for (const by of isReplaced ? selectorsMissingTemplateOf(workload) : []) {
+    found.push({ ...common, kind: "deselected", by });
+  }
   for (const refusal of refusals) found.push({ ...common, kind: "not evicted", refusal });
   for (const service of emptied) found.push({ ...common, kind: "endpoints lost", service });
   for (const { service, failures } of times?.requests ?? []) {

@@ -63,6 +63,8 @@ export interface Evidence extends Ending {
   readonly refusals: readonly RefusedEviction[];
   /** Whether its rollout or scaling has stopped short of its end. */
   readonly isStuck?: boolean;
+  /** Whether the replacement of an evicted pod is on the drained node again. */
+  readonly isBackOnNode?: boolean;
   /** The Services that select only some of its pods, and have lost all their endpoints. */
   readonly emptied?: readonly Named<Service>[];
   /** Whether its worst placement has a pod on every node of a zone, and more elsewhere. */

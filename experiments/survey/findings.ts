@@ -4,7 +4,7 @@ import { causes as allCauses } from "./causes/mod.ts";
 import type { Evidence, TrafficFigures } from "./evidence.ts";
 import type { Examination, Trial } from "./examination.ts";
 import { doubtsOf, explain } from "./explain.ts";
-import { installation, type Loss } from "./losses.ts";
+import { followsRecovery, installation, type Loss } from "./losses.ts";
 import type { Selection } from "./selection.ts";
 import type { Cause, Weakness } from "./weakness.ts";
 
@@ -196,6 +196,9 @@ function withoutRepetitions(sightings: readonly Sighting[]): Sighting[] {
 /** A rollout shows a missing probe or hook by itself, whereas a lost node fails requests in any case. */
 function complexityOf({ loss, weakness }: Sighting): number {
   const kind = weakness.damage?.kind;
+  if (weakness.damage?.kind === "failed requests" && weakness.damage.failure === "late" && followsRecovery(loss)) {
+    return -3;
+  }
   // A rollout away from a full node repeats a finding whatever the scheduler prefers.
   if (loss.kind === "rollout" && loss.workloads !== undefined) return kind === "stuck" ? -2 : 1;
   if (kind === "failed requests" && !loss.isInRollout && (loss.kind === "rollout" || loss.kind === "drain")) {

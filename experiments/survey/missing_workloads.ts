@@ -3,13 +3,13 @@ import { ownerText } from "../bench/input/owners.ts";
 import type { Subject } from "./input.ts";
 import type { Selection } from "./selection.ts";
 
-/** A pod shows neither the order in which these kinds replace it, nor whether they are a quorum or want more pods. */
-const neededKinds: readonly string[] = ["StatefulSet", "DaemonSet"];
-
-/** Returns the names of those that have a selected pod. */
+/**
+ * Returns the names of the StatefulSets among them that have a selected pod. Such a pod shows neither the order in which
+ * it is replaced nor whether it is in a quorum, whereas the pods of other kinds show enough.
+ */
 export function missingWorkloadsOf({ contents }: Subject, selection: Selection): string[] {
   const orphans = (contents?.pods ?? []).filter(({ pod, owner: { kind, managedBy, object } }) =>
-    managedBy === "controller" && neededKinds.includes(kind) && object === undefined &&
+    managedBy === "controller" && kind === "StatefulSet" && object === undefined &&
     pod.metadata?.deletionTimestamp === undefined && selection.hasPod(pod)
   );
   return [...new Set(orphans.map(({ owner }) => ownerText(owner)))];

@@ -2,7 +2,8 @@
 
 /** These match the words of Kubernetes's API, kubelet and scheduler. The first that matches decides. */
 const patterns = [
-  ["quota", /exceeded quota|failed quota/],
+  ["quota", /exceeded quota/],
+  ["claim", /persistentvolumeclaim "[^"]*" (not found|is being deleted)/],
   ["webhook", /failed calling webhook/],
   ["attachment", /Multi-Attach|ReadWriteOncePod access mode/],
   // A node that has no room would otherwise have taken the pod, whatever excludes it from the others.
@@ -25,6 +26,8 @@ export type ObstacleKind =
   | "admission"
   | "job"
   | "ordinal"
+  /** The replacement comes from a new template that does not become ready. */
+  | "revision"
   | "other";
 
 export interface Obstacle {
@@ -49,5 +52,6 @@ export const standingObstacles = {
   ownNode: { kind: "own node", text: "" },
   terminating: { kind: "terminating", text: "its pod stays Terminating until the lost Node is deleted." },
   toleration: { kind: "toleration", text: "its pod tolerates the lost node." },
+  revision: { kind: "revision", text: "its replacement has the new template, of which no pod is ready now." },
   controlPlane: { kind: "control plane", text: "the control plane is lost too." },
 } as const satisfies Record<string, Obstacle>;

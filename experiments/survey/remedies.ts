@@ -102,7 +102,7 @@ export function restrictionsText(workload: Workload): string {
     ...nodeName ? ["nodeName"] : [],
     ...zoneLabel in nodeSelector || hostLabel in nodeSelector ? ["nodeSelector"] : [],
     ...(["nodeAffinity", "podAffinity"] as const)
-      .filter((name) => affinity?.[name]?.requiredDuringSchedulingIgnoredDuringExecution),
+      .filter((name) => Object.keys(affinity?.[name] ?? {}).length > 0),
   ];
   return limits.length > 0 ? `, and let its ${limits.join(" and ")} allow several` : "";
 }
@@ -110,6 +110,11 @@ export function restrictionsText(workload: Workload): string {
 export function spread(workload: Workload, scene: Scene): Suggestion {
   if (workload.replicas === null) return advice("Let it run on nodes in other zones.");
   if (scene.nodes.length === 1) return advice("Add a second node.");
+  if (workload.disks.length > 0 && workload.object.kind === "Deployment") {
+    return advice(
+      "Its pods share a ReadWriteOnce claim. Give them a ReadWriteMany volume or one each, and then spread them.",
+    );
+  }
   const domains = zoneKeysOf(scene).length > 0 ? "zones and nodes" : "nodes";
   const text = workload.template.spec?.topologySpreadConstraints?.length
     ? `Let its topologySpreadConstraints cover ${domains}, with maxSkew 1 and a selector of its own pods`

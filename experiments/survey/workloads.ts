@@ -1,10 +1,12 @@
 /** The traits of a workload that decide what it needs, and what it can bear. */
 import type { Container, ServicePort } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
 import { allContainers } from "../../api/pods.ts";
 import { portOwner, simulatedStopMs, unlessInvalid } from "../../kubelet/portable.ts";
 import { isUpdatedByHand } from "../bench/capacity/rollouts.ts";
-import { type Budget, isMetricsPort, type Workload } from "./application.ts";
+import { type Budget, isMetricsPort, type Named, selectorOfService, type Workload } from "./application.ts";
 
 export const quorumAnnotation = "sauropod.dev/quorum";
 
@@ -87,4 +89,19 @@ export function cutContainerOf(workload: Workload): Container | undefined {
   const { terminationGracePeriodSeconds: grace = 30 } = workload.template.spec ?? {};
   // The kubelet gives a container two more seconds after SIGTERM, so a hook may use up the period exactly.
   return allContainers(workload.template.spec).find((each) => stopMsOf(workload, each) > Math.max(1, grace) * 1_000);
+}
+
+/** The controllers add these labels to their pods. */
+const controllerLabels =
+  /^(pod-template-(hash|generation)|controller-revision-hash|(statefulset|apps)\.kubernetes\.io\/.*)$/;
+
+/** Returns the Services and budgets that select a workload's present pods only by labels that its template lacks. */
+export function selectorsMissingTemplateOf({ labels, template, services, budgets }: Workload): Named[] {
+  const stated = { ...template.metadata?.labels };
+  for (const [key, value] of Object.entries(labels)) if (controllerLabels.test(key)) stated[key] = value;
+  if (equalJson(stated, labels)) return [];
+  return [
+    ...services.filter(({ object }) => !matchesLabelSelector(selectorOfService(object), stated)),
+    ...budgets.filter(({ object }) => !matchesLabelSelector(object.spec?.selector, stated)),
+  ];
 }

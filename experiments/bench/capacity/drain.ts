@@ -2,6 +2,7 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { controllerOf, staysWithNode } from "../../../api/pods.ts";
 import type { Budget, Budgets } from "./budgets.ts";
+import type { Disks } from "./disks.ts";
 import type { Order } from "./orders.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
@@ -15,6 +16,8 @@ export interface Refusal {
 export interface DrainOptions {
   readonly budgets: Budgets;
   readonly order: Order;
+  /** Without these, every replacement gets its volumes. */
+  readonly disks?: Disks;
   /** Selects the pods to evict. By default all are. */
   readonly includes?: (pod: PodState) => boolean;
   /** Is called with the pods that were without a node at the same time, once their replacements have been tried. */
@@ -33,8 +36,9 @@ export function cordoned(node: Readonly<Node>): Node {
 export async function drain(
   simulation: Simulation,
   names: ReadonlySet<string>,
-  { budgets, order, includes = () => true, onWave }: DrainOptions,
+  options: DrainOptions,
 ): Promise<Refusal[]> {
+  const { order, includes = () => true, onWave } = options;
   for (const name of names) simulation.changeNode(name, cordoned);
   const { bare = [], managed = [] } = Object.groupBy(
     simulation.podsOn(names).filter((each) => !staysWithNode(each.pod) && includes(each)),
@@ -42,7 +46,7 @@ export async function drain(
   );
   let left = order(managed);
   for (;;) {
-    const refusals = refusalsOf(left, simulation, budgets, names);
+    const refusals = refusalsOf(left, simulation, options, names);
     if (refusals.length === left.length) {
       return [...bare.map((pod) => ({ pod, reason: "no controller", budgets: [] } as const)), ...refusals];
     }
@@ -61,13 +65,15 @@ export async function drain(
 function refusalsOf(
   pods: readonly PodState[],
   simulation: Simulation,
-  byPod: Budgets,
+  { budgets: byPod, disks }: DrainOptions,
   drained: ReadonlySet<string>,
 ): Refusal[] {
   const missing = new Map<Budget, number>();
   const count = (budget: Budget, change: number) => missing.set(budget, (missing.get(budget) ?? 0) + change);
   for (const [pod, { wasReady }] of simulation.changes) {
-    for (const budget of byPod.get(pod) ?? []) count(budget, Number(wasReady) - Number(simulation.isReady(pod)));
+    for (const budget of byPod.get(pod) ?? []) {
+      count(budget, Number(wasReady) - Number(disks?.serves(pod) ?? simulation.isReady(pod)));
+    }
   }
   return pods.flatMap((pod): Refusal[] => {
     const budgets = byPod.get(pod) ?? [];

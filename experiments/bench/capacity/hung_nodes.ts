@@ -20,9 +20,10 @@ export function outstaysLoss(pod: Readonly<Pod>): boolean {
   return toleration !== undefined && (toleration.tolerationSeconds ?? Infinity) > toleratedSecondsMax;
 }
 
-/** A StatefulSet replaces a pod only when that is gone. */
+/** A StatefulSet replaces a pod only when that is gone, which needs its kubelet unless it has no grace period. */
 function staysOnHungNode({ source, pod }: PodState): boolean {
-  return belongsToNode(source) || source.owner.kind === "StatefulSet" || outstaysLoss(pod);
+  const isAwaited = source.owner.kind === "StatefulSet" && pod.spec?.terminationGracePeriodSeconds !== 0;
+  return belongsToNode(source) || isAwaited || outstaysLoss(pod);
 }
 
 /** Whether a terminating pod can keep its replacement from a node or a volume. */

@@ -1,5 +1,5 @@
 /** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
-import type { Job, Pod, StatefulSet } from "../../../api/gen/types.ts";
+import type { Job, Pod, PodSpec, StatefulSet } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
@@ -7,6 +7,7 @@ import { priorIndexFailures } from "../../../controllers/core/job_failures.ts";
 import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../../controllers/core/stateful_pods.ts";
 import { nameOf, objectText, ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
 import { Admission, type AdmittedPod } from "./admission.ts";
+import { requestsOf } from "./amounts.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
 import { Quotas } from "./quotas.ts";
@@ -81,9 +82,12 @@ export class Replacements {
   #successorOf(pod: Readonly<Pod>, controller: KubeObject | undefined, owner: object): AdmittedPod {
     const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
     const successor = successorOf(pod, controller);
+    const original = successor !== undefined && (pod.metadata?.generation ?? 1) > 1
+      ? withoutEdits(spec, successor)
+      : spec;
     const same = successor !== undefined && isOutdated(pod, controller)
       ? undefined
-      : this.#prepareAgain({ ...pod, spec, status: {} }, owner);
+      : this.#prepareAgain({ ...pod, spec: original, status: {} }, owner);
     // The template may get other defaults than the pod once did, and be admitted where the pod is not.
     const next = same !== undefined && (same.refusal === undefined || successor === undefined)
       ? same
@@ -122,8 +126,23 @@ export class Replacements {
   }
 }
 
+/** A pod whose spec has changed since its creation may have been shrunk or given tolerations, which no replacement gets. */
+function withoutEdits(spec: PodSpec, { spec: template }: Readonly<Pod>): PodSpec {
+  const containers = spec.containers.map((each) => {
+    const stated = template?.containers.find(({ name }) => name === each.name) ?? each;
+    const isShrunk = needsMore({ spec: { containers: [stated] } }, { spec: { containers: [each] } });
+    return isShrunk ? { ...each, resources: stated.resources ?? {} } : each;
+  });
+  // Admission adds the tolerations of a node's conditions and of extended resources.
+  const tolerations = spec.tolerations?.filter(({ key = "" }) =>
+    key.startsWith("node.kubernetes.io/") || key in requestsOf({ spec }) ||
+    template?.tolerations?.some((each) => (each.key ?? "") === key)
+  );
+  return { ...spec, containers, ...tolerations && { tolerations } };
+}
+
 /** Returns whether a StatefulSet would make the pod from a newer template, as during an update. */
-function isOutdated(pod: Readonly<Pod>, controller: KubeObject | undefined): boolean {
+export function isOutdated(pod: Readonly<Pod>, controller: KubeObject | undefined): boolean {
   if (controller?.kind !== "StatefulSet") return false;
   const set = controller as StatefulSet;
   const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1;

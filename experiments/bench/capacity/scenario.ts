@@ -3,6 +3,7 @@ import { must } from "../../../base/assert.ts";
 import { ownerText } from "../input/owners.ts";
 import { type Budget, budgetsOf } from "./budgets.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
+import { Disks } from "./disks.ts";
 import { drain } from "./drain.ts";
 import { unreachable } from "./hung_nodes.ts";
 import { type Order, ordersOf } from "./orders.ts";
@@ -106,7 +107,8 @@ async function blockingBudgetsOf(
   const present = simulation.pods.filter(({ state }) => state !== "gone");
   const budgets = budgetsOf(contents, present, (pod) => simulation.isReady(pod));
   if (!simulation.podsOn(removedNodes).some((pod) => budgets.has(pod))) return new Set();
-  const refusals = await simulation.trial(() => drain(simulation, removedNodes, { budgets, order }));
+  const disks = new Disks(contents, simulation);
+  const refusals = await simulation.trial(() => drain(simulation, removedNodes, { budgets, disks, order }));
   return new Set(refusals.flatMap((each) => each.budgets).map(({ object }) => object));
 }
 

@@ -8,6 +8,7 @@ import { must } from "../../../base/assert.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
+import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
 import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
 import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
@@ -19,7 +20,7 @@ import { belongsToNode, type ClusterPod, isEnding, isNodeUnready } from "./conte
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import type { Order } from "./orders.ts";
 import { Provisioner } from "./provisioner.ts";
-import type { Replacements } from "./replacements.ts";
+import { isOutdated, type Replacements } from "./replacements.ts";
 import { Trial } from "./trial.ts";
 import { createClaims, type KnownObjects } from "./volumes.ts";
 
@@ -172,7 +173,16 @@ export class Simulation {
   /** A replacement is as ready as its predecessor, unless that had an unready node. An unchecked one is taken to run. */
   isReady({ source, state, node, isEvicted }: PodState): boolean {
     const runs = state === "bound" ? !isNodeUnready(this.nodes.get(node ?? "")) : state === "unchecked" && isEvicted;
-    return runs && (!isFailing(source) || isEvicted && this.#unreadyNodes.has(source.from));
+    if (!runs || isEvicted && this.getsFailingRevision(source)) return false;
+    return !isFailing(source) || isEvicted && this.#unreadyNodes.has(source.from);
+  }
+
+  /** Whether a StatefulSet replaces a pod from a new template, whose present pods are all unready. */
+  getsFailingRevision({ pod, owner }: ClusterPod): boolean {
+    if (!isOutdated(pod, owner.object)) return false;
+    const revision = getPath(owner.object, "status", "updateRevision");
+    const updated = this.#byOwner.get(owner)?.filter(({ source }) => revisionOf(source.pod) === revision) ?? [];
+    return updated.length > 0 && updated.every(({ source }) => isFailing(source));
   }
 
   /** @param model the node of which this one is a copy, and whose limits of volumes it gets */

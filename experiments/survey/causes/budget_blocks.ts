@@ -19,7 +19,7 @@ export const budgetBlocks: Cause = {
   checks: { drain: "budget" },
   explains: {
     "not evicted"(damage, scene) {
-      const { refusal: { reason, detail, budgets: [budget] }, evidence: { loss } } = damage;
+      const { refusal: { reason, detail, budgets: [budget] }, evidence: { loss, obstacle } } = damage;
       if (budget === undefined || reason === "several budgets") return undefined;
       if (reason === "uncountable") return { ...uncountable(detail), blamed: budget };
       if (reason === "exhausted") return { ...exhausted(damage, budget, scene), blamed: budget };
@@ -29,7 +29,11 @@ export const budgetBlocks: Cause = {
         severity: scene.subject.hasRealNodes && loss.kind === "drain" ? "error" : "warning",
         explanation:
           `It keeps ${damage.refusal.pod} until an evicted pod is ready again, which never happens: ${detail}`,
-        remedy: advice("Add a node for that pod before the drain."),
+        remedy: advice(
+          obstacle?.kind === "room"
+            ? "Add a node for that pod before the drain."
+            : "Remove that obstacle before the drain.",
+        ),
       };
     },
   },

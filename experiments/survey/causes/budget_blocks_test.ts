@@ -10,7 +10,7 @@ Deno.test("budgetBlocks says why a budget refuses, and leaves overlapping budget
   const refused = (reason: RefusedEviction["reason"], kind: Loss["kind"] = "drain", isReady = true) =>
     web.claim(budgetBlocks, "not evicted", { loss: lossOf(kind) }, web.refusal(reason, isReady));
   assert.match(refused("uncountable"), /^error poddisruptionbudget.*cannot count its pods: why/);
-  assert.match(refused("awaits replacement"), /^error.*Add a node/);
+  assert.match(refused("awaits replacement"), /^error.*Remove that obstacle/);
   assert.match(refused("awaits replacement", "upgrade"), /^warning/);
   assert.match(refused("exhausted", "drain", false), /^error.*AlwaysAllow/);
   assert.equal(refused("several budgets"), "");

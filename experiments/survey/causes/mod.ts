@@ -7,6 +7,7 @@ import { budgetsOverlap } from "./budgets_overlap.ts";
 import { cannotScale } from "./cannot_scale.ts";
 import { controlPlaneLost } from "./control_plane_lost.ts";
 import { gracePeriodTooShort } from "./grace_period_too_short.ts";
+import { labelNotInTemplate } from "./label_not_in_template.ts";
 import { localTrafficPolicy } from "./local_traffic_policy.ts";
 import { neverReplaced } from "./never_replaced.ts";
 import { noBudget } from "./no_budget.ts";
@@ -41,6 +42,7 @@ export const causes: readonly Cause[] = [
   slowStart,
   probePortMatchesNothing,
   selectorMatchesNothing,
+  labelNotInTemplate,
   portMatchesNothing,
   routeMatchesNothing,
   webhookBlocksItsOwnPods,

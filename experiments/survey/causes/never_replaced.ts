@@ -32,6 +32,13 @@ export const neverReplaced: Cause = {
           };
         case "ordinal":
           return { ...common, remedy: advice("Mend that pod, or use the podManagementPolicy Parallel.") };
+        case "revision":
+          return { ...common, remedy: advice("Finish its rollout first, or undo it.") };
+        case "claim": {
+          // A StatefulSet makes its own claims again, although without their data.
+          const severity = workload.object.kind === "StatefulSet" ? "warning" : "error";
+          return { ...common, severity, remedy: advice("Save the data of that claim, and create it again.") };
+        }
         case "admission":
           return {
             ...common,

@@ -36,7 +36,7 @@ export const noReplicaLeft: Cause = {
       explanation:
         `It selects only some pods of ${workload.name}, and has no endpoint until another pod gets their labels.`,
       remedy: advice(
-        "Time that failover with an experiment, and keep the program that makes it off those pods' nodes.",
+        "If a program moves those labels, time that failover with an experiment. If they only name a pod, accept this.",
       ),
     }),
   },

@@ -51,13 +51,13 @@ function addReplica(workload: Workload, scene: Scene): Suggestion {
     );
   }
   if (workload.scaledObject !== undefined) {
-    return advice(`Set the minReplicaCount of ${workload.scaledObject.name} to 2, and spread the pods over zones.`);
+    return advice(`Set the minReplicaCount of ${workload.scaledObject.name} to 2, and spread the pods.`);
   }
   const maxReplicas = Math.max(2, autoscaler?.object.spec?.maxReplicas ?? 2);
   return {
     advice:
       `If two of its pods can run at once, ${autoscaler ? "set its autoscaler's minReplicas to 2" : "run two"}, ` +
-      "spread them over zones, and give them a PodDisruptionBudget.",
+      "spread them, and give them a PodDisruptionBudget.",
     patches: [
       // With replicas in its manifest, each apply would undo what an autoscaler has done.
       podPatch(workload, spreadFields(workload, scene), autoscaler ? {} : { replicas: 2 }),

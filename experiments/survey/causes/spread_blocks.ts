@@ -13,7 +13,7 @@ export const spreadBlocks: Cause = {
       if (kind !== "spread" && kind !== "exclusion") return undefined;
       const remedy = kind === "spread"
         ? honorTaints(damage.workload)
-        : advice("Keep a spare node or zone, or make the rule a preference.");
+        : advice("Keep a spare node or zone, or drop the host port or required rule that keeps it off the others.");
       // The rule is the workload's own choice, and an outage that follows from it is a finding of its own.
       return { severity: "warning", explanation: shortText(damage), remedy };
     },

@@ -10,6 +10,6 @@ Deno.test("spreadBlocks warns of a workload's own rules, and offers to honor tai
     web.claim(spreadBlocks, "short", blocked("spread")),
     /^warning: It stays at 1 of 2.*nodeTaintsPolicy:Honor/,
   );
-  assert.match(web.claim(spreadBlocks, "short", blocked("exclusion")), /^warning.*a preference\.$/);
+  assert.match(web.claim(spreadBlocks, "short", blocked("exclusion")), /^warning.*host port or required rule/);
   assert.equal(web.claim(spreadBlocks, "short", blocked("room")), "");
 });

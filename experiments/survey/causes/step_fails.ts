@@ -27,6 +27,14 @@ export const stepFails: Cause = {
         remedy: advice("Drain with --force, if it replaces such a pod."),
       };
     },
+    "back on node": ({ workload: { template }, evidence: { loss } }) => ({
+      // The drain itself succeeds, and the loss of that node is judged by itself.
+      severity: "warning",
+      explanation: `Its evicted pod returns to ${loss.place}, so kubectl reports a node as drained that is not empty.`,
+      remedy: advice(
+        template.spec?.nodeName ? "Remove its nodeName." : "Narrow the toleration that covers a cordoned node.",
+      ),
+    }),
     "down": ({ workload }, { hostsOf }) => isBarePod(workload) ? barePodOn(hostsOf(workload)[0]) : undefined,
     "short": ({ workload, obstacle }, { hostsOf }) =>
       obstacle?.kind === "no controller" ? barePodOn(hostsOf(workload)[0]) : undefined,

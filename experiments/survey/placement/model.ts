@@ -1,17 +1,15 @@
 /** A cluster at rest, in the model that the capacity questions use, with each pod under its workload. */
-import type { Node, PersistentVolume, Service } from "../../../api/gen/types.ts";
+import type { Node, Service } from "../../../api/gen/types.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
-import { claimKeysOf, diskAnnotation } from "../../../api/volume_binding.ts";
 import { createFastEvaluator } from "../../../scheduler/hot/evaluator.ts";
 import { profileWithUserPlugins } from "../../../scheduler/plugins/settings.ts";
 import { type Budgets, budgetsOf } from "../../bench/capacity/budgets.ts";
 import type { ClusterContents } from "../../bench/capacity/contents.ts";
+import { Disks } from "../../bench/capacity/disks.ts";
 import { replay } from "../../bench/capacity/scenario.ts";
 import type { PodState, Simulation } from "../../bench/capacity/simulation.ts";
-import { isShared } from "../../bench/capacity/volumes.ts";
 import { LabelIndex } from "../../bench/input/label_index.ts";
-import { nameOf, ofKind } from "../../engine/input/objects.ts";
-import { sharedProvisioners } from "../../engine/input/storage.ts";
+import { nameOf } from "../../engine/input/objects.ts";
 import { type Budget, type Named, namedOfKind, selectorOfService, type Workload } from "../application.ts";
 import type { Subject } from "../input.ts";
 import { runningApplicationOf, workloadNameOf } from "../running_application.ts";
@@ -43,8 +41,7 @@ export class ClusterModel {
   /** The pods that are ready before any loss. */
   readonly ready: ReadonlySet<PodState>;
   readonly partialServices = new Map<PodState, PartialService[]>();
-  /** For each pod with a volume that only one node can attach, all the pods that use such a volume of it. */
-  readonly diskUsers = new Map<PodState, PodState[]>();
+  readonly disks: Disks;
   readonly #workloadsByPod = new Map<PodState, Workload>();
   readonly #pods = new Map<Workload, PodState[]>();
   readonly #hosts = new Map<Workload, string[]>();
@@ -77,6 +74,7 @@ export class ClusterModel {
     this.workloads = [...byName.values()];
     this.budgetsByName = new Map([...whole.budgets, ...application.budgets].map((each) => [each.name, each]));
     this.ready = new Set(simulation.pods.filter((pod) => simulation.wasReady(pod.source) && simulation.isReady(pod)));
+    this.disks = new Disks(contents, simulation);
     this.budgets = budgetsOf(contents, simulation.pods, (pod) => simulation.isReady(pod));
     for (const pod of simulation.pods) {
       const workload = byName.get(workloadNameOf(pod.source.owner));
@@ -87,7 +85,6 @@ export class ClusterModel {
     }
     this.scene = sceneOf(subject, contents.pods.map(({ pod }) => pod), (each) => this.#hosts.get(each) ?? []);
     this.#findPartialServices();
-    this.#findDiskUsers();
   }
 
   /** Returns undefined for a pod that a trial has added, and for the last terminating pods of a deleted workload. */
@@ -114,24 +111,6 @@ export class ClusterModel {
       for (const pod of parts) this.partialServices.getOrInsert(pod, []).push(partial);
     }
   }
-
-  #findDiskUsers(): void {
-    const users = new Map<string, PodState[]>();
-    for (const each of this.ready) for (const key of claimKeysOf(each.pod)) users.getOrInsert(key, []).push(each);
-    for (const { spec } of ofKind<PersistentVolume>(this.contents.objects, "PersistentVolume").filter(isDisk)) {
-      const pods = users.get(`${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`) ?? [];
-      // Pods that run on several nodes show that the driver does not enforce the access mode.
-      if (new Set(pods.map(({ node }) => node)).size > 1) continue;
-      for (const pod of pods) this.diskUsers.getOrInsert(pod, []).push(...pods);
-    }
-  }
-}
-
-function isDisk(volume: PersistentVolume): boolean {
-  const { csi, accessModes } = volume.spec ?? {};
-  return accessModes !== undefined && !isShared(volume) &&
-    (volume.metadata?.annotations?.[diskAnnotation] !== undefined ||
-      csi !== undefined && !sharedProvisioners.test(csi.driver));
 }
 
 /** The size of a stand-in node is arbitrary, so no verdict may depend on what else it holds. */

@@ -11,8 +11,10 @@ Deno.test("ClusterModel counts only the pods that are ready now, on ready nodes"
 });
 
 Deno.test("ClusterModel takes a volume for a disk unless it is shared, or in use on several nodes", async () => {
-  const users = async (on: string[], mode?: string) =>
-    (await fixture([app({ ...withDisk, on }), disk(mode)])).model.diskUsers.size;
+  const users = async (on: string[], mode?: string) => {
+    const { model } = await fixture([app({ ...withDisk, on }), disk(mode)]);
+    return [...model.ready].filter((pod) => model.disks.has(pod)).length;
+  };
   assert.equal(await users(["n0", "n0"]), 2);
   assert.equal(await users(["n0", "n1"]), 0);
   assert.equal(await users(["n0"], "ReadWriteMany"), 0);

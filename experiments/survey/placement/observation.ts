@@ -93,6 +93,8 @@ export class Observation {
         preemptedBy: preemption && model.workloadOf(preemption.by),
         refusals: refused.get(workload)?.map((each) => this.#describe(each)) ?? [],
         emptied: [...emptied],
+        isBackOnNode: this.#loss.kind === "drain" &&
+          (this.#inPlace.get(workload)?.some(({ isEvicted, node }) => isEvicted && node === this.#loss.place) ?? false),
       };
     });
   }
@@ -103,6 +105,7 @@ export class Observation {
     if (state !== "waiting") {
       if (belongsToNode(source)) return standingObstacles.ownNode;
       if (this.#model.simulation.isReady(pod)) return attachedElsewhere;
+      if (pod.isEvicted && this.#model.simulation.getsFailingRevision(source)) return standingObstacles.revision;
       const waits = source.owner.kind === "StatefulSet" || !outstaysLoss(pod.pod);
       return waits ? standingObstacles.terminating : standingObstacles.toleration;
     }
@@ -125,13 +128,10 @@ export class Observation {
     return first === undefined ? null : { ...first.obstacle, ...newNodes && { newNodes } };
   }
 
-  /** A volume stays on the node of a pod that has not moved, and else goes to that of its first user. */
+  /** A machine that hangs never releases its disks. */
   #serves(pod: PodState): boolean {
-    const { simulation, diskUsers } = this.#model;
-    const users = pod.isEvicted ? diskUsers.get(pod) : undefined;
-    if (users === undefined || !simulation.isReady(pod)) return simulation.isReady(pod);
-    const holder = users.find(({ isEvicted }) => !isEvicted) ?? users.find(({ node }) => node !== null);
-    return !this.#hungNodes.has(pod.source.from) && holder?.node === pod.node;
+    const { disks } = this.#model;
+    return disks.serves(pod) && !(pod.isEvicted && disks.has(pod) && this.#hungNodes.has(pod.source.from));
   }
 
   #dipOf(workload: Workload): Dip {

@@ -138,10 +138,11 @@ export class Placer {
   }
 
   async #drain(loss: Loss, order: Order): Promise<Evidence[]> {
-    const { simulation, budgets } = this.#model;
+    const { simulation, budgets, disks } = this.#model;
     const observation = new Observation(this.#model, loss, this.podsOf(loss));
     const refusals = await drain(simulation, this.#namesOf(loss), {
       budgets,
+      disks,
       order,
       onWave: (pods) => observation.wave(pods),
     });
@@ -151,7 +152,7 @@ export class Placer {
   /** Only the pods of these workloads move, since the drains of single nodes have shown whether all others can. */
   async #upgrade(loss: Loss, workloads: readonly Workload[]): Promise<Evidence[]> {
     const model = this.#model;
-    const { simulation, budgets } = model;
+    const { simulation, budgets, disks } = model;
     const found: Evidence[] = [];
     for (const workload of workloads) {
       await simulation.trial(async () => {
@@ -159,6 +160,7 @@ export class Placer {
         const observation = new Observation(model, loss, pods);
         const options = {
           budgets,
+          disks,
           order: must(this.#orders[0], "there are several orders"),
           includes: (pod: PodState) => model.workloadOf(pod) === workload,
           onWave: (disrupted: Iterable<PodState>) => observation.wave(disrupted),
@@ -194,7 +196,7 @@ export class Placer {
     await simulation.settle({ keepsOrdinals: false });
     observation.wave(observation.victims.map(({ victim }) => victim));
     const victims = observation.finish().map((each) => ({ ...each, preemptedBy: workload }));
-    const sharesDisk = workload.object.kind !== "StatefulSet" && model.diskUsers.has(first);
+    const sharesDisk = workload.object.kind !== "StatefulSet" && model.disks.has(first);
     const waiting = added.filter((each) => !simulation.isReady(each) || sharesDisk && each.node !== first.node);
     const before = ready.length;
     const after = before + added.length - waiting.length;
