@@ -5,6 +5,7 @@ import { must } from "../../base/assert.ts";
 import { podsOf, requesting, workload as workloadObject, zonedNodes } from "../bench/test_cluster.ts";
 import { VirtualPool } from "../engine/driver/virtual_pool.ts";
 import { objectsOfText } from "../engine/input/portable.ts";
+import { manifestText, objectOf } from "../engine/input/testing.ts";
 import type { Workload } from "./application.ts";
 import { applyTo, type Damage, type DamageKind } from "./damage.ts";
 import type { Evidence, RefusedEviction } from "./evidence.ts";
@@ -19,6 +20,8 @@ import type { Scene } from "./scene.ts";
 import { selectionOf } from "./selection.ts";
 import { standingDamagesOf } from "./standing_damage.ts";
 import type { Cause, Diagnosis } from "./weakness.ts";
+
+export { objectOf };
 
 export interface AppShape {
   readonly name?: string;
@@ -73,10 +76,6 @@ export function app(shape: AppShape = {}): KubeObject[] {
   }
   const template = { metadata: { labels, annotations }, spec };
   return [workloadObject(kind, name, on.length, spec, { template, ...shape.spec }), ...pods];
-}
-
-export function objectOf(apiVersion: string, kind: string, name: string, fields: object = {}): KubeObject {
-  return { apiVersion, kind, metadata: { name }, ...fields };
 }
 
 export function service(spec: ServiceSpec = {}, name = "web"): KubeObject {
@@ -156,6 +155,19 @@ export async function inputOf(objects: Objects): Promise<SurveyInput> {
     dump: await objectsOfText(all.map((each) => JSON.stringify(each)).join("\n---\n"), "dump.yaml"),
     source: { file: "dump.yaml" },
     plain: await plainCluster({ ...fields, workers: 3, zones: 3 }),
+    fields,
+    pathOf: (path) => path,
+  });
+}
+
+/** Reads the objects other than pods as manifests for three stand-in nodes. */
+export async function manifestInputOf(objects: Objects): Promise<SurveyInput> {
+  const fields = { controlPlanes: 3, workers: 3, zones: 3 };
+  const read = await objectsOfText(manifestText(objects.flat().filter(({ kind }) => kind !== "Pod")), "app.yaml");
+  return surveyInputOf({
+    paths: ["app.yaml"],
+    read,
+    plain: await plainCluster(fields),
     fields,
     pathOf: (path) => path,
   });

@@ -180,3 +180,16 @@ Deno.test("the SARIF has help for each rule, no accepted result, and a fingerpri
   const [live] = run({ files: [], cluster: "config", findings: [finding({ file: "config", line: null })] }).results;
   assert.equal(live.locations[0].physicalLocation.artifactLocation.uri, "cluster/deployment/web");
 });
+
+Deno.test("a finding states its failed requests, or a gap of a second or more while it had no pod", () => {
+  const figures = { requests: 9, failed: 3, outageMs: 2_000, gapMs: 1_000, hasRecovered: true };
+  const outage = { ...figures, loss: "loss of a", traffic: "service/web", causes: [] };
+  const seen = (fields: Partial<Finding>) =>
+    log({ findings: [finding({ outage, ...fields })] }).replaceAll(/\s+/g, " ");
+  assert.match(seen({ damage: "failed requests", losses: ["a", "b"] }), /a and 1 more: 3 requests failed within 2/);
+  assert.match(seen({}), /no request succeeded for 1/);
+  assert.doesNotMatch(seen({ outage: { ...outage, gapMs: 999 } }), /no request succeeded/);
+  assert.match(seen({ impact: impact({ before: 2, lowest: 1 }) }), /1 of 2 pods ready, and 1 at the end\./);
+  const measured = { outages: [outage], coverage: { ...coverage, services: [outage.traffic] } };
+  assert.match(file("report.html", measured).replaceAll(/<[^>]*>/g, " "), /service\/web\s+1\S* s\s+2\S* s\s+3\s+-/);
+});

@@ -50,3 +50,10 @@ Deno.test("partFor() on real nodes keeps the pods that may be preempted, and the
   ]);
   assert.partialDeepStrictEqual(nodes, ["4000m", "7000m", "8000m"].map((cpu) => ({ options: { resources: { cpu } } })));
 });
+
+Deno.test("partFor() keeps a free volume, and none of another workload", async () => {
+  const hasVolume = async (...objects: Objects) =>
+    (await partOf(false, app(), ...objects)).names.includes("persistentvolume/data");
+  assert.ok(await hasVolume(disk("ReadWriteOnce", { claimRef: undefined }).slice(1)));
+  assert.ok(!await hasVolume(app({ name: "worker", ...withDisk }), disk()));
+});

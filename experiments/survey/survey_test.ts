@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { VirtualPool } from "../engine/driver/virtual_pool.ts";
+import { parseAccepted } from "./accepted.ts";
+import type { SurveyInput } from "./input.ts";
+import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
+import { app, budget, inputOf, service } from "./testing.ts";
+
+/** Surveys by placement alone, with a pool that skips every run. */
+function judged(input: SurveyInput, options: Partial<JudgeOptions> = {}): Promise<SurveyResult> {
+  const pool = Object.assign(new VirtualPool(), { run: async () => null });
+  return judge(input, { seed: 1, signal: new AbortController().signal, onProgress() {}, ...options }, {
+    paths: [],
+    pool,
+    version: "1",
+  });
+}
+
+Deno.test("a survey is incomplete if it is interrupted, or if a resource that it needs was not read", async () => {
+  const input = await inputOf([app(), budget()]);
+  const without = (...resources: string[]) =>
+    judged({ ...input, gaps: resources.map((resource) => ({ resource, text: "" })) });
+  const incomplete = { isComplete: false, green: false };
+  assert.partialDeepStrictEqual(await without("ingresses"), { isComplete: true, green: true });
+  assert.partialDeepStrictEqual(await without("ingresses", "pods"), incomplete);
+  assert.partialDeepStrictEqual(await judged(input, { signal: AbortSignal.abort() }), incomplete);
+});
+
+Deno.test("a survey says that it drained without budgets only if it drained and knows none", async () => {
+  const input = await inputOf([app()]);
+  assert.ok((await judged(input, { only: ["drain"] })).drainedWithoutBudgets);
+  assert.ok(!(await judged(input, { only: ["zone"] })).drainedWithoutBudgets);
+  assert.ok(!(await judged({ ...input, knowsBudgets: true })).drainedWithoutBudgets);
+});
+
+Deno.test("a patch's file says whether it is a new object, and the report has the files of its experiments", async () => {
+  for (const [budgets, isNewObject] of [[[], true], [[budget({ maxUnavailable: 2 })], false]] as const) {
+    const files = { "a.yaml": "" };
+    const { findings, inputFiles } = await judged({ ...await inputOf([app(), budgets]), knowsBudgets: true, files });
+    const { patch, isPatchRejected, dependsOnOrder } = findings.find(({ cause }) => cause.includes("budget")) ?? {};
+    assert.partialDeepStrictEqual(patch?.files, [{ name: patch?.name, isNewObject }]);
+    assert.deepEqual([isPatchRejected, dependsOnOrder, patch?.isPreference, inputFiles], [
+      false,
+      undefined,
+      undefined,
+      files,
+    ]);
+  }
+});
+
+Deno.test("an accepted finding passes without a patch, and an entry that matches nothing is named", async () => {
+  const input = await inputOf([app({ on: ["n0"] }), service()]);
+  const accepted = parseAccepted("- { object: deployment/web, reason: known }\n- { cause: no room }", "a.yaml");
+  const report = await judged(input, { accepted });
+  assert.partialDeepStrictEqual(report, { green: true, findings: [{ accepted: "known", patch: null }] });
+  assert.deepEqual(report.notes.join().match(/line \d/g), ["line 2"]);
+  assert.deepEqual((await judged(input, { accepted, only: ["zone"] })).notes, []);
+  const earlier = parseAccepted("findings: [{ object: deployment/web, severity: warning }]", "report.json");
+  assert.equal((await judged(input, { accepted: earlier })).green, false);
+});
