@@ -77,3 +77,15 @@ Deno.test("namesText() shows five distinct names", () => {
   assert.equal(namesText([..."aabcde"]), "a, b, c, d, e");
   assert.equal(namesText([..."abcdef"]), "a, b, c, d, e and 1 more");
 });
+
+Deno.test("coverageOf() names a preference for spreading only if there are several replicas", async () => {
+  const rule = {
+    topologyKey: "kubernetes.io/hostname",
+    maxSkew: 1,
+    whenUnsatisfiable: "ScheduleAnyway",
+    labelSelector: {},
+  };
+  const pod = { topologySpreadConstraints: [rule] };
+  const { text } = await covered([app({ pod }), app({ pod, name: "single", on: ["n0"] })]);
+  assert.match(text, /override them: deployment.web\./);
+});

@@ -94,3 +94,9 @@ Deno.test("impactOf() has the time of a terminated machine, and worseFirst() ran
   assert.ok(worseFirst(of({ times }), of(allDown)) < 0);
   assert.ok(worseFirst(of(allDown), of({})) < 0);
 });
+
+Deno.test("casesOf() orders equal severities by cause, whatever was seen first", async () => {
+  const sightings = sighted(await fixture(), blocked("room"), allDown);
+  assert.deepEqual(casesOf(sightings).map(({ weakness }) => weakness.severity), ["error", "error"]);
+  assert.deepEqual(linesOf(sightings.toReversed()), linesOf(sightings));
+});

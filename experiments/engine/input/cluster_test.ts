@@ -179,3 +179,13 @@ Deno.test("dumpText() drops the message of a waiting container, which may quote 
   assert.match(dumpText([pod]), /PostStartHookError/);
   assert.doesNotMatch(dumpText([pod]), RegExp(password));
 });
+
+Deno.test("readCluster() keeps no annotation of a Secret but those of its release", async () => {
+  const release = { "meta.helm.sh/release-name": "shop" };
+  const secrets = [{ ...release, password }, { password }].map((annotations, i) => ({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: `s${i}`, annotations },
+  }));
+  assert.deepEqual((await objectsOf(secrets)).map(({ metadata }) => metadata?.annotations), [release, undefined]);
+});

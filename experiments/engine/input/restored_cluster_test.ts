@@ -75,3 +75,10 @@ Deno.test("a restored CSI volume is a disk, unless its driver or its pods show t
   }
   assert.deepEqual([isDisk("disk", "n"), isDisk("nfs", "n"), isDisk("disk", "n", "m")], [true, false, false]);
 });
+
+Deno.test("a restored Service loses its address, and a headless one stays headless", () => {
+  for (const [clusterIP, expected] of [["192.0.2.1", undefined], ["None", "None"]]) {
+    const service = objectOf("v1", "Service", "a", { spec: { clusterIP, ports: [{ port: 80 }] } });
+    assert.equal(fieldOf(restored(service), "service/a", "spec.clusterIP"), expected);
+  }
+});

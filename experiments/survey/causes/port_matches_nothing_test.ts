@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { app, asManifests, fixture, service } from "../testing.ts";
+import { app, asManifests, fixture, objectOf, service } from "../testing.ts";
 import { portMatchesNothing } from "./port_matches_nothing.ts";
 
 Deno.test("portMatchesNothing is an error if no port of a Service of manifests has endpoints", async () => {
@@ -28,4 +28,17 @@ Deno.test("portMatchesNothing doubts a number that nothing else mentions", async
   assert.equal(await doubt({ livenessProbe: { tcpSocket: { port: 90 } } }), "");
   assert.equal(await doubt({ ports: [] }), "");
   assert.equal(await doubt({}, { clusterIP: "None" }), "");
+});
+
+Deno.test("portMatchesNothing looks for the number only in the workload's own ConfigMaps", async () => {
+  const objects = [
+    app({ container: { envFrom: [{ configMapRef: { name: "own" } }] } }),
+    service({ ports: [{ port: 90 }] }),
+  ];
+  const doubt = async (name: string) =>
+    (await fixture([...objects, objectOf("v1", "ConfigMap", name, { data: { PORT: "90" } })], asManifests)).atRest(
+      portMatchesNothing,
+    );
+  assert.equal(await doubt("own"), "");
+  assert.match(await doubt("other"), /^warning/);
 });

@@ -31,7 +31,7 @@ Deno.test("selectorMatchesNothing is lowered only by evidence about this selecto
       subjects: [{ kind: "ServiceAccount", name: account }],
     }),
   ];
-  assert.match(await selecting({ app: "web", role: "primary" }, right("patch")), /^warning/);
+  assert.match(await selecting({ app: "web", role: "primary" }, right("patch"), app({ name: "b" })), /^warning/);
   assert.match(await selecting({ app: "web", role: "primary" }, right("patch", "other")), /^error/);
   assert.match(await selecting({ app: "worker" }, right("patch")), /^error/);
   assert.match(await selecting({ app: "worker" }, right("create")), /^warning/);

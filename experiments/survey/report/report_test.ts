@@ -3,6 +3,7 @@ import type { NodeRow } from "../node_table.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
 import { surveyFiles } from "./files.ts";
 import type { ReportedImpact, TriedLoss } from "./rows.ts";
+import { firstOf } from "./sentences.ts";
 import { surveyText } from "./text.ts";
 
 const web = "deployment/web";
@@ -192,4 +193,9 @@ Deno.test("a finding states its failed requests, or a gap of a second or more wh
   assert.match(seen({ impact: impact({ before: 2, lowest: 1 }) }), /1 of 2 pods ready, and 1 at the end\./);
   const measured = { outages: [outage], coverage: { ...coverage, services: [outage.traffic] } };
   assert.match(file("report.html", measured).replaceAll(/<[^>]*>/g, " "), /service\/web\s+1\S* s\s+2\S* s\s+3\s+-/);
+});
+
+Deno.test("firstOf() counts the other items only if there are any", () => {
+  assert.deepEqual(firstOf(["a", "b"], 2), ["a", "b"]);
+  assert.match(firstOf(["a", "b", "c"], 2).join(), /^a,b,\D*1 more/);
 });

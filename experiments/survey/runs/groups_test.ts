@@ -38,3 +38,12 @@ Deno.test("independentGroups() joins workloads by a budget, quota, claim, host p
     ["a b budget", "c d", "e f", "g h", "i j quota", "k", "l"],
   );
 });
+
+Deno.test("independentGroups() ignores a quota that only allows a million pods or more", async () => {
+  async function isJoinedBy(hard: object): Promise<boolean> {
+    const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "quota" }, spec: { hard } };
+    return (await groupsOf([deployment("a"), deployment("b"), quota])).includes("a b quota");
+  }
+  assert.ok(!await isJoinedBy({ pods: "1M" }));
+  assert.ok(await isJoinedBy({ pods: "1M", memory: "1Gi" }));
+});

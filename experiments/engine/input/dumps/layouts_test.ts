@@ -292,3 +292,11 @@ Deno.test("an added application meets the CRDs of a support bundle and of a must
     assert.match(await outcomeAt(scratch.write(files), { add }), /^does not fit.*does not serve example.com\/v2/);
   }
 });
+
+Deno.test("a Node's own file that ends before its status is refused", async () => {
+  using scratch = new Scratch();
+  const files = new Map(layouts.mustGather(generateCluster(1)));
+  const path = must(files.keys().find((each) => each.includes("/nodes/")), "each Node has a file");
+  files.set(path, String(files.get(path)).replace(/^status:[^]*/m, ""));
+  await assert.rejects(readCluster({ file: scratch.write(files) }), /the Node has no status/);
+});
