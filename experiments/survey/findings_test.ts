@@ -96,7 +96,7 @@ Deno.test("impactOf() has the time of a terminated machine, and worseFirst() ran
 });
 
 Deno.test("casesOf() orders equal severities by cause, whatever was seen first", async () => {
-  const sightings = sighted(await fixture(), blocked("room"), allDown);
-  assert.deepEqual(casesOf(sightings).map(({ weakness }) => weakness.severity), ["error", "error"]);
+  const sightings = sighted(await fixture(), blocked("volume"), blocked("quota"));
+  assert.deepEqual(casesOf(sightings).map(({ weakness }) => weakness.severity), ["warning", "warning"]);
   assert.deepEqual(linesOf(sightings.toReversed()), linesOf(sightings));
 });
