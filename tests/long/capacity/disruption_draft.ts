@@ -1,7 +1,9 @@
 /** A small cluster, in a namespace and on nodes of its own, of which one node will be drained or lost. */
 import type { Node, Pod, PodSpec, PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { KubeObject, OwnerReference } from "../../../api/meta.ts";
+import * as resources from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import type { RestClient } from "../../../client/mod.ts";
 import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
 import { zoneLabel } from "./real_storage.ts";
 
@@ -9,6 +11,14 @@ const tenantLabel = "example.com/tenant";
 
 /** Admission adds a sidecar to a pod with this label, whose value is the sidecar's CPU request. */
 export const sidecarLabel = "example.com/sidecar";
+
+/** A pod with this image runs, and never becomes ready. */
+export const brokenImage = "example.com/server:broken";
+
+/** This taint is also its own toleration. */
+export const dedicatedTaint = { key: "example.com/dedicated", effect: "NoSchedule" };
+
+export type Feature = (draft: DisruptionDraft, app: string) => void;
 
 export interface Shape {
   readonly replicas?: number;
@@ -37,6 +47,8 @@ export class DisruptionDraft {
   readonly late: Stage = { objects: [], operated: [] };
   /** These objects are created once all pods run. */
   readonly rules: KubeObject[] = [];
+  /** These requests follow the creation of the rules. */
+  readonly changes: ((client: RestClient) => Promise<unknown>)[] = [];
   /** Each entry makes one pod unready, if possible on the target or off it as stated. */
   readonly unreadyPods: { readonly app: string; readonly isOnTarget: boolean }[] = [];
   /** The last node, which is never the target, gets this state once all pods run. */
@@ -119,6 +131,17 @@ export class DisruptionDraft {
   addJob(app: string, shape: Shape): void {
     const spec = { template: this.#template(app, { ...shape, pod: { restartPolicy: "Never" } }), ...shape.spec };
     this.stageOf(shape).objects.push(this.object("batch/v1 Job", app, { spec }));
+  }
+
+  /** Applies a JSON patch to a workload's pods once they run, and leaves its template as it is. */
+  editPods(app: string, patch: object[], subresource?: string): void {
+    const { namespace } = this;
+    this.changes.push(async (client) => {
+      const { items } = await client.list(resources.pods, { namespace, labelSelector: `app=${app}` });
+      for (const { metadata: { name = "" } = {} } of items) {
+        await client.patch(resources.pods, { name, namespace, ...subresource && { subresource } }, "json", patch);
+      }
+    });
   }
 
   addService(name: string, selector: object = { app: name }): void {

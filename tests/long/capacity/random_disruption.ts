@@ -4,26 +4,28 @@
  */
 import { mirrorAnnotation } from "../../../api/pods.ts";
 import { must } from "../../../base/assert.ts";
-import { DisruptionDraft, sidecarLabel } from "./disruption_draft.ts";
+import { dedicatedTaint, DisruptionDraft, type Feature, sidecarLabel } from "./disruption_draft.ts";
 import { hostLabel, pick } from "./random_cluster.ts";
 import { finishesLabel } from "./real_cluster.ts";
 import { zoneLabel } from "./real_storage.ts";
-
-type Feature = (draft: DisruptionDraft, app: string) => void;
+import { replacementFeatures } from "./replacement_features.ts";
 
 const oneAtATime = { maxUnavailable: 1 };
 /** A node has room for one pod of this size. */
 const large = "2200m";
 
-export function randomDisruption(seed: number): DisruptionDraft {
+/** @param names the features from which the first one is taken, by default all */
+export function randomDisruption(seed: number, names?: readonly string[]): DisruptionDraft {
+  const selected = names?.map((name) => must(features.find((each) => each.name === name), `${name} is a feature`)) ??
+    features;
   const draft = new DisruptionDraft(seed);
   const { random } = draft;
   // The features take turns, so that a few seeds cover many.
-  const first = must(features[seed % features.length], "the index is in range");
+  const first = must(selected[seed % selected.length], "the index is in range");
   const chosen = [first, ...random.int(6) === 0 ? [pick(random, combinable)] : []];
   chosen.forEach((feature, i) => feature(draft, `app${i}`));
   draft.features.push(...chosen.map(({ name }) => name));
-  const pod = { priorityClassName: "high" };
+  const pod = { priorityClassName: "high", tolerations: [dedicatedTaint] };
   draft.addWorkload("DaemonSet", "agent", { pod: { ...pod, tolerations: [{ operator: "Exists" }] } });
   draft.addWorkload("Deployment", "web", { replicas: 3 + random.int(2), pod });
   draft.addService("web");
@@ -253,4 +255,5 @@ const features: readonly Feature[] = [
   loweredQuota,
   preemption,
   unreadyPod,
+  ...replacementFeatures,
 ];

@@ -1,5 +1,5 @@
 /** Kubernetes's own control plane with nodes, in which this process plays the kubelets and the storage drivers. */
-import type { Deployment, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import type { Deployment, PersistentVolumeClaim, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import * as resources from "../../../api/resources.ts";
@@ -46,6 +46,8 @@ export const finishesLabel = "example.com/finishes";
 interface StartOptions {
   /** Whether ServiceAccounts, quotas, namespaces' node selectors and autoscalers are in force. */
   readonly admits?: boolean;
+  /** Whether the attach-detach controller runs. */
+  readonly attaches?: boolean;
   readonly apiServerFlags?: readonly string[];
 }
 
@@ -64,6 +66,7 @@ export class RealCluster implements AsyncDisposable {
   readonly #pods: Informer<Pod>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #deployments: Informer<Deployment>;
+  readonly #attachments: Informer<VolumeAttachment>;
 
   private constructor(upstream: Upstream) {
     this.#upstream = upstream;
@@ -72,6 +75,7 @@ export class RealCluster implements AsyncDisposable {
     this.#pods = this.#watch(resources.pods);
     this.#claims = this.#watch(resources.persistentVolumeClaims);
     this.#deployments = this.#watch(resources.deployments);
+    this.#attachments = this.#watch(resources.volumeAttachments);
   }
 
   #watch<T extends KubeObject>(info: resources.ResourceInfo): Informer<T> {
@@ -80,7 +84,9 @@ export class RealCluster implements AsyncDisposable {
     return informer;
   }
 
-  static async start({ admits = false, apiServerFlags = [] }: StartOptions = {}): Promise<RealCluster> {
+  static async start(
+    { admits = false, attaches = false, apiServerFlags = [] }: StartOptions = {},
+  ): Promise<RealCluster> {
     const plugins = admits
       ? ["--disable-admission-plugins=TaintNodesByCondition", "--enable-admission-plugins=PodNodeSelector"]
       : ["--disable-admission-plugins=TaintNodesByCondition,ServiceAccount"];
@@ -90,8 +96,14 @@ export class RealCluster implements AsyncDisposable {
     const controllers = [
       "deployment,replicaset,statefulset,daemonset,disruption,persistentvolume-binder,pvc-protection,pv-protection",
       ...admits ? ["job,serviceaccount,resourcequota,ephemeral-volume,horizontalpodautoscaling,garbagecollector"] : [],
+      ...attaches ? ["attachdetach"] : [],
     ];
-    upstream.startControllerManager([`--controllers=${controllers}`, "--horizontal-pod-autoscaler-sync-period=500ms"]);
+    upstream.startControllerManager([
+      `--controllers=${controllers}`,
+      "--horizontal-pod-autoscaler-sync-period=500ms",
+      // The attach-detach controller creates this directory, by default under /usr.
+      `--flex-volume-plugin-dir=${upstream.kubeconfig}.plugins`,
+    ]);
     await upstream.startScheduler({ podMaxBackoffSeconds: 1 });
     return new RealCluster(upstream);
   }
@@ -176,12 +188,14 @@ export class RealCluster implements AsyncDisposable {
     return await until(async () => {
       const pods = this.#pods.list();
       const claims = this.#claims.list();
-      const next = [...pods, ...claims].map(({ metadata }) => metadata?.resourceVersion).join();
+      const attachments = this.#attachments.list();
+      const next = [...pods, ...claims, ...attachments].map(({ metadata }) => metadata?.resourceVersion).join();
       if (next !== state) {
         lastWriteAtMs = performance.now();
         await Promise.all([
           ...pods.map((pod) => this.#runPod(pod, stateOf)),
           this.#storage.provision(claims),
+          this.#storage.attach(attachments),
           reconcile?.(pods),
         ]);
       }
@@ -219,6 +233,7 @@ export class RealCluster implements AsyncDisposable {
     if (deletionTimestamp !== undefined || !pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
     const state = stateOf?.(pod) ?? "ready";
     if (state === "pending" || !await this.hasConfiguration(pod)) return;
+    if (await this.#storage.awaitsAttachment(pod, this.#attachments.list())) return;
     const startTime = new Date().toISOString().replace(/\.\d+/, "");
     const status = pod.metadata?.labels?.[finishesLabel]
       ? { phase: "Succeeded", startTime }
@@ -232,7 +247,7 @@ export class RealCluster implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): PromiseLike<void> {
-    for (const informer of [this.#pods, this.#claims, this.#deployments]) informer.stop();
+    for (const informer of [this.#pods, this.#claims, this.#deployments, this.#attachments]) informer.stop();
     return this.#upstream[Symbol.asyncDispose]();
   }
 }

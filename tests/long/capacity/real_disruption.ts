@@ -43,7 +43,7 @@ export interface Recording {
 }
 
 export async function disrupt(drafts: readonly DisruptionDraft[]): Promise<Recording[]> {
-  await using cluster = await RealCluster.start({ admits: true, apiServerFlags });
+  await using cluster = await RealCluster.start({ admits: true, attaches: true, apiServerFlags });
   const tenants = new RealTenants(cluster);
   await tenants.install(drafts);
   const items = await until(async () => {

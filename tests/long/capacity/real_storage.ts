@@ -4,7 +4,9 @@ import type {
   Node,
   PersistentVolume,
   PersistentVolumeClaim,
+  Pod,
   StorageClass,
+  VolumeAttachment,
 } from "../../../api/gen/types.ts";
 import { parseInteger } from "../../../api/quantity.ts";
 import * as resources from "../../../api/resources.ts";
@@ -15,6 +17,9 @@ export const zoneLabel = "topology.kubernetes.io/zone";
 export const diskDriver = "disks.example.com";
 /** The limited driver has a CSIStorageCapacity for each node, with that node's name, in the namespace of its claims. */
 export const hostDrivers = { unlimited: "rancher.io/local-path", limited: "volumes.example.com" } as const;
+
+/** Kubernetes's attach-detach controller manages only the nodes with this annotation. */
+export const attachesAnnotation = "volumes.kubernetes.io/controller-managed-attach-detach";
 
 const topologyKeys: Readonly<Record<string, string>> = {
   [diskDriver]: zoneLabel,
@@ -34,6 +39,28 @@ export class RealStorage {
   /** Makes a volume for each claim whose node the scheduler has selected, one after another. */
   async provision(claims: readonly PersistentVolumeClaim[]): Promise<void> {
     for (const claim of claims) await this.#provision(claim);
+  }
+
+  /** Grants every request, so that only Kubernetes's controller keeps a volume from a second node. */
+  async attach(attachments: readonly VolumeAttachment[]): Promise<void> {
+    for (const { metadata: { name = "" } = {} } of attachments.filter(({ status }) => !status?.attached)) {
+      const patch = { status: { attached: true } };
+      await this.#client.patch(resources.volumeAttachments, { name, subresource: "status" }, "merge", patch)
+        .catch(nullIfNotFound);
+    }
+  }
+
+  /** Returns whether a pod's node is managed by that controller, and lacks one of the pod's volumes. */
+  async awaitsAttachment({ metadata, spec }: Pod, attachments: readonly VolumeAttachment[]): Promise<boolean> {
+    const own = attachments.filter((each) => each.spec.nodeName === spec?.nodeName && each.status?.attached);
+    for (const { claimName } of spec?.volumes?.flatMap((each) => each.persistentVolumeClaim ?? []) ?? []) {
+      const node = await this.#client.get<Node>(resources.nodes, spec?.nodeName ?? "").catch(nullIfNotFound);
+      if (node?.metadata?.annotations?.[attachesAnnotation] === undefined) return false;
+      const info = resources.persistentVolumeClaims;
+      const claim = await this.#client.get<PersistentVolumeClaim>(info, claimName, metadata?.namespace);
+      if (!own.some((each) => each.spec.source.persistentVolumeName === claim.spec?.volumeName)) return true;
+    }
+    return false;
   }
 
   async #provision(claim: PersistentVolumeClaim): Promise<void> {

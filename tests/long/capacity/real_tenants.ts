@@ -5,7 +5,7 @@ import * as resources from "../../../api/resources.ts";
 import { ApiError } from "../../../api/status.ts";
 import { keyOf } from "../../../client/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
-import { type DisruptionDraft, sidecarLabel, type Stage } from "./disruption_draft.ts";
+import { brokenImage, type DisruptionDraft, sidecarLabel, type Stage } from "./disruption_draft.ts";
 import { priorities } from "./random_cluster.ts";
 import { selects, serves } from "./ready_pods.ts";
 import type { RealCluster, SettleOptions } from "./real_cluster.ts";
@@ -71,8 +71,9 @@ export class RealTenants {
     await this.#addStage(drafts.flatMap(({ nodes }) => nodes.slice(0, 1)), drafts.map(({ early }) => early));
     await this.#awaitInjector();
     await this.#addStage(drafts.flatMap(({ nodes }) => nodes.slice(1)), drafts.map(({ late }) => late));
-    const pods = Map.groupBy(await cluster.pods(), ({ metadata }) => metadata?.namespace);
     await cluster.create(drafts.flatMap(({ rules }) => rules));
+    await Promise.all(drafts.flatMap(({ changes }) => changes).map((change) => change(cluster.client)));
+    const pods = Map.groupBy(await cluster.pods(), ({ metadata }) => metadata?.namespace);
     await Promise.all(drafts.map((draft) => this.#degrade(draft, pods.get(draft.namespace) ?? [])));
     await this.settle({ quietMs: 500 });
   }
@@ -80,8 +81,12 @@ export class RealTenants {
   /** Waits until the pods are quiet, and the budgets and quotas have their status. */
   async settle(options: SettleOptions = {}): Promise<void> {
     const { client } = this.#cluster;
+    const stateOf = (pod: Pod) => {
+      const state = options.stateOf?.(pod) ?? "ready";
+      return state === "ready" && pod.spec?.containers[0]?.image === brokenImage ? "unready" : state;
+    };
     await until(async () => {
-      const pods = await this.#cluster.settle({ ...options, reconcile: (pods) => this.#operate(pods) });
+      const pods = await this.#cluster.settle({ ...options, stateOf, reconcile: (pods) => this.#operate(pods) });
       const budgets = await client.list<PodDisruptionBudget>(resources.podDisruptionBudgets);
       const quotas = await client.list<ResourceQuota>(resources.resourceQuotas);
       return budgets.items.every((each) => isUpToDate(each, pods)) && quotas.items.every(({ status }) => status?.used);

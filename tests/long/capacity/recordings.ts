@@ -5,11 +5,16 @@ import { disrupt, type Recording } from "./real_disruption.ts";
 /** This many clusters share a control plane. */
 const batchSize = 50;
 
+/** A list such as `stuckRollout,sharedDisk` makes only those features take turns. */
+const features = Deno.env.get("SURVEY_FEATURES")?.split(",");
+
 /** @param directory where to keep the recordings */
 export async function record(seeds: readonly number[], directory?: string): Promise<Recording[]> {
   const recordings: Recording[] = [];
   for (let i = 0; i < seeds.length; i += batchSize) {
-    for (const recording of await disrupt(seeds.slice(i, i + batchSize).map(randomDisruption))) {
+    for (
+      const recording of await disrupt(seeds.slice(i, i + batchSize).map((seed) => randomDisruption(seed, features)))
+    ) {
       recordings.push(recording);
       if (directory !== undefined) await write(recording, directory);
     }

@@ -4,7 +4,7 @@ import type { Finding, SurveyReport } from "../../../experiments/survey/survey.t
 import type { Outcome, WorkloadOutcome } from "./real_disruption.ts";
 
 /** The fields of report.json that are compared. */
-export type Report = Pick<SurveyReport, "green" | "findings" | "nodes" | "coverage">;
+export type Report = Pick<SurveyReport, "green" | "findings" | "nodes" | "coverage" | "triedLosses">;
 
 export const differenceKinds = [
   "passes although damaged",
@@ -57,7 +57,8 @@ export function needsOf({ blockedBy, workloads }: Outcome): Expectation["needs"]
 export function differencesOf(report: Report, outcome: Outcome): Difference[] {
   const differences: Difference[] = [];
   const add = (kind: Difference["kind"], detail: string) => differences.push({ kind, detail });
-  const present = report.findings.filter(({ losses }) => !losses[0]?.endsWith("worst placement"));
+  const worst = new Set(report.triedLosses.filter((each) => each.isWorstPlacement).map(({ name }) => name));
+  const present = report.findings.filter(({ losses }) => !worst.has(losses[0] ?? ""));
   const errors = present.filter(isError);
   if (report.green === report.findings.some(isError)) add("inconsistent report", `green is ${report.green}`);
   if (report.findings.filter(isError).length > errors.length) {
