@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { must } from "../../../base/assert.ts";
+import { node } from "../../bench/test_cluster.ts";
+import { causes } from "../causes/mod.ts";
+import { damagesOf } from "../damage.ts";
+import { explain } from "../explain.ts";
+import {
+  app,
+  type AppShape,
+  budget,
+  disk,
+  Fixture,
+  fixture,
+  inputOf,
+  lossOf,
+  objectOf,
+  type Objects,
+  withDisk,
+} from "../testing.ts";
+import { ClusterModel } from "./model.ts";
+
+/** Drains n0, and returns a line with the severity, cause and advice of each weakness. */
+async function drained(...objects: Objects): Promise<string> {
+  const input = await inputOf(objects);
+  const contents = must(input.contents, "the dump has pods");
+  // The builders drop UIDs, and a controller without one counts as a stand-in whose template is ignored.
+  for (const { kind, metadata = {} } of contents.objects) if (kind === "StatefulSet") metadata.uid = "uid-web";
+  const web = new Fixture(input, await ClusterModel.create(input, contents, { seed: 1 }));
+  return Object.values(await web.place(lossOf("drain"))).flatMap(damagesOf)
+    .flatMap((each) => explain(each, web.scene, causes))
+    .map(({ severity, cause, remedy }) => `${severity} ${cause}: ${remedy.advice}`).join("\n");
+}
+
+function withMetadata(object: KubeObject, metadata: object): KubeObject {
+  return { ...object, metadata: { ...object.metadata, ...metadata } };
+}
+
+/** Returns a StatefulSet with one shape and its pods with another. An edit has raised their generation above 1. */
+function differing(template: AppShape, pods: AppShape, generation: number): KubeObject[] {
+  const kind = "StatefulSet";
+  return [
+    ...app({ kind, ...template }).slice(0, 1),
+    ...app({ kind, ...pods }).slice(1).map((pod) => withMetadata(pod, { generation })),
+  ];
+}
+
+/** Returns a StatefulSet with two old pods on n0, an old one on n1, and an updated one on n2. */
+function inRollout({ unready = 0, partition = 0 }): KubeObject[] {
+  const spec = { updateStrategy: { rollingUpdate: { partition } } };
+  return app({ kind: "StatefulSet", on: ["n0", "n0", "n1", "n2"], unready, spec }).map((each) => {
+    const revision = each.metadata?.name === "web-3" ? "new" : "old";
+    return each.kind === "Pod"
+      ? withMetadata(each, { labels: { ...each.metadata?.labels, "controller-revision-hash": revision } })
+      : { ...each, status: { currentRevision: "old", updateRevision: "new" } };
+  });
+}
+
+Deno.test("a replacement stays unready if it gets a revision of which no pod is ready", async () => {
+  const keepsTwo = budget({ minAvailable: 2 });
+  const stuck = await drained(inRollout({ unready: 1 }), keepsTwo);
+  assert.match(stuck, /error budget blocks/);
+  assert.match(stuck, /never replaced: Finish its rollout/);
+  assert.equal(await drained(inRollout({ unready: 1, partition: 3 }), keepsTwo), "");
+  assert.equal(await drained(inRollout({}), keepsTwo), "");
+});
+
+Deno.test("the replacement of a pod that was shrunk in place needs the template's requests", async () => {
+  const nodes = [node("n0"), node("n1")];
+  assert.match(await drained(nodes, differing({ cpu: 7 }, { cpu: 2 }, 2)), /error no room/);
+  assert.equal(await drained(nodes, differing({ cpu: 6 }, { cpu: 2 }, 2)), "");
+  assert.equal(await drained(nodes, differing({ cpu: 7 }, { cpu: 2 }, 1)), "");
+});
+
+Deno.test("a replacement loses a toleration that was added after the pod's creation", async () => {
+  const taints = [{ key: "dedicated", effect: "NoSchedule" }];
+  const nodes = [node("n0"), node("n1", { spec: { taints } })];
+  const tolerant = { pod: { tolerations: taints } };
+  assert.match(await drained(nodes, differing({}, tolerant, 2)), /no room/);
+  assert.equal(await drained(nodes, differing(tolerant, tolerant, 2)), "");
+  assert.equal(await drained(nodes, differing({}, tolerant, 1)), "");
+});
+
+Deno.test("a budget that waits for a pod that admission refuses does not call for another node", async () => {
+  const web = [...app({ on: ["n0", "n0", "n1"], pod: { serviceAccountName: "web", hostPID: true } }), budget()];
+  const accounts = (...names: string[]) => names.map((name) => objectOf("v1", "ServiceAccount", name));
+  const namespace = (level: string) =>
+    withMetadata(objectOf("v1", "Namespace", "default"), { labels: { "pod-security.kubernetes.io/enforce": level } });
+  for (const rule of [accounts("default"), namespace("baseline")]) {
+    const text = await drained(web, rule);
+    assert.match(text, /error never replaced/);
+    assert.match(text, /error budget blocks/);
+    assert.doesNotMatch(text, /Add a node/);
+  }
+  assert.equal(await drained(web, accounts("default", "web"), namespace("privileged")), "");
+});
+
+Deno.test("a pod that returns to the drained node is a warning", async () => {
+  const pinned = differing({ on: ["n0"], pod: { nodeName: "n0" } }, { on: ["n0"] }, 1);
+  assert.match(await drained(pinned), /warning step fails: Remove its nodeName/);
+  const nodes = [node("n0"), node("n1", { cpu: 1 })];
+  const tolerant = app({ pod: { tolerations: [{ operator: "Exists" }] } });
+  assert.match(await drained(nodes, tolerant), /warning step fails: Narrow the toleration/);
+  assert.doesNotMatch(await drained(nodes, app()), /step fails/);
+});
+
+Deno.test("a pod whose claim is being deleted is never replaced", async () => {
+  const deleted = disk("ReadWriteMany").map((each) =>
+    each.kind === "PersistentVolume" ? each : withMetadata(each, { deletionTimestamp: "2026-01-01T00:00:00Z" })
+  );
+  assert.match(await drained(app(withDisk), deleted), /^error never replaced: Save the data.*$/);
+  assert.equal(await drained(app(withDisk), disk("ReadWriteMany")), "");
+});
+
+Deno.test("a StatefulSet replaces a pod on a hung node only if that has no grace period", async () => {
+  const ending = async (terminationGracePeriodSeconds: number) => {
+    const { web } = await (await fixture([app({ kind: "StatefulSet", pod: { terminationGracePeriodSeconds } })]))
+      .place();
+    return [web?.after, web?.obstacle?.kind];
+  };
+  assert.deepEqual(await ending(0), [2, undefined]);
+  assert.deepEqual(await ending(1), [1, "terminating"]);
+});
