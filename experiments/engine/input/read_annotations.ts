@@ -15,6 +15,7 @@ const readAnnotations: readonly string[] = [
   "helm.sh/hook-weight",
   "helm.sh/resource-policy",
   "kubectl.kubernetes.io/default-container",
+  "kubectl.kubernetes.io/restartedAt",
   "kubernetes.io/config.*",
   "meta.helm.sh/release-name",
   "meta.helm.sh/release-namespace",
