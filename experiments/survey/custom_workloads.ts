@@ -55,7 +55,9 @@ function deploymentFor(object: KubeObject, byName: ReadonlyMap<string, KubeObjec
   let { name = "" } = object.metadata ?? {};
   while (deploymentNamed(name) !== undefined) name += "-stand-in";
   const { metadata, spec } = asRecord(clone(getPath(source, "spec", "template")));
-  const labels = getPath(metadata, "labels") ?? { [standsForAnnotation]: name.slice(0, 63) };
+  const matchLabels = asRecord(getPath(selector, "matchLabels"));
+  const ownLabels = getPath(metadata, "labels") ?? { [standsForAnnotation]: name.slice(0, 63) };
+  const labels = { ...matchLabels, ...asRecord(ownLabels) };
   const rules = new ApiRules(defaultFeatures);
   try {
     const given = {
@@ -69,7 +71,7 @@ function deploymentFor(object: KubeObject, byName: ReadonlyMap<string, KubeObjec
       spec: {
         replicas: replicas ?? 1,
         minReadySeconds: minReadySeconds ?? 0,
-        selector: { matchLabels: getPath(selector, "matchLabels") ?? labels },
+        selector: { matchLabels: Object.keys(matchLabels).length > 0 ? matchLabels : labels },
         template: { metadata: { ...asRecord(metadata), labels }, spec },
       },
     };

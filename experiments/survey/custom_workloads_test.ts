@@ -44,3 +44,9 @@ Deno.test("mayBringPods() is false only for what is known to be configuration", 
   assert.ok(brings("apps.openshift.io", "DeploymentConfig", { template }));
   assert.ok(brings("flinkoperator.k8s.io", "FlinkCluster"));
 });
+
+Deno.test("standInWorkloadsOf() accepts an empty selector, and one whose labels the operator adds", () => {
+  assert.equal(standIns({ selector: { matchLabels: {} }, template }).objects.length, 1);
+  const selector = { matchLabels: { app: "web" } };
+  assert.equal(standIns({ selector, template: { spec: template.spec } }).objects.length, 1);
+});
