@@ -102,6 +102,8 @@ class Examiner {
   readonly #placer: Placer;
   readonly #workloads: readonly Workload[];
   readonly #selected: ReadonlySet<Workload | undefined>;
+  /** The cluster's own workloads that a budget of the manifests selects. */
+  readonly #budgeted: ReadonlySet<Workload | undefined>;
   readonly #judged: readonly Workload[];
   readonly #placed = new Map<Loss, readonly Evidence[] | undefined>();
   /** The evidence of each planned run, in the order of the plans however the threads have finished. */
@@ -126,6 +128,11 @@ class Examiner {
       subject.isRunning || own.has(nameOf(each.object)) && !isJob(each)
     );
     this.#selected = new Set(this.#workloads.filter(options.selection.hasWorkload));
+    this.#budgeted = new Set(
+      model.workloads.filter((each) =>
+        each.budgets.some(({ name }) => own.has(name)) && options.selection.hasWorkload(each)
+      ),
+    );
     this.#judged = this.#workloads.filter((each) => this.#selected.has(each) && model.readyCountOf(each) > 0);
   }
 
@@ -197,9 +204,10 @@ class Examiner {
       kind === "scale" && this.#subject.isRunning;
   }
 
-  /** The victims of a judged workload are judged too. */
-  #isJudged({ workload, preemptedBy }: Evidence): boolean {
-    return this.#selected.has(workload) || this.#selected.has(preemptedBy);
+  /** The victims of a judged workload are judged too, and so are the pods that a budget of the manifests keeps. */
+  #isJudged({ workload, preemptedBy, refusals }: Evidence): boolean {
+    return this.#selected.has(workload) || this.#selected.has(preemptedBy) ||
+      refusals.length > 0 && this.#budgeted.has(workload);
   }
 
   async #placeAll(losses: readonly Loss[]): Promise<void> {
@@ -209,7 +217,8 @@ class Examiner {
     const lowest = this.#judged.flatMap((each) => model.podsOf(each))
       .reduce((least, pod) => Math.min(least, priorityOf(pod)), Infinity);
     const mayMatter = (pod: PodState) =>
-      this.#selected.has(model.workloadOf(pod)) || model.workloadOf(pod)?.replicas !== null && priorityOf(pod) > lowest;
+      this.#selected.has(model.workloadOf(pod)) || this.#budgeted.has(model.workloadOf(pod)) ||
+      model.workloadOf(pod)?.replicas !== null && priorityOf(pod) > lowest;
     const isWhole = this.#selected.size === model.workloads.length;
     for (const loss of losses.filter(({ isWorstPlacement }) => !isWorstPlacement)) {
       if (signal.aborted) return;

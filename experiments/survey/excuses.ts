@@ -5,13 +5,20 @@ import { isMetricsPort, type Named, namedOfKind } from "./application.ts";
 import { applyTo, type ByDamage, type Damage } from "./damage.ts";
 import type { Subject } from "./input.ts";
 import { isOutage, losesControlPlane, lostControlPlanesOf } from "./losses.ts";
-import { declaredQuorumOf, hasPreStop, isJob, isPlaceholder, keptBy, majorityOf, takesRequests } from "./workloads.ts";
+import {
+  declaredQuorumOf,
+  hasPreStop,
+  isJob,
+  isPlaceholder,
+  keptBy,
+  majorityOf,
+  podNameLabels,
+  takesRequests,
+} from "./workloads.ts";
 
 interface Excuse extends ByDamage<Subject, boolean> {
   readonly text: string;
 }
-
-const podNameLabels = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
 /** Whether another replica has a Service of its own too, to which the clients of this one can turn. */
 function isOneOfSeveral({ namespace, object }: Named<Service>, { application }: Subject): boolean {

@@ -14,10 +14,11 @@ import { nameOf, placeOf } from "../engine/input/portable.ts";
 import { assumption, isBuiltIn, ofKind, ownerNameOf } from "../engine/input/objects.ts";
 import { type RestoredCluster, restoredCluster } from "../engine/input/restored_cluster.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
-import { type Application, applicationOf, named } from "./application.ts";
+import { type Application, named } from "./application.ts";
 import { standInWorkloadsOf } from "./custom_workloads.ts";
 import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
 import { type ExperimentInput, experimentInputOf, type ReadInput } from "./experiment_input.ts";
+import { installedApplicationOf } from "./installed_application.ts";
 import { runningApplicationOf, runningContentsOf } from "./running_application.ts";
 import { declaredQuorumOf, hasRollout, quorumAnnotation } from "./workloads.ts";
 
@@ -115,11 +116,10 @@ function installedSubjectOf(
 ): Prepared {
   const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
   const cluster = prepareCluster(described, { isVirtual: true });
-  const autoscalers = given.filter(({ object }) => /^(HorizontalPodAutoscaler|ScaledObject)$/.test(object.kind ?? ""));
-  const context = [...cluster.restored, ...autoscalers];
-  const scaled = scaleToMinimum(applicationOf(cluster.objects, context));
-  const headless = letClientsChoose(cluster.objects);
-  const application = applicationOf(cluster.objects, context);
+  const asWritten = installedApplicationOf(cluster, given);
+  const scaled = scaleToMinimum(asWritten);
+  const headless = letClientsChoose(asWritten.objects);
+  const application = installedApplicationOf(cluster, given);
   const unrolled = application.workloads.filter((each) => !hasRollout(each)).map(({ object }) =>
     assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
   );

@@ -9,8 +9,9 @@ import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { withObjects } from "../bench/capacity/application.ts";
 import type { ClusterContents } from "../bench/capacity/contents.ts";
 import { nameOf, namespaceOf } from "../engine/input/objects.ts";
-import { applicationOf, type Workload } from "./application.ts";
+import type { Workload } from "./application.ts";
 import type { Subject } from "./input.ts";
+import { installedApplicationOf } from "./installed_application.ts";
 import { runningApplicationOf } from "./running_application.ts";
 
 /** @param isKept selects the workloads of manifests that are installed again */
@@ -28,11 +29,16 @@ export function patchedSubject(
   const dropped = new Set(
     subject.application.workloads.filter((each) => !isKept(each)).map(({ object }) => nameOf(object)),
   );
-  const objects = withPatches(subject.cluster.objects, patches).filter(({ object }) => !dropped.has(nameOf(object)));
-  const restored = withPatches(subject.cluster.restored, patches.filter(isDeletion));
-  const autoscalers = given.filter(({ object }) => object.kind === "HorizontalPodAutoscaler");
-  const application = applicationOf(objects, [...restored, ...autoscalers]);
-  return { ...common, cluster: { ...subject.cluster, objects, restored }, application };
+  const namesOf = (list: readonly ManifestObject[]) => new Set(list.map(({ object }) => nameOf(object)));
+  const ofCluster = namesOf(subject.cluster.restored).difference(namesOf(subject.cluster.objects));
+  const objects = withPatches(subject.cluster.objects, patches.filter((each) => !ofCluster.has(nameOf(each))))
+    .filter(({ object }) => !dropped.has(nameOf(object)));
+  const restored = withPatches(
+    subject.cluster.restored,
+    patches.filter((each) => ofCluster.has(nameOf(each)) || isDeletion(each)),
+  );
+  const cluster = { ...subject.cluster, objects, restored };
+  return { ...common, cluster, application: installedApplicationOf(cluster, given) };
 }
 
 /** A patched workload gets new pods as in `bench --add`, and a patched budget's status no longer holds. */

@@ -3,6 +3,7 @@ import type { PodAffinityTerm, TopologySpreadConstraint } from "../../api/gen/ty
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { Workload } from "./application.ts";
 import { factsOfLabel, type SurveyNode } from "./nodes.ts";
+import { podNameLabels } from "./workloads.ts";
 
 export type Domain = "node" | "zone";
 
@@ -43,7 +44,8 @@ export function prefersSpread(workload: Workload, domain: Domain, nodes: readonl
       ? namespaces.length === 0
       : matchesLabelSelector(namespaceSelector, { "kubernetes.io/metadata.name": namespace }))
   );
-  return [...soft, ...honoring, ...terms].some(({ labelSelector, topologyKey }) =>
+  return [...soft, ...honoring, ...terms].some(({ labelSelector, topologyKey, matchLabelKeys = [] }) =>
+    !matchLabelKeys.some((key) => podNameLabels.includes(key)) &&
     matchesLabelSelector(labelSelector, template.metadata?.labels) && separates(topologyKey, domain, nodes)
   );
 }

@@ -85,6 +85,7 @@ export function spreadFields({ object, template }: Workload, scene: Scene): Fiel
     maxSkew: 1,
     whenUnsatisfiable: present.find((each) => each.topologyKey === topologyKey)?.whenUnsatisfiable ?? "ScheduleAnyway",
     labelSelector: object.spec?.selector,
+    ...present.some((each) => each.topologyKey === topologyKey && each.matchLabelKeys) && { matchLabelKeys: null },
     // Otherwise the old pods count during a rollout, which can leave the new ones together.
     ...object.kind === "Deployment" && { matchLabelKeys: ["pod-template-hash"] },
   }));

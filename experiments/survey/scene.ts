@@ -20,8 +20,13 @@ export interface Scene {
 /** @param pods those that the installation has made */
 export function sceneOf(subject: Subject, pods: readonly KubeObject[], hostsOf: Scene["hostsOf"]): Scene {
   const objects = [...subject.given, ...subject.application.objects].map(({ object }) => object);
+  // Once manifests are installed, the dump's pods and revisions are outdated, and so is what the manifests update.
+  const latest = [...new Map(objects.map((each) => [nameOf(each), each])).values()]
+    .filter(({ kind, metadata }) =>
+      subject.isRunning || !(/^(Pod|ReplicaSet)$/.test(kind ?? "") && metadata?.ownerReferences?.length)
+    );
   const podsAndTemplates = new LabelIndex(
-    new Set([...pods, ...objects.filter(podPartOf)]),
+    new Set([...pods, ...latest.filter(podPartOf)]),
     (each) => ({ namespace: namespaceOf(each), labels: podPartOf(each)?.pod.metadata?.labels }),
   );
   return { subject, nodes: surveyNodesOf(subject), podsAndTemplates, names: new Set(objects.map(nameOf)), hostsOf };

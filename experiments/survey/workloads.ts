@@ -9,6 +9,8 @@ import { isUpdatedByHand } from "../bench/capacity/rollouts.ts";
 import { type Budget, isMetricsPort, type Named, selectorOfService, type Workload } from "./application.ts";
 
 export const quorumAnnotation = "sauropod.dev/quorum";
+/** Each pod of a StatefulSet has its own value of these labels. */
+export const podNameLabels: readonly string[] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
 /** Returns how many of a workload's replicas a budget keeps. */
 export function keptBy({ object: { spec } }: Budget, replicas: number): number {

@@ -2,10 +2,11 @@
 import type { ControllerRevision, Pod, StatefulSet } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
-import { apiVersionOf, nodes, resources } from "../../../api/resources.ts";
+import { apiVersionOf, namespaces as namespaceResource, nodes, resources } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
 import { ApiError, isAlreadyExists, keyOf, nullIfNotFound } from "../../../client/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
+import { applyObjects } from "../../../cluster/operations/lifecycle/portable.ts";
 import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
@@ -26,6 +27,8 @@ const controllerStages: readonly (readonly string[])[] = [
 /** These come last, so that quotas refuse nothing and budgets find the owners of their pods. */
 const policyKinds: readonly string[] = ["PodDisruptionBudget", "LimitRange", "ResourceQuota"];
 const laterKinds: readonly string[] = [...controllerStages.flat(), ...policyKinds];
+/** An update of these kinds loses the fields that it leaves out, whereas a claim must keep its volume. */
+const replacedKinds = /^(Deployment|StatefulSet|DaemonSet|Service|PodDisruptionBudget|ResourceQuota)$/;
 const stageMs = 2_000;
 const concurrentRequests = 32;
 
@@ -34,6 +37,8 @@ export interface RestoreContext {
   readonly view: ClusterView;
   readonly containers: ContainerTimes;
   readonly signal: AbortSignal;
+  /** The names of the objects that manifests update afterwards. */
+  readonly updated: ReadonlySet<string>;
 }
 
 /** @returns a sentence if pods have moved, appeared or gone by the end @throws CliError */
@@ -49,7 +54,9 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
     await createAll(objects.filter(({ kind = "" }) => test(kind)), context);
     await platform.timers.sleep(stageMs, signal);
   };
-  await stage((kind) => kind === "Namespace");
+  const namespaces = ofKind(objects, "Namespace");
+  await createAll(namespaces.map(withoutPodSecurity), context);
+  await platform.timers.sleep(stageMs, signal);
   await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterKinds.includes(kind));
   // The scheduler must know where the running pods are before it sees a pending one.
   const bound = pods.filter(({ spec }) => spec?.nodeName);
@@ -71,13 +78,27 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
     const patch = { metadata: { ownerReferences: [reference] } };
     await client.patch(must(infoOfObject(object), "a built-in kind"), target, "merge", patch).catch(nullIfNotFound);
   });
+  for (const { metadata: { name = "", labels = {} } = {} } of namespaces) {
+    if (!Object.keys(labels).some(isPodSecurityLabel)) continue;
+    await client.patch(namespaceResource, { name }, "merge", { metadata: { labels } });
+  }
   await stage((kind) => policyKinds.includes(kind));
   return pods.length === 0 ? [] : differences(pods, view);
 }
 
+function isPodSecurityLabel(key: string): boolean {
+  return key.startsWith("pod-security.kubernetes.io/");
+}
+
+/** The pods were admitted once, and a policy that was tightened later holds only for their replacements. */
+function withoutPodSecurity(namespace: KubeObject): KubeObject {
+  const labels = Object.entries(namespace.metadata?.labels ?? {}).filter(([key]) => !isPodSecurityLabel(key));
+  return { ...namespace, metadata: { ...namespace.metadata, labels: Object.fromEntries(labels) } };
+}
+
 async function createAll(
   objects: readonly KubeObject[],
-  { subject: { client }, signal }: RestoreContext,
+  { subject: { client, transport, platform }, signal, updated }: RestoreContext,
 ): Promise<void> {
   const queue = objects.values();
   await Promise.all(Array.from({ length: concurrentRequests }, async () => {
@@ -88,7 +109,10 @@ async function createAll(
       try {
         // A kubelet has already registered each Node.
         if (kind === "Node") await client.patch(nodes, { name: object.metadata?.name ?? "" }, "merge", object);
-        else await client.create(must(info, "a built-in kind"), object, { ignoresResult: true });
+        else if (updated.has(nameOf(object)) && replacedKinds.test(kind ?? "")) {
+          // An apply removes only the fields that the same manager has applied before.
+          await applyObjects([{ object, file: "the dump" }], transport, platform);
+        } else await client.create(must(info, "a built-in kind"), object, { ignoresResult: true });
       } catch (cause) {
         if (isAlreadyExists(cause)) continue;
         if (!(cause instanceof ApiError)) throw cause;

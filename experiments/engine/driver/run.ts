@@ -13,6 +13,7 @@ import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
 import { workloadResources } from "../file/references.ts";
 import type { ObjectName, Traffic, Variant } from "../file/types.ts";
+import { nameOf } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
 import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
@@ -155,6 +156,7 @@ class Run {
       view: this.#view,
       containers,
       signal: this.#signal,
+      updated: new Set(cluster?.objects.map(({ object }) => nameOf(object))),
     });
     const workloadGapMs = this.#subject.system === "virtual" ? virtualWorkloadGapMs : 0;
     await applyWithPlaces(cluster?.objects ?? [], cluster?.places ?? [], {

@@ -198,12 +198,10 @@ function markDisks(objects: readonly KubeObject[]): void {
 /** Removes what the other cluster has assigned, and this one assigns again. The casts follow a check of the kind. */
 function clearServerFields(object: KubeObject): void {
   const { name, namespace, labels, annotations, ownerReferences } = object.metadata ?? {};
-  // The pods were admitted once, and a policy that was tightened later has not evicted them.
-  const keptLabels = Object.entries(labels ?? {}).filter(([key]) => !key.startsWith("pod-security.kubernetes.io/"));
   object.metadata = omitUndefined({
     name,
     namespace,
-    labels: Object.fromEntries(keptLabels),
+    labels,
     annotations,
     ownerReferences: object.kind === "Pod" ? ownerReferences : undefined,
   });

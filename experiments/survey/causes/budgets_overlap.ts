@@ -8,9 +8,10 @@ export const budgetsOverlap: Cause = {
   checks: { drain: "budget" },
   explains: {
     "not evicted"({ workload, refusal: { reason, budgets } }) {
+      const names = workload.budgets.map(({ name }) => name);
       // The budget that covers the fewest other workloads can be deleted with the least loss.
       const narrowest = budgets.toSorted((a, b) =>
-        b.workloads.length - a.workloads.length || workload.budgets.indexOf(a) - workload.budgets.indexOf(b)
+        b.workloads.length - a.workloads.length || names.indexOf(a.name) - names.indexOf(b.name)
       ).at(-1);
       if (reason !== "several budgets" || narrowest === undefined) return undefined;
       return {

@@ -4,7 +4,7 @@ import { defaultFeatures } from "../../../api/versions/mod.ts";
 import { createFastEvaluator } from "../../../scheduler/hot/evaluator.ts";
 import { profileWithUserPlugins } from "../../../scheduler/plugins/settings.ts";
 import { type Budgets, budgetsOf } from "../../bench/capacity/budgets.ts";
-import type { ClusterContents } from "../../bench/capacity/contents.ts";
+import { type ClusterContents, isEnding } from "../../bench/capacity/contents.ts";
 import { Disks } from "../../bench/capacity/disks.ts";
 import { replay } from "../../bench/capacity/scenario.ts";
 import type { PodState, Simulation } from "../../bench/capacity/simulation.ts";
@@ -44,7 +44,7 @@ export class ClusterModel {
   readonly disks: Disks;
   readonly #workloadsByPod = new Map<PodState, Workload>();
   readonly #pods = new Map<Workload, PodState[]>();
-  readonly #hosts = new Map<Workload, string[]>();
+  readonly #hosts = new Map<string, string[]>();
 
   static async create(subject: Subject, given: ClusterContents, { seed, pause }: ModelOptions): Promise<ClusterModel> {
     const contents = subject.hasRealNodes ? given : { ...given, nodes: given.nodes.map(withAmpleRoom) };
@@ -69,10 +69,13 @@ export class ClusterModel {
     const { application, isRunning, given } = subject;
     this.contents = contents;
     this.simulation = simulation;
-    const whole = isRunning ? application : runningApplicationOf(given, contents.pods);
+    const latest = new Map(
+      isRunning ? [] : [...given, ...application.objects].map((each) => [nameOf(each.object), each]),
+    );
+    const whole = isRunning ? application : runningApplicationOf([...latest.values()], contents.pods);
     const byName = new Map([...whole.workloads, ...application.workloads].map((each) => [nameOf(each.object), each]));
     this.workloads = [...byName.values()];
-    this.budgetsByName = new Map([...whole.budgets, ...application.budgets].map((each) => [each.name, each]));
+    this.budgetsByName = new Map(whole.budgets.map((each) => [each.name, each]));
     this.ready = new Set(simulation.pods.filter((pod) => simulation.wasReady(pod.source) && simulation.isReady(pod)));
     this.disks = new Disks(contents, simulation);
     this.budgets = budgetsOf(contents, simulation.pods, (pod) => simulation.isReady(pod));
@@ -81,9 +84,13 @@ export class ClusterModel {
       if (workload === undefined) continue;
       this.#workloadsByPod.set(pod, workload);
       this.#pods.getOrInsert(workload, []).push(pod);
-      if (this.ready.has(pod)) this.#hosts.getOrInsert(workload, []).push(pod.node ?? "");
+      if (this.ready.has(pod)) this.#hosts.getOrInsert(workload.name, []).push(pod.node ?? "");
     }
-    this.scene = sceneOf(subject, contents.pods.map(({ pod }) => pod), (each) => this.#hosts.get(each) ?? []);
+    this.scene = sceneOf(
+      subject,
+      contents.pods.filter((each) => isRunning || !isEnding(each)).map(({ pod }) => pod),
+      (each) => this.#hosts.get(each.name) ?? [],
+    );
     this.#findPartialServices();
   }
 

@@ -1,0 +1,36 @@
+/** Manifests on a cluster's nodes meet that cluster's rules, Services and pods, and update what it has. */
+import assert from "node:assert/strict";
+import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
+import { app, budget, objectOf, type Objects, service } from "../../../experiments/survey/testing.ts";
+import { surveyOf } from "./manifests.ts";
+
+async function findingsOf(manifests: Objects, cluster: Objects, ...only: string[]): Promise<string[]> {
+  const objects = manifests.flat().filter(({ kind }) => kind !== "Pod");
+  const { findings } = await surveyOf(objects, { dump: [...zonedNodes(3), ...cluster.flat()], only });
+  return findings.map(({ severity, object, cause, remedy }) => `${severity} ${object}: ${cause}. ${remedy}`);
+}
+
+Deno.test("the Pod Security level of a cluster's namespace holds for the manifests", async () => {
+  const metadata = { name: "default", labels: { "pod-security.kubernetes.io/enforce": "restricted" } };
+  const cluster = [objectOf("v1", "Namespace", "", { metadata }), app({ name: "older" })];
+  await assert.rejects(findingsOf([app()], cluster, "installation"), /does not start.*PodSecurity/);
+});
+
+Deno.test("a budget that blocks is an error, whether it or its pods come from the manifests", async () => {
+  const strict = budget({ maxUnavailable: 0 });
+  const expected = ["error poddisruptionbudget/web: budget blocks. Set its maxUnavailable to 1."];
+  assert.deepEqual(await findingsOf([app({ name: "other" }), strict], [app()], "drain"), expected);
+  assert.deepEqual(await findingsOf([app()], [app(), strict], "drain"), expected);
+});
+
+Deno.test("a cluster's Service is judged with the workload that the manifests update", async () => {
+  const withPort = (name: string) => app({ container: { ports: [{ name, containerPort: 80 }] } });
+  const cluster = [withPort("http"), service({ ports: [{ port: 80, targetPort: "http" }] })];
+  const [finding = ""] = await findingsOf([withPort("web")], cluster, "installation");
+  assert.match(finding, /^error service\/web: port matches nothing/);
+});
+
+Deno.test("a manifest removes the fields of the cluster's object that it leaves out", async () => {
+  const manifests = [app({ spec: { strategy: { type: "Recreate" } } }), budget({ maxUnavailable: 1 })];
+  assert.deepEqual(await findingsOf(manifests, [app(), budget({ minAvailable: 2 })], "drain"), []);
+});
