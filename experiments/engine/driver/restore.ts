@@ -6,7 +6,7 @@ import { apiVersionOf, namespaces as namespaceResource, nodes, resources } from 
 import { must } from "../../../base/assert.ts";
 import { ApiError, isAlreadyExists, keyOf, nullIfNotFound } from "../../../client/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { applyObjects } from "../../../cluster/operations/lifecycle/portable.ts";
+import { applyObject } from "../../../cluster/operations/lifecycle/portable.ts";
 import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
@@ -98,7 +98,7 @@ function withoutPodSecurity(namespace: KubeObject): KubeObject {
 
 async function createAll(
   objects: readonly KubeObject[],
-  { subject: { client, transport, platform }, signal, updated }: RestoreContext,
+  { subject: { client, transport }, signal, updated }: RestoreContext,
 ): Promise<void> {
   const queue = objects.values();
   await Promise.all(Array.from({ length: concurrentRequests }, async () => {
@@ -111,7 +111,8 @@ async function createAll(
         if (kind === "Node") await client.patch(nodes, { name: object.metadata?.name ?? "" }, "merge", object);
         else if (updated.has(nameOf(object)) && replacedKinds.test(kind ?? "")) {
           // An apply removes only the fields that the same manager has applied before.
-          await applyObjects([{ object, file: "the dump" }], transport, platform);
+          const failure = await applyObject(object, transport);
+          if (failure !== null) throw usageError(`Cannot restore ${nameOf(object)}: ${failure.message}`);
         } else await client.create(must(info, "a built-in kind"), object, { ignoresResult: true });
       } catch (cause) {
         if (isAlreadyExists(cause)) continue;

@@ -82,3 +82,14 @@ Deno.test("a restored Service loses its address, and a headless one stays headle
     assert.equal(fieldOf(restored(service), "service/a", "spec.clusterIP"), expected);
   }
 });
+
+Deno.test("a restored pod for Windows gets the settings from which Pod Security has exempted it", () => {
+  const result = restored(pod("a", { os: { name: "windows" } }), pod("b", { os: { name: "linux" } }));
+  const securityContext = {
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"] },
+    seccompProfile: { type: "RuntimeDefault" },
+  };
+  assert.partialDeepStrictEqual(fieldOf(result, "pod/a", "spec"), { containers: [{ securityContext }] });
+  assert.doesNotMatch(JSON.stringify(fieldOf(result, "pod/b", "spec")), /seccompProfile/);
+});

@@ -210,6 +210,17 @@ function finishRollout(owner: KubeObject, pods: readonly Pod[]): Assumption[] {
 /** A simulated kubelet would refuse a pod for Windows, and no driver publishes devices. */
 function omitDevicesAndSystem(object: KubeObject): Assumption[] {
   const part = podPartOf(object);
+  if (part?.pod.spec.os?.name === "windows") {
+    // Pod Security exempts a pod for Windows from these settings, which it needs once it names no system.
+    for (const container of [...part.pod.spec.initContainers ?? [], ...part.pod.spec.containers]) {
+      container.securityContext = {
+        ...container.securityContext,
+        allowPrivilegeEscalation: false,
+        capabilities: { drop: ["ALL"] },
+        seccompProfile: { type: "RuntimeDefault" },
+      };
+    }
+  }
   delete part?.pod.spec.os;
   if (part?.pod.spec.resourceClaims === undefined) return [];
   delete part.pod.spec.resourceClaims;
