@@ -345,7 +345,8 @@ export class LocalRuntime implements ContainerRuntime {
     }
     this.#containers.delete(id);
     await Promise.all([this.#driver.removeContainer(live.instance), this.#logs.unlink(id), live.pump.removeLog()]);
-    await this.#deps.disk.remove(live.instance.directory, { recursive: true });
+    // A container is listed as exited before that is saved, and the save creates a file in this directory.
+    await live.saves.run(() => this.#deps.disk.remove(live.instance.directory, { recursive: true }));
   }
 
   async listContainers(podUid?: string): Promise<RuntimeContainer[]> {

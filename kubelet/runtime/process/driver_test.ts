@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
+import type { Disk } from "../../../platform/mod.ts";
 import { isAlive, readProcessId } from "../../../platform/process_id.ts";
 import { containerConfig, registerRuntimeContractTests, sandboxConfig } from "../contract.ts";
 import { RuntimeError } from "../types.ts";
@@ -13,19 +14,23 @@ const image = "sauropod.dev/host:1";
 const longCommand = ["sh", "-c", "echo started; exec sleep 1000"];
 const under = { image, longCommand };
 
-function make(dataDirectory: string): LocalRuntime {
+function make(dataDirectory: string, disk: Partial<Disk> = {}): LocalRuntime {
+  const platform = createDenoPlatform({ component: "test", logLevel: "error" });
   return createProcessRuntime({
     dataDirectory,
     denoPath: Deno.execPath(),
     podCidr: "127.250.2.0/24",
     nodeAddress: "127.250.0.1",
     owner: dataDirectory,
-  }, createDenoPlatform({ component: "test", logLevel: "error" }));
+  }, { ...platform, disk: { ...platform.disk, ...disk } });
 }
 
-async function withRuntime(body: (runtime: LocalRuntime, directory: string) => Promise<void>): Promise<void> {
+async function withRuntime(
+  body: (runtime: LocalRuntime, directory: string) => Promise<void>,
+  disk?: Partial<Disk>,
+): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
-  const runtime = make(directory);
+  const runtime = make(directory, disk);
   try {
     await runtime.start();
     await body(runtime, directory);
@@ -288,3 +293,24 @@ Deno.test("the process runtime: stats() counts the CPU time of a container's chi
     assert.ok(((await of(idle))?.memory?.workingSetBytes ?? 0) > 0);
     assert.ok(((await runtime.stats?.())?.sandboxes[0]?.cpuMicros ?? 0) >= 200_000);
   }));
+
+Deno.test("the process runtime removes a container only after its exit is saved", () => {
+  const { disk, timers } = createDenoPlatform({ component: "test", logLevel: "error" });
+  let pendingSaves = 0;
+  async function rename(from: string, to: string): Promise<void> {
+    if (!to.endsWith("/container.json")) return await disk.rename(from, to);
+    pendingSaves++;
+    await timers.sleep(300);
+    await disk.rename(from, to);
+    pendingSaves--;
+  }
+  return withRuntime(async (runtime) => {
+    const id = await started(runtime, longCommand);
+    const stopping = runtime.stopContainer(id, 0);
+    // The test polls, because the change is announced only after the save.
+    await until(async () => (await runtime.listContainers())[0]?.state === "exited");
+    await runtime.removeContainer(id);
+    await stopping;
+    assert.equal(pendingSaves, 0);
+  }, { rename });
+});
