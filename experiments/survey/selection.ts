@@ -3,6 +3,7 @@ import type { Pod, PodDisruptionBudget, Service } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import { controllerOf } from "../../api/pods.ts";
 import { usageError } from "../../cluster/system/portable.ts";
+import { controlPlaneOf } from "../bench/capacity/control_plane.ts";
 import { parseObjectReference } from "../engine/file/references.ts";
 import { nameOf, namespaceOf, objectText, ownerNameOf, someOf } from "../engine/input/objects.ts";
 import { namedOfKind, type Workload } from "./application.ts";
@@ -83,6 +84,14 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
     )
       .map(({ owner }) => workloadNameOf(owner)),
   );
+  const controlPlanes = subject.contents && controlPlaneOf(subject.contents).nodeNames;
+  function wordsOf({ kind, name, place, isInRollout, isWorstPlacement }: Loss): string[] {
+    // An upgrade drains every node, so whatever blocks a drain blocks it too.
+    if (kind === "drain" && !isInRollout) return [kind, name, "upgrade"];
+    return kind === "node" && !isWorstPlacement && controlPlanes?.has(place)
+      ? [kind, name, "control-plane"]
+      : [kind, name];
+  }
   return {
     isNarrow: words.length > 0,
     hasPod(pod) {
@@ -91,10 +100,7 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
       return [chosen.places, lostPlaces].every((places) => allows(places, node, zones.get(node) ?? "")) &&
         (isSelected(pod) || allows(chosen.objects, ...names));
     },
-    // An upgrade drains every node, so whatever blocks a drain blocks it too.
-    hasLoss: ({ kind, name, place, isInRollout }) =>
-      allows(chosen.losses, kind, name, ...kind === "drain" && !isInRollout ? ["upgrade"] : []) &&
-      allows(chosen.places, place),
+    hasLoss: (loss) => allows(chosen.losses, ...wordsOf(loss)) && allows(chosen.places, loss.place),
     hasWorkload: (workload) =>
       servedNames.has(workload.name) || owners.has(workload.name) ||
       allows(

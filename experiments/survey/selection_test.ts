@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requesting, workload } from "../bench/test_cluster.ts";
+import { node, requesting, workload } from "../bench/test_cluster.ts";
 import { singleLossesOf } from "./losses.ts";
 import { selectionOf } from "./selection.ts";
 import { app, budget, fixture, inputOf, podNameLabel, quorum, service } from "./testing.ts";
@@ -59,4 +59,12 @@ Deno.test("selectionOf() refuses an unknown or ambiguous word", async () => {
   assert.deepEqual(chosen("ns/x"), ["deployment/x/api"]);
   assert.throws(() => chosen("deploy/api"), /several namespaces/);
   assert.throws(() => chosen("n9"), /names nothing/);
+});
+
+Deno.test("selectionOf() takes control-plane for the losses of a cluster's nodes that have that role", async () => {
+  const first = node("n0");
+  const labels = { ...first.metadata?.labels, "node-role.kubernetes.io/control-plane": "" };
+  const { input, scene } = await fixture([{ ...first, metadata: { name: "n0", labels } }, node("n1"), app()]);
+  const losses = singleLossesOf(input, scene.nodes).filter(selectionOf(["control-plane"], input).hasLoss);
+  assert.deepEqual(losses.map(({ name }) => name), ["loss of n0"]);
 });

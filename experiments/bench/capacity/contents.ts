@@ -2,7 +2,7 @@
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isPodTerminal } from "../../../api/pods.ts";
+import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import * as resources from "../../../api/resources.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
@@ -10,12 +10,14 @@ import { termsOf } from "../../../scheduler/core/terms.ts";
 import { isPinnedByCreator } from "../../engine/input/field_origins.ts";
 import type { Assumption, Gap, Input } from "../../engine/input/mod.ts";
 import { assumption, isBuiltIn, nameOf, ofKind, placeOf, podPartOf } from "../../engine/input/objects.ts";
+import { podEditsOf } from "../../engine/input/pod_edits.ts";
 import { counted } from "../../engine/report/tables.ts";
 import { classesOfPods, suspensionsOf } from "../input/manifests.ts";
 import { Owners, ownerText, type PodOwner } from "../input/owners.ts";
 import { hostLabel } from "../input/shapes.ts";
 import { requestsOf, resourcesOf } from "./amounts.ts";
 import type { HookPhase } from "./hooks.ts";
+import { unstatedTolerationsOf } from "./unedited_pods.ts";
 import { type KnownObjects, standInsForStorage } from "./volumes.ts";
 
 export interface ClusterPod {
@@ -58,6 +60,12 @@ export function isNodeUnready({ status }: Readonly<Node> = {}): boolean {
 /** Most controllers have already replaced a terminating pod. A StatefulSet waits until it is gone. */
 export function isEnding({ pod, owner }: ClusterPod): boolean {
   return pod.metadata?.deletionTimestamp !== undefined && owner.kind !== "StatefulSet";
+}
+
+/** Whether a pod had a node in the input, and was terminating or did not serve there. */
+export function isFailing({ pod, from }: ClusterPod): boolean {
+  const ready = podCondition(pod, "Ready")?.status ?? (pod.status?.phase === "Pending" ? "False" : "True");
+  return pod.metadata?.deletionTimestamp !== undefined || from !== null && ready !== "True";
 }
 
 /** @throws CliError for a node or a pod that no scheduler could read */
@@ -166,8 +174,21 @@ function assumptionsOnPods(pods: readonly ClusterPod[], nodes: readonly Node[]):
       ],
       own.some(({ pod }) => pod.spec?.resourceClaims !== undefined) &&
       ["spec.resourceClaims", "Its pods keep their room and place. Claims of devices are not modelled."],
+      own.some(hasTolerationOfUnknownOrigin) &&
+      [
+        "spec.tolerations",
+        "Its pods tolerate more than their template. A webhook is taken to add that to new pods too.",
+      ],
       homeless > 0 && ["spec.nodeName", `The input lacks the nodes of ${counted(homeless, "pod")}, which stay there.`],
     ];
     return rows.filter((row) => row !== false).map(([field = "", assumed = ""]) => ({ object, field, assumed }));
   });
+}
+
+/** Before Kubernetes 1.33, a pod has no generation that would show an edit. */
+function hasTolerationOfUnknownOrigin(source: ClusterPod): boolean {
+  const { pod, owner: { object } } = source;
+  if (object === undefined || pod.metadata?.generation !== undefined || belongsToNode(source)) return false;
+  const template = podPartOf(object)?.pod ?? pod;
+  return unstatedTolerationsOf(pod, template).length > 0 && !podEditsOf(pod).hasAddedTolerations;
 }

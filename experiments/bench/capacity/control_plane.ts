@@ -1,11 +1,13 @@
 /** Judges whether the control plane survives the removal of nodes. Without it, no evicted pod is replaced. */
 import { isControlPlane, zoneOf } from "../input/nodes.ts";
-import { type ClusterContents, type ClusterPod, isNodeUnready } from "./contents.ts";
+import { type ClusterContents, type ClusterPod, isFailing, isNodeUnready } from "./contents.ts";
 import type { Remark } from "./remark.ts";
 
 /** k3s and RKE run etcd without a pod, on the nodes that have this label. */
-export const etcdRole = "node-role.kubernetes.io/etcd";
+const etcdRole = "node-role.kubernetes.io/etcd";
 const componentAnnotation = "sauropod.dev/component";
+/** No pod is replaced unless one static pod of each of these is ready. */
+const servers: readonly string[] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
 /** Returns null if there is nothing to say, as for a managed cluster, whose dump shows no control plane. */
 export function judgeControlPlane(
@@ -14,30 +16,42 @@ export function judgeControlPlane(
 ): Remark | null {
   const removedOf = (names: readonly string[]) => names.filter((name) => removedNodes.has(name)).length;
   const losesQuorum = (names: readonly string[]) => names.length > 0 && 2 * removedOf(names) >= names.length;
-  const shareOf = (names: readonly string[]) => `${removedOf(names)} of ${names.length}`;
 
   const controlPlanes = nodes.filter(isControlPlane).map(({ metadata }) => metadata?.name ?? "");
   // Sauropod shows its store's members on workers if it has no control-plane nodes, but they do not run there.
   const isOnlyShown = ({ pod, from }: ClusterPod) =>
     pod.metadata?.annotations?.[componentAnnotation] !== undefined && !controlPlanes.includes(from ?? "");
-  const etcdPods = pods.filter(isEtcdMember);
+  const etcdPods = pods.filter((each) => componentOf(each) === "etcd");
   const shownOn = etcdPods.filter(isOnlyShown).flatMap(({ from }) => from ?? []);
   const members = etcdPods.length > 0
     ? etcdPods.filter((each) => !isOnlyShown(each)).flatMap(({ from }) => from ?? [])
     : nodes.flatMap(({ metadata }) => metadata?.labels?.[etcdRole] === undefined ? [] : metadata.name ?? []);
 
   const unready = new Set(nodes.filter((node) => isNodeUnready(node)).map(({ metadata }) => metadata?.name));
-  const lost = members.filter((name) => removedNodes.has(name) || unready.has(name)).length;
-  if (removedOf(members) > 0 && 2 * lost >= members.length) {
-    const which = lost > removedOf(members) ? "The removed and the unready nodes" : "The removed nodes";
-    const loss = `${which} run ${lost} of ${members.length} members of etcd, which loses its quorum`;
-    return { verdict: "does not fit", text: `${loss}, so no pod can be scheduled.` };
+  const isDown = (name: string) => removedNodes.has(name) || unready.has(name);
+  const subjectOf = (lost: number, names: readonly string[]) =>
+    lost > removedOf(names) ? "The removed and the unready nodes" : "The removed nodes";
+  const onLostNodes = members.filter(isDown).length;
+  const failing = etcdPods.filter((each) => !isOnlyShown(each) && isFailing(each) && !isDown(each.from ?? "")).length;
+  if (removedOf(members) > 0 && 2 * (onLostNodes + failing) >= members.length) {
+    const share = `${onLostNodes + failing} of ${members.length} members of etcd`;
+    const loss = failing > 0
+      ? `The removed nodes and unready pods take ${share}`
+      : `${subjectOf(onLostNodes, members)} run ${share}`;
+    return { verdict: "does not fit", text: `${loss}, which loses its quorum, so no pod can be scheduled.` };
   }
-  if (controlPlanes.length > 0 && removedOf(controlPlanes) === controlPlanes.length) {
+  if (removedOf(controlPlanes) > 0 && controlPlanes.every(isDown)) {
     return { verdict: "does not fit", text: "No control-plane node is left, so no pod can be scheduled." };
   }
-  if (members.length === 0 && losesQuorum(controlPlanes)) {
-    const loss = `The removed nodes include ${shareOf(controlPlanes)} control-plane nodes`;
+  for (const server of servers) {
+    const own = pods.filter((each) => componentOf(each) === server && !isOnlyShown(each));
+    const isAnyLeft = own.some((each) => !isFailing(each) && !isDown(each.from ?? ""));
+    if (isAnyLeft || !own.some(({ from }) => removedNodes.has(from ?? ""))) continue;
+    return { verdict: "does not fit", text: `No ready ${server} is left, so no pod can be replaced.` };
+  }
+  const lost = controlPlanes.filter(isDown).length;
+  if (members.length === 0 && removedOf(controlPlanes) > 0 && 2 * lost >= controlPlanes.length) {
+    const loss = `${subjectOf(lost, controlPlanes)} include ${lost} of ${controlPlanes.length} control-plane nodes`;
     return { verdict: "unknown", text: `${loss}. If etcd runs on those, it loses its quorum.` };
   }
   if (removedOf(shownOn) === 0) return null;
@@ -49,7 +63,18 @@ export function judgeControlPlane(
     : { verdict: "fits", text: mirrors };
 }
 
-export function isEtcdMember({ pod: { metadata }, owner }: ClusterPod): boolean {
-  return owner.managedBy === "kubelet" && metadata?.namespace === "kube-system" &&
-    metadata.labels?.component === "etcd";
+/** Returns the nodes that have a role in the control plane or a static pod of it, and those pods. */
+export function controlPlaneOf(
+  { nodes, pods }: Pick<ClusterContents, "nodes" | "pods">,
+): { readonly nodeNames: ReadonlySet<string>; readonly pods: readonly ClusterPod[] } {
+  const own = pods.filter((each) => componentOf(each) === "etcd" || servers.includes(componentOf(each)));
+  const withRole = nodes.filter((node) => isControlPlane(node) || etcdRole in (node.metadata?.labels ?? {}));
+  const names = [...withRole.map(({ metadata }) => metadata?.name), ...own.map(({ from }) => from)];
+  return { nodeNames: new Set(names.flatMap((name) => name ?? [])), pods: own };
+}
+
+/** kubeadm labels each static pod of the control plane with its component. */
+function componentOf({ pod: { metadata }, owner }: ClusterPod): string {
+  const isStatic = owner.managedBy === "kubelet" && metadata?.namespace === "kube-system";
+  return isStatic ? metadata.labels?.component ?? "" : "";
 }

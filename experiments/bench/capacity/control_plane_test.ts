@@ -42,6 +42,28 @@ Deno.test("--without-nodes does not fit if etcd loses its quorum, or no control 
   assert.match(await without(controlPlanes, "zone=d"), /^does not fit: No control-plane node is left/);
 });
 
+Deno.test("--without-nodes counts only the ready pods and nodes of the control plane", async () => {
+  const conditions = [{ type: "Ready", status: "False" }];
+  const withUnready = (component: string, ...unready: string[]) => [
+    ...controlPlanes,
+    ...names.map((name) => ({
+      ...etcdOn(name),
+      metadata: { ...etcdOn(name).metadata, labels: { component } },
+      ...unready.includes(name) && { status: { phase: "Running", conditions } },
+    })),
+  ];
+  assert.match(await without(withUnready("etcd", "c2"), "c0"), /^does not fit: .*2 of 3 members of etcd/);
+  assert.match(await without(withUnready("etcd", "c2"), "c2"), /^fits/);
+  for (const component of ["kube-apiserver", "kube-scheduler", "kube-controller-manager"]) {
+    assert.match(await without(withUnready(component, "c1", "c2"), "c0"), /^does not fit: No ready kube-\S+ is left/);
+    assert.match(await without(withUnready(component, "c1"), "c0"), /^fits/);
+  }
+  const withNodesDown = (...down: string[]) =>
+    controlPlanes.map((each) => down.includes(each.metadata?.name ?? "") ? { ...each, status: { conditions } } : each);
+  assert.match(await without(withNodesDown("c1", "c2"), "c0"), /^does not fit: No control-plane node is left/);
+  assert.match(await without(withNodesDown("c1"), "c0"), /^unknown: .* unready nodes include 2 of 3/);
+});
+
 Deno.test("--without-nodes is unknown if most control planes go and the dump does not show etcd", async () => {
   assert.match(await without(controlPlanes, "c0,c1"), /^unknown: The removed nodes include 2 of 3 control-plane/);
   assert.match(await without(controlPlanes, "c0"), /^fits/);

@@ -9,7 +9,7 @@ export const controlPlaneLost: Cause = {
     "control plane lost": ({ remark: { verdict, text } }) => ({
       severity: verdict === "unknown" ? "warning" : "error",
       explanation: text.replace("The removed", "The lost"),
-      remedy: advice("Run three control-plane nodes in different zones, or list it in --accept if this is tolerable."),
+      remedy: advice("Keep three control-plane nodes and their pods ready in different zones, or list it in --accept."),
     }),
   },
 };

@@ -1,13 +1,12 @@
 /** Answers at once what a loss does to the pods, by the scheduler's core and the rules of the budgets. */
 import { must } from "../../../base/assert.ts";
-import { etcdRole, isEtcdMember, judgeControlPlane } from "../../bench/capacity/control_plane.ts";
+import { controlPlaneOf, judgeControlPlane } from "../../bench/capacity/control_plane.ts";
 import { drain, type Refusal } from "../../bench/capacity/drain.ts";
 import { dependsOnDeletion, hangNodes, unreachable } from "../../bench/capacity/hung_nodes.ts";
 import { hasAutoscaler, NewNodes } from "../../bench/capacity/new_nodes.ts";
 import { type Order, ordersOf } from "../../bench/capacity/orders.ts";
 import type { Remark } from "../../bench/capacity/remark.ts";
 import type { PodState } from "../../bench/capacity/simulation.ts";
-import { isControlPlane } from "../../bench/input/nodes.ts";
 import type { Workload } from "../application.ts";
 import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
@@ -29,7 +28,7 @@ export class Placer {
   readonly #nodesByPlace = new Map<string, SurveyNode[]>();
   readonly #workloads: ReadonlyMap<string, Workload>;
   readonly #newNodes: NewNodes | undefined;
-  readonly #etcdPods: ClusterModel["contents"]["pods"];
+  readonly #controlPlane: ReturnType<typeof controlPlaneOf>;
 
   constructor(model: ClusterModel, seed: number) {
     const { contents, scene: { nodes, subject } } = model;
@@ -40,7 +39,7 @@ export class Placer {
     }
     this.#workloads = new Map(model.workloads.map((each) => [each.name, each]));
     this.#newNodes = subject.hasRealNodes && hasAutoscaler(contents) ? new NewNodes(contents) : undefined;
-    this.#etcdPods = contents.pods.filter(isEtcdMember);
+    this.#controlPlane = controlPlaneOf(contents);
   }
 
   nodesOf({ kind, place }: Loss): readonly SurveyNode[] {
@@ -51,12 +50,9 @@ export class Placer {
     return this.#model.simulation.podsOn(this.#namesOf(loss));
   }
 
-  /** Returns the lost nodes that have a role in the control plane, or a static pod of etcd. */
+  /** Returns the lost nodes that belong to the control plane. */
   controlPlanesOf(loss: Loss): SurveyNode[] {
-    return this.nodesOf(loss).filter(({ name, object }) =>
-      isControlPlane(object) || etcdRole in (object.metadata?.labels ?? {}) ||
-      this.#etcdPods.some(({ from }) => from === name)
-    );
+    return this.nodesOf(loss).filter(({ name }) => this.#controlPlane.nodeNames.has(name));
   }
 
   /** Returns what a loss does to a running cluster's own control plane, unless that certainly survives. */
@@ -64,7 +60,7 @@ export class Placer {
     const { contents: { nodes }, scene: { subject } } = this.#model;
     if (!subject.isRunning || !isOutage(loss) || loss.isWorstPlacement) return undefined;
     if (this.controlPlanesOf(loss).length === 0) return undefined;
-    const remark = judgeControlPlane({ nodes, pods: this.#etcdPods }, this.#namesOf(loss));
+    const remark = judgeControlPlane({ nodes, pods: this.#controlPlane.pods }, this.#namesOf(loss));
     return remark === null || remark.verdict === "fits" ? undefined : remark;
   }
 
@@ -225,11 +221,12 @@ function worseFirst(a: Evidence, b: Evidence): number {
 
 /** Joins what a machine that hangs does to each workload with what a terminated one does. Either may spare it. */
 function withBothFates(hung: readonly Evidence[], deleted: readonly Evidence[]): Evidence[] {
-  const [ifHung, ifDeleted] = [hung, deleted].map((all) => new Map(all.map((each) => [each.workload, each])));
+  const ifHung = new Map(hung.map((each) => [each.workload, each]));
+  const ifDeleted = new Map(deleted.map((each) => [each.workload, each]));
   return [...Map.groupBy([...hung, ...deleted], ({ workload }) => workload)].map(([workload, own]) => {
     const worst = own.reduce((a, b) => b.lowest < a.lowest ? b : a);
-    const endingIn = (all: ReadonlyMap<Workload, Evidence> | undefined) => {
-      const { after = worst.before, obstacle = null } = all?.get(workload) ?? {};
+    const endingIn = (all: ReadonlyMap<Workload, Evidence>) => {
+      const { after = worst.before, obstacle = null } = all.get(workload) ?? {};
       return { after, obstacle };
     };
     return {
