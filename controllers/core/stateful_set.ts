@@ -93,7 +93,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
  * `type: RollingUpdate` without `rollingUpdate` has no partition, and the number of current pods stands in for it
  * (newVersionedStatefulSetPod). A parallel update with a budget would delete each such pod again before it is ready.
  */
-function partitionOf(spec: Readonly<StatefulSetSpec>, currentReplicas: number, features: Features): number {
+export function partitionOf(spec: Readonly<StatefulSetSpec>, currentReplicas: number, features: Features): number {
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
   if (type !== "RollingUpdate" || rollingUpdate !== undefined) return rollingUpdate?.partition ?? 0;
   return spec.podManagementPolicy === "Parallel" && features.has("MaxUnavailableStatefulSet") ? 0 : currentReplicas;

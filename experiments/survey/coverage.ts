@@ -68,7 +68,10 @@ export function coverageOf(
     ...new Set(evidence.flatMap(({ times }) => times?.requests.map(({ service }) => service.name) ?? [])),
   ];
   const unjudgeable = unjudgeableOf(input).map(({ blamed }) => blamed.name);
-  const judged = new Set(examination.judged.map(({ name }) => name)).difference(new Set([...missing, ...unjudgeable]));
+  const slow = examination.unfinished.map(({ workload }) => workload.name);
+  const judged = new Set(examination.judged.map(({ name }) => name)).difference(
+    new Set([...missing, ...unjudgeable, ...slow]),
+  );
   // A workload that is meant to have no pod has nothing to lose, and neither has a Job that has yet to start.
   const stopped = examination.workloads.filter((each) =>
     examination.model.readyCountOf(each) === 0 && !isJob(each) &&
@@ -115,7 +118,7 @@ export function coverageOf(
         ]
         : [],
       ...examination.problems,
-      ...examination.unfinished,
+      ...new Set(examination.unfinished.map(({ sentence }) => sentence)),
       ...about(unjudgeable, (text) => `The survey cannot see or place the pods of these: ${text}.`),
       ...about(
         [...stopped, ...unstarted].map(({ name }) => name),
@@ -206,12 +209,6 @@ function limitsOfLosses(
     ...about(
       autoscaled.filter((each) => (each.autoscaler?.object.spec?.maxReplicas ?? 0) > scaleMax).map(({ name }) => name),
       (text) => `These were scaled to at most ${scaleMax} replicas: ${text}.`,
-    ),
-    ...about(
-      input.isRunning && !model.contents.listedKinds.has("RuntimeClass")
-        ? followed.flatMap(({ template }) => template.spec?.runtimeClassName ?? [])
-        : [],
-      (text) => `The input has no RuntimeClasses, so these were taken to exist: ${text}.`,
     ),
     ...elects
       ? [

@@ -1,6 +1,7 @@
 /** The disruption budgets of a cluster, as their controller counts them and as the eviction API applies them. */
 import type { Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import { type ControllerScale, expectedCounts, needsControllerScales } from "../../../controllers/core/disruption.ts";
 import { namespaceOf, ofKind } from "../../engine/input/objects.ts";
@@ -61,6 +62,11 @@ export function budgetsOf(
     for (const pod of pods) byPod.getOrInsert(pod, []).push(budget);
   }
   return byPod;
+}
+
+/** Returns whether a budget of a pod also selects its replacement, which may have other labels. */
+export function stillSelects({ object }: Pick<Budget, "object">, { pod: { metadata }, source }: PodState): boolean {
+  return metadata === source.pod.metadata || matchesLabelSelector(object.spec?.selector, metadata?.labels);
 }
 
 interface Selected {
@@ -134,7 +140,7 @@ export function budgetResultsOf(
     const disrupted = pods.filter((pod) => pod.isEvicted && wasHealthy(pod)).length;
     if (disrupted === 0 && !blocking?.has(object)) return [];
     const allowed = Math.max(0, spare);
-    const after = pods.filter((pod) => simulation.isReady(pod)).length;
+    const after = pods.filter((pod) => simulation.isReady(pod) && stillSelects({ object }, pod)).length;
     const isBlocked = blocking?.has(object) ?? (allowed === 0 || after < desired);
     const drain = isBlocked ? "blocked" : disrupted > allowed ? "in steps" : "at once";
     const name = object.metadata?.name ?? "";

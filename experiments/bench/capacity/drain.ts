@@ -1,7 +1,7 @@
 /** Drains nodes as kubectl does: it asks for every eviction again and again, while replacements become ready. */
 import type { Node } from "../../../api/gen/types.ts";
 import { controllerOf, staysWithNode } from "../../../api/pods.ts";
-import type { Budget, Budgets } from "./budgets.ts";
+import { type Budget, type Budgets, stillSelects } from "./budgets.ts";
 import type { Disks } from "./disks.ts";
 import type { Order } from "./orders.ts";
 import type { PodState, Simulation } from "./simulation.ts";
@@ -72,7 +72,8 @@ function refusalsOf(
   const count = (budget: Budget, change: number) => missing.set(budget, (missing.get(budget) ?? 0) + change);
   for (const [pod, { wasReady }] of simulation.changes) {
     for (const budget of byPod.get(pod) ?? []) {
-      count(budget, Number(wasReady) - Number(disks?.serves(pod) ?? simulation.isReady(pod)));
+      const isHealthy = (disks?.serves(pod) ?? simulation.isReady(pod)) && stillSelects(budget, pod);
+      count(budget, Number(wasReady) - Number(isHealthy));
     }
   }
   return pods.flatMap((pod): Refusal[] => {

@@ -20,9 +20,14 @@ export function outstaysLoss(pod: Readonly<Pod>): boolean {
   return toleration !== undefined && (toleration.tolerationSeconds ?? Infinity) > toleratedSecondsMax;
 }
 
-/** A StatefulSet replaces a pod only when that is gone, which needs its kubelet unless it has no grace period. */
+/** A deleted pod needs its kubelet to go away and to release its disks, unless it has no grace period. */
+export function staysTerminating({ spec }: Readonly<Pod>): boolean {
+  return spec?.terminationGracePeriodSeconds !== 0;
+}
+
+/** A StatefulSet replaces a pod only when that is gone. */
 function staysOnHungNode({ source, pod }: PodState): boolean {
-  const isAwaited = source.owner.kind === "StatefulSet" && pod.spec?.terminationGracePeriodSeconds !== 0;
+  const isAwaited = source.owner.kind === "StatefulSet" && staysTerminating(pod);
   return belongsToNode(source) || isAwaited || outstaysLoss(pod);
 }
 
@@ -51,7 +56,7 @@ export function unreachable(node: Readonly<Node>): Node {
 /** Makes nodes unreachable, and evicts the pods that their controllers then replace. */
 export function hangNodes(simulation: Simulation, names: ReadonlySet<string>, order: Order): void {
   const evicted = order(simulation.podsOn(names).filter((each) => !staysOnHungNode(each)));
-  for (const { source, pod, node } of evicted.filter(({ pod }) => hindersReplacement(pod))) {
+  for (const { source, pod, node } of evicted.filter(({ pod }) => staysTerminating(pod) && hindersReplacement(pod))) {
     const metadata = { ...pod.metadata, deletionTimestamp: "1970-01-01T00:00:00Z" };
     simulation.addBound({ ...source, pod: { ...pod, metadata } }, node ?? "");
   }

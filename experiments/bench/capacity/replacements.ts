@@ -1,22 +1,24 @@
 /** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
-import type { Job, Pod, PodSpec, StatefulSet } from "../../../api/gen/types.ts";
+import type { Job, Pod, StatefulSet } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { priorIndexFailures } from "../../../controllers/core/job_failures.ts";
 import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../../controllers/core/stateful_pods.ts";
+import { partitionOf } from "../../../controllers/core/stateful_set.ts";
 import { nameOf, objectText, ofKind, ownerNameOf, podPartOf } from "../../engine/input/objects.ts";
 import { Admission, type AdmittedPod } from "./admission.ts";
-import { requestsOf } from "./amounts.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
 import { Quotas } from "./quotas.ts";
+import { withoutEdits } from "./unedited_pods.ts";
 
 /** This is the API's default. */
 const defaultBackoffLimit = 6;
 
 export class Replacements {
   readonly #objects: ReadonlyMap<string, KubeObject>;
+  readonly #features: Features;
   readonly #quotas: Quotas;
   readonly #admission: Admission;
   /** The pods that count against the quotas. */
@@ -27,6 +29,7 @@ export class Replacements {
   readonly #successors = new WeakMap<Readonly<Pod>, AdmittedPod>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
+    this.#features = features;
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
     this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each) && !each.hook));
     const present = [...this.#charged].map(({ pod }) => pod);
@@ -62,15 +65,23 @@ export class Replacements {
 
   /**
    * Returns the replacement, which keeps what webhooks have added to the pod. It is admitted anew, because the rules of
-   * the namespace may have changed. @param pod the one that is evicted, which may be a replacement itself
+   * the namespace may have changed.
+   * @param pod the one that is evicted, which may be a replacement itself
+   * @param staying returns the pods of its owner that are not evicted with it
    */
-  of(source: ClusterPod, pod: Readonly<Pod>): AdmittedPod & { readonly hasJobFailed?: true } {
+  of(
+    source: ClusterPod,
+    pod: Readonly<Pod>,
+    staying: () => readonly Pod[],
+  ): AdmittedPod & { readonly hasJobFailed?: true } {
     const { owner } = source;
     const controller = this.#objects.get(ownerNameOf(pod));
     const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
     this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
-    const next = this.#successors.getOrInsertComputed(pod, () => this.#successorOf(pod, controller, owner));
+    const next = controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
+      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod, owner)
+      : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller), owner));
     const refusal = next.refusal ??
       ephemeralClaimsOf(next.pod).values().map((each) => this.#admission.refusalOf(each)).find(Boolean) ??
       this.#admission.charge(next.pod);
@@ -79,23 +90,31 @@ export class Replacements {
     return next;
   }
 
-  #successorOf(pod: Readonly<Pod>, controller: KubeObject | undefined, owner: object): AdmittedPod {
-    const { overhead: _overhead, ...spec } = pod.spec ?? { containers: [] };
-    const successor = successorOf(pod, controller);
-    const original = successor !== undefined && (pod.metadata?.generation ?? 1) > 1
-      ? withoutEdits(spec, successor)
-      : spec;
-    const same = successor !== undefined && isOutdated(pod, controller)
-      ? undefined
-      : this.#prepareAgain({ ...pod, spec: original, status: {} }, owner);
+  /** Returns whether a StatefulSet would make the pod from a newer template, as during an update. */
+  #isOutdated(pod: Readonly<Pod>, set: StatefulSet, staying: () => readonly Pod[]): boolean {
+    const { currentRevision, updateRevision } = set.status ?? {};
+    if (set.spec === undefined || updateRevision === undefined || ["", updateRevision].includes(revisionOf(pod))) {
+      return false;
+    }
+    const current = staying().filter((each) => revisionOf(each) === currentRevision).length;
+    const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1;
+    return ordinal >= firstOrdinal(set) + partitionOf(set.spec, current, this.#features);
+  }
+
+  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined, owner: object): AdmittedPod {
+    const original = withoutEdits(pod, successor);
+    const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
+    const copy = withOverheadOf(pod, this.#prepareAgain({ ...original, spec, status: {} }, owner));
     // The template may get other defaults than the pod once did, and be admitted where the pod is not.
-    const next = same !== undefined && (same.refusal === undefined || successor === undefined)
-      ? same
-      : this.#admission.prepare(withInjectedContainers(successor ?? pod, pod), owner);
-    if (pod.spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= pod.spec.overhead;
-    // Admission seldom changes anything, and then the copy need not be kept.
-    const isSame = next === same && equalJson(next.pod.spec, pod.spec);
-    return isSame ? { ...next, pod: { ...pod, status: {} } } : next;
+    if (copy.refusal !== undefined && successor !== undefined) {
+      return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} }, owner);
+    }
+    // Admission seldom changes anything, and then its copy need not be kept.
+    return equalJson(copy.pod.spec, original.spec) ? { ...copy, pod: { ...original, status: {} } } : copy;
+  }
+
+  #ofTemplate(pod: Readonly<Pod>, successor: Readonly<Pod>, owner: object): AdmittedPod {
+    return withOverheadOf(pod, this.#admission.prepare(withInjectedContainers(successor, pod), owner));
   }
 
   /** A LimitRange's present defaults count only if they are larger, because a webhook may have raised the pod's. */
@@ -126,29 +145,10 @@ export class Replacements {
   }
 }
 
-/** A pod whose spec has changed since its creation may have been shrunk or given tolerations, which no replacement gets. */
-function withoutEdits(spec: PodSpec, { spec: template }: Readonly<Pod>): PodSpec {
-  const containers = spec.containers.map((each) => {
-    const stated = template?.containers.find(({ name }) => name === each.name) ?? each;
-    const isShrunk = needsMore({ spec: { containers: [stated] } }, { spec: { containers: [each] } });
-    return isShrunk ? { ...each, resources: stated.resources ?? {} } : each;
-  });
-  // Admission adds the tolerations of a node's conditions and of extended resources.
-  const tolerations = spec.tolerations?.filter(({ key = "" }) =>
-    key.startsWith("node.kubernetes.io/") || key in requestsOf({ spec }) ||
-    template?.tolerations?.some((each) => (each.key ?? "") === key)
-  );
-  return { ...spec, containers, ...tolerations && { tolerations } };
-}
-
-/** Returns whether a StatefulSet would make the pod from a newer template, as during an update. */
-export function isOutdated(pod: Readonly<Pod>, controller: KubeObject | undefined): boolean {
-  if (controller?.kind !== "StatefulSet") return false;
-  const set = controller as StatefulSet;
-  const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1;
-  const revision = set.status?.updateRevision;
-  return ordinal >= firstOrdinal(set) + (set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0) &&
-    revision !== undefined && revisionOf(pod) !== "" && revisionOf(pod) !== revision;
+/** The input may lack the RuntimeClass from which a pod has its overhead. */
+function withOverheadOf({ spec }: Readonly<Pod>, next: AdmittedPod): AdmittedPod {
+  if (spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= spec.overhead;
+  return next;
 }
 
 /** Returns the pod that the controller's template gives, or undefined if the input lacks the template. */
@@ -156,7 +156,7 @@ function successorOf(pod: Readonly<Pod>, controller: KubeObject | undefined): Po
   // A stand-in for a controller has no UID, and a template without meaning.
   const template = controller?.metadata?.uid === undefined ? undefined : podPartOf(controller)?.pod;
   if (template === undefined || controller?.kind === "DaemonSet") return undefined;
-  if (controller?.kind !== "StatefulSet") return { ...pod, spec: template.spec };
+  if (controller?.kind !== "StatefulSet") return template;
   const set = controller as StatefulSet;
   const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "");
   return ordinal === undefined ? undefined : statefulPod(set, ordinal, template, set.status?.updateRevision ?? "");

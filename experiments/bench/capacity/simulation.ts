@@ -1,7 +1,6 @@
 /** Places a cluster's pods with the scheduler's core, and replaces those that are evicted, as their controllers would. */
 import type { CSINode, Node, Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
-import { podCondition } from "../../../api/pods.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { isAccessibleFromNode } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
@@ -16,11 +15,11 @@ import { pinnedTo } from "../input/node_pods.ts";
 import type { PodOwner } from "../input/owners.ts";
 import { tieBreakKey } from "../pod_log.ts";
 import { type StaticListers, staticListers } from "../static_listers.ts";
-import { belongsToNode, type ClusterPod, isEnding, isNodeUnready } from "./contents.ts";
+import { belongsToNode, type ClusterPod, isEnding, isFailing, isNodeUnready } from "./contents.ts";
 import { ephemeralClaimsOf } from "./new_pods.ts";
 import type { Order } from "./orders.ts";
 import { Provisioner } from "./provisioner.ts";
-import { isOutdated, type Replacements } from "./replacements.ts";
+import type { Replacements } from "./replacements.ts";
 import { Trial } from "./trial.ts";
 import { createClaims, type KnownObjects } from "./volumes.ts";
 
@@ -171,16 +170,17 @@ export class Simulation {
   }
 
   /** A replacement is as ready as its predecessor, unless that had an unready node. An unchecked one is taken to run. */
-  isReady({ source, state, node, isEvicted }: PodState): boolean {
+  isReady(pod: PodState): boolean {
+    const { source, state, node, isEvicted } = pod;
     const runs = state === "bound" ? !isNodeUnready(this.nodes.get(node ?? "")) : state === "unchecked" && isEvicted;
-    if (!runs || isEvicted && this.getsFailingRevision(source)) return false;
+    if (!runs || isEvicted && this.hasFailingRevision(pod)) return false;
     return !isFailing(source) || isEvicted && this.#unreadyNodes.has(source.from);
   }
 
-  /** Whether a StatefulSet replaces a pod from a new template, whose present pods are all unready. */
-  getsFailingRevision({ pod, owner }: ClusterPod): boolean {
-    if (!isOutdated(pod, owner.object)) return false;
-    const revision = getPath(owner.object, "status", "updateRevision");
+  /** Whether a StatefulSet has replaced a pod from a new template, whose pods in the input are all unready. */
+  hasFailingRevision({ pod, source: { pod: replaced, owner } }: PodState): boolean {
+    const revision = revisionOf(pod);
+    if (revision === revisionOf(replaced)) return false;
     const updated = this.#byOwner.get(owner)?.filter(({ source }) => revisionOf(source.pod) === revision) ?? [];
     return updated.length > 0 && updated.every(({ source }) => isFailing(source));
   }
@@ -248,9 +248,10 @@ export class Simulation {
   evict(pods: readonly PodState[]): void {
     // A controller tries again until the quota has room, so all these pods have ended by then.
     for (const state of pods) this.replacements?.release(this.#save(state).source, state.pod);
+    const evicted = new Set(pods);
     for (const state of pods) {
       if (belongsToNode(state.source)) this.end(state);
-      else this.#evict(state);
+      else this.#evict(state, evicted);
     }
   }
 
@@ -445,7 +446,8 @@ export class Simulation {
     state.node = null;
   }
 
-  #evict(state: PodState): void {
+  /** @param evicted all pods that end at this moment */
+  #evict(state: PodState, evicted: ReadonlySet<PodState> = new Set([state])): void {
     if (isEnding(state.source)) return this.end(state);
     this.#withdraw(state);
     state.isEvicted = true;
@@ -455,7 +457,9 @@ export class Simulation {
       return;
     }
     state.state = "waiting";
-    const next = belongsToNode(state.source) ? undefined : this.replacements?.of(state.source, state.pod);
+    const staying = () =>
+      this.#byOwner.get(state.source.owner)?.filter((each) => !evicted.has(each)).map(({ pod }) => pod) ?? [];
+    const next = belongsToNode(state.source) ? undefined : this.replacements?.of(state.source, state.pod, staying);
     state.pod = next?.pod ?? state.pod;
     state.reason = next?.refusal ?? null;
     state.heldBy = next?.hasJobFailed ? "job" : next?.refusal === undefined ? null : "admission";
@@ -464,10 +468,4 @@ export class Simulation {
     const claims = ephemeralClaimsOf(state.pod);
     if (claims.length > 0) createClaims(claims, this.#objects).objects.forEach(this.#store.set);
   }
-}
-
-/** Whether a pod had a node in the input, and was terminating or did not serve there. */
-function isFailing({ pod, from }: ClusterPod): boolean {
-  const ready = podCondition(pod, "Ready")?.status ?? (pod.status?.phase === "Pending" ? "False" : "True");
-  return pod.metadata?.deletionTimestamp !== undefined || from !== null && ready !== "True";
 }

@@ -15,8 +15,12 @@ export const notJudged: Cause = {
 };
 
 /** A running cluster shows the pods of every custom resource, whereas manifests do not. */
-export function unjudgeableOf({ own, application: { workloads }, isRunning }: Subject): Doubt[] {
-  if (isRunning) return workloads.filter(({ replicas }) => replicas).flatMap(unplaceable);
+export function unjudgeableOf({ own, application: { workloads }, isRunning, contents }: Subject): Doubt[] {
+  if (isRunning) {
+    const replaced = workloads.filter(({ replicas }) => replicas);
+    const hasClasses = contents?.listedKinds.has("RuntimeClass");
+    return [...replaced.flatMap(unplaceable), ...hasClasses ? [] : replaced.flatMap(withUnknownRuntimeClass)];
+  }
   const known = new Set(workloads.map(({ name }) => name));
   return own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((each) => ({
     blamed: named(each),
@@ -34,6 +38,18 @@ function unplaceable(workload: Workload): Doubt[] {
     severity: "warning",
     explanation: `Its replacements are taken to find a node, because ${why}.`,
     remedy: advice("Check by hand that other nodes have what its pods need."),
+  }];
+}
+
+/** A dump without RuntimeClasses does not show whether they were left out, or the last one was deleted. */
+function withUnknownRuntimeClass(workload: Workload): Doubt[] {
+  const name = workload.template.spec?.runtimeClassName;
+  return name === undefined ? [] : [{
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation: `The dump lacks its RuntimeClass ${name}. If the cluster does too, no lost pod is replaced.`,
+    remedy: advice("Add runtimeclasses to the dump, or survey with --kubeconfig."),
   }];
 }
 

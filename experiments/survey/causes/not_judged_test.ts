@@ -16,3 +16,10 @@ Deno.test("notJudged warns of running pods that the model cannot place", async (
   const web = await fixture([app({ pod: { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }] } })]);
   assert.match(web.atRest(notJudged), /^warning deployment.*claims of devices/);
 });
+
+Deno.test("notJudged warns of a RuntimeClass that may have been deleted", async () => {
+  const web = app({ pod: { runtimeClassName: "gvisor" } });
+  assert.match((await fixture([web])).atRest(notJudged), /^warning deployment.*RuntimeClass gvisor/);
+  const listed = objectOf("node.k8s.io/v1", "RuntimeClass", "gvisor", { handler: "runsc" });
+  assert.equal((await fixture([web, listed])).atRest(notJudged), "");
+});

@@ -1,7 +1,8 @@
 /** Follows the ready pods of the workloads through one trial of the model. */
+import { stillSelects } from "../../bench/capacity/budgets.ts";
 import { belongsToNode } from "../../bench/capacity/contents.ts";
 import type { Refusal } from "../../bench/capacity/drain.ts";
-import { outstaysLoss } from "../../bench/capacity/hung_nodes.ts";
+import { outstaysLoss, staysTerminating } from "../../bench/capacity/hung_nodes.ts";
 import type { PodState } from "../../bench/capacity/simulation.ts";
 import { nameOf } from "../../engine/input/objects.ts";
 import type { Workload } from "../application.ts";
@@ -105,7 +106,7 @@ export class Observation {
     if (state !== "waiting") {
       if (belongsToNode(source)) return standingObstacles.ownNode;
       if (this.#model.simulation.isReady(pod)) return attachedElsewhere;
-      if (pod.isEvicted && this.#model.simulation.getsFailingRevision(source)) return standingObstacles.revision;
+      if (this.#model.simulation.hasFailingRevision(pod)) return standingObstacles.revision;
       const waits = source.owner.kind === "StatefulSet" || !outstaysLoss(pod.pod);
       return waits ? standingObstacles.terminating : standingObstacles.toleration;
     }
@@ -128,10 +129,11 @@ export class Observation {
     return first === undefined ? null : { ...first.obstacle, ...newNodes && { newNodes } };
   }
 
-  /** A machine that hangs never releases its disks. */
+  /** A machine that hangs keeps the disks of its terminating pods. */
   #serves(pod: PodState): boolean {
     const { disks } = this.#model;
-    return disks.serves(pod) && !(pod.isEvicted && disks.has(pod) && this.#hungNodes.has(pod.source.from));
+    const isHeld = pod.isEvicted && this.#hungNodes.has(pod.source.from) && staysTerminating(pod.source.pod);
+    return disks.serves(pod) && !(isHeld && disks.has(pod));
   }
 
   #dipOf(workload: Workload): Dip {
@@ -141,18 +143,24 @@ export class Observation {
     );
   }
 
-  #describe({ pod, reason, budgets }: Refusal): RefusedEviction {
+  #describe(refusal: Refusal): RefusedEviction {
     const model = this.#model;
-    const awaited = reason === "awaits replacement"
-      ? this.#missing.filter((each) => model.budgets.get(each)?.some((budget) => budget === budgets[0]))
-      : [];
+    const { pod, reason, budgets } = refusal;
     return {
       pod: nameOf({ ...pod.source.pod, kind: "Pod" }),
       node: pod.node ?? pod.source.from ?? "",
       isReady: model.ready.has(pod),
       reason,
       budgets: budgets.flatMap(({ object }) => model.budgetsByName.get(nameOf(object)) ?? []),
-      detail: reason === "uncountable" ? budgets[0]?.failure ?? "" : this.#firstObstacleOf(awaited)?.text ?? "",
+      detail: this.#detailOf(refusal),
     };
+  }
+
+  #detailOf({ reason, budgets: [budget] }: Refusal): string {
+    if (reason === "uncountable") return budget?.failure ?? "";
+    if (reason !== "awaits replacement" || budget === undefined) return "";
+    if (!budget.pods.every((pod) => stillSelects(budget, pod))) return "its replacement lacks a label of the selector.";
+    return this.#firstObstacleOf(this.#missing.filter((pod) => this.#model.budgets.get(pod)?.includes(budget)))?.text ??
+      "";
   }
 }

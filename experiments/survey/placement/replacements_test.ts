@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { node } from "../../bench/test_cluster.ts";
+import { markFieldOrigins } from "../../engine/input/field_origins.ts";
 import { causes } from "../causes/mod.ts";
 import { damagesOf } from "../damage.ts";
 import { explain } from "../explain.ts";
@@ -16,6 +17,7 @@ import {
   lossOf,
   objectOf,
   type Objects,
+  service,
   withDisk,
 } from "../testing.ts";
 import { ClusterModel } from "./model.ts";
@@ -45,10 +47,21 @@ function differing(template: AppShape, pods: AppShape, generation: number): Kube
   ];
 }
 
+/** Gives each pod the managed fields of its creation and of a later edit, as the reader of a dump keeps them. */
+function editedBy(manager: string, fieldsV1: object, objects: readonly KubeObject[]): KubeObject[] {
+  const creation = { manager: "kube-controller-manager", fieldsV1: { "f:spec": { "f:dnsPolicy": {} } } };
+  const managedFields = [creation, { manager, fieldsV1 }];
+  const edited = objects.map((each) => each.kind === "Pod" ? withMetadata(each, { managedFields }) : each);
+  edited.forEach(markFieldOrigins);
+  return edited;
+}
+
+const resize = { "f:spec": { "f:containers": { 'k:{"name":"app"}': { "f:resources": {} } } } };
+
 /** Returns a StatefulSet with two old pods on n0, an old one on n1, and an updated one on n2. */
-function inRollout({ unready = 0, partition = 0 }): KubeObject[] {
+function inRollout({ unready = 0, partition = 0 }, shape: AppShape = {}): KubeObject[] {
   const spec = { updateStrategy: { rollingUpdate: { partition } } };
-  return app({ kind: "StatefulSet", on: ["n0", "n0", "n1", "n2"], unready, spec }).map((each) => {
+  return app({ kind: "StatefulSet", on: ["n0", "n0", "n1", "n2"], unready, spec, ...shape }).map((each) => {
     const revision = each.metadata?.name === "web-3" ? "new" : "old";
     return each.kind === "Pod"
       ? withMetadata(each, { labels: { ...each.metadata?.labels, "controller-revision-hash": revision } })
@@ -79,6 +92,38 @@ Deno.test("a replacement loses a toleration that was added after the pod's creat
   assert.match(await drained(nodes, differing({}, tolerant, 2)), /no room/);
   assert.equal(await drained(nodes, differing(tolerant, tolerant, 2)), "");
   assert.equal(await drained(nodes, differing({}, tolerant, 1)), "");
+  const ofOtherValue = { pod: { tolerations: [{ key: "dedicated", value: "other" }] } };
+  assert.match(await drained(nodes, differing(ofOtherValue, tolerant, 2)), /no room/);
+  const addition = { "f:spec": { "f:tolerations": {} } };
+  assert.match(await drained(nodes, editedBy("script", addition, differing({}, tolerant, 0))), /no room/);
+  assert.equal(await drained(nodes, editedBy("script", resize, differing({}, tolerant, 2))), "");
+});
+
+Deno.test("a replacement keeps a larger size that a program gave its pod, and not one from kubectl", async () => {
+  const nodes = [node("n0"), node("n1")];
+  const enlarged = differing({ cpu: 1 }, { cpu: 5 }, 2);
+  assert.equal(await drained(nodes, editedBy("kubectl-patch", resize, enlarged)), "");
+  assert.match(await drained(nodes, editedBy("vpa-updater", resize, enlarged)), /error no room/);
+});
+
+Deno.test("budgets and Services miss a replacement that lacks a label from kubectl", async () => {
+  const labels = { live: "true" };
+  const on = ["n0", "n0", "n1"];
+  const labelledBy = (manager: string) =>
+    editedBy(manager, { "f:metadata": { "f:labels": { "f:live": {} } } }, differing({ on }, { on, labels }, 1));
+  const rules = [budget({ maxUnavailable: 1, selector: { matchLabels: labels } }), service({ selector: labels })];
+  const text = await drained(labelledBy("kubectl-label"), rules);
+  assert.match(text, /error budget blocks/);
+  assert.match(text, /error label not in template/);
+  assert.doesNotMatch(await drained(labelledBy("operator"), rules), /error/);
+});
+
+Deno.test("without rollingUpdate, an ordinal below the number of remaining old pods keeps its revision", async () => {
+  const spec = { podManagementPolicy: "Parallel", updateStrategy: { type: "RollingUpdate" } };
+  const on = (...nodes: string[]) => drained(inRollout({ unready: 1 }, { spec, on: [...nodes, "n2"] }));
+  assert.equal(await on("n1", "n0", "n1"), "");
+  assert.match(await on("n1", "n1", "n0"), /Finish its rollout/);
+  assert.match(await on("n0", "n0", "n1"), /Finish its rollout/);
 });
 
 Deno.test("a budget that waits for a pod that admission refuses does not call for another node", async () => {
@@ -120,4 +165,12 @@ Deno.test("a StatefulSet replaces a pod on a hung node only if that has no grace
   };
   assert.deepEqual(await ending(0), [2, undefined]);
   assert.deepEqual(await ending(1), [1, "terminating"]);
+});
+
+Deno.test("a hung node loses the disk of a pod that has no grace period", async () => {
+  const readyAfter = async (terminationGracePeriodSeconds: number) => {
+    const web = app({ on: ["n0"], pod: { ...withDisk.pod, terminationGracePeriodSeconds } });
+    return (await (await fixture([web, disk()])).place()).web?.after;
+  };
+  assert.deepEqual([await readyAfter(0), await readyAfter(1)], [1, 0]);
 });

@@ -3,8 +3,8 @@ import type { Node, Pod, PodSpec, PodTemplateSpec } from "../../../api/gen/types
 import type { KubeObject, OwnerReference } from "../../../api/meta.ts";
 import * as resources from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
-import type { RestClient } from "../../../client/mod.ts";
 import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
+import type { RealCluster } from "./real_cluster.ts";
 import { zoneLabel } from "./real_storage.ts";
 
 const tenantLabel = "example.com/tenant";
@@ -48,7 +48,7 @@ export class DisruptionDraft {
   /** These objects are created once all pods run. */
   readonly rules: KubeObject[] = [];
   /** These requests follow the creation of the rules. */
-  readonly changes: ((client: RestClient) => Promise<unknown>)[] = [];
+  readonly changes: ((cluster: Pick<RealCluster, "client" | "kubectl">) => Promise<unknown>)[] = [];
   /** Each entry makes one pod unready, if possible on the target or off it as stated. */
   readonly unreadyPods: { readonly app: string; readonly isOnTarget: boolean }[] = [];
   /** The last node, which is never the target, gets this state once all pods run. */
@@ -136,11 +136,15 @@ export class DisruptionDraft {
   /** Applies a JSON patch to a workload's pods once they run, and leaves its template as it is. */
   editPods(app: string, patch: object[], subresource?: string): void {
     const { namespace } = this;
-    this.changes.push(async (client) => {
-      const { items } = await client.list(resources.pods, { namespace, labelSelector: `app=${app}` });
-      for (const { metadata: { name = "" } = {} } of items) {
-        await client.patch(resources.pods, { name, namespace, ...subresource && { subresource } }, "json", patch);
-      }
+    const flags = [
+      `--namespace=${namespace}`,
+      `--subresource=${subresource ?? ""}`,
+      `--patch=${JSON.stringify(patch)}`,
+    ];
+    this.changes.push(async (cluster) => {
+      const { items } = await cluster.client.list(resources.pods, { namespace, labelSelector: `app=${app}` });
+      const names = items.map(({ metadata }) => `pod/${metadata?.name}`);
+      await cluster.kubectl("patch", ...names, "--type=json", ...flags);
     });
   }
 

@@ -55,7 +55,6 @@ export async function disrupt(drafts: readonly DisruptionDraft[]): Promise<Recor
     return versionsOf(settled) === versionsOf(await cluster.pods()) ? items : undefined;
   }, { description: "no pod changes during the dump", timeoutMs: 240_000 });
   const outcomes = await new Disruption(cluster, tenants, items).run(drafts);
-  for (const { metadata } of items) delete metadata?.managedFields;
   const byCase = Map.groupBy(items, (each) => /case-(\d+)/.exec(JSON.stringify(each))?.[1]);
   return outcomes.map((outcome) => ({
     outcome,

@@ -72,7 +72,7 @@ export class RealTenants {
     await this.#awaitInjector();
     await this.#addStage(drafts.flatMap(({ nodes }) => nodes.slice(1)), drafts.map(({ late }) => late));
     await cluster.create(drafts.flatMap(({ rules }) => rules));
-    await Promise.all(drafts.flatMap(({ changes }) => changes).map((change) => change(cluster.client)));
+    await Promise.all(drafts.flatMap(({ changes }) => changes).map((change) => change(cluster)));
     const pods = Map.groupBy(await cluster.pods(), ({ metadata }) => metadata?.namespace);
     await Promise.all(drafts.map((draft) => this.#degrade(draft, pods.get(draft.namespace) ?? [])));
     await this.settle({ quietMs: 500 });

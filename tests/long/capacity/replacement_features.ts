@@ -17,7 +17,7 @@ function stuckRollout(draft: DisruptionDraft, app: string): void {
   draft.addWorkload("StatefulSet", app, { replicas: 4, spec, isEarly: random.int(3) === 0 });
   draft.addBudget(app, [null, { minAvailable: 1 }, { minAvailable: 2 }]);
   const template = { spec: { containers: [{ name: "server", image: brokenImage }] } };
-  draft.changes.push((client) =>
+  draft.changes.push(({ client }) =>
     client.patch(resources.statefulSets, { name: app, namespace }, "strategic", { spec: { template } })
   );
 }
@@ -37,10 +37,19 @@ function addedToleration(draft: DisruptionDraft, app: string): void {
   draft.addBudget(app, [null, oneAtATime]);
   draft.editPods(app, [{ op: "add", path: "/spec/tolerations/-", value: dedicatedTaint }]);
   for (let i = 1 + draft.random.int(2); i < draft.nodes.length; i++) {
-    draft.changes.push((client) =>
+    draft.changes.push(({ client }) =>
       client.patch(resources.nodes, { name: draft.nodeName(i) }, "merge", { spec: { taints: [dedicatedTaint] } })
     );
   }
+}
+
+/** The budget selects the pods by a label that they may or may not have from their template. */
+function addedLabel(draft: DisruptionDraft, app: string): void {
+  draft.loss = "drain";
+  draft.addWorkload("Deployment", app, { replicas: draft.nodes.length + 2 });
+  draft.editPods(app, [{ op: "add", path: "/metadata/labels/live", value: app }]);
+  const matchLabels = pick<object>(draft.random, [{ live: app }, { live: app }, { app }]);
+  draft.addBudget(app, [oneAtATime, { minAvailable: draft.nodes.length + 1 }], matchLabels);
 }
 
 function deletedAccount(draft: DisruptionDraft, app: string): void {
@@ -49,7 +58,7 @@ function deletedAccount(draft: DisruptionDraft, app: string): void {
   draft.addWorkload("Deployment", app, { replicas: draft.nodes.length + 1, pod: { serviceAccountName: app } });
   draft.addBudget(app, [null, oneAtATime]);
   const deleted = pick(draft.random, accounts);
-  draft.changes.push((client) => client.delete(resources.serviceAccounts, deleted, draft.namespace));
+  draft.changes.push(({ client }) => client.delete(resources.serviceAccounts, deleted, draft.namespace));
 }
 
 /** The baseline level forbids `hostPID`, and allows the other workloads. */
@@ -57,7 +66,7 @@ function podSecurityLabel(draft: DisruptionDraft, app: string): void {
   draft.addWorkload("Deployment", app, { replicas: draft.nodes.length + 1, pod: { hostPID: true } });
   draft.addBudget(app, [null, oneAtATime]);
   const labels = { [`pod-security.kubernetes.io/${pick(draft.random, ["enforce", "audit"])}`]: "baseline" };
-  draft.changes.push((client) =>
+  draft.changes.push(({ client }) =>
     client.patch(resources.namespaces, { name: draft.namespace }, "merge", { metadata: { labels } })
   );
 }
@@ -85,6 +94,7 @@ export const replacementFeatures: readonly Feature[] = [
   stuckRollout,
   resizedPods,
   addedToleration,
+  addedLabel,
   deletedAccount,
   podSecurityLabel,
   sharedDisk,
