@@ -1,5 +1,7 @@
 /** The advice and the patches that several causes share. A report offers a patch only after the survey has tried it. */
 import type { Container, Deployment, Service, ServicePort, StatefulSet } from "../../api/gen/types.ts";
+import { asRecord, getPath } from "../../api/json_value.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { hostLabel, zoneLabel } from "../bench/input/shapes.ts";
 import { objectText } from "../engine/input/objects.ts";
@@ -7,7 +9,7 @@ import type { Budget, Fields, Named, Workload } from "./application.ts";
 import { factsOfLabel } from "./nodes.ts";
 import type { Scene } from "./scene.ts";
 import type { Suggestion } from "./weakness.ts";
-import { servingContainer, takesRequests } from "./workloads.ts";
+import { podNameLabels, servingContainer, takesRequests } from "./workloads.ts";
 
 const legacyZoneLabel = "failure-domain.beta.kubernetes.io/zone";
 
@@ -116,14 +118,32 @@ export function spread(workload: Workload, scene: Scene): Suggestion {
       "Its pods share a ReadWriteOnce claim. Give them a ReadWriteMany volume or one each, and then spread them.",
     );
   }
-  const domains = zoneKeysOf(scene).length > 0 ? "zones and nodes" : "nodes";
-  const text = workload.template.spec?.topologySpreadConstraints?.length
-    ? `Let its topologySpreadConstraints cover ${domains}, with maxSkew 1 and a selector of its own pods`
-    : `Add topologySpreadConstraints over ${domains}`;
-  return {
-    advice: `${text}${restrictionsText(workload)}.`,
-    patches: [podPatch(workload, spreadFields(workload, scene))],
-  };
+  return { advice: spreadAdvice(workload, scene), patches: [podPatch(workload, spreadFields(workload, scene))] };
+}
+
+/** Asks only for what the workload's constraints lack. */
+function spreadAdvice(workload: Workload, scene: Scene): string {
+  const { metadata, spec: { topologySpreadConstraints: present = [] } = {} } = workload.template;
+  const zoneKeys = zoneKeysOf(scene);
+  const domains = zoneKeys.length > 0 ? "zones and nodes" : "nodes";
+  const restrictions = restrictionsText(workload);
+  if (present.length === 0) return `Add topologySpreadConstraints over ${domains}${restrictions}.`;
+  const uniqueKey = present.flatMap(({ matchLabelKeys = [] }) => matchLabelKeys).find((key) =>
+    podNameLabels.includes(key)
+  );
+  if (uniqueKey !== undefined) {
+    return `Remove ${uniqueKey} from its matchLabelKeys, because no two pods share its value${restrictions}.`;
+  }
+  const effective = present.filter((each) =>
+    each.maxSkew === 1 && matchesLabelSelector(each.labelSelector, metadata?.labels)
+  );
+  if (![...zoneKeys, hostLabel].every((key) => effective.some(({ topologyKey }) => topologyKey === key))) {
+    return `Let its topologySpreadConstraints cover ${domains}, with maxSkew 1 and a selector of its own pods${restrictions}.`;
+  }
+  if (restrictions !== "") return `Keep its topologySpreadConstraints${restrictions}.`;
+  const isSoft = effective.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "ScheduleAnyway");
+  return `Keep its topologySpreadConstraints, and replace its pods while other ${domains} have room.` +
+    (isSoft ? " With DoNotSchedule, the scheduler could not override them." : "");
 }
 
 /** The budget gets a name that no other has, since applying it would otherwise replace that one. */
@@ -142,13 +162,24 @@ export function addBudget(workload: Workload, scene: Scene): Suggestion {
   return { advice: "Give it a PodDisruptionBudget with maxUnavailable 1.", patches: [newBudget(workload, scene)] };
 }
 
+/** Kustomize keeps the quotes of a value that it patches, and the API refuses "1", so a percentage stays one. */
 export function allowOneEviction(budget: Budget): Suggestion {
-  const spec = { ...budget.object.spec?.minAvailable !== undefined && { minAvailable: null }, maxUnavailable: 1 };
-  return { advice: "Set its maxUnavailable to 1.", patches: [patchOf(budget, { spec })] };
+  const { minAvailable, maxUnavailable } = budget.object.spec ?? {};
+  const isPercentage = typeof maxUnavailable === "string";
+  const spec = { ...minAvailable !== undefined && { minAvailable: null }, maxUnavailable: isPercentage ? "1%" : 1 };
+  return {
+    advice: `Set its maxUnavailable to 1${isPercentage ? ", or to 1%, which rounds up to one pod in a hundred" : ""}.`,
+    patches: [patchOf(budget, { spec })],
+  };
 }
 
-function strategyPatch(workload: Workload, rollingUpdate: Fields): KubeObject {
+/** Limits with a percentage are replaced as a whole, because Kustomize would put its quotes around the new number. */
+function strategyPatch(workload: Workload, limits: Fields): KubeObject {
   const field = workload.object.kind === "Deployment" ? "strategy" : "updateStrategy";
+  const present = asRecord(getPath(workload.object, "spec", field, "rollingUpdate") ?? {});
+  const hasPercentage = Object.keys(limits).some((key) => typeof present[key] === "string");
+  const others = Object.fromEntries(Object.entries(present).filter(([key]) => !(key in limits)));
+  const rollingUpdate = hasPercentage ? { ...limits, ...others, $patch: "replace" } : limits;
   return patchOf(workload, { spec: { [field]: { type: "RollingUpdate", rollingUpdate } } });
 }
 

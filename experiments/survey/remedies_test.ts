@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostLabel } from "../bench/input/shapes.ts";
-import { addPreStop, newBudget, restrictionsText, spreadFields, whyStateful } from "./remedies.ts";
+import { hostLabel, zoneLabel } from "../bench/input/shapes.ts";
+import { addPreStop, newBudget, restrictionsText, spread, spreadFields, whyStateful } from "./remedies.ts";
 import { app, type AppShape, fixture } from "./testing.ts";
 
 const workloadOf = async (shape: AppShape) => (await fixture([app(shape)])).workload;
@@ -43,4 +43,22 @@ Deno.test("a new hook extends the grace period if it would take more than half",
   const workload = await workloadOf({});
   assert.doesNotMatch(JSON.stringify(addPreStop(workload, { port: 80 }, 15)), /GracePeriod/);
   assert.match(JSON.stringify(addPreStop(workload, { port: 80 }, 16)), /GracePeriodSeconds":46/);
+});
+
+Deno.test("the advice to spread asks only for what the constraints lack", async () => {
+  async function adviceFor(changes: object, pod: AppShape["pod"] = {}): Promise<string> {
+    const rule = { maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: { app: "web" } } };
+    const topologySpreadConstraints = [zoneLabel, hostLabel].map((topologyKey) => ({
+      ...rule,
+      topologyKey,
+      ...changes,
+    }));
+    const { workload, scene } = await fixture([app({ pod: { ...pod, topologySpreadConstraints } })]);
+    return spread(workload, scene).advice;
+  }
+  assert.match(await adviceFor({ maxSkew: 3 }), /with maxSkew 1/);
+  assert.match(await adviceFor({ matchLabelKeys: ["apps.kubernetes.io/pod-index"] }), /^Remove .*pod-index from/);
+  assert.match(await adviceFor({}, { nodeSelector: { [zoneLabel]: "a" } }), /^Keep .*nodeSelector allow several/);
+  assert.match(await adviceFor({}), /^Keep .*DoNotSchedule/);
+  assert.doesNotMatch(await adviceFor({ whenUnsatisfiable: "DoNotSchedule" }), /DoNotSchedule|maxSkew/);
 });
