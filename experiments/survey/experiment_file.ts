@@ -15,7 +15,16 @@ export interface ExperimentFile {
   readonly text: string;
   /** Whether it needs `--virtual`, because it begins with a dump or has modelled clients. */
   readonly isVirtual: boolean;
+  /** It is present if the experiment is known to pass in spite of the finding. */
+  readonly whyNotShown?: string;
 }
+
+/** The messages of the obstacles that a cluster loses when an experiment restores it from a dump. */
+const unrestoredObstacles = [
+  [/serviceaccount "[^"]*" not found/, "a run creates the missing ServiceAccount"],
+  [/persistentvolumeclaim "[^"]*" (not found|is being deleted)/, "a run creates the deleted claim again"],
+  [/exceed max volume count/, "the nodes of a run take any number of volumes"],
+] as const;
 
 /** Returns the name of a finding's files, and adds it to those that are taken. */
 export function newFileName(
@@ -64,19 +73,27 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
     ...expect !== undefined && !isBare && { expect },
   };
   const fails = expect !== undefined || isBare || damage?.kind === "stuck" || damage?.kind === "not evicted";
-  const outcome = loss.kind === "webhook"
+  const whyNotShown = fails || loss.kind === "webhook" ? whyUnrestored(found, input) : "no figure of a run measures it";
+  const outcome = whyNotShown !== undefined
+    ? `This file cannot show this finding, because ${whyNotShown}.`
+    : loss.kind === "webhook"
     ? "With real containers, this file fails until that is mended."
-    : input.isRunning && fails
+    : input.isRunning
     ? "This file may end differently, because it makes pods from templates, counts budgets anew and runs no operator."
     : place !== undefined && loss.kind !== "upgrade"
     ? "This file cordons the other nodes while the pods start, so it fails unless a required rule keeps them apart."
-    : fails
-    ? "This file fails until that is mended."
-    : "This file only installs the application and runs its steps, because no figure of a run shows this finding.";
+    : "This file fails until that is mended.";
   return {
     text: `# ${blamed.name}: ${cause}. ${outcome}`.replaceAll("\n", " ") + "\n" + stringify(fields),
     isVirtual: input.hasRealNodes || traffic.some((each) => "via" in each),
+    ...whyNotShown !== undefined && { whyNotShown },
   };
+}
+
+function whyUnrestored({ weakness: { damage } }: Case, { hasRealNodes }: SurveyInput): string | undefined {
+  const isAwaited = damage?.kind === "not evicted" && damage.refusal.reason === "awaits replacement";
+  const obstacle = damage?.kind === "short" ? damage.obstacle : isAwaited ? damage.evidence.obstacle : null;
+  return hasRealNodes ? unrestoredObstacles.find(([message]) => message.test(obstacle?.text ?? ""))?.[1] : undefined;
 }
 
 /** A live cluster places its pods anew, so the target follows the workload. */

@@ -24,6 +24,7 @@ import {
   service,
 } from "./testing.ts";
 import { parse } from "yaml";
+import { obstacleOfMessage } from "./obstacles.ts";
 
 function fileOf(web: Fixture, damage: Damage): string {
   const weakness = {
@@ -133,4 +134,16 @@ Deno.test("newFileName() numbers a name that is taken", () => {
     "a-b-no-prestop.yaml",
     "a-b-no-prestop-2.yaml",
   ]);
+});
+
+Deno.test("a file says that it cannot show a finding whose obstacle is not restored from the dump", async () => {
+  const web = await fixture([app(), budget()]);
+  for (const kind of ["short", "not evicted"] as const) {
+    const textWith = (message: string) =>
+      fileOf(web, web.damage(kind, { obstacle: obstacleOfMessage(message) }, web.refusal("awaits replacement")));
+    assert.match(textWith('serviceaccount "s" not found'), /cannot show this finding.*ServiceAccount/);
+    assert.match(textWith('persistentvolumeclaim "v" is being deleted'), /cannot show this finding.*claim/);
+    assert.match(textWith("1 node(s) exceed max volume count"), /cannot show this finding.*volumes/);
+    assert.doesNotMatch(textWith("violates PodSecurity"), /cannot show/);
+  }
 });

@@ -8,6 +8,7 @@ import type { Evidence } from "./evidence.ts";
 import { type Examination, type ExaminationOptions, examine } from "./examination.ts";
 import {
   type Case,
+  casesOf,
   type Effect,
   Effects,
   isUncertain,
@@ -16,11 +17,14 @@ import {
   trafficOf,
   worseFirst,
 } from "./findings.ts";
-import { followsRecovery, type Loss } from "./losses.ts";
+import { followsRecovery, isOutage, type Loss } from "./losses.ts";
 import { patchedSubject } from "./patched_subject.ts";
+import { hasProbe } from "./workloads.ts";
 
 export interface RemedyTrial extends Effect {
   readonly removesFinding: boolean;
+  /** The workload's errors that the trial has shown and the survey has not, such as one that the finding has hidden. */
+  readonly nextErrors: readonly { readonly object: string; readonly cause: string }[];
 }
 
 interface Outcome {
@@ -58,12 +62,14 @@ class Tester {
   runs = 0;
   readonly #original: Examination;
   readonly #known: Set<string>;
+  readonly #knownErrors: ReadonlySet<string>;
   readonly #options: ExaminationOptions;
   #searchesLeft: number;
 
   constructor(original: Examination, known: readonly Sighting[], options: ExaminationOptions) {
     this.#original = original;
     this.#known = new Set(known.flatMap(knownHarmsOf));
+    this.#knownErrors = new Set(known.filter(isError).map(findingKeyOf));
     this.#options = options;
     this.#searchesLeft = Math.min(searchLimits.trials, searchLimits.pods / original.model.contents.pods.length);
   }
@@ -80,12 +86,18 @@ class Tester {
       return await this.test(round.slice(half));
     }
     const judge = outcome && judgeIn(outcome);
+    const newErrors = Map.groupBy(
+      casesOf(outcome?.sightings.filter(isError) ?? []).filter((each) => !this.#knownErrors.has(findingKeyOf(each))),
+      workloadNameOf,
+    );
     for (const each of round) {
       const { isGone = false, outage = null, impact = null } = judge?.(each) ?? {};
       this.trials.set(each, {
         outage,
         impact,
         removesFinding: isGone && !harmsOthers && !harmed.has(workloadNameOf(each)),
+        nextErrors: (newErrors.get(workloadNameOf(each)) ?? [])
+          .map(({ weakness: { blamed, cause } }) => ({ object: blamed.name, cause })),
       });
     }
   }
@@ -96,8 +108,12 @@ class Tester {
     const unstarted = new Set(
       round.filter(({ weakness }) => weakness.damage?.kind === "not started").map(workloadNameOf),
     );
+    // A budget does not change what an outage takes, but only how many pods the workload is known to need.
+    const hasOnlyBudgets = round.flatMap(({ weakness }) => weakness.remedy.patches)
+      .every(({ kind }) => kind === "PodDisruptionBudget");
     const isNew = (each: Sighting) =>
-      isHarm(each) && !this.#known.has(harmOf(each)) && !unstarted.has(workloadNameOf(each)) &&
+      isHarm(each) && !(hasOnlyBudgets && isOutage(each.loss)) && !this.#known.has(harmOf(each)) &&
+      !unstarted.has(workloadNameOf(each)) &&
       (each.weakness.severity === "error" || !patched.has(workloadNameOf(each)));
     // The survey may have left out the losses that show the same without any patch.
     const isNarrow = this.#options.selection.isNarrow || this.#original.state !== undefined;
@@ -118,7 +134,10 @@ class Tester {
     };
     const sorts = new Set(round.map(({ loss }) => sortOf(loss)));
     const selection = { ...this.#options.selection, ...scopeOf(round, this.#original) };
-    const isTimed = ({ workload, loss }: Evidence) => names.has(workload.name) && sorts.has(sortOf(loss));
+    // A running cluster gets no rollout, so a drain must show the requests that fail for lack of a probe.
+    const isTimed = ({ workload, loss }: Evidence) =>
+      names.has(workload.name) &&
+      (sorts.has(sortOf(loss)) || subject.isRunning && loss.kind === "drain" && !hasProbe(workload));
     // A loss that had ample room, and takes no pod of a patched workload or budget, ends as it did before.
     const targets = new Set(patches.map(nameOf));
     const isKnown = (loss: Loss, workloads: readonly Workload[]) =>
@@ -161,10 +180,12 @@ function scopeOf(
     const losses = new Set(round.map(({ loss }) => loss.name));
     return { hasLoss: ({ name }) => losses.has(name), hasWorkload: ({ name }) => names.has(name), hasObjectOf };
   }
+  const mayMakeQuorum = round.some(({ weakness }) => weakness.workload?.object.kind === "StatefulSet");
   const further = [
     "drain",
     "upgrade",
-    ...changesWorkload ? [isRunning ? "installation" : "rollout", "node", "zone"] : [],
+    ...changesWorkload ? [isRunning ? "installation" : "rollout"] : [],
+    ...changesWorkload || mayMakeQuorum ? ["node", "zone"] : [],
   ];
   const sorts = new Set([...round.map(({ loss }) => sortOf(loss)), ...further.map((kind) => `${kind} false`)]);
   const isConcerned = ({ name, budgets }: Workload) =>
@@ -206,6 +227,14 @@ function judgeIn({ examination, sightings }: Outcome): (found: Case) => Effect &
 
 function workloadNameOf({ weakness }: Sighting): string | undefined {
   return weakness.workload?.name;
+}
+
+function isError({ weakness }: Sighting): boolean {
+  return weakness.severity === "error";
+}
+
+function findingKeyOf({ weakness: { blamed, cause } }: Sighting): string {
+  return `${blamed.name} ${cause}`;
 }
 
 function sortOf({ kind, isInRollout = false }: Loss): string {

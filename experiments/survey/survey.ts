@@ -57,6 +57,7 @@ export interface Patch {
   /** Each object has a file, because `kubectl patch` reads one document, and Kustomize's `patches` creates no object. */
   readonly files: readonly PatchFile[];
   readonly after: Effect;
+  readonly nextErrors: RemedyTrial["nextErrors"];
   /** It is present if the patch only asks the scheduler to avoid the worst placement. */
   readonly isPreference?: true;
 }
@@ -117,6 +118,8 @@ export interface SurveyReport {
   readonly interrupted: boolean;
   /** Whether the needed objects were read, something was judged, and every loss could be begun. */
   readonly isComplete: boolean;
+  /** It is present if objects were missing or a loss could not be tried, with a sentence for each reason. */
+  readonly whyIncomplete?: readonly string[];
   /** It is present if nodes were drained although the input may have left out the PodDisruptionBudgets. */
   readonly drainedWithoutBudgets?: true;
   readonly failOn: Severity;
@@ -206,9 +209,12 @@ export async function judge(
   const coverage = examination === null
     ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [] }
     : coverageOf(input, examination, only, missing);
-  const unread = input.gaps.flatMap(({ resource }) => resource ?? []);
-  const isComplete = !signal.aborted && missing.length === 0 && !unread.some((each) => neededResources.test(each)) &&
-    problems.length === 0 &&
+  const whyIncomplete = [
+    ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
+    ...missing.length > 0 ? [`The dump has the pods of ${namesText(missing)}, but no such StatefulSet.`] : [],
+    ...problems,
+  ];
+  const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
   const unused = only.length > 0 || signal.aborted ? [] : [...new Set(accepted).difference(new Set(entries.values()))];
   // The installation has shown what such a policy does, so its requests need not follow it.
@@ -224,7 +230,7 @@ export async function judge(
   const effects = new Effects(sightings);
   const rows = trials.map((each) => {
     const { impacts, outages } = effects.rowsOf(each);
-    return { impacts: markedImpacts(impacts, each), outages };
+    return { impacts: markedImpacts(impacts, each, input), outages };
   });
   return {
     clock: "virtual",
@@ -240,6 +246,7 @@ export async function judge(
     notTriedInRollouts,
     interrupted: signal.aborted,
     isComplete,
+    ...whyIncomplete.length > 0 && { whyIncomplete },
     ...!input.knowsBudgets && losses.some(({ kind }) => kind === "drain" || kind === "upgrade") &&
       { drainedWithoutBudgets: true },
     failOn,
@@ -305,6 +312,7 @@ function findingOf(
       text: files.map(({ text }) => text).join("---\n"),
       files,
       after: { outage: trial.outage, impact: trial.impact },
+      nextErrors: trial.nextErrors,
       ...loss.isWorstPlacement && files.some(({ text }) => text.includes("ScheduleAnyway")) && { isPreference: true },
     }
     : null;

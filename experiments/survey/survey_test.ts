@@ -18,10 +18,10 @@ function judged(input: SurveyInput, options: Partial<JudgeOptions> = {}): Promis
 Deno.test("a survey is incomplete if it is interrupted, or if a resource that it needs was not read", async () => {
   const input = await inputOf([app(), budget()]);
   const without = (...resources: string[]) =>
-    judged({ ...input, gaps: resources.map((resource) => ({ resource, text: "" })) });
+    judged({ ...input, gaps: resources.map((resource) => ({ resource, text: `No ${resource}.` })) });
   const incomplete = { isComplete: false, green: false };
   assert.partialDeepStrictEqual(await without("ingresses"), { isComplete: true, green: true });
-  assert.partialDeepStrictEqual(await without("ingresses", "pods"), incomplete);
+  assert.partialDeepStrictEqual(await without("ingresses", "pods"), { ...incomplete, whyIncomplete: ["No pods."] });
   assert.partialDeepStrictEqual(await judged(input, { signal: AbortSignal.abort() }), incomplete);
 });
 
@@ -56,4 +56,22 @@ Deno.test("an accepted finding passes without a patch, and an entry that matches
   assert.deepEqual((await judged(input, { accepted, only: ["zone"] })).notes, []);
   const earlier = parseAccepted("findings: [{ object: deployment/web, severity: warning }]", "report.json");
   assert.equal((await judged(input, { accepted: earlier })).green, false);
+});
+
+Deno.test("a report marks the outage of a Job as excused, and not that of a Deployment", async () => {
+  const input = await inputOf([app({ on: ["n0"] }), app({ kind: "Job", name: "batch", on: ["n0"] })]);
+  const { impacts } = await judged(input, { only: ["drain"] });
+  assert.deepEqual(Object.fromEntries(impacts.map((each) => [each.workload, each.isExcused])), {
+    "deployment/web": undefined,
+    "job/batch": true,
+  });
+});
+
+Deno.test("a budget that makes a StatefulSet count as a quorum announces the error that follows", async () => {
+  async function nextErrorsOn(...on: string[]) {
+    const { findings } = await judged({ ...await inputOf([app({ kind: "StatefulSet", on })]), knowsBudgets: true });
+    return findings.find(({ cause }) => cause === "no budget")?.patch?.nextErrors;
+  }
+  assert.deepEqual(await nextErrorsOn("n0", "n0", "n1"), [{ object: "statefulset/web", cause: "quorum lost" }]);
+  assert.deepEqual(await nextErrorsOn("n0", "n1", "n2"), []);
 });

@@ -1,14 +1,14 @@
 /** The grid of workloads against losses. */
-import type { Impact } from "../findings.ts";
 import type { SurveyReport } from "../survey.ts";
-import type { TriedLoss } from "./rows.ts";
+import type { ReportedImpact, TriedLoss } from "./rows.ts";
 
-/** With more losses than this, a column stands for a kind of loss. */
+/** With more losses than this, or more characters in their names, a column stands for a kind of loss. */
 const columnsMax = 12;
+const headLengthMax = 100;
 
 export interface GridCell {
   /** The impact with the fewest ready pods, if any loss of the column took one. */
-  worst?: Impact;
+  worst?: ReportedImpact;
   isBlocked?: true;
   hasFinding?: true;
 }
@@ -20,7 +20,8 @@ export interface Grid {
 }
 
 export function gridOf({ triedLosses, impacts, findings, coverage }: SurveyReport): Grid {
-  const isByKind = new Set(triedLosses.map(({ name }) => name)).size > columnsMax;
+  const names = [...new Set(triedLosses.map(({ name }) => name))];
+  const isByKind = names.length > columnsMax || names.join("").length > headLengthMax;
   const columnOf = new Map(triedLosses.map((loss) => [loss.name, isByKind ? kindText(loss) : loss.name]));
   const columns = [...new Set(columnOf.values())];
   const byWorkload = new Map(coverage.judged.map((name) => [name, new Map<string | undefined, GridCell>()]));
@@ -28,7 +29,7 @@ export function gridOf({ triedLosses, impacts, findings, coverage }: SurveyRepor
     byWorkload.getOrInsertComputed(workload, () => new Map()).getOrInsert(columnOf.get(loss), {});
   for (const impact of impacts) {
     const cell = cellOf(impact.workload, impact.loss);
-    if (impact.lowest < (cell.worst?.lowest ?? Infinity)) cell.worst = impact;
+    if (impact.lowest < (cell.worst?.lowest ?? Infinity) || isDown(impact) && !isDown(cell.worst)) cell.worst = impact;
   }
   for (const { name, notEvicted } of triedLosses) {
     for (const workload of notEvicted) cellOf(workload, name).isBlocked = true;
@@ -40,7 +41,19 @@ export function gridOf({ triedLosses, impacts, findings, coverage }: SurveyRepor
     workload,
     cells: columns.map((each) => own.get(each) ?? {}),
   }));
-  return { columns, rows: rows.sort((a, b) => weightOf(b.cells) - weightOf(a.cells)) };
+  const failing = new Set(
+    findings.filter(({ severity, accepted }) => severity === "error" && accepted === null).map(({ workload }) =>
+      workload
+    ),
+  );
+  rows.sort((a, b) =>
+    Number(failing.has(b.workload)) - Number(failing.has(a.workload)) || weightOf(b.cells) - weightOf(a.cells)
+  );
+  return { columns, rows };
+}
+
+export function isDown(impact: ReportedImpact | undefined): boolean {
+  return impact?.lowest === 0 && !impact.isExcused;
 }
 
 function kindText({ kind, isInRollout, isWorstPlacement }: TriedLoss): string {
@@ -51,7 +64,7 @@ function kindText({ kind, isInRollout, isWorstPlacement }: TriedLoss): string {
 
 function weightOf(cells: readonly GridCell[]): number {
   return cells.reduce(
-    (sum, { worst, isBlocked, hasFinding }) => sum + (worst?.lowest === 0 ? 400 : isBlocked ? 20 : hasFinding ? 1 : 0),
+    (sum, { worst, isBlocked, hasFinding }) => sum + (isDown(worst) ? 400 : isBlocked ? 20 : hasFinding ? 1 : 0),
     0,
   );
 }

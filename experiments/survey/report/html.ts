@@ -3,7 +3,7 @@ import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
 import { assumptionsHtml } from "../../engine/report/assumptions.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
 import type { Severity } from "../weakness.ts";
-import { type GridCell, gridOf } from "./grid.ts";
+import { type GridCell, gridOf, isDown } from "./grid.ts";
 import * as words from "./sentences.ts";
 import { fewOf, footnotesOf, impactTable, nodeTable, outageTable, type TitledTable } from "./tables.ts";
 
@@ -13,14 +13,14 @@ const style = `<style>
 body{max-width:74rem;margin-top:1.2rem;overflow-wrap:break-word}p{margin:.4rem 0}h2{margin:1.3rem 0 .4rem}
 header{border-left:6px solid;padding:.6rem 1rem;background:var(--panel)}h1{margin:0;line-height:1.25}
 header p{color:var(--ink);margin:.2rem 0}code{font:13px ui-monospace,monospace}
-.cause{margin:0;padding:.4rem 0;border-bottom:1px solid var(--rule)}
+.cause{margin:0;padding:.4rem 0;border-bottom:1px solid var(--rule)}summary code{display:block;margin-left:1rem}
 .cause h3{display:inline-block;min-width:19rem;margin:0;font-size:1rem}.error h3{color:var(--bad)}.warning h3{color:var(--amber)}
 article{margin:.6rem 0;padding:.1rem .8rem;border-left:3px solid var(--rule)}h4{margin:0}h4 small{font-weight:400}
 details{margin-top:.4rem}table{font-size:13px}table.words{width:100%;min-width:52rem}table.words td:nth-child(-n+2){white-space:nowrap}
 .grid td,.grid th+th{text-align:center;border-left:1px solid var(--rule)}.grid th+th{white-space:normal}
 .grid th[scope]{font:13px ui-monospace,monospace}.down{background:var(--bad);color:var(--paper);font-weight:700}
 .flagged{color:var(--amber);font-weight:700}
-@media(max-width:40rem){h1{font-size:1.2rem}summary code{display:block}.cause h3{display:inline}.grid th[scope]{white-space:normal;min-width:9rem}}
+@media(max-width:40rem){h1{font-size:1.2rem}.cause h3{display:inline}.grid th[scope]{white-space:normal;min-width:9rem}}
 </style>`;
 
 export function surveyHtml(report: SurveyReport, out: string): string {
@@ -29,7 +29,10 @@ export function surveyHtml(report: SurveyReport, out: string): string {
     style,
     `<header class="${report.green ? "good" : "bad"}">${element("h1", verdict)}`,
     `<p>${element("strong", words.scopeOf(report))}${words.budgetsCaveatOf(report)}</p>`,
-    `<p>${element("small", words.headOf(report))}</p></header>`,
+    ...words.incompleteLines(report).map(paragraph),
+    `<p>${
+      element("small", `${words.headOf(report)}. A loss is a simulated disruption, such as a node's failure or drain.`)
+    }</p></header>`,
     ...findingsHtml(report, "error", out),
     ...tableHtml(nodeTable(report, { rowsMax: shown.rows, listsAll: true })),
     ...gridHtml(report),
@@ -54,7 +57,7 @@ function paragraph(text: string): string {
   return element("p", text);
 }
 
-/** Each of several causes is folded to one line, so that the first screen has them all. */
+/** Each of several causes is folded to two lines, so that the first screen has them all. */
 function findingsHtml(report: SurveyReport, severity: Severity, out: string): string[] {
   const groups = words.groupsOf(report, severity);
   if (groups.length === 0) return [];
@@ -62,8 +65,9 @@ function findingsHtml(report: SurveyReport, severity: Severity, out: string): st
     element("h2", severity === "error" ? "Errors" : "Warnings"),
     ...groups.flatMap(({ title, meaning, findings }) => [
       `<details class="cause ${severity}"${groups.length === 1 && findings.length <= 2 ? " open" : ""}>`,
-      `<summary>${element("h3", title)} ${element("code", fewOf(findings.map(({ object }) => object), 2))}</summary>`,
-      paragraph(meaning),
+      `<summary>${element("h3", title)} ${escapeHtml(meaning)} ${
+        element("code", fewOf(findings.map(({ object }) => object), 2))
+      }</summary>`,
       ...findings.slice(0, shown.findingsOfCause).flatMap((each) => findingHtml(each, out)),
       ...footnotesOf(findings.length - shown.findingsOfCause).map(paragraph),
       "</details>",
@@ -111,7 +115,8 @@ function gridHtml(report: SurveyReport): string[] {
   return [
     element("h2", "Workloads and losses"),
     paragraph(
-      "1/3 means that one of three pods was ready at the worst moment, ! marks a finding, and - means that the loss took no pod or was not tried on the workload.",
+      "1/3 means that one of three pods was ready at the worst moment, ! marks a finding, and - means that the loss took no pod or was not tried on the workload. " +
+        "An excused outage is expected, as when a DaemonSet's pod ends with its node.",
     ),
     ...folded(lines, (some) => `<div class="wide"><table class="grid">${head}${some.join("")}</table></div>`),
     ...footnotesOf(rows.length - shown.rows).map(paragraph),
@@ -119,14 +124,14 @@ function gridHtml(report: SurveyReport): string[] {
 }
 
 function cellHtml({ worst, isBlocked, hasFinding }: GridCell): string {
-  const isDown = worst?.lowest === 0;
   const parts = [
     hasFinding && "!",
-    isDown && "down",
+    isDown(worst) && "down",
+    worst?.isExcused && "excused",
     isBlocked && "blocked",
     worst && `${worst.lowest}/${worst.before}`,
   ];
-  const look = isDown ? ' class="down"' : isBlocked || hasFinding ? ' class="flagged"' : "";
+  const look = isDown(worst) ? ' class="down"' : isBlocked || hasFinding ? ' class="flagged"' : "";
   const title = worst === undefined ? "" : ` title="${escapeHtml(worst.loss)}"`;
   return `<td${look}${title}>${parts.filter(Boolean).join(" ") || "-"}</td>`;
 }

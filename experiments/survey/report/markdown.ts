@@ -23,8 +23,9 @@ export function surveyMarkdown(report: SurveyReport, out: string): string {
   const rowsMax = Math.ceil(findingsMax / Math.max(1, errors.length + warnings.length));
   const nodes = nodeTable(report, { rowsMax: itemsMax });
   return [
-    `## Survey of ${escape(words.inputText(report))}: ${report.green ? "passed" : "failed"}`,
+    `## Survey of ${escape(words.inputText(report))}: ${words.outcomeOf(report).toLowerCase()}`,
     `${words.conclusionOf(report)} ${escape(words.scopeOf(report))}`,
+    ...words.incompleteLines(report).map(escape),
     ...errors.flatMap((group) => groupBlocks(group, rowsMax, out)),
     ...nodes === undefined
       ? []

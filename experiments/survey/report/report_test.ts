@@ -199,3 +199,74 @@ Deno.test("firstOf() counts the other items only if there are any", () => {
   assert.deepEqual(firstOf(["a", "b"], 2), ["a", "b"]);
   assert.match(firstOf(["a", "b", "c"], 2).join(), /^a,b,\D*1 more/);
 });
+
+Deno.test("a survey that tried no loss does not say that nothing failed", () => {
+  const page = (losses: number) =>
+    file("report.html", { losses, coverage: { ...coverage, services: ["service/web"] } });
+  assert.match(page(1), /No loss took a ready pod[^]*No request failed/);
+  assert.doesNotMatch(page(0), /No loss took|No request failed/);
+});
+
+Deno.test("the grid calls an excused outage excused, and lets it hide no other", () => {
+  const triedLosses = [..."abcdefghijklm"].map((name) => loss(name));
+  const impacts = [
+    impact({ loss: "a", workload: "job/a", isExcused: true }),
+    impact({ loss: "a", isExcused: true }),
+    impact({ loss: "b" }),
+  ];
+  const page = file("report.html", { triedLosses, impacts, coverage: { ...coverage, judged: ["job/a", web] } });
+  assert.match(page.replace(/(<[^>]*>)+/g, "|"), /\|deployment\/web\|down 0\/1\|job\/a\|excused 0\/1\|/);
+});
+
+Deno.test("the summary calls an interrupted survey interrupted", () => {
+  assert.match(file("summary.md", { green: false, interrupted: true }), /^## .*: interrupted\n/);
+});
+
+Deno.test("the command that repeats a finding has its path as one argument", () => {
+  const text = (out: string) => surveyText(report({ findings: [finding()] }), out);
+  assert.match(text("my $out"), /run 'my \$out\/web.yaml' --virtual/);
+  assert.match(text("-out"), /run \.\/-out\/web.yaml --virtual/);
+});
+
+Deno.test("an outage that an obstacle keeps from ending has no length, and an unfinished one has a lower bound", () => {
+  const figures = { requests: 9, failed: 9, outageMs: 350_000, gapMs: 350_000, hasRecovered: false };
+  const outage = { ...figures, loss: "loss of a", traffic: "service/web", causes: [] };
+  const seen = (impact: ReportedImpact) => log({ findings: [finding({ impact, outage })], impacts: [impact] });
+  const endless = seen(impact({ after: 0, obstacle: "no room." }));
+  assert.match(endless, /0 of 1 pods ready, and no pod returns\./);
+  assert.doesNotMatch(endless, /350/);
+  assert.match(seen(impact({ after: 0 })), /ready for over 350.0 s, and no request succeeded for over 350.0 s/);
+});
+
+Deno.test("every mention of a patch names the errors that follow it", () => {
+  const nextErrors = [{ object: web, cause: "quorum lost" }];
+  const patch = { name: "a", text: "", files: [], after: { outage: null, impact: null }, nextErrors };
+  const text = log({ findings: Array.from({ length: 4 }, () => finding({ patch })) });
+  assert.equal(text.match(/then reports the error "quorum lost" for deployment\/web/g)?.length, 4);
+});
+
+Deno.test("a report offers no experiment that cannot show its finding", () => {
+  const experiment = { ...finding().experiment, whyNotShown: "it is blind" };
+  const text = log({ findings: [finding({ experiment })] });
+  assert.match(text, /cannot show this finding, because it is blind\./);
+  assert.doesNotMatch(text, /To repeat/);
+});
+
+Deno.test("every report says why the survey is incomplete before its errors", () => {
+  const fields = { isComplete: false, whyIncomplete: ["Pods are missing."], findings: [finding()] };
+  for (const text of [log(fields), file("report.html", fields), file("summary.md", fields)]) {
+    assert.match(text, /Pods are missing[^]*error: single/);
+  }
+});
+
+Deno.test("the summary of the nodes counts the allowed drains that take something down", () => {
+  const nodes = [node("a"), node("b", { drainTakesDown: [web] })];
+  assert.match(log({ nodes }), /Drains: 1 allowed with something down, 1 allowed\./);
+});
+
+Deno.test("the grid has the workloads with errors first, and merges losses whose names would not fit", () => {
+  const triedLosses = [..."ab"].map((letter) => loss(letter.repeat(60)));
+  const impacts = triedLosses.map(({ name }) => impact({ loss: name, workload: "deployment/other" }));
+  const page = file("report.html", { triedLosses, impacts, findings: [finding()] });
+  assert.match(page.replace(/(<[^>]*>)+/g, "|"), /\|workload\|node loss\|deployment\/web\|/);
+});

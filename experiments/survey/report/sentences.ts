@@ -1,4 +1,5 @@
 /** The sentences that every form of the survey's report shares. */
+import { shownWord } from "../../../base/shell.ts";
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
 import { placeOf, standardInput } from "../../engine/input/portable.ts";
 import { counted, setupText, timeText } from "../../engine/report/tables.ts";
@@ -54,8 +55,14 @@ export function sourceText({ file, line }: Finding): string {
   return placeOf({ file, ...line !== null && { line } });
 }
 
+/** The time of such an outage would only say when its run ended. */
+function isEndless({ after, obstacle }: ReportedImpact): boolean {
+  return after === 0 && obstacle !== "";
+}
+
 /** Returns the time without a ready pod, or "" if no run has timed it. */
 export function downText(impact: ReportedImpact): string {
+  if (isEndless(impact)) return "no pod returns";
   const { after, downMs } = impact;
   return downMs === 0 ? "" : (after === 0 ? "over " : "") + estimateMark(impact) + timeText(downMs);
 }
@@ -72,8 +79,14 @@ function podsText(impact: ReportedImpact): string {
   const { before, lowest, after } = impact;
   if (lowest >= before) return "all pods stayed ready";
   const time = lowest === 0 ? downText(impact) : "";
-  const end = time !== "" ? ` for ${time}` : after < before ? `, and ${after} at the end` : "";
-  const terminated = terminatedText(impact);
+  const end = isEndless(impact)
+    ? ", and no pod returns"
+    : time !== ""
+    ? ` for ${time}`
+    : after < before
+    ? `, and ${after} at the end`
+    : "";
+  const terminated = isEndless(impact) && impact.ifTerminated?.after === 0 ? "" : terminatedText(impact);
   return `${lowest} of ${before} pods ready${end}` +
     (terminated && ` if the machine hangs (${terminated} if it is terminated and its Node deleted)`);
 }
@@ -87,8 +100,9 @@ function effectText({ damage }: Finding, { impact, outage }: Effect): string {
       : `${mark}${counted(outage.failed, "request")} failed within ${mark}${timeText(outage.outageMs)}`;
   }
   if (impact === null) return "";
-  const gap = impact.lowest === 0 && outage !== null && outage.gapMs >= 1_000;
-  return podsText(impact) + (gap ? `, and no request succeeded for ${mark}${timeText(outage.gapMs)}` : "");
+  if (impact.lowest > 0 || isEndless(impact) || outage === null || outage.gapMs < 1_000) return podsText(impact);
+  const bound = outage.hasRecovered ? "" : "over ";
+  return `${podsText(impact)}, and no request succeeded for ${bound}${mark}${timeText(outage.gapMs)}`;
 }
 
 /** The ready pods say nothing about these kinds of damage. */
@@ -115,7 +129,12 @@ export function patchText(finding: Finding, out: string | null): string {
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
     : "";
   const named = out === null ? "the patch below" : filesText(patch, out);
-  return `With ${named}, the finding is gone${effect && `: ${effect}`}.${limit}`;
+  return `With ${named}, the finding is gone${effect && `: ${effect}`}.${limit}${nextErrorsText(patch)}`;
+}
+
+function nextErrorsText({ nextErrors }: Patch): string {
+  const errors = nextErrors.map(({ object, cause }) => `the error "${cause}" for ${object}`);
+  return errors.length === 0 ? "" : ` A full survey then reports ${errors.join(" and ")}.`;
 }
 
 function filesText({ files }: Patch, out: string): string {
@@ -127,11 +146,13 @@ function filesText({ files }: Patch, out: string): string {
 /** Returns the remedy of a finding that gets only one line. */
 export function shortRemedyText({ patch, remedy }: Finding, out: string | null): string {
   if (patch === null) return `It has no patch. ${remedy}`;
-  return out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`;
+  return (out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`) + nextErrorsText(patch);
 }
 
-export function repeatText({ experiment: { name, isVirtual } }: Finding, out: string): string {
-  const command = `deno task cluster chaos run ${out}/${name}`;
+export function repeatText({ experiment: { name, isVirtual, whyNotShown } }: Finding, out: string): string {
+  if (whyNotShown !== undefined) return `Its experiment cannot show this finding, because ${whyNotShown}.`;
+  const path = `${out.startsWith("-") ? "./" : ""}${out}/${name}`;
+  const command = `deno task cluster chaos run ${shownWord(path)}`;
   return isVirtual ? `To repeat it: ${command} --virtual` : `To repeat it live: ${command}`;
 }
 
@@ -196,6 +217,11 @@ function methodOf(report: SurveyReport): string[] {
 export function scopeOf({ coverage: { judged, unjudged }, only }: SurveyReport): string {
   const limit = only.length > 0 ? `, limited by --only ${only.join(",")}` : "";
   return `${judged.length} of ${counted(judged.length + unjudged.length, "workload")} judged${limit}.`;
+}
+
+/** Returns the first reason why the survey is incomplete. The list of what is not covered has them all. */
+export function incompleteLines({ whyIncomplete = [] }: SurveyReport): string[] {
+  return whyIncomplete.slice(0, 1).map((reason) => `Incomplete: ${reason}`);
 }
 
 export function outcomeOf({ green, interrupted }: SurveyReport): string {

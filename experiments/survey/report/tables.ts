@@ -57,7 +57,8 @@ function nodesSummaryOf(nodes: readonly NodeRow[]): string {
   };
   const drains = [
     ...count("blocked", ({ canDrain }) => canDrain === false),
-    ...count("allowed", ({ canDrain }) => canDrain === true),
+    ...count("allowed with something down", (node) => node.canDrain === true && node.drainTakesDown.length > 0),
+    ...count("allowed", (node) => node.canDrain === true && node.drainTakesDown.length === 0),
     ...count("not tried", ({ canDrain }) => canDrain === null),
   ];
   const losses = [
@@ -69,8 +70,8 @@ function nodesSummaryOf(nodes: readonly NodeRow[]): string {
   return `${all.join(", ")}. Drains: ${drains.join(", ")}. Losses: ${losses.join(", ")}.`;
 }
 
-export function outageTable({ outages, coverage }: SurveyReport, rowsMax: number): TitledTable | undefined {
-  if (coverage.services.length === 0) return undefined;
+export function outageTable({ outages, coverage, losses }: SurveyReport, rowsMax: number): TitledTable | undefined {
+  if (losses === 0 || coverage.services.length === 0) return undefined;
   const rows = outages.map((outage) => {
     const { loss, traffic, gapMs, outageMs, failed, hasRecovered, causes, isEstimate } = outage;
     const mark = estimateMark(outage);
@@ -86,7 +87,7 @@ export function outageTable({ outages, coverage }: SurveyReport, rowsMax: number
 }
 
 /** A running cluster's table shows what each loss takes from it now, and so leaves out the worst placements. */
-export function impactTable({ impacts, triedLosses, isRunning }: SurveyReport, rowsMax: number): TitledTable {
+export function impactTable({ impacts, triedLosses, isRunning, losses }: SurveyReport, rowsMax: number): TitledTable {
   const hidden = new Set(triedLosses.filter((each) => isRunning && each.isWorstPlacement).map(({ name }) => name));
   const rows = impacts.filter(({ loss }) => !hidden.has(loss)).map((impact) => {
     const { loss, namespace, workload, before, lowest, after, isEstimate } = impact;
@@ -97,7 +98,9 @@ export function impactTable({ impacts, triedLosses, isRunning }: SurveyReport, r
   const head = ["namespace", "workload", "ready before", "lowest", "at the end", "without a pod", "if terminated"];
   return {
     title: "Ready pods",
-    summary: rows.length === 0
+    summary: losses === 0
+      ? "No loss was tried."
+      : rows.length === 0
       ? "No loss took a ready pod."
       : "Lost machines hang. In the last column they are terminated, and their Nodes deleted.",
     ...mergedTable(head, rows, rowsMax),

@@ -17,6 +17,7 @@ export function surveyText(report: SurveyReport, out: string | null): string {
     paragraph([
       `${words.outcomeOf(report)}: ${words.verdictOf(report)} ${words.scopeOf(report)}`,
       words.headOf(report),
+      ...words.incompleteLines(report),
     ]),
     ...words.groupsOf(report, "error").map((group) => groupText(group, out)),
     titledText(nodeTable(report, { rowsMax: shown.nodes })),
