@@ -193,7 +193,7 @@ export function selectorOfService({ spec: { selector = {}, type } = {} }: Servic
 
 /** Returns the container that declares the target of a Service's port, and the number of that port. */
 export function targetOfPort(
-  { template }: Workload,
+  { template }: Pick<Workload, "template">,
   { port, targetPort = port, protocol = "TCP" }: ServicePort,
 ): { readonly container: Container; readonly number: number } | undefined {
   for (const container of allContainers(template.spec)) {

@@ -14,9 +14,9 @@ import { zonesOf } from "./nodes.ts";
 import { ClusterModel, type ModelOptions } from "./placement/model.ts";
 import { Placer } from "./placement/placer.ts";
 import { gather, upgradesOf, worstPlacementsOf } from "./placement/worst_cases.ts";
-import { install } from "./runs/installation.ts";
 import { Runner, type RunOptions, type RunPlan } from "./runs/runner.ts";
 import type { SavedState } from "./runs/saved_state.ts";
+import { acrossInstallations, attemptsFor, installationsOf } from "./runs/ties.ts";
 import { isAtRiskInRollout, mayNotScale, plansOf, webhookLossesOf } from "./runs/timed_losses.ts";
 import { type CopyResults, Timing } from "./runs/timing.ts";
 import type { Selection } from "./selection.ts";
@@ -31,6 +31,13 @@ export interface Trial {
   readonly damages: readonly Damage[];
   /** The evidence of placement about all workloads, judged or not. It is undefined if placement was not asked. */
   readonly placed: readonly Evidence[] | undefined;
+}
+
+/** A run has ended before a workload had got through its loss, although nothing was seen to block it. */
+export interface Unfinished {
+  readonly loss: Loss;
+  readonly workload: Workload;
+  readonly sentence: string;
 }
 
 export interface Examination {
@@ -48,9 +55,9 @@ export interface Examination {
   readonly scarce: ReadonlySet<string>;
   readonly runs: number;
   readonly notes: readonly string[];
-  /** A sentence for each run that says nothing about some workload, and for each that only ran out of time. */
+  /** A sentence for each run that says nothing about some workload. */
   readonly problems: readonly string[];
-  readonly unfinished: readonly string[];
+  readonly unfinished: readonly Unfinished[];
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
   readonly notTriedInRollouts: readonly string[];
 }
@@ -68,11 +75,14 @@ export interface ExaminationOptions extends RunOptions, ModelOptions {
 
 /** @returns null if the signal ends the installation @throws CliError if the application does not start */
 export async function examine(subject: Subject, options: ExaminationOptions): Promise<Examination | null> {
-  const installed = subject.contents === undefined ? await install(subject, options) : undefined;
-  if (installed === null) return null;
+  const installations = subject.contents === undefined ? await installationsOf(subject, options) : [];
+  if (installations === null) return null;
+  const [installed, ...further] = installations;
   const contents = must(subject.contents ?? installed?.contents, "it runs or is installed");
   const model = await ClusterModel.create(subject, contents, options);
-  const examiner = new Examiner(model, installed?.state, options);
+  const others = await mapLimit(further, 1, (each) => ClusterModel.create(subject, each.contents, options));
+  const unstarted = installations.flatMap(({ damages }) => damages);
+  const examiner = new Examiner(model, { state: installed?.state, others, unstarted }, options);
   const result = await examiner.tryAll();
   const { nodes } = model.scene;
   const setup = installed?.setup ?? examiner.runner.setup;
@@ -82,20 +92,28 @@ export async function examine(subject: Subject, options: ExaminationOptions): Pr
     zones: zonesOf(nodes).length,
   };
   const standing = options.selection.hasLoss(installation)
-    ? [...standingDamagesOf(model.scene), ...displacedIn(model)]
+    ? [...standingDamagesOf(model.scene), ...[model, ...others].flatMap(displacedIn)]
     : [];
   return {
     ...result,
     model,
     state: installed?.state,
     setup: setup === undefined ? null : { ...setup, ...size },
-    standing: [...installed?.damages ?? [], ...standing],
+    standing: [...unstarted, ...standing],
   };
+}
+
+interface Installed {
+  readonly state: SavedState | undefined;
+  /** The other placements in which the installation can end. */
+  readonly others: readonly ClusterModel[];
+  readonly unstarted: readonly Damage[];
 }
 
 class Examiner {
   readonly runner: Runner;
   readonly #model: ClusterModel;
+  readonly #others: readonly ClusterModel[];
   readonly #subject: Subject;
   readonly #state: SavedState | undefined;
   readonly #options: ExaminationOptions;
@@ -108,17 +126,15 @@ class Examiner {
   readonly #placed = new Map<Loss, readonly Evidence[] | undefined>();
   /** The evidence of each planned run, in the order of the plans however the threads have finished. */
   readonly #simulated = new Map<Loss, (readonly Evidence[])[]>();
-  readonly #remarks: Record<"notes" | "problems" | "unfinished", string[]> = {
-    notes: [],
-    problems: [],
-    unfinished: [],
-  };
+  readonly #remarks: Record<"notes" | "problems", string[]> = { notes: [], problems: [] };
+  readonly #unfinished: Unfinished[] = [];
 
-  constructor(model: ClusterModel, state: SavedState | undefined, options: ExaminationOptions) {
+  constructor(model: ClusterModel, { state, others, unstarted }: Installed, options: ExaminationOptions) {
     const { subject } = model.scene;
     this.#model = model;
     this.#subject = subject;
     this.#state = state;
+    this.#others = others;
     this.#options = options;
     this.#placer = new Placer(model, options.seed);
     this.runner = new Runner(model.scene, options);
@@ -127,7 +143,9 @@ class Examiner {
     this.#workloads = model.workloads.filter((each) =>
       subject.isRunning || own.has(nameOf(each.object)) && !isJob(each)
     );
-    this.#selected = new Set(this.#workloads.filter(options.selection.hasWorkload));
+    // The old pods of an update that did not start are still there, and say nothing about the manifests.
+    const failed = new Set(unstarted.map(({ workload }) => workload));
+    this.#selected = new Set(this.#workloads.filter(options.selection.hasWorkload)).difference(failed);
     this.#budgeted = new Set(
       model.workloads.filter((each) =>
         each.budgets.some(({ name }) => own.has(name)) && options.selection.hasWorkload(each)
@@ -140,6 +158,7 @@ class Examiner {
     const { fullSimulation, isTimed = () => true, signal, pool, onProgress, copyResults } = this.#options;
     const losses = this.#losses();
     await this.#placeAll(losses.filter((loss) => this.#isPlaced(loss)));
+    await this.#placeInOthers();
     const placed = new Map(
       [...this.#placed].map(([loss, all = []]) => [loss, all.filter((each) => this.#isJudged(each))]),
     );
@@ -169,7 +188,7 @@ class Examiner {
         const damages = [...evidence.flatMap(damagesOf), ...this.#controlPlaneDamagesOf(loss)];
         return { loss, evidence, damages, placed: this.#placed.get(loss) };
       });
-    const { notes, problems, unfinished } = this.#remarks;
+    const { notes, problems } = this.#remarks;
     return {
       workloads: this.#workloads,
       judged: this.#judged,
@@ -178,7 +197,9 @@ class Examiner {
       runs: this.runner.runs,
       notes: [...notes, ...timing.notes].sort(),
       problems: [...problems, ...timing.problems].sort(),
-      unfinished: unfinished.sort(),
+      unfinished: this.#unfinished.sort((a, b) =>
+        `${a.sentence} ${a.workload.name}`.localeCompare(`${b.sentence} ${b.workload.name}`)
+      ),
       notTriedInRollouts: losses.some(({ isInRollout }) => isInRollout) ? [...down].map(({ name }) => name) : [],
     };
   }
@@ -232,6 +253,30 @@ class Examiner {
     for (const [loss, evidence] of gathered) this.#placed.set(loss, evidence);
   }
 
+  async #placeInOthers(): Promise<void> {
+    const attempts = this.#state === undefined ? 0 : attemptsFor(this.#subject);
+    if (attempts > 1) {
+      this.#remarks.notes.push(
+        `Ties between nodes decide where new pods go. The outcomes of ${attempts} installations were judged, and others may be possible.`,
+      );
+    }
+    if (this.#others.length === 0) return;
+    const { seed, signal } = this.#options;
+    const losses = [...this.#placed.keys()].filter(({ workloads }) => workloads === undefined);
+    const byName = new Map(this.#model.workloads.map((each) => [each.name, each]));
+    const all = [losses.flatMap((loss) => this.#placed.get(loss) ?? [])];
+    for (const model of this.#others) {
+      const placer = new Placer(model, seed);
+      const found = await mapLimit(losses, 1, async (loss) => signal.aborted ? [] : await placer.evidenceOf(loss));
+      // Each model has its own objects for the workloads of the cluster.
+      const own = found.flat().map((each) => ({ ...each, workload: byName.get(each.workload.name) ?? each.workload }));
+      all.push(own.filter((each) => this.#isJudged(each)));
+    }
+    for (const [loss, evidence] of Map.groupBy(acrossInstallations(all), ({ loss }) => loss)) {
+      this.#placed.set(loss, evidence);
+    }
+  }
+
   #controlPlaneDamagesOf(loss: Loss): Damage[] {
     const remark = this.#placer.controlPlaneLossOf(loss);
     if (remark === undefined) return [];
@@ -280,7 +325,11 @@ class Examiner {
     const isExpected = isRefused || loss.isInRollout || evidence.some(({ isStuck }) => isStuck);
     const sentence = `The ${loss.name} did not run to its end: ${problem}`;
     if (missed.length > 0 && !loss.isWorstPlacement) this.#remarks.problems.push(sentence);
-    else if (result.problem !== undefined && !isExpected) this.#remarks.unfinished.push(sentence);
+    else if (result.problem !== undefined) {
+      const slow = evidence.filter(({ isUnfinished, isStuck }) => isUnfinished && !isStuck);
+      const cutShort = isExpected || slow.length > 0 ? slow : evidence;
+      this.#unfinished.push(...cutShort.map(({ workload }) => ({ loss, workload, sentence })));
+    }
     this.#remarks.notes.push(...notes);
     return isRefused ? evidence.map((each) => ({ ...each, refusals: [] })) : evidence;
   }

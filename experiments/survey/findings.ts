@@ -1,10 +1,12 @@
 /** Explains the damage of all losses, and merges the weaknesses into one finding for each object and cause. */
 import { must } from "../../base/assert.ts";
 import { causes as allCauses } from "./causes/mod.ts";
+import { notJudged } from "./causes/not_judged.ts";
 import type { Evidence, TrafficFigures } from "./evidence.ts";
-import type { Examination, Trial } from "./examination.ts";
+import type { Examination, Trial, Unfinished } from "./examination.ts";
 import { doubtsOf, explain } from "./explain.ts";
 import { followsRecovery, installation, type Loss } from "./losses.ts";
+import { advice } from "./remedies.ts";
 import type { Selection } from "./selection.ts";
 import type { Cause, Weakness } from "./weakness.ts";
 
@@ -47,7 +49,7 @@ export interface Case extends Sighting, Effect {
 }
 
 export function sightingsOf(
-  { standing, trials, model: { scene } }: Examination,
+  { standing, trials, unfinished, model: { scene } }: Examination,
   selection: Selection,
   causes: readonly Cause[] = allCauses,
 ): Sighting[] {
@@ -58,12 +60,26 @@ export function sightingsOf(
   );
   return [
     ...ofInput.map((weakness) => ({ weakness, loss })),
+    ...unfinished.map(sightingOfUnfinished),
     ...trials.flatMap(({ loss, damages }) =>
       damages.flatMap((each) => explain(each, scene, causes))
         .filter((each) => each.workload !== undefined || selection.hasObjectOf(each))
         .map((weakness) => ({ weakness, loss }))
     ),
   ];
+}
+
+function sightingOfUnfinished({ loss, workload, sentence }: Unfinished): Sighting {
+  const weakness: Weakness = {
+    cause: notJudged.name,
+    damage: undefined,
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation: sentence.replace(/\.?$/, "."),
+    remedy: advice("Run its experiment with a longer timeout, to see whether it finishes."),
+  };
+  return { weakness, loss };
 }
 
 export function isUncertain({ damage }: Weakness): boolean {

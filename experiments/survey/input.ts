@@ -20,6 +20,7 @@ import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
 import { type ExperimentInput, experimentInputOf, type ReadInput } from "./experiment_input.ts";
 import { installedApplicationOf } from "./installed_application.ts";
 import { runningApplicationOf, runningContentsOf } from "./running_application.ts";
+import { recountedBudgetsOf, type Update, updatesOf } from "./updates.ts";
 import { declaredQuorumOf, hasRollout, quorumAnnotation } from "./workloads.ts";
 
 /** The part of the input that the runs and the diagnosis need. */
@@ -41,6 +42,8 @@ export interface Subject {
   readonly isRunning: boolean;
   /** Whether the input would have the budgets if there were any. A dump may have been made without them. */
   readonly knowsBudgets: boolean;
+  /** The cluster's objects that the manifests update, by name. */
+  readonly updates?: ReadonlyMap<string, Update> | undefined;
 }
 
 export interface SurveyInput extends Subject, ExperimentInput {
@@ -91,7 +94,7 @@ export function surveyInputOf(input: ReadInput): SurveyInput {
   };
 }
 
-type Prepared = Pick<SurveyInput, "cluster" | "contents" | "application" | "rescaled">;
+type Prepared = Pick<SurveyInput, "cluster" | "contents" | "application" | "rescaled" | "updates">;
 
 function runningSubjectOf({ plain, read, fullSimulation }: ReadInput, dump: Input, source: ClusterSource): Prepared {
   const headless = letClientsChoose(dump.objects);
@@ -124,7 +127,17 @@ function installedSubjectOf(
     assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
   );
   return {
-    cluster: { ...cluster, assumptions: [...cluster.assumptions, ...scaled, ...headless, ...unrolled] },
+    cluster: {
+      ...cluster,
+      assumptions: [
+        ...cluster.assumptions,
+        ...scaled,
+        ...headless,
+        ...unrolled,
+        ...dump ? recountedBudgetsOf(dump) : [],
+      ],
+    },
+    updates: dump && updatesOf(manifests, dump, cluster),
     contents: undefined,
     application,
     rescaled: new Set(scaled.map(({ object }) => object)),

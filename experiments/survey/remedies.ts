@@ -7,6 +7,7 @@ import { hostLabel, zoneLabel } from "../bench/input/shapes.ts";
 import { objectText } from "../engine/input/objects.ts";
 import type { Budget, Fields, Named, Workload } from "./application.ts";
 import { factsOfLabel } from "./nodes.ts";
+import { mayBunchInRollout } from "./preferences.ts";
 import type { Scene } from "./scene.ts";
 import type { Suggestion } from "./weakness.ts";
 import { podNameLabels, servingContainer, takesRequests } from "./workloads.ts";
@@ -141,6 +142,9 @@ function spreadAdvice(workload: Workload, scene: Scene): string {
     return `Let its topologySpreadConstraints cover ${domains}, with maxSkew 1 and a selector of its own pods${restrictions}.`;
   }
   if (restrictions !== "") return `Keep its topologySpreadConstraints${restrictions}.`;
+  if (scene.subject.updates?.has(workload.name) && mayBunchInRollout(workload, scene.nodes)) {
+    return "Add matchLabelKeys: [pod-template-hash] to its topologySpreadConstraints, so that old pods do not count in a rollout.";
+  }
   const isSoft = effective.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "ScheduleAnyway");
   return `Keep its topologySpreadConstraints, and replace its pods while other ${domains} have room.` +
     (isSoft ? " With DoNotSchedule, the scheduler could not override them." : "");

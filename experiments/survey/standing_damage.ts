@@ -1,5 +1,5 @@
 /** Finds the damage that an application has without any loss. */
-import type { Pod, Service } from "../../api/gen/types.ts";
+import type { Pod, Service, ServicePort } from "../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { belongsToNode, isNodeUnready } from "../bench/capacity/contents.ts";
 import { Owners } from "../bench/input/owners.ts";
@@ -78,7 +78,8 @@ function ofService(service: Named<Service>, scene: Scene): Damage[] {
   }
   const found: Damage[] = [];
   const ports = all.filter((port) =>
-    typeof port.targetPort === "string" && workloads.every((each) => targetOfPort(each, port) === undefined)
+    typeof port.targetPort === "string" && workloads.every((each) => targetOfPort(each, port) === undefined) &&
+    !isServedByCluster(service, port, scene)
   );
   if (ports.length > 0) found.push({ ...common, kind: "no port", workload, ports });
   const isLocal = internalTrafficPolicy === "Local" && clusterIP !== "None" ||
@@ -86,6 +87,13 @@ function ofService(service: Named<Service>, scene: Scene): Damage[] {
   const hosts = isLocal ? new Set(workloads.flatMap((each) => scene.hostsOf(each))).size : 0;
   if (hosts > 0 && hosts < scene.nodes.length) found.push({ ...common, kind: "no local endpoints", workload, hosts });
   return found;
+}
+
+/** Whether a ready pod has the port of a Service, although no workload of the manifests may. */
+function isServedByCluster(service: Named<Service>, port: ServicePort, scene: Scene): boolean {
+  if (scene.subject.isRunning) return false;
+  return ofKind<Pod>(scene.podsAndTemplates.select(service.namespace, selectorOfService(service.object)), "Pod")
+    .some((pod) => isPodReady(pod) && targetOfPort({ template: pod }, port) !== undefined);
 }
 
 function ofRoutes({ subject: { given, own, isRunning } }: Scene): Damage[] {

@@ -11,6 +11,7 @@ import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import type { ContainerTimes } from "../file/types.ts";
+import { followsManifest } from "../input/field_origins.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind } from "../input/objects.ts";
 import { ownerAnnotation, restoredOwnerOf, revisionLabel } from "../input/restored_pods.ts";
 import * as limits from "../limits.ts";
@@ -27,8 +28,6 @@ const controllerStages: readonly (readonly string[])[] = [
 /** These come last, so that quotas refuse nothing and budgets find the owners of their pods. */
 const policyKinds: readonly string[] = ["PodDisruptionBudget", "LimitRange", "ResourceQuota"];
 const laterKinds: readonly string[] = [...controllerStages.flat(), ...policyKinds];
-/** An update of these kinds loses the fields that it leaves out, whereas a claim must keep its volume. */
-const replacedKinds = /^(Deployment|StatefulSet|DaemonSet|Service|PodDisruptionBudget|ResourceQuota)$/;
 const stageMs = 2_000;
 const concurrentRequests = 32;
 
@@ -109,8 +108,9 @@ async function createAll(
       try {
         // A kubelet has already registered each Node.
         if (kind === "Node") await client.patch(nodes, { name: object.metadata?.name ?? "" }, "merge", object);
-        else if (updated.has(nameOf(object)) && replacedKinds.test(kind ?? "")) {
-          // An apply removes only the fields that the same manager has applied before.
+        else if (updated.has(nameOf(object)) && followsManifest(object)) {
+          // An apply removes only the fields that the same manager has applied before. The manifest
+          // already has those that the update keeps.
           const failure = await applyObject(object, transport);
           if (failure !== null) throw usageError(`Cannot restore ${nameOf(object)}: ${failure.message}`);
         } else await client.create(must(info, "a built-in kind"), object, { ignoresResult: true });

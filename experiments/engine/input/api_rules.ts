@@ -1,5 +1,5 @@
 /** Decodes, defaults and validates objects with the apiserver's own code, without a cluster. */
-import { applyTypeOf, compareValues, configProblems, untyped } from "../../../api/apply/mod.ts";
+import { type ApplyType, applyTypeOf, compareValues, configProblems, untyped } from "../../../api/apply/mod.ts";
 import { kindsOf } from "../../../api/kinds/gated.ts";
 import { joinFieldErrors } from "../../../api/field_errors.ts";
 import { asRecord, clone, getPath } from "../../../api/json_value.ts";
@@ -7,7 +7,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf } from "../../../api/resources.ts";
 import { ApiError } from "../../../api/status.ts";
 import { isServed } from "../../../api/versions/apis.ts";
-import type { Features } from "../../../api/versions/mod.ts";
+import { defaultFeatures, type Features } from "../../../api/versions/mod.ts";
 import { kindStrategy } from "../../../apiserver/registry/kind_strategy.ts";
 import { closestSpelling, ValueError } from "../../../base/values/mod.ts";
 
@@ -22,6 +22,13 @@ type KindRules = ReturnType<typeof kindStrategy>;
 /** Returns the path that a codec's warning names. */
 export function unknownFieldOf(warning: string): string {
   return /^unknown field "(.*)"$/s.exec(warning)?.[1] ?? warning;
+}
+
+const sharedRules = new WeakMap<Features, ApiRules>();
+
+/** Returns the rules of the default version, which are built only once. */
+export function defaultRules(): ApiRules {
+  return sharedRules.getOrInsertComputed(defaultFeatures, (features) => new ApiRules(features));
 }
 
 export class ApiRules {
@@ -93,8 +100,12 @@ export class ApiRules {
 
   /** Returns the fields in which two decoded versions of an object differ, as server-side apply names them. */
   compare(before: KubeObject, after: KubeObject): ReturnType<typeof compareValues> {
-    const rules = this.#rulesOf(after);
-    return compareValues(before, after, rules === undefined ? untyped : applyTypeOf(rules.info.type, this.features));
+    return compareValues(before, after, this.applyTypeOf(after));
+  }
+
+  applyTypeOf(object: KubeObject): ApplyType {
+    const rules = this.#rulesOf(object);
+    return rules === undefined ? untyped : applyTypeOf(rules.info.type, this.features);
   }
 
   /** Returns what makes an update invalid although the new object is valid by itself, such as an immutable field. */

@@ -7,7 +7,7 @@ import { assumption, isBuiltIn, podPartOf } from "./objects.ts";
 import type { Assumption } from "./types.ts";
 
 export interface FieldClasses {
-  /** The real controllers, scheduler and kubelet, or the model of requests, follow these. */
+  /** The real admission, controllers, scheduler and kubelet, or the model of requests, follow these. */
   readonly modelled: string;
   /** These change neither where a pod runs nor when it serves. */
   readonly irrelevant: string;
@@ -31,16 +31,17 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
       "activeDeadlineSeconds affinity containers hostNetwork initContainers nodeName nodeSelector os overhead " +
       "preemptionPolicy priority priorityClassName readinessGates resourceClaims resources restartPolicy " +
       "runtimeClassName schedulerName schedulingGates schedulingGroup serviceAccount serviceAccountName " +
-      "terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes workloadRef",
+      "terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes workloadRef " +
+      "hostIPC hostPID hostUsers securityContext",
     irrelevant: "automountServiceAccountToken dnsConfig dnsPolicy enableServiceLinks ephemeralContainers hostAliases " +
-      "hostIPC hostPID hostUsers hostname hostnameOverride imagePullSecrets securityContext setHostnameAsFQDN " +
+      "hostname hostnameOverride imagePullSecrets setHostnameAsFQDN " +
       "shareProcessNamespace subdomain",
     ignored: { evictionResponders: "No responder runs, so an eviction is not delayed." },
   },
   "core.v1.Container": {
     modelled: "envFrom lifecycle livenessProbe name ports readinessProbe resources restartPolicy restartPolicyRules " +
-      "startupProbe",
-    irrelevant: "args command env image imagePullPolicy resizePolicy securityContext stdin stdinOnce " +
+      "securityContext startupProbe",
+    irrelevant: "args command env image imagePullPolicy resizePolicy stdin stdinOnce " +
       "terminationMessagePath terminationMessagePolicy tty volumeDevices volumeMounts workingDir",
   },
   "core.v1.Lifecycle": {

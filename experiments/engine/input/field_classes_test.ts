@@ -30,3 +30,9 @@ Deno.test("ignoredFieldsOf() names the ignored fields that are set, and no defau
     "service/local spec.internalTrafficPolicy",
   ]);
 });
+
+Deno.test("the fields by which Pod Security refuses a pod are not called irrelevant", () => {
+  for (const type of ["core.v1.PodSpec", "core.v1.Container"]) {
+    assert.doesNotMatch(fieldClasses[type]?.irrelevant ?? "", /securityContext|host(IPC|PID|Users)/);
+  }
+});

@@ -9,6 +9,7 @@ import { withNodeSizes } from "../input/node_sizes.ts";
 import { suspendedJobsOf } from "../input/omissions.ts";
 import { containerAssumptionsOf } from "../input/simulated_containers.ts";
 import type { Assumption } from "../input/types.ts";
+import { withKeptFields } from "../input/updated_objects.ts";
 
 /** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
 export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVirtual: boolean }): Variant {
@@ -45,7 +46,7 @@ export function prepareCluster(
 ): ClusterDescription {
   const target = targetOf(cluster, isVirtual);
   const restored = objectsOf(cluster.restored);
-  const { objects, assumptions } = complete(cluster, restored, target);
+  const { objects, assumptions } = complete(withKeptFields(cluster, restored), restored, target);
   const own = objectsOf(objects);
   // The nodes of a dump are the real ones, so a workload that does not fit them is a result.
   const unchanged = { request: cluster.request, assumptions: [] };

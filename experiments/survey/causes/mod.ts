@@ -32,6 +32,7 @@ import { spreadBlocks } from "./spread_blocks.ts";
 import { stepFails } from "./step_fails.ts";
 import { unexplained } from "./unexplained.ts";
 import { unreadyPodsPublished } from "./unready_pods_published.ts";
+import { updateIncomplete } from "./update_incomplete.ts";
 import { volumeBlocks } from "./volume_blocks.ts";
 import { webhookBlocksItsOwnPods } from "./webhook_blocks_its_own_pods.ts";
 
@@ -65,6 +66,7 @@ export const causes: readonly Cause[] = [
   budgetsOverlap,
   quotaBlocks,
   stepFails,
+  updateIncomplete,
   cannotScale,
   spreadBlocks,
   neverReplaced,

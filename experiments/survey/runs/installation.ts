@@ -18,6 +18,7 @@ import { explain } from "../explain.ts";
 import type { Subject } from "../input.ts";
 import { fillNodeStep } from "../losses.ts";
 import { sceneOf } from "../scene.ts";
+import { withFinishingUpdates } from "../updates.ts";
 import { SavedState } from "./saved_state.ts";
 import { variantOf } from "./variant.ts";
 
@@ -34,19 +35,22 @@ export async function install(
   subject: Subject,
   options: { readonly seed: number; readonly signal: AbortSignal },
 ): Promise<Installation | null> {
-  let { cluster } = subject;
+  let cluster = withFinishingUpdates(subject.cluster, subject.updates);
   const damages: Damage[] = [];
-  const variant = variantOf([], []);
+  const names = new Set(subject.application.workloads.map(({ name }) => name));
   for (;;) {
+    // A run waits for the other kinds of workloads by itself.
+    const sets = cluster.objects.filter(({ object }) => object.kind === "ReplicaSet" && names.has(nameOf(object)));
+    const variant = variantOf([], sets.map(({ object }) => ({ wait: nameOf(object) })));
     const request = { ...cluster.request, controlPlanes: 1 };
     await using simulation = await virtualSubject(request, [], options.seed, { isAbridged: true });
     const list = async () => (await simulation.drive(() => listCluster(simulation.client))).objects;
     const recording = await driveRun(simulation, { ...variant, cluster }, options);
     if (options.signal.aborted) return null;
     const objects = await list();
-    let failures = recording.durationMs === 0 ? explainedFailuresOf(subject, objects) : [];
+    let failures = recording.problems.length > 0 ? explainedFailuresOf(subject, objects) : [];
     // Pods that share a disk have started only if they happen to be on one node, so one of them is moved.
-    const sharers = recording.durationMs === 0 ? [] : diskSharersOf(subject, objects);
+    const sharers = recording.problems.length > 0 ? [] : diskSharersOf(subject, objects);
     if (sharers.length > 0) {
       const moving = variantOf([], movingSteps(sharers));
       await driveRun(simulation, { ...moving, cluster: { ...cluster, objects: [], restored: [] } }, options);
@@ -73,9 +77,9 @@ export async function install(
   }
 }
 
-/** @throws CliError if the run ended before its first step */
-function requireStarted({ durationMs, problems }: RunRecording): void {
-  if (durationMs === 0) throw usageError(`The application does not start: ${problems[0]?.replace(/^[^:]*: /, "")}`);
+/** @throws CliError if the run has waited in vain for a workload */
+function requireStarted({ problems }: RunRecording): void {
+  if (problems.length > 0) throw usageError(`The application does not start: ${problems[0]?.replace(/^[^:]*: /, "")}`);
 }
 
 function byWorkload(pods: readonly Pod[], objects: readonly KubeObject[]): (workload: Workload) => readonly Pod[] {

@@ -19,6 +19,8 @@ export interface RunEvidence extends Evidence {
   readonly times: Times;
   /** The time for which it had fewer ready pods than before. */
   readonly shortMs: number;
+  /** Whether its rollout or scaling had not finished at the end of the run, be it stuck or only slow. */
+  readonly isUnfinished?: boolean;
 }
 
 export interface Recorded {
@@ -73,6 +75,7 @@ export function evidenceInRun(workload: Workload, recorded: Recorded): RunEviden
       { pod: `pod/${name}`, node, isReady, reason: "unknown", budgets: [], detail: "" }
     )),
     isStuck: isStuck(workload, loss, replicas),
+    isUnfinished: isUnfinished(workload, loss, replicas),
     shortMs: timeBelow(before, replicas),
     times: {
       downMs: timeBelow(1, replicas),
@@ -109,11 +112,16 @@ function obstacleOf(
 }
 
 /** A step's time is limited, so one that is still advancing at its end is only slow. */
-function isStuck(workload: Workload, { kind }: Loss, { counts, endMs, isRolledOut, obstacle }: Replicas): boolean {
-  const { atMs = 0, ready = 0 } = counts.at(-1) ?? {};
-  const isUnfinished = kind === "rollout" && hasRollout(workload) && !isRolledOut ||
+function isStuck(workload: Workload, loss: Loss, replicas: Replicas): boolean {
+  const idleMs = replicas.endMs - (replicas.counts.at(-1)?.atMs ?? 0);
+  return isUnfinished(workload, loss, replicas) &&
+    (replicas.obstacle !== "" || idleMs > replacementSecondsOf(workload) * 1_000);
+}
+
+function isUnfinished(workload: Workload, { kind }: Loss, { counts, isRolledOut }: Replicas): boolean {
+  const { ready = 0 } = counts.at(-1) ?? {};
+  return kind === "rollout" && hasRollout(workload) && !isRolledOut ||
     kind === "scale" && ready < maximumOf(workload) || kind === "webhook" && ready === 0;
-  return isUnfinished && (obstacle !== "" || endMs - atMs > replacementSecondsOf(workload) * 1_000);
 }
 
 function requestsOf({ services }: Workload, pods: ReadonlySet<string>, { run, results, loss }: Recorded): Requests[] {

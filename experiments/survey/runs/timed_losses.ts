@@ -12,6 +12,7 @@ import type { Subject } from "../input.ts";
 import { type Loss, targetOf } from "../losses.ts";
 import { podWebhooksOf, webhooksOf } from "../routes.ts";
 import type { Scene } from "../scene.ts";
+import { withFinishingUpdates } from "../updates.ts";
 import { hasRollout } from "../workloads.ts";
 import { clusterOfCopies, webhookCopyOf } from "./copies.ts";
 import { batchesOf, type RunPlan } from "./runner.ts";
@@ -67,7 +68,7 @@ export function plansOf(loss: Loss, workloads: readonly Workload[], subject: Sub
       target: targetOf(loss),
     }))
     : [];
-  return [{ loss, workloads, cluster: { ...subject.cluster, places } }];
+  return [{ loss, workloads, cluster: { ...withFinishingUpdates(subject.cluster, subject.updates), places } }];
 }
 
 /** The webhooks are narrowed to the creation of pods. In a running cluster, the run has only a copy of their workload. */
@@ -83,7 +84,12 @@ function webhookPlanOf(loss: Loss, workload: Workload, subject: Subject, state: 
     return { object: narrowed, file };
   });
   if (!subject.isRunning) {
-    return { loss, webhooks, workloads: [workload], cluster: state?.partFor([workload]) ?? subject.cluster };
+    return {
+      loss,
+      webhooks,
+      workloads: [workload],
+      cluster: state?.partFor([workload]) ?? withFinishingUpdates(subject.cluster, subject.updates),
+    };
   }
   const cluster = clusterOfCopies(subject, webhookCopyOf(workload, subject));
   return { loss, webhooks, workloads: applicationOf(cluster.objects).workloads, cluster };

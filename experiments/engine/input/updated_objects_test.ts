@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { defaultRules } from "./api_rules.ts";
+import { markFieldOrigins } from "./field_origins.ts";
+import { deployment } from "./testing.ts";
+import { updatedObjectOf } from "./updated_objects.ts";
+
+const decoded = (pod: object) => defaultRules().decode(deployment("web", pod)).object;
+const edited = { "f:template": { "f:spec": { "f:nodeSelector": {}, "f:terminationGracePeriodSeconds": {} } } };
+const managedBy = (manager: string, operation: string) => ({
+  managedFields: [
+    { manager, operation, fieldsV1: { "f:spec": { "f:selector": {} } } },
+    { manager: "kubectl-edit", operation: "Update", fieldsV1: { "f:spec": edited } },
+  ],
+});
+const lastApplied = JSON.stringify(deployment("web", { priorityClassName: "high" }));
+const origins = {
+  "Helm": managedBy("helm", "Update"),
+  "server-side apply": managedBy("kustomize-controller", "Apply"),
+  "kubectl apply": { annotations: { "kubectl.kubernetes.io/last-applied-configuration": lastApplied } },
+};
+
+for (const [tool, metadata] of Object.entries(origins)) {
+  Deno.test(`an update by ${tool} keeps an added field, and may keep a changed default`, () => {
+    const before = decoded({ priorityClassName: "high", nodeSelector: { a: "b" }, terminationGracePeriodSeconds: 1 });
+    before.metadata = { ...before.metadata, ...metadata };
+    markFieldOrigins(before);
+    assert.deepEqual(updatedObjectOf(decoded({}), before), {
+      object: decoded({ nodeSelector: { a: "b" } }),
+      kept: ["spec.template.spec.nodeSelector"],
+      unsure: ["spec.template.spec.terminationGracePeriodSeconds"],
+    });
+    const object = decoded({ nodeSelector: { a: "c" }, terminationGracePeriodSeconds: 5 });
+    assert.deepEqual(updatedObjectOf(object, before), { object, kept: [], unsure: [] });
+  });
+}

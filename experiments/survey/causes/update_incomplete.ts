@@ -1,0 +1,111 @@
+import type { PodTemplateSpec, Service } from "../../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
+import { nameOf, podPartOf } from "../../engine/input/objects.ts";
+import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../application.ts";
+import { advice } from "../remedies.ts";
+import type { Scene } from "../scene.ts";
+import { changesTemplate, isHeld, type Update } from "../updates.ts";
+import type { Cause, Diagnosis, Doubt, Severity } from "../weakness.ts";
+
+/** These fields change neither where a pod runs nor when it serves, or have a diagnosis of their own. */
+const harmlessPaths =
+  /^spec\.(paused|progressDeadlineSeconds|revisionHistoryLimit)$|\.imagePullSecrets\b|\]\.(env|command|args|image|imagePullPolicy|nodePort)\b/;
+
+export const updateIncomplete: Cause = {
+  name: "update incomplete",
+  meaning: "An update does not finish by itself, keeps fields of others, or ends what the present pods do.",
+  checks: {},
+  doubts(scene) {
+    const { updates, application: { objects, workloads } } = scene.subject;
+    if (updates === undefined) return [];
+    return objects.flatMap((each): Doubt[] => {
+      const update = updates.get(nameOf(each.object));
+      if (update === undefined) return [];
+      const workload = workloads.find(({ object }) => object === each.object);
+      const replacesPods = workload !== undefined && update.hadPods && changesTemplate(each.object, update);
+      const found = [...replacesPods ? ofPods(workload, update, scene) : [], ...ofFields(update)];
+      // A report has one finding for each object and cause, so that one must say everything.
+      return found.length === 0 ? [] : [{
+        blamed: workload ?? named(each),
+        workload,
+        severity: found.some(({ severity }) => severity === "error") ? "error" : "warning",
+        explanation: found.map(({ explanation }) => explanation).join(" "),
+        remedy: advice(found.map(({ remedy }) => remedy.advice).join(" ")),
+      }];
+    });
+  },
+};
+
+function diagnosis(severity: Severity, explanation: string, text: string): Diagnosis {
+  return { severity, explanation, remedy: advice(text) };
+}
+
+function* ofPods(workload: Workload, update: Update, scene: Scene): Generator<Diagnosis> {
+  const { object, template, namespace, replicas } = workload;
+  if (replicas === 0) return;
+  const earlier = podPartOf(update.before)?.pod ?? {};
+  if (replicas === null && scene.hostsOf(workload).length === 0) {
+    yield diagnosis(
+      "error",
+      "Its new template runs on no node, so it loses all its pods.",
+      "Correct its node selector, affinity or tolerations.",
+    );
+  }
+  if (isHeld(object)) {
+    yield diagnosis(
+      "warning",
+      "Its old pods stay until you delete them or resume the update. It was judged with new pods only.",
+      "Finish the update by hand.",
+    );
+  }
+  if (update.unreadyHosts.length > 0) {
+    const names = update.unreadyHosts.join(", ");
+    yield diagnosis(
+      "warning",
+      `Its pods on unready nodes do not terminate, which can stop the update, but were taken to: ${names}.`,
+      "Repair or delete those nodes first.",
+    );
+  }
+  for (const service of namedOfKind<Service>(scene.subject.application.objects, "Service")) {
+    if (service.namespace !== namespace) continue;
+    const before = servedPortsOf(service.object, earlier);
+    const after = servedPortsOf(service.object, template);
+    // The installation has shown a port that no pod serves any more, which is a finding of the Service.
+    const isServed = (port: number) =>
+      scene.podsAndTemplates.select(namespace, selectorOfService(service.object))
+        .some((each) => each.kind === "Pod" && servedPortsOf(service.object, each).has(port));
+    if ([...before.difference(after)].some(isServed)) {
+      yield diagnosis(
+        "warning",
+        `Its new pods lack a label or port of ${service.name}, and leave its requests to other workloads.`,
+        "Keep that label or port if they should serve it.",
+      );
+    }
+    if (isHeld(object) && !after.isSubsetOf(before)) {
+      yield diagnosis(
+        before.size === 0 ? "error" : "warning",
+        `Its old pods lack a label or port that ${service.name} asks for.`,
+        "Change that Service only once the pods are updated.",
+      );
+    }
+  }
+}
+
+function servedPortsOf(service: Service, template: PodTemplateSpec): Set<number> {
+  const isSelected = matchesLabelSelector(selectorOfService(service), template.metadata?.labels);
+  const served = service.spec?.ports?.filter((port) =>
+    isSelected && (typeof port.targetPort !== "string" || targetOfPort({ template }, port) !== undefined)
+  );
+  return new Set(served?.map(({ port }) => port));
+}
+
+/** Whether a field stays also depends on the tool that applies the manifests. */
+function ofFields({ kept, unsure }: Update): Diagnosis[] {
+  const sentences = Object.entries({ "were taken to stay": kept, "may stay, but were left out": unsure })
+    .map(([outcome, all]) => [outcome, all.filter((path) => !harmlessPaths.test(path)).join(", ")])
+    .flatMap(([outcome, paths]) => paths ? `Others have set fields that ${outcome}: ${paths}.` : []);
+  if (sentences.length === 0) return [];
+  return [
+    diagnosis("warning", sentences.join(" "), "State those fields in the manifest, or remove them from the cluster."),
+  ];
+}

@@ -1,0 +1,128 @@
+/** An update of a cluster's workload passes only if the survey has seen where it ends. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
+import type { SurveyResult } from "../../../experiments/survey/survey.ts";
+import { app, type AppShape, budget, type Objects, service, threeNodes } from "../../../experiments/survey/testing.ts";
+import { hostKey, labelSelector, surveyOf, type TestOptions, web, zoneKey } from "./manifests.ts";
+
+function update(cluster: Objects, manifests: Objects, options: TestOptions = {}): Promise<SurveyResult> {
+  const dump = [...zonedNodes(3), ...cluster.flat()];
+  return surveyOf(manifests.flat().filter(({ kind }) => kind !== "Pod"), { dump, only: ["installation"], ...options });
+}
+
+function causesOf({ findings }: SurveyResult): string[] {
+  return findings.map(({ severity, object, cause }) => `${severity} ${object}: ${cause}`);
+}
+
+const incomplete = "warning deployment/web: update incomplete";
+const nowhere = { nodeSelector: { pool: "none" } };
+const next = { container: { image: "app:2" } };
+const heldShapes: Record<string, AppShape> = {
+  paused: { spec: { paused: true } },
+  OnDelete: { kind: "StatefulSet", spec: { updateStrategy: { type: "OnDelete" } } },
+  partitioned: { kind: "StatefulSet", spec: { updateStrategy: { rollingUpdate: { partition: 2 } } } },
+};
+
+for (const [name, held] of Object.entries(heldShapes)) {
+  Deno.test(`an update that is ${name} is judged by its new template, and gets a warning`, async () => {
+    const labels = { tier: "front" };
+    const cluster = [app({ ...held, labels }), service({ selector: labels })];
+    assert.match(
+      causesOf(await update(cluster, [app(held)])).join(),
+      /^error service\/web: selector matches nothing,warning \w+\/web: update incomplete$/,
+    );
+    await assert.rejects(update(cluster, [app({ ...held, labels, pod: nowhere })]), /node affinity\/selector/);
+  });
+}
+
+Deno.test("the new template of a ReplicaSet is judged, although it replaces no pod", async () => {
+  const setOf = (shape: AppShape) => app(shape).slice(0, 1).map((each) => ({ ...each, kind: "ReplicaSet" }));
+  await assert.rejects(update([setOf({})], [setOf({ pod: nowhere })]), /node affinity\/selector/);
+});
+
+Deno.test("an update that leaves a DaemonSet no node is an error", async () => {
+  const agent = { kind: "DaemonSet", on: threeNodes, spec: { replicas: undefined } };
+  const result = await update([app(agent)], [app({ ...agent, pod: nowhere })]);
+  assert.deepEqual(causesOf(result), ["error daemonset/web: update incomplete"]);
+});
+
+Deno.test("the old pods are not judged in place of new ones that never get ready", async () => {
+  const broken = app({ container: { readinessProbe: { tcpSocket: { port: "absent" } } } });
+  const { green, coverage } = await update([app()], [broken]);
+  assert.deepEqual([green, coverage.unjudged], [false, ["deployment/web"]]);
+});
+
+Deno.test("an update keeps what was added since the last apply, and loses what that apply stated", async () => {
+  const pinned: AppShape = { on: ["n0", "n0"], pod: { nodeSelector: { [hostKey]: "n0" } } };
+  const applied = (shape: AppShape): KubeObject[] => {
+    const [live = {}, ...pods] = app(pinned);
+    const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(app(shape)[0]) };
+    return [{ ...live, metadata: { ...live.metadata, annotations } }, ...pods];
+  };
+  await assert.rejects(update([applied({})], [app({ cpu: 5 })]), /Insufficient cpu/);
+  assert.deepEqual(causesOf(await update([applied({})], [app(next)])), [incomplete]);
+  assert.deepEqual(causesOf(await update([applied(pinned)], [app({ cpu: 5 })])), []);
+});
+
+Deno.test("damage that depends on the ties of an update is found with any seed, and says so", async () => {
+  const topologySpreadConstraints = [zoneKey, hostKey].map((
+    topologyKey,
+  ) => ({ topologyKey, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway", labelSelector } as const));
+  const shape = { on: threeNodes, cpu: 0.01, pod: { topologySpreadConstraints } };
+  const cluster = [zonedNodes(6), app(shape), budget({ minAvailable: 2 })];
+  for (const seed of [1, 2]) {
+    const { findings } = await update(cluster, [app({ ...shape, ...next })], { seed, only: ["zone"] });
+    assert.deepEqual(findings.map(({ cause, dependsOnOrder }) => [cause, dependsOnOrder]), [["below budget", true]]);
+    assert.match(findings[0]?.remedy ?? "", /^Add matchLabelKeys/);
+  }
+});
+
+Deno.test("a port that another workload of the cluster serves matches something", async () => {
+  const labels = { tier: "front" };
+  const serving = { labels, container: { ports: [{ name: "admin", containerPort: 90 }] } };
+  const ports = [{ name: "a", port: 1, targetPort: "admin" }];
+  const cluster = [app({ name: "other", ...serving }), service({ selector: labels, ports })];
+  assert.deepEqual(causesOf(await update(cluster, [app({ labels })])), []);
+  assert.deepEqual(causesOf(await update([...cluster, app(serving)], [app({ labels })])), [incomplete]);
+});
+
+Deno.test("a rollout that outlasts its run leaves its workload unjudged, with a warning", async () => {
+  const slow = web({
+    kind: "StatefulSet",
+    spec: { podManagementPolicy: "Parallel", replicas: 6 },
+    annotations: { "sauropod.dev/start-time": "400s" },
+    container: { readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 30 } },
+  });
+  const result = await surveyOf([slow], { only: ["rollout"], workers: 3 });
+  assert.deepEqual(causesOf(result), ["warning statefulset/web: not judged"]);
+  assert.deepEqual(result.coverage.unjudged, ["statefulset/web"]);
+});
+
+Deno.test("a pod on an unready node and the status of a budget are not dropped in silence", async () => {
+  const conditions = [{ type: "Ready", status: "Unknown" }];
+  const unready = zonedNodes(1).map((each) => ({ ...each, status: { ...each.status, conditions } }));
+  const blocking = budget({ maxUnavailable: 1 }, "web", { observedGeneration: 1, disruptionsAllowed: 0 });
+  const kind = "StatefulSet";
+  const result = await update([unready, app({ kind }), blocking], [app({ kind, ...next })]);
+  assert.deepEqual(causesOf(result), ["warning statefulset/web: update incomplete"]);
+  assert.ok(result.assumptions.some(({ object, field }) => object === "poddisruptionbudget/web" && field === "status"));
+});
+
+Deno.test("a manifest that changes nothing leaves the pods where they are", async () => {
+  const pod = {
+    topologySpreadConstraints: [
+      {
+        topologyKey: hostKey,
+        maxSkew: 1,
+        whenUnsatisfiable: "ScheduleAnyway",
+        labelSelector,
+        matchLabelKeys: ["pod-template-hash"] as string[],
+      } as const,
+    ],
+  };
+  const [manifest = {}, ...pods] = app({ on: ["n0", "n0"], pod, container: { env: [{ name: "A", value: "b" }] } });
+  const live = { ...manifest, status: { replicas: 2, updatedReplicas: 2 } };
+  const result = await update([live, pods], [manifest], { only: ["node"] });
+  assert.deepEqual(causesOf(result), ["error deployment/web: replicas on one node"]);
+});
