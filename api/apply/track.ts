@@ -1,6 +1,6 @@
 import type { ManagedFieldsEntry } from "../gen/types.ts";
 import { asRecord, isRecord, type Json, setOwnProperty } from "../json_value.ts";
-import { difference, emptySet, type FieldSet, isEmpty, union, withParentFields } from "./field_set.ts";
+import { difference, emptySet, type FieldSet, insert, isEmpty, union, withParentFields } from "./field_set.ts";
 import { conflictsOf, type FieldConflict, type FieldManager, isSameManager } from "./managers.ts";
 import { mergeValues, removePaths } from "./merge.ts";
 import type { ApplyType } from "./types.ts";
@@ -135,7 +135,10 @@ function pruneFields(
   others: readonly FieldManager[],
   type: ApplyType,
 ): Json {
-  const owned = others.reduce((all, it) => union(all, it.fields), claimed);
+  // Every configuration has a name, so its metadata stays even if no manager owns a field of that.
+  const named = emptySet();
+  insert(named, ["f:metadata", "f:name"]);
+  const owned = others.reduce((all, it) => union(all, it.fields), union(claimed, named));
   const dropped = difference(withParentFields(last), withParentFields(owned));
   const remaining = removePaths(merged, dropped, type);
   return isRecord(remaining) ? remaining : {};

@@ -211,3 +211,25 @@ Deno.test("an applied null or empty value is owned, conflicts with another manag
   await server.time.advance(2000);
   assert.deepEqual((await apply(server, empty, "?fieldManager=second")).body.metadata, metadata);
 });
+
+Deno.test("an apply that drops its last label keeps the metadata that no manager owns", async () => {
+  await using server = await start();
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const objects = {
+    "/apis/coordination.k8s.io/v1/namespaces/default/leases/a": { apiVersion: "coordination.k8s.io/v1", kind: "Lease" },
+    "/api/v1/namespaces/default/persistentvolumeclaims/a": {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      spec: claim,
+    },
+  };
+  for (const [path, object] of Object.entries(objects)) {
+    for (const dropped of [{ labels: { a: "b" } }, { labels: {} }, { annotations: {} }]) {
+      const first = await apply(server, { ...object, metadata: { name: "a", ...dropped } }, undefined, path);
+      const second = await apply(server, { ...object, metadata: { name: "a" } }, undefined, path);
+      assert.equal(second.code, 200);
+      assert.equal(second.body.metadata.labels, undefined);
+      assert.deepEqual(second.body.metadata.finalizers, first.body.metadata.finalizers);
+    }
+  }
+});
