@@ -8,7 +8,7 @@ Deno.test("controlPlaneLost is a warning only if the loss of the quorum is uncer
     web.claim(controlPlaneLost, "control plane lost", {}, {
       remark: { verdict, text: "The removed nodes hold etcd." },
     });
-  assert.match(lost("does not fit"), /^error: The lost nodes hold etcd\. Run three/);
+  assert.match(lost("does not fit"), /^error: The lost nodes hold etcd\. Keep three/);
   assert.match(lost("unknown"), /^warning/);
   assert.equal(web.claim(controlPlaneLost, "down"), "");
 });
