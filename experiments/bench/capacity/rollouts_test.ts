@@ -154,7 +154,7 @@ Deno.test("a StatefulSet whose first ordinal moves is not taken to fit, since it
   assert.equal(await update("StatefulSet", 3, [shrunk]), "fits");
 });
 
-Deno.test("a manifest with a new restartedAt rolls out, and one without it does not", async () => {
+Deno.test("a manifest with a new restartedAt rolls out, and one without it may do so", async () => {
   const restarted = (time?: string) => {
     const deployment = workload("Deployment", "a", 3, requesting(5));
     const annotations = { "kubectl.kubernetes.io/restartedAt": time };
@@ -164,8 +164,5 @@ Deno.test("a manifest with a new restartedAt rolls out, and one without it does 
   const present = { ...restarted("1"), status: { observedGeneration: 1, replicas: 3, updatedReplicas: 3 } };
   assert.equal(await update("Deployment", 3, [restarted("2")], present), "unknown");
   assert.equal(await update("Deployment", 3, [restarted("1")], present), "fits");
-  assert.equal(await update("Deployment", 3, [restarted()], present), "fits");
-  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(restarted("1")) };
-  const applied = { ...present, metadata: { ...present.metadata, annotations } };
-  assert.equal(await update("Deployment", 3, [restarted()], applied), "unknown", "the manifest drops its own");
+  assert.equal(await update("Deployment", 3, [restarted()], present), "unknown");
 });

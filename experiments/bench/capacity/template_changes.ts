@@ -4,7 +4,6 @@ import { clone, equalJson, getPath, isRecord, items } from "../../../api/json_va
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { statedRestart } from "../../engine/input/field_origins.ts";
 import { claimsOf, podPartOf } from "../../engine/input/objects.ts";
 import { Redactor } from "../../engine/input/redact.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
@@ -12,8 +11,6 @@ import { valueHashesOf } from "../../engine/input/value_hashes.ts";
 import { replicasOf } from "../input/manifests.ts";
 import { isHook } from "./hooks.ts";
 import { isUpdatedByHand } from "./rollouts.ts";
-
-const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
 export function comparable(object: KubeObject): KubeObject {
@@ -48,13 +45,8 @@ export function changesClaimAnnotations(object: KubeObject, before: KubeObject):
 
 /** Returns whether the input shows that a template's variables, commands and annotations all stay. */
 export function keepsValues(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
-  // The annotation of `kubectl rollout restart` stays unless the manifest states another.
-  const { [restartAnnotation]: time } = annotationsOf(before);
-  const next = {
-    ...time !== undefined && !statedRestart(before) && { [restartAnnotation]: time },
-    ...annotationsOf(object),
-  };
-  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) && equalJson(next, annotationsOf(before));
+  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) &&
+    equalJson(annotationsOf(object), annotationsOf(before));
 }
 
 /** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */

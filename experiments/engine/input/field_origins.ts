@@ -18,7 +18,6 @@ import { markPodEdits } from "./pod_edits.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
 const pinAnnotation = "sauropod.dev/pinned-by-creator";
-const restartAnnotation = "sauropod.dev/restart-in-manifest";
 export const editsAnnotation = "sauropod.dev/edited-fields";
 /** The API assigns these fields or `kubectl rollout restart` sets them, so they are no sign of an edit. */
 const unstatedFields: ReadonlySet<string> = new Set([
@@ -49,16 +48,10 @@ export function isPinnedByCreator({ metadata }: KubeObject): boolean {
   return metadata?.annotations?.[pinAnnotation] === "true";
 }
 
-/** Returns whether a workload's last manifest stated its `restartedAt`, which otherwise comes from `kubectl rollout`. */
-export function statedRestart({ metadata }: KubeObject): boolean {
-  return metadata?.annotations?.[restartAnnotation] === "true";
-}
-
 /** Annotates an object of a cluster for the functions above, in place. */
 export function markFieldOrigins(object: KubeObject): void {
   if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
   if (object.kind === "Pod") markPodEdits(object);
-  markRestartOrigin(object);
   const { metadata = {} } = object;
   const setsNode = (entry: unknown) =>
     !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
@@ -131,17 +124,4 @@ function markClassOrigin({ metadata = {} }: KubeObject): void {
     ? /"storageClassName":\s*"/.test(applied)
     : manifests.some((spec) => getPath(spec, "f:storageClassName") !== undefined);
   metadata.annotations = { ...metadata.annotations, [classAnnotation]: isStated ? "manifest" : "default" };
-}
-
-function markRestartOrigin(object: KubeObject): void {
-  const name = "kubectl.kubernetes.io/restartedAt";
-  if (getPath(object, "spec", "template", "metadata", "annotations", name) === undefined) return;
-  const { metadata = {} } = object;
-  // Every manifest of a workload has a selector, whereas a restart patches only the annotation.
-  const isInManifest = (spec: unknown) =>
-    getPath(spec, "f:selector") !== undefined &&
-    getPath(spec, "f:template", "f:metadata", "f:annotations", `f:${name}`) !== undefined;
-  const isStated = metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"]?.includes(name) ||
-    items(metadata.managedFields).some((each) => isInManifest(getPath(each, "fieldsV1", "f:spec")));
-  if (isStated) metadata.annotations = { ...metadata.annotations, [restartAnnotation]: "true" };
 }

@@ -1,22 +1,20 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { classOriginOf, editsOf, isPinnedByCreator, markFieldOrigins, statedRestart } from "./field_origins.ts";
+import { classOriginOf, editsOf, isPinnedByCreator, markFieldOrigins } from "./field_origins.ts";
 import { objectOf } from "./testing.ts";
 
-const restartedAt = "kubectl.kubernetes.io/restartedAt";
 const owning = (spec: object, entry: object = {}) => ({ fieldsV1: { "f:spec": spec }, ...entry });
 
 /** The object also has a manager of its status, which must not count. */
 function marked(kind: string, ...managers: object[]): KubeObject {
   const object = objectOf("v1", kind, "a", {
     metadata: { ownerReferences: [{}], managedFields: [...managers, { fieldsV1: { "f:status": {} } }] },
-    spec: { template: { metadata: { annotations: { [restartedAt]: "now" } } } },
   });
   markFieldOrigins(object);
   return object;
 }
 
-Deno.test("a class or a restart is from the manifest only if the manifest's manager owns it", () => {
+Deno.test("a class is from the manifest only if the manifest's manager owns it", () => {
   const modes = { "f:accessModes": {} };
   const name = { "f:storageClassName": {} };
   const originOf = (...specs: object[]) =>
@@ -26,9 +24,6 @@ Deno.test("a class or a restart is from the manifest only if the manifest's mana
     "default",
     "manifest",
   ]);
-  const restart = { "f:template": { "f:metadata": { "f:annotations": { [`f:${restartedAt}`]: {} } } } };
-  assert.ok(statedRestart(marked("Deployment", owning({ "f:selector": {}, ...restart }))));
-  assert.ok(!statedRestart(marked("Deployment", owning({ "f:selector": {} }), owning(restart))));
 });
 
 Deno.test("a pod is pinned by its creator unless a subresource has set its node", () => {
