@@ -1,6 +1,6 @@
 import type { Evidence } from "../evidence.ts";
 import { zonesOf } from "../nodes.ts";
-import { advice, restrictionsText, rollOneByOne, spread } from "../remedies.ts";
+import { advice, rollOneByOne, spread } from "../remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Suggestion } from "../weakness.ts";
 import { quorumAnnotation, whyQuorum } from "../workloads.ts";
@@ -30,10 +30,6 @@ function remedyFor({ loss, workload, before, lowest }: Evidence, scene: Scene): 
   if ((domain === "zone" ? zonesOf(scene.nodes) : scene.nodes).length === 2) {
     return advice(`Use a third ${domain}. Of two ${domain}s, one always holds the majority.`);
   }
-  return {
-    advice:
-      `Spread it over three ${domain}s with topologySpreadConstraints${restrictionsText(workload)}. If it needs ` +
-      `no majority, annotate it with ${quorumAnnotation}: "false".`,
-    patches: spread(workload, scene).patches,
-  };
+  const { advice: text, patches } = spread(workload, scene);
+  return { advice: `${text} If it needs no majority, annotate it with ${quorumAnnotation}: "false".`, patches };
 }

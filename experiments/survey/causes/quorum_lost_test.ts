@@ -9,7 +9,7 @@ Deno.test("quorumLost claims a lost majority, with advice that fits the replicas
     (await fixture(objects)).claim(quorumLost, "too few", { lowest: 1, ...facts }, { needs: 2 });
   assert.match(
     await lost([app(quorum)], { loss: lossOf("zone") }),
-    /^error: One lost zone leaves 1 of its 3 .*three zones.*maxSkew/,
+    /^error: One lost zone leaves 1 of its 3 .*over zones.*maxSkew/,
   );
   assert.match(await lost([app(quorum)], { loss: lossOf("rollout") }), /updateStrategy.*maxUnavailable:1/);
   assert.match(await lost([app({ ...quorum, on: ["n0", "n1"] })]), /Run three replicas/);
