@@ -7,7 +7,7 @@ import { causes } from "../../../experiments/survey/causes/mod.ts";
 import { app, type AppShape, budget, service, threeNodes } from "../../../experiments/survey/testing.ts";
 import { hostKey, surveyOf } from "./manifests.ts";
 
-const numRuns = Number(Deno.env.get("SURVEY_UPDATES") ?? 4);
+const numRuns = Number(Deno.env.get("SURVEY_UPDATES") ?? 8);
 const labels = { tier: "front" };
 const cluster = [
   ...zonedNodes(3).map((node) => ({ ...node, spec: { taints: [{ key: "pool", effect: "NoSchedule" }] } })),
