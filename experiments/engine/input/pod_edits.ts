@@ -8,23 +8,27 @@ const annotation = "sauropod.dev/pod-edits";
 export interface PodEdits {
   readonly hasAddedTolerations: boolean;
   /** A program that resizes pods usually has a webhook that sizes their replacements alike. */
-  readonly resizedBy: "kubectl" | "program" | null;
+  readonly isResizedByProgram: boolean;
+  /** The requests and limits that were set with kubectl, such as `app/requests/cpu` for the container `app`. */
+  readonly sizes: readonly string[];
   /** The labels that were set with kubectl. A program that labels pods would label their replacements too. */
   readonly labels: readonly string[];
 }
 
-const noEdits: PodEdits = { hasAddedTolerations: false, resizedBy: null, labels: [] };
+const noEdits: PodEdits = { hasAddedTolerations: false, isResizedByProgram: false, sizes: [], labels: [] };
 
 /** Without managed fields, only a pod's generation shows that its spec has changed, and any edit is then possible. */
 export function podEditsOf({ metadata }: KubeObject): PodEdits {
   const text = metadata?.annotations?.[annotation];
   if (text === undefined) {
-    return (metadata?.generation ?? 1) > 1 ? { ...noEdits, hasAddedTolerations: true, resizedBy: "program" } : noEdits;
+    const isEdited = (metadata?.generation ?? 1) > 1;
+    return isEdited ? { ...noEdits, hasAddedTolerations: true, isResizedByProgram: true } : noEdits;
   }
-  const { hasAddedTolerations, resizedBy, labels } = asRecord(tryParseJson(text));
+  const { hasAddedTolerations, isResizedByProgram, sizes, labels } = asRecord(tryParseJson(text));
   return {
     hasAddedTolerations: hasAddedTolerations === true,
-    resizedBy: resizedBy === "kubectl" || resizedBy === "program" ? resizedBy : null,
+    isResizedByProgram: isResizedByProgram === true,
+    sizes: items(sizes).filter((each) => typeof each === "string"),
     labels: items(labels).filter((each) => typeof each === "string"),
   };
 }
@@ -39,15 +43,31 @@ export function markPodEdits({ metadata = {} }: KubeObject): void {
     (each) => "f:dnsPolicy" in specOf(each) ? "creators" : "later",
   );
   const labels = later.filter(isKubectl)
-    .flatMap((each) => Object.keys(asRecord(getPath(each, "fieldsV1", "f:metadata", "f:labels"))))
-    .filter((key) => key !== ".").map((key) => key.slice("f:".length));
+    .flatMap((each) => fieldNamesOf(getPath(each, "fieldsV1", "f:metadata", "f:labels")));
   const ofSpec = later.filter((each) => Object.keys(specOf(each)).length > 0);
   if (creators === undefined || labels.length + ofSpec.length === 0) return;
-  const resizes = ofSpec.filter((each) => JSON.stringify(specOf(each)).includes('"f:resources"'));
   const edits: PodEdits = {
     hasAddedTolerations: ofSpec.some((each) => "f:tolerations" in specOf(each)),
-    resizedBy: resizes.length === 0 ? null : resizes.every(isKubectl) ? "kubectl" : "program",
+    isResizedByProgram: ofSpec.some((each) => !isKubectl(each) && sizesIn(specOf(each)).length > 0),
+    sizes: ofSpec.filter(isKubectl).map(specOf).flatMap(sizesIn),
     labels,
   };
   metadata.annotations = { ...metadata.annotations, [annotation]: JSON.stringify(edits) };
+}
+
+/** Returns the requests and limits among the managed fields of a pod's spec. */
+function sizesIn(spec: unknown): string[] {
+  const containers = ["f:containers", "f:initContainers"].flatMap((list) =>
+    Object.entries(asRecord(getPath(spec, list)))
+  );
+  return containers.flatMap(([key, fields]) => {
+    const container = getPath(tryParseJson(key.slice("k:".length)), "name");
+    return ["requests", "limits"].flatMap((kind) =>
+      fieldNamesOf(getPath(fields, "f:resources", `f:${kind}`)).map((name) => `${container}/${kind}/${name}`)
+    );
+  });
+}
+
+function fieldNamesOf(fields: unknown): string[] {
+  return Object.keys(asRecord(fields)).filter((key) => key !== ".").map((key) => key.slice("f:".length));
 }

@@ -56,7 +56,9 @@ function editedBy(manager: string, fieldsV1: object, objects: readonly KubeObjec
   return edited;
 }
 
-const resize = { "f:spec": { "f:containers": { 'k:{"name":"app"}': { "f:resources": {} } } } };
+const resize = {
+  "f:spec": { "f:containers": { 'k:{"name":"c"}': { "f:resources": { "f:requests": { "f:cpu": {} } } } } },
+};
 
 /** Returns a StatefulSet with two old pods on n0, an old one on n1, and an updated one on n2. */
 function inRollout({ unready = 0, partition = 0 }, shape: AppShape = {}): KubeObject[] {
