@@ -169,3 +169,20 @@ function replacedSize(size: number, shortest: number, replacement: number): numb
   if (shortest === 0) return saturatingMultiply(size + 1, replacement) + size;
   return replacement <= shortest ? size : saturatingMultiply(Math.ceil(size / shortest), replacement);
 }
+
+export const mapCost = 30;
+export const listCost = 10;
+
+/** The cost of each macro's expansion: a fixed part, and a per-item part that excludes the body. */
+export const loopCosts: Readonly<Record<string, readonly [once: number, each: number]>> = {
+  all: [1, 3],
+  exists: [1, 4],
+  exists_one: [2, 2],
+  existsOne: [2, 2],
+  filter: [listCost + 1, listCost + 3],
+  map: [listCost + 1, listCost + 2],
+  transformList: [listCost + 1, listCost + 2],
+  sortBy: [2 * listCost + 3, listCost + 2],
+  transformMap: [mapCost + 1, 3],
+  transformMapEntry: [mapCost + 1, 2],
+};

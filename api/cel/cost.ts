@@ -2,7 +2,16 @@
  * Estimates worst-case CEL costs. Estimates decide which rules are accepted, so they match cel-go 0.26 even where it
  * underestimates.
  */
-import { type Argument, callCost, saturatingMultiply, sortCost, unboundedSize } from "./call_costs.ts";
+import {
+  type Argument,
+  callCost,
+  listCost,
+  loopCosts,
+  mapCost,
+  saturatingMultiply,
+  sortCost,
+  unboundedSize,
+} from "./call_costs.ts";
 import type { CheckResult, ResolvedCall } from "./check.ts";
 import { type Comprehension, parseComprehension } from "./loops.ts";
 import { type Call, childrenOf, type Node } from "./parse.ts";
@@ -53,23 +62,7 @@ interface Estimate {
 type SizedEstimate = Estimate & { readonly size: number };
 type Locals = (name: string) => Estimate | undefined;
 
-const listCost = 10;
-const mapCost = 30;
 const messageCost = 40;
-
-/** The cost of each macro's expansion: a fixed part, and a per-item part that excludes the body. */
-const loopCosts: Readonly<Record<string, readonly [once: number, each: number]>> = {
-  all: [1, 3],
-  exists: [1, 4],
-  exists_one: [2, 2],
-  existsOne: [2, 2],
-  filter: [listCost + 1, listCost + 3],
-  map: [listCost + 1, listCost + 2],
-  transformList: [listCost + 1, listCost + 2],
-  sortBy: [2 * listCost + 3, listCost + 2],
-  transformMap: [mapCost + 1, 3],
-  transformMapEntry: [mapCost + 1, 2],
-};
 
 function isScalar({ name, params }: Type): boolean {
   return name === "optional_type" ? params.every(isScalar) : /^(bool|double|duration|u?int|timestamp)$/.test(name);

@@ -16,11 +16,12 @@ import {
   isKey,
   isList,
   isMap,
-  type Key,
   KeyedList,
+  LiteralMap,
   MessageValue,
   Optional,
   SchemaObject,
+  StructValue,
   Timestamp,
   typeName,
   TypeValue,
@@ -132,7 +133,7 @@ class Evaluation {
 
   #map(entries: readonly (readonly [Node, Node])[], scope: Scope): CelMap {
     this.#budget.spend(30);
-    const map = new Map<Key, Value>();
+    const map = new LiteralMap();
     for (const [keyNode, valueNode] of entries) {
       const key = this.run(keyNode, scope);
       const [value] = this.#item(valueNode, scope);
@@ -175,8 +176,7 @@ class Evaluation {
   }
 
   #binary(name: string, a: Value, b: Value): Value {
-    if (isList(a) || isList(b)) this.#budget.spend(weight(a) + weight(b));
-    else this.#budget.spendText(weight(a), weight(b));
+    this.#budget.spend(operatorCost(name, a, b));
     switch (name) {
       case "==":
         return equals(a, b);
@@ -192,7 +192,7 @@ class Evaluation {
         return compare(a, b) >= 0;
       case "in":
         if (isList(b)) return b.some((item) => equals(item, a));
-        if (isMap(b)) return isKey(a) && b.has(a);
+        if (isMap(b) && !(b instanceof StructValue)) return isKey(a) && b.has(a);
         throw new CelError("no such overload");
       default:
         return arithmetic(name, a, b);
@@ -311,6 +311,13 @@ function itemOf(of: Value, at: Value): Value | undefined {
   }
   if (!isMap(of) || !isKey(at)) return undefined;
   return of.get(at);
+}
+
+/** A comparison reads no further than its shorter operand. Unlike in cel-go, lists are always charged by the item. */
+function operatorCost(name: string, a: Value, b: Value): number {
+  if (isList(a) || isList(b)) return weight(a) + weight(b);
+  const length = name === "+" ? weight(a) + weight(b) : Math.min(weight(a), weight(b));
+  return Math.max(1, Math.ceil(length / 10));
 }
 
 /** Returns a value's length or size, for cost accounting. */

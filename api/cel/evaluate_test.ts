@@ -207,3 +207,19 @@ Deno.test("a double is written with an exponent where Go writes one", () => {
   const texts = run("[0.0, 100000.0, 1000000.0, -12345678.0, 0.0001, 0.00001, 1e21].map(d, string(d))");
   assert.deepEqual(texts, ["0", "100000", "1e+06", "-1.2345678e+07", "0.0001", "1e-05", "1e+21"]);
 });
+
+for (
+  const [what, text, cost] of [
+    ["all()", "self.list.all(i, i + i > 0)", 23],
+    ["exists()", "self.list.exists(i, false)", 14],
+    ["map()", "self.list.map(i, i)", 41],
+    ["filter()", "self.list.filter(i, true)", 41],
+    ["split()", `'${"a".repeat(1_000)}'.split(',')`, 204],
+    ["a comparison with a short text", `'${"a".repeat(1_000)}' != 'b'`, 1],
+  ] as const
+) {
+  Deno.test(`${what} costs about as much as in cel-go`, () => {
+    assert.throws(() => run(text, cost - 1), BudgetError);
+    assert.doesNotThrow(() => run(text, cost));
+  });
+}

@@ -33,15 +33,15 @@ export function isFunction(name: string): boolean {
 export function callFunction(name: string, args: readonly Value[], budget: CostBudget, engine: Engine): Value {
   const found = all.get(name);
   if (found === undefined) throw noSuchOverload(name, args);
-  const isCounted = (name === "size" || name === "_.size") && typeof args[0] !== "string";
+  const isConstantTime = name === "dyn" || (name === "size" || name === "_.size") && typeof args[0] !== "string";
   const [text, pattern] = args;
   const isSearch = searches.has(name) && typeof text === "string" && typeof pattern === "string" && pattern !== "";
-  if (isCounted) budget.spend(1);
+  if (isConstantTime) budget.spend(1);
   else if (isSearch) budget.spend(searchCost(name, text.length, pattern.length));
   else budget.spendText(...args.map(weight));
   try {
     const result = found(args, budget, engine);
-    if (typeof result === "string" || isList(result)) budget.spendText(result.length);
+    if (!isConstantTime && (typeof result === "string" || isList(result))) budget.spendText(result.length);
     return result;
   } catch (error) {
     throw error instanceof CelError && error.message === "no such overload" ? noSuchOverload(name, args) : error;

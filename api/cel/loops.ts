@@ -1,5 +1,6 @@
 /** Runs comprehension macros over lists and maps, with one variable (item or key) or two (index or key, and value). */
 import { CostBudget } from "./budget.ts";
+import { loopCosts } from "./call_costs.ts";
 import { throwNoSuchOverload } from "./functions/arguments.ts";
 import type { Node } from "./parse.ts";
 import { BudgetError, CelError, compare, isList, isMap, type Key, type Value } from "./values.ts";
@@ -43,9 +44,11 @@ export function runComprehension(
   run: (node: Node, variables: Readonly<Record<string, Value>>) => Value,
 ): Value {
   const { name, variables: [first = "", second], filter, body } = loop;
+  const [, stepCost = 1] = loopCosts[name] ?? [];
   const itemOf = ([key, value]: Entry) => isList(target) ? value : key;
   function valueOf(entry: Entry, node = body): Value {
-    budget.spend(2);
+    // An item that a condition drops is not charged for being appended.
+    budget.spend(node === filter || name === "filter" ? 1 : stepCost);
     return run(node, second === undefined ? { [first]: itemOf(entry) } : { [first]: entry[0], [second]: entry[1] });
   }
   function holds(entry: Entry, node = body): boolean {
@@ -62,8 +65,11 @@ export function runComprehension(
     case "exists_one":
     case "existsOne":
       return [...entries].filter((entry) => holds(entry)).length === 1;
-    case "filter":
-      return [...entries].filter((entry) => holds(entry)).map(itemOf);
+    case "filter": {
+      const kept = [...entries].filter((entry) => holds(entry));
+      budget.spend(kept.length * (stepCost - 1));
+      return kept.map(itemOf);
+    }
     case "sortBy":
       return [...entries].map((entry) => ({ item: itemOf(entry), by: valueOf(entry) })).sort((a, b) =>
         compare(a.by, b.by)

@@ -38,8 +38,14 @@ export class TypeValue {
   }
 }
 
-/** An object of a CRD's schema. Only its fields can be selected by escaped names, such as `a__dash__b`. */
+/** An object of a CRD's schema or a JWT. Only its fields can be selected by escaped names, such as `a__dash__b`. */
 export class SchemaObject extends Map<string, Value> {}
+
+/** An object that supports neither `in` nor `size()`, even if it is declared as a map. */
+export class StructValue extends SchemaObject {}
+
+/** The value of a map literal, as opposed to a map of the input. */
+export class LiteralMap extends Map<Key, Value> {}
 
 /** A quantity. Like Kubernetes's other CEL types, it is opaque and accessed only through library functions. */
 export class QuantityValue {
@@ -225,13 +231,13 @@ const authorizerTypeNames: Readonly<Record<AuthorizerQuery["kind"], string>> = {
 };
 
 /** Converts JSON to a CEL value. Whole numbers become ints, as in Go's decoder. */
-export function fromJson(value: unknown, wholeNumbers: "int" | "double" = "int"): Value {
+export function fromJson(value: unknown): Value {
   if (value === null || value === undefined) return null;
-  if (typeof value === "number") return wholeNumbers === "int" && Number.isInteger(value) ? BigInt(value) : value;
+  if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : value;
   if (typeof value === "string" || typeof value === "boolean" || typeof value === "bigint") return value;
-  if (Array.isArray(value)) return value.map((it) => fromJson(it, wholeNumbers));
+  if (Array.isArray(value)) return value.map(fromJson);
   return new Map(
-    Object.entries(value).filter(([, it]) => it !== undefined).map(([key, it]) => [key, fromJson(it, wholeNumbers)]),
+    Object.entries(value).filter(([, it]) => it !== undefined).map(([key, it]) => [key, fromJson(it)]),
   );
 }
 

@@ -46,7 +46,7 @@ export const ungatedChanges = {
   headlessServicesWarnOfIgnoredFields: { since: "1.34", source: "pkg/api/service/warnings.go" },
   ingressClassTableMarksDefault: { since: "1.36", source: "pkg/printers/internalversion/printers.go" },
   jobTableShowsSuccessCriteria: { since: "1.34", source: "pkg/printers/internalversion/printers.go" },
-  jwtNumbersAreDoubles: { since: "1.34", source: "apiserver/plugin/pkg/authenticator/token/oidc/oidc.go" },
+  jwtVariablesAreStructs: { since: "1.34", source: "apiserver/plugin/pkg/authenticator/token/oidc/oidc.go" },
   labelErrorsAreReworded: { since: "1.35", source: "apimachinery/pkg/api/validate/content/kube.go" },
   listsHaveShardSelector: { since: "1.36", source: "apimachinery/pkg/apis/meta/v1/types.go" },
   lostNodesAreTaintedAtOnce: {

@@ -3,11 +3,12 @@
  * checked, so that an existing cluster always starts.
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/apis/apiserver/validation/validation.go
  */
-import { childrenOf, loadParser, type Node, type Parser } from "../../api/cel/parse.ts";
+import { ExpressionCache, type ExpressionEngine } from "../../api/cel/expressions.ts";
+import { childrenOf, type Node, type Parser } from "../../api/cel/parse.ts";
 import { duplicate, type FieldError, fieldErrorText, forbidden, invalid, required } from "../../api/field_errors.ts";
 import { asRecord, asStrings, getPath, items, type Json, text } from "../../api/json_value.ts";
 import { validateDomainPrefixedPath } from "../../api/rules/common.ts";
-import { errorMessage } from "../../base/errors.ts";
+import { compilationProblem } from "./expressions.ts";
 
 /** The fields of each object, by the name of the field that holds it. */
 const knownFields: Readonly<Record<string, readonly string[]>> = {
@@ -48,7 +49,7 @@ function childPath(path: string, key: string): string {
  * @throws Error if a validation rule would check nothing
  */
 export async function checkAuthenticationConfiguration(value: unknown): Promise<string[]> {
-  const parse = await loadParser();
+  const engine = await new ExpressionCache().engine();
   const sections = sectionsOf(value, "", "");
   for (const { name, path, fields: { claim, expression } } of sections) {
     if (text(expression) !== "") continue;
@@ -57,21 +58,18 @@ export async function checkAuthenticationConfiguration(value: unknown): Promise<
       throw new Error(fieldErrorText(required(path, "claim or expression is required")));
     }
   }
-  return sections.flatMap((section) => [...sectionErrors(section, parse)])
+  return sections.flatMap((section) => [...sectionErrors(section, engine)])
     .map((error) => `Kubernetes would refuse this authentication configuration: ${fieldErrorText(error)}`);
 }
 
-function* sectionErrors(section: Section, parse: Parser): Generator<FieldError> {
+function* sectionErrors(section: Section, engine: ExpressionEngine): Generator<FieldError> {
   const { name, path, fields } = section;
   for (const key of Object.keys(fields)) {
     if (!knownFields[name]?.includes(key)) yield forbidden(childPath(path, key), "unknown field, which is ignored");
   }
   for (const key of ["expression", "valueExpression"]) {
-    try {
-      if (fields[key]) parse(text(fields[key]));
-    } catch (error) {
-      yield invalid(`${path}.${key}`, fields[key], `compilation failed: ${errorMessage(error)}`);
-    }
+    const problem = fields[key] ? compilationProblem(text(fields[key]), name, engine) : undefined;
+    if (problem !== undefined) yield invalid(`${path}.${key}`, fields[key], problem);
   }
   switch (name) {
     case "anonymous":
@@ -83,7 +81,7 @@ function* sectionErrors(section: Section, parse: Parser): Generator<FieldError> 
       yield* duplicates(section, "claimValidationRules", "claim");
       yield* duplicates(section, "claimValidationRules", "expression");
       yield* duplicates(section, "userValidationRules", "expression");
-      yield* emailErrors(section, parse);
+      yield* emailErrors(section, engine.parse);
       break;
     case "issuer":
       yield* issuerErrors(section);

@@ -4,13 +4,14 @@ import type { Clock, HttpClient, Timers } from "../../platform/mod.ts";
 import { CostBudget } from "../../api/cel/budget.ts";
 import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
 import { loadParser, type Parser } from "../../api/cel/parse.ts";
-import { CelError, fromJson, toJson } from "../../api/cel/values.ts";
+import { CelError, toJson } from "../../api/cel/values.ts";
 import { loadRegexEngine, type RegexEngine } from "../../api/cel/patterns.ts";
 import { asRecord, getPath, isRecord, text } from "../../api/json_value.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { limits } from "../limits.ts";
 import { fetchJson, fetchText } from "./answer.ts";
 import type { CelValidationRule, ClaimMapping, JwtIssuer } from "./configuration.ts";
+import { variableValue } from "./expressions.ts";
 import { type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { tokenIdExtra, type User, withAuthenticatedGroup } from "./user.ts";
 
@@ -87,6 +88,10 @@ function checkStandardClaims(claims: JWTPayload): void {
   stringsOf(claims.aud, "aud");
   for (const name of ["sub", "nonce", "at_hash"]) {
     if (typeof (claims[name] ?? "") !== "string") throw new TokenError(`oidc: ${name} must be a string`);
+  }
+  if ((claims.exp ?? 0) >= 2 ** 63) throw new TokenError("oidc: exp is out of range");
+  for (const name of ["_claim_names", "_claim_sources"]) {
+    if (!isRecord(claims[name] ?? {})) throw new TokenError(`oidc: ${name} must be an object`);
   }
   const sources = asRecord(claims["_claim_sources"]);
   for (const [name, source] of Object.entries(asRecord(claims["_claim_names"]))) {
@@ -201,16 +206,14 @@ function stringsOf(value: unknown, what: string): string[] {
 }
 
 function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions | null, features: Features): User {
-  const wholeNumbers = features.has("jwtNumbersAreDoubles") ? "double" : "int";
-  const budget = new CostBudget(limits.celObjectBudget);
   const run = (expression: string, scope: Record<string, unknown>): unknown => {
     invariant(expressions !== null, "the expressions are loaded where there are any");
     const { parse, engine } = expressions;
     try {
       const values = Object.fromEntries(
-        Object.entries(scope).map(([name, value]) => [name, fromJson(value, wholeNumbers)]),
+        Object.entries(scope).map(([name, value]) => [name, variableValue(value, features)]),
       );
-      return toJson(evaluate(parse(expression), scopeOf(values), budget, engine));
+      return toJson(evaluate(parse(expression), scopeOf(values), new CostBudget(limits.celCallBudget), engine));
     } catch (error) {
       if (!(error instanceof CelError)) throw error;
       throw new TokenError(`oidc: expression '${expression}' resulted in error: ${error.message}`);

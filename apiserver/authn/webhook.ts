@@ -78,10 +78,14 @@ async function requestTokenReview(
   };
 }
 
-/** @throws TokenError if a field has the wrong type, because ignoring it could drop a restriction */
+/** @throws TokenError if the review or a field has the wrong type, because ignoring it could drop a restriction */
 function statusOf(review: unknown): Json {
+  const { apiVersion, kind } = asRecord(review);
+  if (kind && kind !== "TokenReview" || apiVersion && !/^authentication\.k8s\.io\/v1(beta1)?$/.test(text(apiVersion))) {
+    throw new TokenError("the token webhook's response is not a TokenReview");
+  }
   try {
-    return decodeTyped(asRecord(getPath(review, "status")), "io.k8s.api.authentication.v1.TokenReviewStatus").object;
+    return asRecord(decodeTyped(review, "io.k8s.api.authentication.v1.TokenReview").object["status"]);
   } catch (error) {
     throw error instanceof TypeMismatchError ? new TokenError(`the token webhook's response: ${error.message}`) : error;
   }

@@ -34,6 +34,14 @@ for (
       "[JSONPatch{op: 'add', path: '/status', value: Object.status{loadBalancer: Object.a{}}}]",
       /unexpected type name "Object.a"/,
     ],
+    [
+      "a map literal in a list",
+      "Object{spec: Object.spec{ports: [{'port': 80}]}}",
+      /\.spec\.ports: .*Object\.spec\.ports\{/,
+    ],
+    ["a map literal in a map literal", "Object{metadata: {'labels': {'a': 'c'}}}", /\.metadata\.labels: /],
+    ["a uint", "Object{spec: Object.spec{ports: [Object.spec.ports{port: 80u}]}}", /\.port: .*uint/],
+    ["null", "Object{spec: Object.spec{sessionAffinityConfig: null}}", /\.sessionAffinityConfig: .*null/],
     ["a stale version", "Object{metadata: Object.metadata{resourceVersion: '1'}}", /has been modified/],
     ["another namespace", "Object{metadata: Object.metadata{namespace: 'b'}}", /does not match the namespace/],
   ] as const
@@ -48,4 +56,12 @@ Deno.test("the server restores its own metadata after a mutation has removed it 
     const { code, body } = await updateUnder(`[JSONPatch{op: 'remove', path: '/metadata/${field}'}]`);
     assert.deepEqual([code, field in body.metadata], [200, true]);
   }
+});
+
+Deno.test("an apply configuration may nest the maps of its input, and an optional stands for its value", async () => {
+  const { body } = await updateUnder(`Object{
+    metadata: {'annotations': object.metadata.labels},
+    spec: Object.spec{ports: [object.spec.ports[0]], sessionAffinity: optional.of('ClientIP')}
+  }`);
+  assert.deepEqual([body.metadata.annotations, body.spec.sessionAffinity], [{ a: "b" }, "ClientIP"]);
 });

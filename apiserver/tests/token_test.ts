@@ -326,3 +326,59 @@ Deno.test("distributed groups come from their endpoint, which must respond with 
       assert.equal(await userWith(await provider.token(claims)), 401);
     }
   }));
+
+async function passesRule(expression: string, claims: Record<string, unknown>, version?: KubernetesVersion) {
+  let passes = false;
+  await withProvider({ issuer, claimMappings, claimValidationRules: [{ expression }] }, async (server, provider) => {
+    passes = await whoami(server, await provider.token({ name: "a", ...claims })) !== 401;
+  }, version);
+  return passes;
+}
+
+for (
+  const [expression, ...expected] of [
+    ["'name' in claims", true, false],
+    ["size(claims) > 1", true, false],
+    ["claims.inner.a__dash__b == 1", false, true],
+    ["has(claims.name) && 'a-b' in claims.inner && size(claims.inner) == 1", true, true],
+  ] as const
+) {
+  Deno.test(`the claim rule ${expression} decides as in 1.33 and in 1.34`, async () => {
+    const claims = { inner: { "a-b": 1 } };
+    assert.deepEqual(
+      [await passesRule(expression, claims, "1.33"), await passesRule(expression, claims, "1.34")],
+      expected,
+    );
+  });
+}
+
+Deno.test("an expression on a JWT has the cost limit of a single call", async () => {
+  const expression = "dyn(claims.list).all(a, dyn(claims.list).all(b, a + b >= 0.0))";
+  assert.equal(await passesRule(expression, { list: Array(370).fill(1) }), true);
+  assert.equal(await passesRule(expression, { list: Array(380).fill(1) }), false);
+});
+
+Deno.test("a JWT with an overflowing expiry or mistyped distributed claims is refused", () =>
+  withProvider({ issuer, claimMappings }, async (server, provider) => {
+    const tokens = [
+      await provider.token({ name: "a" }, 1e19),
+      await provider.token({ name: "a", _claim_names: "roles" }),
+      await provider.token({ name: "a", _claim_sources: [] }),
+    ];
+    assert.deepEqual(await Promise.all(tokens.map((token) => whoami(server, token))), [401, 401, 401]);
+  }));
+
+Deno.test("a token webhook's response that is no TokenReview authenticates nobody", async () => {
+  const status = { authenticated: true, user: { username: "a" } };
+  await using server = await start({
+    config: { authentication: { webhook: { url: "https://hook.example.com/tokens", ca: undefined } } },
+    postHttps: ({ body }) => Promise.resolve(Response.json({ ...JSON.parse(JSON.parse(body).spec.token), status })),
+  });
+  const userWith = (fields: unknown) => whoami(server, JSON.stringify(fields));
+  assert.deepEqual(await Promise.all([{ kind: "Pod" }, { apiVersion: "v1" }, { spec: 3 }].map(userWith)), [
+    401,
+    401,
+    401,
+  ]);
+  assert.equal((await userWith({ apiVersion: "authentication.k8s.io/v1beta1" })).username, "a");
+});

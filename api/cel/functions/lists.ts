@@ -7,6 +7,7 @@ import {
   isList,
   isMap,
   Optional,
+  StructValue,
   Uint,
   type Value,
 } from "../values.ts";
@@ -15,7 +16,7 @@ import type { Functions } from "./types.ts";
 
 function size(value: Value | undefined): bigint {
   if (typeof value === "string") return BigInt([...value].length);
-  if (isMap(value)) return BigInt(value.size);
+  if (isMap(value) && !(value instanceof StructValue)) return BigInt(value.size);
   if (isList(value) || value instanceof Uint8Array) return BigInt(value.length);
   return throwNoSuchOverload();
 }

@@ -138,7 +138,11 @@ export const stringFunctions: Functions = {
     budget.spendText((text.length / Math.max(1, from.length) + 1) * to.length);
     return replace(args);
   },
-  "_.split": split,
+  "_.split": (args, budget) => {
+    // Kubernetes charges the text a second time, for building the parts.
+    budget.spend(Math.ceil(stringArgument(args, 0).length / 10));
+    return split(args);
+  },
   "_.join": (args) => stringListArgument(args, 0).join(args.length > 1 ? stringArgument(args, 1) : ""),
   "_.format": format,
 };

@@ -6,7 +6,16 @@ import { applyJsonPatch, PatchError } from "../../../api/patch/mod.ts";
 import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings } from "../../../api/resources.ts";
 import { ApiError, internalServerError } from "../../../api/status.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
-import { isList, MessageValue, toJson, typeName, type Value } from "../../../api/cel/values.ts";
+import {
+  isList,
+  LiteralMap,
+  MessageValue,
+  Optional,
+  toJson,
+  typeName,
+  Uint,
+  type Value,
+} from "../../../api/cel/values.ts";
 import { replaceRequest } from "../../../api/empty_fields.ts";
 import { withGivenEmptyLists } from "../../../api/nulls.ts";
 import type { WriteContext } from "../../registry/context.ts";
@@ -136,17 +145,38 @@ function merged(present: KubeObject, value: Value, strategy: ObjectReader): unkn
   if (!(value instanceof MessageValue)) throw new MutationError(`unsupported return type: ${typeName(value)}`);
   checkTypeNames(value, "Object");
   const type = strategy.applyType ?? applyTypeOf(strategy.info.type, strategy.schemaVersion);
-  const config = toJson(value);
+  const config = configurationOf(value, "");
   const [problem] = configProblems(config, type);
-  if (problem !== undefined) {
-    throw new MutationError(`error applying patch: failed to convert patch object to typed object: ${problem}`);
-  }
+  if (problem !== undefined) throw conversionError(problem);
   const atomic = atomicPaths(config, type);
   if (atomic.length > 0) {
     const text = "may not mutate atomic arrays, maps or structs";
     throw new MutationError(`error applying patch: invalid ApplyConfiguration: ${text}: ${atomic.join(", ")}`);
   }
   return mergeValues(present, config, type);
+}
+
+function conversionError(problem: string): MutationError {
+  return new MutationError(`error applying patch: failed to convert patch object to typed object: ${problem}`);
+}
+
+/**
+ * Converts an apply configuration to JSON. Upstream converts a map literal only as the field of a typed object.
+ * @see apiserver pkg/cel/mutation/dynamic/objects.go
+ */
+function configurationOf(value: Value, path: string, isField = false): unknown {
+  if (value instanceof Optional && value.value !== undefined) return configurationOf(value.value, path, isField);
+  if (value === null || value instanceof Uint) throw conversionError(`${path}: unsupported type ${typeName(value)}`);
+  if (isList(value)) return value.map((item) => configurationOf(item, path));
+  const isTyped = value instanceof MessageValue;
+  if (!isTyped && !(value instanceof LiteralMap)) return toJson(value);
+  if (!isTyped && !isField) {
+    throw conversionError(
+      `${path}: a map literal may not be nested in a list or map; use typed objects such as Object${path}{}`,
+    );
+  }
+  const fields = [...isTyped ? value.fields : value];
+  return Object.fromEntries(fields.map(([name, it]) => [name, configurationOf(it, `${path}.${name}`, isTyped)]));
 }
 
 /** Checks that each object literal's type name, such as `Object.spec`, matches its field path. */
