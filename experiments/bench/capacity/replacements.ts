@@ -96,7 +96,8 @@ export class Replacements {
     if (set.spec === undefined || updateRevision === undefined || ["", updateRevision].includes(revisionOf(pod))) {
       return false;
     }
-    const current = staying().filter((each) => revisionOf(each) === currentRevision).length;
+    const hasPartition = set.spec.updateStrategy?.rollingUpdate !== undefined;
+    const current = hasPartition ? 0 : staying().filter((each) => revisionOf(each) === currentRevision).length;
     const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1;
     return ordinal >= firstOrdinal(set) + partitionOf(set.spec, current, this.#features);
   }

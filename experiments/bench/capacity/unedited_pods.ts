@@ -3,9 +3,11 @@ import type { Container, Pod, Toleration } from "../../../api/gen/types.ts";
 import { allContainers } from "../../../api/pods.ts";
 import { podEditsOf } from "../../engine/input/pod_edits.ts";
 import { requestsOf } from "./amounts.ts";
+import { needsMore } from "./new_pods.ts";
 
 /** @param template the pod that the controller makes, if the input has its template */
-export function withoutEdits(pod: Readonly<Pod>, template: Readonly<Pod> | undefined): Readonly<Pod> {
+export function withoutEdits(present: Readonly<Pod>, template: Readonly<Pod> | undefined): Readonly<Pod> {
+  const pod = template === undefined ? present : withFirstPodResources(present, template);
   const { hasAddedTolerations, isResizedByProgram, sizes, labels: edited } = podEditsOf(pod);
   if (!hasAddedTolerations && !isResizedByProgram && sizes.length + edited.length === 0) return pod;
   const labels = { ...pod.metadata?.labels };
@@ -21,10 +23,10 @@ export function withoutEdits(pod: Readonly<Pod>, template: Readonly<Pod> | undef
     // The API defaults a request to its limit in a pod, but not in a template.
     const stated = { limits, requests: { ...limits, ...requests } };
     const resources = { ...container.resources };
-    const present = requestsOf({ spec: { containers: [container] } });
+    const requested = requestsOf({ spec: { containers: [container] } });
     const first = requestsOf({ spec: { containers: [{ ...container, resources: stated }] } });
     for (const name of ["cpu", "memory"]) {
-      const isShrunk = isResizedByProgram && (first[name] ?? 0) > (present[name] ?? 0);
+      const isShrunk = isResizedByProgram && (first[name] ?? 0) > (requested[name] ?? 0);
       for (const kind of ["requests", "limits"] as const) {
         if (!isShrunk && !setWithKubectl.has(`${container.name}/${kind}/${name}`)) continue;
         const { [name]: _edited, ...others } = resources[kind] ?? {};
@@ -46,6 +48,13 @@ export function withoutEdits(pod: Readonly<Pod>, template: Readonly<Pod> | undef
       ...tolerations && { tolerations: tolerations.filter((each) => !added.has(each)) },
     },
   };
+}
+
+/** Every version that can resize the resources of a whole pod also raises its generation. */
+function withFirstPodResources(pod: Readonly<Pod>, template: Readonly<Pod>): Readonly<Pod> {
+  const resources = template.spec?.resources;
+  const isShrunk = resources !== undefined && (pod.metadata?.generation ?? 1) > 1 && needsMore(template, pod);
+  return isShrunk ? { ...pod, spec: { containers: [], ...pod.spec, resources } } : pod;
 }
 
 /** Returns the tolerations that a pod has neither from its template nor from the API's own admission. */

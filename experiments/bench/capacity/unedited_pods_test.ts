@@ -58,3 +58,10 @@ Deno.test("a template's tolerations are read once, however many the pod has", ()
   assert.equal(unstatedTolerationsOf(pod, { spec: { containers: [], tolerations: [stated] } }).length, 2);
   assert.equal(reads, 1);
 });
+
+Deno.test("a pod whose own resources were lowered is replaced with those of its template", () => {
+  const whole = (cpu: string): Pod => ({ spec: { containers: [], resources: { requests: { cpu } } } });
+  const cpuAfter = (generation: number) =>
+    requestsOf(withoutEdits({ ...whole("1"), metadata: { generation } }, whole("2"))).cpu;
+  assert.deepEqual([cpuAfter(1), cpuAfter(2)], [1000, 2000]);
+});
