@@ -1,4 +1,5 @@
 import type { Container, ServicePort } from "../../../api/gen/types.ts";
+import { podPartOf } from "../../engine/input/objects.ts";
 import { type SurveyedService, targetOfPort, type Workload } from "../application.ts";
 import { advice, changeService } from "../remedies.ts";
 import type { Scene } from "../scene.ts";
@@ -18,9 +19,11 @@ export const portMatchesNothing: Cause = {
       const [only, ...others] = declaredPortsOf(workload).filter(({ protocol = "TCP" }) =>
         protocol === (first.protocol ?? "TCP")
       );
+      const template = podPartOf(subject.updates?.get(workload.name)?.before ?? {})?.pod ?? {};
+      const isBrokenByUpdate = [first, ...more].some((port) => targetOfPort({ template }, port) !== undefined);
       return {
         // A port that nobody uses does no harm beside one that works, and a mesh may add a container with that port.
-        severity: more.length + 1 === count && !subject.isRunning ? "error" : "warning",
+        severity: isBrokenByUpdate || more.length + 1 === count && !subject.isRunning ? "error" : "warning",
         explanation: `${targetText(first, workload)}, so that port has no endpoints.`,
         remedy: only === undefined || others.length > 0 || count !== 1
           ? advice(correction)

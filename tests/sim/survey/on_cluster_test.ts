@@ -25,7 +25,10 @@ Deno.test("a budget that blocks is an error, whether it or its pods come from th
 
 Deno.test("a cluster's Service is judged with the workload that the manifests update", async () => {
   const withPort = (name: string) => app({ container: { ports: [{ name, containerPort: 80 }] } });
-  const cluster = [withPort("http"), service({ ports: [{ port: 80, targetPort: "http" }] })];
+  const cluster = [
+    withPort("http"),
+    service({ ports: [{ name: "a", port: 80, targetPort: "http" }, { name: "b", port: 81, targetPort: 80 }] }),
+  ];
   const [finding = ""] = await findingsOf([withPort("web")], cluster, "installation");
   assert.match(finding, /^error service\/web: port matches nothing/);
 });
