@@ -223,3 +223,9 @@ for (
     assert.doesNotThrow(() => run(text, cost));
   });
 }
+
+Deno.test("distinct() exceeds a million between 600 and 700 strings, as in Kubernetes", () => {
+  const distinctOf = (count: number) => run(`'${"a".repeat(count)}'.split('').distinct()`, 1_000_000);
+  assert.deepEqual(distinctOf(600), ["a"]);
+  assert.throws(() => distinctOf(700), BudgetError);
+});

@@ -83,7 +83,8 @@ export const listFunctions: Functions = {
   "_.reverse": (args) =>
     typeof args[0] === "string" ? [...args[0]].reverse().join("") : [...listArgument(args, 0)].reverse(),
   "_.distinct": (args, budget) => {
-    budget.spend(quadraticCost(args));
+    // cel-go charges each pair of items twice, and a tenth more for text.
+    budget.spend(Math.ceil(quadraticCost(args) * (typeof listArgument(args, 0)[0] === "string" ? 2.1 : 2)));
     return distinct(listArgument(args, 0));
   },
   "_.slice": (args) => {
