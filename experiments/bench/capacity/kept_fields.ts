@@ -1,7 +1,7 @@
 /** Finds the fields that a manifest leaves out, although the cluster's object has them. */
-import { type FieldSet, formatPaths, intersection } from "../../../api/apply/field_set.ts";
+import { difference, type FieldSet, formatPaths, intersection } from "../../../api/apply/field_set.ts";
 import type { HorizontalPodAutoscaler, PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
-import { getPath } from "../../../api/json_value.ts";
+import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
@@ -73,7 +73,7 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
   ];
 }
 
-/** Helm 4 refuses to overwrite what another has set, and no Helm removes a field that its manifests never had. */
+/** Helm 4 refuses to overwrite what another has set, and no tool removes a field that its manifests never had. */
 export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules, { objects }: Release): Remark[] {
   const conflicts: string[] = [];
   const kept: string[] = [];
@@ -82,17 +82,18 @@ export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules, 
     if (getPath(before, "spec", "paused") && !getPath(object, "spec", "paused")) {
       kept.push(`spec.paused of ${nameOf(object)}`);
     }
+    const textOf = (path: string) => `${path.slice(1)} of ${nameOf(object)}`;
+    kept.push(...defaultedStrategyOf({ object, before }, rules).slice(0, 1).map(textOf));
     const edits = editsOf(before);
-    if (edits === null || !objects.has(object)) continue;
+    if (edits === null) continue;
     const { modified, removed } = rules.compare(before, object);
     const editedOf = (set: FieldSet) => formatPaths(intersection(edits.fields, set));
-    const textOf = (path: string) => `${path.slice(1)} of ${nameOf(object)}`;
     // A placeholder differs from every value.
     const keepsValues = hashes !== undefined && changedValueOf(object, before, hashes) === undefined;
     const changed = editedOf(modified).filter((path) => !keepsValues || !/\.(value|command|args)$/.test(path));
-    if (edits.isApplied) conflicts.push(...changed.map(textOf));
-    // The manifest has got the defaults of a strategy, so it does not show whether it states one.
-    else kept.push(...changed.filter((path) => /^\.spec\.(strategy|updateStrategy)/.test(path)).map(textOf));
+    if (edits.isApplied && objects.has(object)) conflicts.push(...changed.map(textOf));
+    // A client's merge keeps the keys that others have added to this map, although a manager owns it as a whole.
+    else kept.push(...changed.filter((path) => path.endsWith(".nodeSelector")).map(textOf));
     if (podPartOf(object) === undefined) continue;
     kept.push(...editedOf(removed).filter((path) => !harmlessPaths.test(path)).slice(0, 1).map(textOf));
   }
@@ -102,8 +103,22 @@ export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules, 
       "Fields that others have changed, which stay unless the chart states them, and then need Helm 4's --force-conflicts",
       conflicts,
     ),
-    ...remarkOn("unknown", "Fields that others have added, which may stay although this answer leaves them out", kept),
+    ...remarkOn(
+      "unknown",
+      "Fields that others may have added, which would stay although this answer leaves them out",
+      kept,
+    ),
   ];
+}
+
+/** Returns where the cluster's strategy differs from a default in the manifest, which may not state that field. */
+function defaultedStrategyOf({ object, before }: Update, rules: ApiRules): string[] {
+  const { strategy, updateStrategy, ...spec } = asRecord(getPath(object, "spec"));
+  if (!isBuiltIn(object) || (strategy ?? updateStrategy) === undefined) return [];
+  const withoutStrategy = { ...object, spec };
+  const stated = rules.compare(rules.decode(withoutStrategy).object, object).modified;
+  return formatPaths(difference(rules.compare(before, object).modified, stated))
+    .filter((path) => /^\.spec\.(strategy|updateStrategy)\./.test(path));
 }
 
 /** Returns the minimum of each autoscaler, by the name of its workload. */

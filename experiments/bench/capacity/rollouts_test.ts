@@ -166,3 +166,17 @@ Deno.test("a manifest with a new restartedAt rolls out, and one without it may d
   assert.equal(await update("Deployment", 3, [restarted("1")], present), "fits");
   assert.equal(await update("Deployment", 3, [restarted()], present), "unknown");
 });
+
+Deno.test("an update is unknown if the cluster has a strategy or an edit that its manifest may leave in place", async () => {
+  const plain = workload("Deployment", "a", 1, requesting(5));
+  const withStrategy = (strategy: object) => workload("Deployment", "a", 1, requesting(5), { strategy });
+  const careful = withStrategy({ type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: "25%" } });
+  assert.equal(await update("Deployment", 1, [plain], careful), "unknown");
+  assert.equal(
+    await update("Deployment", 1, [withStrategy({ rollingUpdate: { maxUnavailable: 1 } })], careful),
+    "fits",
+  );
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(plain) };
+  const pinned = workload("Deployment", "a", 1, requesting(5, { nodeSelector: { "kubernetes.io/hostname": "n0" } }));
+  assert.equal(await update("Deployment", 1, [plain], { ...pinned, metadata: { name: "a", annotations } }), "unknown");
+});

@@ -225,6 +225,19 @@ function heldByHand(draft: ReleaseDraft): void {
   draft.mayDoubtFailure = draft.isNeverPiped = true;
 }
 
+/** Somebody makes the earlier version's strategy stricter than the default, which neither manifest overrides. */
+function patchedStrategy(draft: ReleaseDraft): void {
+  if (draft.kind !== "Deployment") return;
+  draft.earlierShape = draft.shape = { ...draft.shape, replicas: 4, cpu: "900m" };
+  const patched = must(draft.objectsOf(draft.shape, {})[0], "it is the only object");
+  asRecord(getPath(patched, "spec"))["strategy"] = { rollingUpdate: { maxUnavailable: 0 } };
+  draft.rules.push(patched);
+  draft.mayDoubtFailure = true;
+  draft.edit = (...versions) => {
+    for (const each of versions) delete asRecord(getPath(each, "spec"))["strategy"];
+  };
+}
+
 /** The pods stay alike, but a quota may have no room for the object that stands for their new revision. */
 function countedRevisions(draft: ReleaseDraft): void {
   const count = pick(draft.random, ["1", "2"]);
@@ -294,5 +307,6 @@ export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
   countedRevisions,
   shiftedOrdinals,
   grownWithEarlierTemplate,
-  ...Array.from({ length: 6 }, () => tightRollout),
+  ...Array.from({ length: 5 }, () => tightRollout),
+  patchedStrategy,
 ];
