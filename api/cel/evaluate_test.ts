@@ -224,8 +224,10 @@ for (
   });
 }
 
-Deno.test("distinct() exceeds a million between 600 and 700 strings, as in Kubernetes", () => {
-  const distinctOf = (count: number) => run(`'${"a".repeat(count)}'.split('').distinct()`, 1_000_000);
-  assert.deepEqual(distinctOf(600), ["a"]);
-  assert.throws(() => distinctOf(700), BudgetError);
-});
+for (const call of ["distinct()", "sort()", "sortBy(each, each)"]) {
+  Deno.test(`${call} exceeds a million between 600 and 700 strings`, () => {
+    const firstOf = (count: number) => run(`'${"a".repeat(count)}'.split('').${call}[0]`, 1_000_000);
+    assert.equal(firstOf(600), "a");
+    assert.throws(() => firstOf(700), BudgetError);
+  });
+}

@@ -2,6 +2,7 @@
 import { CostBudget } from "./budget.ts";
 import { loopCosts } from "./call_costs.ts";
 import { throwNoSuchOverload } from "./functions/arguments.ts";
+import { pairwiseCost } from "./functions/lists.ts";
 import type { Node } from "./parse.ts";
 import { BudgetError, CelError, compare, isList, isMap, type Key, type Value } from "./values.ts";
 
@@ -70,10 +71,11 @@ export function runComprehension(
       budget.spend(kept.length * (stepCost - 1));
       return kept.map(itemOf);
     }
-    case "sortBy":
-      return [...entries].map((entry) => ({ item: itemOf(entry), by: valueOf(entry) })).sort((a, b) =>
-        compare(a.by, b.by)
-      ).map(({ item }) => item);
+    case "sortBy": {
+      const keyed = [...entries].map((entry) => ({ item: itemOf(entry), by: valueOf(entry) }));
+      budget.spend(pairwiseCost(keyed.map(({ by }) => by)));
+      return keyed.sort((a, b) => compare(a.by, b.by)).map(({ item }) => item);
+    }
     case "transformMap":
       return new Map(entries.map((entry) => [entry[0], valueOf(entry)]));
     case "transformMapEntry": {

@@ -66,6 +66,12 @@ function numbers(args: readonly Value[]): readonly Value[] {
 }
 
 /** Returns the cost of a quadratic operation: the product of the two lists' lengths. */
+/** To sort a list or to find its duplicates, cel-go charges each pair of items twice, and a tenth more for text. */
+export function pairwiseCost(list: readonly Value[]): number {
+  const isText = typeof list[0] === "string" || list[0] instanceof Uint8Array;
+  return Math.floor(list.length ** 2 * (isText ? 2.1 : 2));
+}
+
 function quadraticCost(args: readonly Value[]): number {
   return listArgument(args, 0).length * listArgument(args, args.length - 1).length;
 }
@@ -79,12 +85,14 @@ export const listFunctions: Functions = {
   "_.max": (args) => extreme(listArgument(args, 0), 1, "max"),
   // The first item is compared with itself, so that it must have an order even if it is alone.
   "_.isSorted": (args) => listArgument(args, 0).every((item, i, all) => compare(all[i - 1] ?? item, item) <= 0),
-  "_.sort": (args) => sorted(listArgument(args, 0)),
+  "_.sort": (args, budget) => {
+    budget.spend(pairwiseCost(listArgument(args, 0)));
+    return sorted(listArgument(args, 0));
+  },
   "_.reverse": (args) =>
     typeof args[0] === "string" ? [...args[0]].reverse().join("") : [...listArgument(args, 0)].reverse(),
   "_.distinct": (args, budget) => {
-    // cel-go charges each pair of items twice, and a tenth more for text.
-    budget.spend(Math.ceil(quadraticCost(args) * (typeof listArgument(args, 0)[0] === "string" ? 2.1 : 2)));
+    budget.spend(pairwiseCost(listArgument(args, 0)));
     return distinct(listArgument(args, 0));
   },
   "_.slice": (args) => {
