@@ -116,8 +116,13 @@ function defaultedStrategyOf({ object, before }: Update, rules: ApiRules): strin
   const { strategy, updateStrategy, ...spec } = asRecord(getPath(object, "spec"));
   if (!isBuiltIn(object) || (strategy ?? updateStrategy) === undefined) return [];
   const withoutStrategy = { ...object, spec };
-  const stated = rules.compare(rules.decode(withoutStrategy).object, object).modified;
-  return formatPaths(difference(rules.compare(before, object).modified, stated))
+  const defaults = rules.decode(withoutStrategy).object;
+  const stated = rules.compare(defaults, object).modified;
+  const { modified, removed } = rules.compare(before, object);
+  // A StatefulSet that states its type gets no default parameters, and another type removes the present ones.
+  const isRolling = getPath(strategy ?? updateStrategy, "type") === "RollingUpdate";
+  const omitted = isRolling ? formatPaths(intersection(removed, rules.compare(defaults, before).modified)) : [];
+  return [...formatPaths(difference(modified, stated)), ...omitted]
     .filter((path) => /^\.spec\.(strategy|updateStrategy)\./.test(path));
 }
 

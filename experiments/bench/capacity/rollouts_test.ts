@@ -176,6 +176,10 @@ Deno.test("an update is unknown if the cluster has a strategy or an edit that it
     await update("Deployment", 1, [withStrategy({ rollingUpdate: { maxUnavailable: 1 } })], careful),
     "fits",
   );
+  const typed = (more: object) =>
+    workload("StatefulSet", "a", 3, requesting(5), { updateStrategy: { type: "RollingUpdate", ...more } });
+  assert.equal(await update("StatefulSet", 3, [typed({})], typed({ rollingUpdate: { partition: 2 } })), "unknown");
+  assert.equal(await update("StatefulSet", 3, [typed({})], typed({ rollingUpdate: { partition: 0 } })), "fits");
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(plain) };
   const pinned = workload("Deployment", "a", 1, requesting(5, { nodeSelector: { "kubernetes.io/hostname": "n0" } }));
   assert.equal(await update("Deployment", 1, [plain], { ...pinned, metadata: { name: "a", annotations } }), "unknown");
