@@ -174,6 +174,8 @@ function assumptionsOnPods(pods: readonly ClusterPod[], nodes: readonly Node[]):
       ],
       own.some(({ pod }) => pod.spec?.resourceClaims !== undefined) &&
       ["spec.resourceClaims", "Its pods keep their room and place. Claims of devices are not modelled."],
+      own.some(({ pod }) => pod.metadata?.finalizers?.some((name) => !name.startsWith("batch.kubernetes.io/"))) &&
+      ["metadata.finalizers", "A program is taken to remove the finalizers of its pods, for which a drain waits."],
       own.some(hasTolerationOfUnknownOrigin) &&
       [
         "spec.tolerations",

@@ -1,42 +1,32 @@
 /** Takes back what was changed in a pod after its creation, and keeps what admission has added to it. */
-import type { Container, Pod, Toleration } from "../../../api/gen/types.ts";
+import type { Container, Pod, ResourceRequirements, Toleration } from "../../../api/gen/types.ts";
 import { allContainers } from "../../../api/pods.ts";
 import { podEditsOf } from "../../engine/input/pod_edits.ts";
 import { requestsOf } from "./amounts.ts";
-import { needsMore } from "./new_pods.ts";
 
 /** @param template the pod that the controller makes, if the input has its template */
-export function withoutEdits(present: Readonly<Pod>, template: Readonly<Pod> | undefined): Readonly<Pod> {
-  const pod = template === undefined ? present : withFirstPodResources(present, template);
-  const { hasAddedTolerations, isResizedByProgram, sizes, labels: edited } = podEditsOf(pod);
-  if (!hasAddedTolerations && !isResizedByProgram && sizes.length + edited.length === 0) return pod;
+export function withoutEdits(pod: Readonly<Pod>, template: Readonly<Pod> | undefined): Readonly<Pod> {
+  const edits = podEditsOf(pod);
+  const { hasAddedTolerations, isResizedByProgram, sizes } = edits;
+  const { containers = [], initContainers, tolerations, resources } = pod.spec ?? {};
+  // Every version that can resize the resources of a whole pod also raises its generation.
+  const mayBeResized = resources !== undefined && (pod.metadata?.generation ?? 1) > 1;
+  if (!hasAddedTolerations && !isResizedByProgram && !mayBeResized && sizes.length + edits.labels.length === 0) {
+    return pod;
+  }
   const labels = { ...pod.metadata?.labels };
-  for (const key of edited) {
+  for (const key of edits.labels) {
     const stated = template?.metadata?.labels?.[key];
     if (stated === undefined) delete labels[key];
     else labels[key] = stated;
   }
   const statedContainers = new Map(allContainers(template?.spec).map((each) => [each.name, each]));
-  const setWithKubectl = new Set(sizes);
   function withFirstSize(container: Container): Container {
-    const { limits = {}, requests } = (statedContainers.get(container.name) ?? container).resources ?? {};
-    // The API defaults a request to its limit in a pod, but not in a template.
-    const stated = { limits, requests: { ...limits, ...requests } };
-    const resources = { ...container.resources };
-    const requested = requestsOf({ spec: { containers: [container] } });
-    const first = requestsOf({ spec: { containers: [{ ...container, resources: stated }] } });
-    for (const name of ["cpu", "memory"]) {
-      const isShrunk = isResizedByProgram && (first[name] ?? 0) > (requested[name] ?? 0);
-      for (const kind of ["requests", "limits"] as const) {
-        if (!isShrunk && !setWithKubectl.has(`${container.name}/${kind}/${name}`)) continue;
-        const { [name]: _edited, ...others } = resources[kind] ?? {};
-        const amount = stated[kind][name];
-        resources[kind] = amount === undefined ? others : { ...others, [name]: amount };
-      }
-    }
-    return { ...container, resources };
+    const stated = (statedContainers.get(container.name) ?? container).resources ?? {};
+    const isReset = (path: string, isShrunk: boolean) =>
+      isResizedByProgram && isShrunk || sizes.includes(`${container.name}/${path}`);
+    return { ...container, resources: resetResources(container.resources ?? {}, stated, isReset) };
   }
-  const { containers = [], initContainers, tolerations } = pod.spec ?? {};
   const added = new Set(hasAddedTolerations && template !== undefined ? unstatedTolerationsOf(pod, template) : []);
   return {
     ...pod,
@@ -46,15 +36,32 @@ export function withoutEdits(present: Readonly<Pod>, template: Readonly<Pod> | u
       containers: containers.map(withFirstSize),
       ...initContainers && { initContainers: initContainers.map(withFirstSize) },
       ...tolerations && { tolerations: tolerations.filter((each) => !added.has(each)) },
+      ...mayBeResized &&
+        { resources: resetResources(resources, template?.spec?.resources ?? {}, (_path, isShrunk) => isShrunk) },
     },
   };
 }
 
-/** Every version that can resize the resources of a whole pod also raises its generation. */
-function withFirstPodResources(pod: Readonly<Pod>, template: Readonly<Pod>): Readonly<Pod> {
-  const resources = template.spec?.resources;
-  const isShrunk = resources !== undefined && (pod.metadata?.generation ?? 1) > 1 && needsMore(template, pod);
-  return isShrunk ? { ...pod, spec: { containers: [], ...pod.spec, resources } } : pod;
+/** Gives the amounts that `isReset` selects, by paths such as `requests/cpu`, the values of a template. */
+function resetResources(
+  present: Readonly<ResourceRequirements>,
+  { limits = {}, requests }: Readonly<ResourceRequirements>,
+  isReset: (path: string, isShrunk: boolean) => boolean,
+): ResourceRequirements {
+  // The API defaults a request to its limit in a pod, but not in a template.
+  const stated = { limits, requests: { ...limits, ...requests } };
+  const requestOf = (resources: ResourceRequirements, name: string) =>
+    requestsOf({ spec: { containers: [{ name: "", resources }] } })[name] ?? 0;
+  const result = { ...present };
+  for (const name of ["cpu", "memory"]) {
+    for (const kind of ["requests", "limits"] as const) {
+      if (!isReset(`${kind}/${name}`, requestOf(stated, name) > requestOf(present, name))) continue;
+      const { [name]: _edited, ...others } = result[kind] ?? {};
+      const amount = stated[kind][name];
+      result[kind] = amount === undefined ? others : { ...others, [name]: amount };
+    }
+  }
+  return result;
 }
 
 /** Returns the tolerations that a pod has neither from its template nor from the API's own admission. */

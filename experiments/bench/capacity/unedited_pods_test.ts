@@ -64,4 +64,10 @@ Deno.test("a pod whose own resources were lowered is replaced with those of its 
   const cpuAfter = (generation: number) =>
     requestsOf(withoutEdits({ ...whole("1"), metadata: { generation } }, whole("2"))).cpu;
   assert.deepEqual([cpuAfter(1), cpuAfter(2)], [1000, 2000]);
+  const resources = { requests: { cpu: "1", memory: "800" } };
+  const limited = { spec: { containers: [], resources: { limits: { cpu: "2", memory: "100" } } } };
+  const { cpu, memory } = requestsOf(
+    withoutEdits({ metadata: { generation: 2 }, spec: { containers: [], resources } }, limited),
+  );
+  assert.deepEqual([cpu, memory], [2000, 800]);
 });

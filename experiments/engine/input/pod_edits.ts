@@ -1,5 +1,5 @@
 /** Keeps what a pod's managed fields say was changed after its creation, because no replacement gets those changes. */
-import { asRecord, getPath, items } from "../../../api/json_value.ts";
+import { asRecord, getPath, items, text } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { tryParseJson } from "../../../base/json.ts";
 
@@ -19,12 +19,12 @@ const noEdits: PodEdits = { hasAddedTolerations: false, isResizedByProgram: fals
 
 /** Without managed fields, only a pod's generation shows that its spec has changed, and any edit is then possible. */
 export function podEditsOf({ metadata }: KubeObject): PodEdits {
-  const text = metadata?.annotations?.[annotation];
-  if (text === undefined) {
+  const json = metadata?.annotations?.[annotation];
+  if (json === undefined) {
     const isEdited = (metadata?.generation ?? 1) > 1;
     return isEdited ? { ...noEdits, hasAddedTolerations: true, isResizedByProgram: true } : noEdits;
   }
-  const { hasAddedTolerations, isResizedByProgram, sizes, labels } = asRecord(tryParseJson(text));
+  const { hasAddedTolerations, isResizedByProgram, sizes, labels } = asRecord(tryParseJson(json));
   return {
     hasAddedTolerations: hasAddedTolerations === true,
     isResizedByProgram: isResizedByProgram === true,
@@ -34,9 +34,14 @@ export function podEditsOf({ metadata }: KubeObject): PodEdits {
 }
 
 /** Annotates a pod for {@linkcode podEditsOf}, in place. */
-export function markPodEdits({ metadata = {} }: KubeObject): void {
+export function markPodEdits(pod: KubeObject): void {
+  const { metadata = {} } = pod;
+  // Some charts run kubectl in a sidecar, which then counts as a program.
+  const hasSidecar = items(getPath(pod, "spec", "containers")).some((each) =>
+    /kubectl/.test(text(getPath(each, "image")))
+  );
   const specOf = (entry: unknown) => asRecord(getPath(entry, "fieldsV1", "f:spec"));
-  const isKubectl = (entry: unknown) => String(getPath(entry, "manager")).startsWith("kubectl");
+  const isKubectl = (entry: unknown) => !hasSidecar && text(getPath(entry, "manager")).startsWith("kubectl");
   // Only a pod's creator can own a field that never changes.
   const { creators, later = [] } = Object.groupBy(
     items(metadata.managedFields),

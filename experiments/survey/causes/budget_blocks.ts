@@ -81,6 +81,14 @@ function exhausted(
       remedy: advice("Make sure that the operator runs during a drain."),
     };
   }
+  if (budget.workloads.length === 0) {
+    return {
+      severity: "error",
+      explanation:
+        `It selects only some pods of ${workload.name}, and allows no eviction of ${refusal.pod}, so a drain never ends.`,
+      remedy: advice("Let it select all those pods, or move its label to a pod on another node before the drain."),
+    };
+  }
   const replicas = budget.workloads.reduce((sum, each) => sum + (each.replicas ?? hostsOf(each).length), 0);
   const isDegraded = budget.workloads.some((each) => hostsOf(each).length < (each.replicas ?? 0));
   const { minAvailable, maxUnavailable } = budget.object.spec ?? {};

@@ -23,6 +23,10 @@ Deno.test("budgetBlocks gives an exhausted budget advice that can help", async (
   };
   assert.match(await exhausted({}, { minAvailable: 2 }), /^error.*Its minAvailable 2 .*2 of 2 .*maxUnavailable:1/);
   assert.match(await exhausted({}, {}), /lack of both/);
+  const selector = { matchLabels: { "statefulset.kubernetes.io/pod-name": "web-0" } };
+  const partial = await fixture([app({ kind: "StatefulSet" }), budget({ minAvailable: 1, selector })]);
+  const refusal = { ...partial.refusal("exhausted").refusal, budgets: partial.input.application.budgets };
+  assert.match(partial.claim(budgetBlocks, "not evicted", {}, { refusal }), /selects only some/);
   assert.match(await exhausted({}, { minAvailable: 1 }), /Its status .*kubectl describe\.$/);
   assert.match(await exhausted({ unready: 1 }, { minAvailable: 1 }), /1 of 2 .*not ready\.$/);
   assert.match(await exhausted({ on: ["n0"] }, { minAvailable: 1 }), /Add a replica\. /);

@@ -1,9 +1,11 @@
 import type { Service } from "../../../api/gen/types.ts";
-import { podEditsOf } from "../../engine/input/pod_edits.ts";
-import { type Named, selectorOfService } from "../application.ts";
+import { getPath } from "../../../api/json_value.ts";
+import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
+import { type Named, selectorOfService, type Workload } from "../application.ts";
 import { advice } from "../remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause } from "../weakness.ts";
+import { needsLabelFromKubectl } from "./_edited_labels.ts";
 
 export const labelNotInTemplate: Cause = {
   name: "label not in template",
@@ -12,7 +14,9 @@ export const labelNotInTemplate: Cause = {
   explains: {
     "deselected"({ by, workload }, scene) {
       // A drain that such a budget blocks is an error of its own. The cast follows a check of the kind.
-      const isCertain = by.object.kind === "Service" && needsLabelFromKubectl(by as Named<Service>, scene);
+      const service = by.object.kind === "Service" ? by as Named<Service> : undefined;
+      const isCertain = service !== undefined &&
+        (needsLabelFromKubectl(service, scene) || selectsOldRevision(service, workload, scene));
       return {
         blamed: by,
         severity: isCertain ? "error" : "warning",
@@ -25,7 +29,9 @@ export const labelNotInTemplate: Cause = {
   },
 };
 
-function needsLabelFromKubectl({ namespace, object }: Named<Service>, { podsAndTemplates }: Scene): boolean {
-  return podsAndTemplates.select(namespace, selectorOfService(object))
-    .some((pod) => podEditsOf(pod).labels.some((key) => object.spec?.selector?.[key] !== undefined));
+/** Whether a Service selects only pods that come from an earlier template of their StatefulSet. */
+function selectsOldRevision({ namespace, object }: Named<Service>, workload: Workload, scene: Scene): boolean {
+  const revision = getPath(workload.object, "status", "updateRevision");
+  return revision !== undefined &&
+    scene.podsAndTemplates.select(namespace, selectorOfService(object)).every((pod) => revisionOf(pod) !== revision);
 }

@@ -27,6 +27,7 @@ function remedyFor({ loss, workload, before, lowest }: Evidence, scene: Scene): 
   }
   if (loss.kind === "rollout") return rollOneByOne(workload);
   const domain = loss.kind === "zone" ? "zone" : "node";
+  if (scene.nodes.length === 1) return advice("Use three nodes, so that a majority is left without one.");
   if ((domain === "zone" ? zonesOf(scene.nodes) : scene.nodes).length === 2) {
     return advice(`Use a third ${domain}. Of two ${domain}s, one always holds the majority.`);
   }

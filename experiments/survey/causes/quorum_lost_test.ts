@@ -15,6 +15,7 @@ Deno.test("quorumLost claims a lost majority, with advice that fits the replicas
   assert.match(await lost([app({ ...quorum, on: ["n0", "n1"] })]), /Run three replicas/);
   assert.match(await lost([app({ ...quorum, unready: 1 })]), /Find out why/);
   assert.match(await lost([app({ ...quorum, on: ["n0", "n0", "n1"] }), zonedNodes(2)]), /Use a third node/);
+  assert.match(await lost([app({ ...quorum, on: ["n0", "n0", "n0"] }), zonedNodes(1)]), /Use three nodes/);
   assert.equal(await lost([app()]), "");
   assert.equal(await lost([app(quorum)], { preemptedBy: (await fixture()).workload }), "");
 });

@@ -120,6 +120,35 @@ Deno.test("budgets and Services miss a replacement that lacks a label from kubec
   assert.doesNotMatch(await drained(labelledBy("operator"), rules), /error/);
 });
 
+Deno.test("a Service of one pod that was labelled with kubectl stays empty, unless a sidecar has run that", async () => {
+  const labels = { role: "active" };
+  const withActivePod = (image: string) => {
+    const shape = { kind: "StatefulSet", container: { image } };
+    const active = editedBy(
+      "kubectl-label",
+      { "f:metadata": { "f:labels": { "f:role": {} } } },
+      app({ ...shape, labels }),
+    );
+    return drained(app(shape).toSpliced(1, 1, ...active.slice(1, 2)), service({ selector: labels }));
+  };
+  assert.match(await withActivePod("redis"), /^error no replica left/);
+  assert.match(await withActivePod("example.com/kubectl:1"), /^warning no replica left/);
+});
+
+Deno.test("a Service misses the replacements of pods whose new template lacks its label", async () => {
+  const labels = { version: "1" };
+  const outdated = [...inRollout({}).slice(0, 1), ...inRollout({}, { labels }).slice(1, 4)];
+  assert.match(await drained(outdated, service({ selector: labels })), /error label not in template/);
+});
+
+Deno.test("a pod's finalizer and its toleration of unknown origin are listed assumptions", async () => {
+  const pods = app({ pod: { tolerations: [{ key: "dedicated", operator: "Exists" }] } }).slice(1);
+  const finalizers = ["example.com/hold"];
+  const { contents } = await inputOf([app().slice(0, 1), pods.map((each) => withMetadata(each, { finalizers }))]);
+  const fields = new Set(contents?.assumptions.map(({ field }) => field));
+  assert.ok(fields.isSupersetOf(new Set(["metadata.finalizers", "spec.tolerations"])));
+});
+
 Deno.test("without rollingUpdate, an ordinal below the number of remaining old pods keeps its revision", async () => {
   const spec = { podManagementPolicy: "Parallel", updateStrategy: { type: "RollingUpdate" } };
   const on = (...nodes: string[]) => drained(inRollout({ unready: 1 }, { spec, on: [...nodes, "n2"] }));
