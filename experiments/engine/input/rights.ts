@@ -1,5 +1,6 @@
 import type { Role, RoleBinding } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { resources as builtInResources } from "../../../api/resources.ts";
 import { ofKind } from "./objects.ts";
 
 /** Whether the manifests give anyone the right to create such objects, so that one of their pods may do it. */
@@ -14,6 +15,9 @@ export function grants(objects: readonly KubeObject[], verb: string, resource: s
   );
   const bindings = ["RoleBinding", "ClusterRoleBinding"].flatMap((kind) => ofKind<RoleBinding>(objects, kind));
   const lists = (list: readonly string[] = [], item: string) => list.includes(item) || list.includes("*");
-  return rules.some(({ verbs, resources }) => lists(verbs, verb) && lists(resources, resource)) ||
+  const group = builtInResources.find((each) => each.resource === resource)?.group ?? "";
+  return rules.some(({ apiGroups, verbs, resources }) =>
+    lists(apiGroups, group) && lists(verbs, verb) && lists(resources, resource)
+  ) ||
     bindings.some(({ roleRef }) => /^(cluster-admin|admin|edit)$/.test(roleRef.name));
 }
