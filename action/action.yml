@@ -40,6 +40,9 @@ inputs:
   namespace:
     description: The namespace of a surveyed chart's release, and of the objects that name none.
     default: ""
+  release_name:
+    description: The name of a surveyed chart's release, which is upgraded if survey_cluster has it.
+    default: ""
   values:
     description: Files of values for the surveyed chart, one on each line.
     default: ""
@@ -86,6 +89,7 @@ runs:
         INPUT_SURVEY: ${{ inputs.survey }}
         INPUT_SURVEY_CLUSTER: ${{ inputs.survey_cluster }}
         INPUT_NAMESPACE: ${{ inputs.namespace }}
+        INPUT_RELEASE_NAME: ${{ inputs.release_name }}
         INPUT_VALUES: ${{ inputs.values }}
         INPUT_SET: ${{ inputs.set }}
         INPUT_RECURSIVE: ${{ inputs.recursive }}

@@ -13,8 +13,8 @@ for input in INPUT_REGISTRY INPUT_INSTALL_ONLY INPUT_PREPARE_HOST INPUT_RECURSIV
   esac
 done
 
-if [ -n "$INPUT_NAMESPACE$INPUT_VALUES$INPUT_SET" ] && [ -z "$INPUT_SURVEY" ]; then
-  echo "::error::The inputs namespace, values and set need the input survey"
+if [ -n "$INPUT_NAMESPACE$INPUT_RELEASE_NAME$INPUT_VALUES$INPUT_SET" ] && [ -z "$INPUT_SURVEY" ]; then
+  echo "::error::The inputs release_name, namespace, values and set need the input survey"
   exit 1
 fi
 
@@ -52,6 +52,7 @@ if [ -n "$INPUT_SURVEY$INPUT_SURVEY_CLUSTER" ]; then
   add_for_each_line --values "$INPUT_VALUES"
   add_for_each_line --set "$INPUT_SET"
   if [ -n "$INPUT_NAMESPACE" ]; then flags+=("--namespace=$INPUT_NAMESPACE"); fi
+  if [ -n "$INPUT_RELEASE_NAME" ]; then flags+=("--release-name=$INPUT_RELEASE_NAME"); fi
   if [ "$INPUT_RECURSIVE" = true ]; then flags+=(--recursive); fi
   if [ -n "$INPUT_SURVEY_CLUSTER" ]; then flags+=("--cluster=$INPUT_SURVEY_CLUSTER"); fi
   if [ -n "$INPUT_ACCEPT" ]; then flags+=("--accept=$INPUT_ACCEPT"); fi

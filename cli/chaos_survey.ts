@@ -11,7 +11,9 @@ import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
 
 export interface ChaosSurveyOptions
-  extends Pick<SurveyOptions, "paths" | "timers" | "seed" | "fullSimulation" | "only" | "failOn">, ManifestOptions {
+  extends
+    Pick<SurveyOptions, "paths" | "timers" | "seed" | "fullSimulation" | "only" | "failOn" | "resetValues">,
+    ManifestOptions {
   readonly workers: number | undefined;
   readonly zones: number | undefined;
   readonly controlPlanes: number | undefined;

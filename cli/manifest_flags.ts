@@ -1,6 +1,6 @@
 /** The flags with which the verbs that read manifests take them as `helm install` and `kubectl apply` do. */
 import type { Flags } from "../cluster/model/mod.ts";
-import { ValueError } from "../base/values/mod.ts";
+import { parseObjectName, ValueError } from "../base/values/mod.ts";
 import { usageError } from "../cluster/system/mod.ts";
 import { parseAssignments, parseNamespace } from "../experiments/engine/input/option_values.ts";
 import { path } from "./flags.ts";
@@ -29,6 +29,16 @@ export const manifestFlags = {
     parse: (text: string, before: readonly string[] = []) => [...before, assignmentsOf(text)],
   },
   recursive: { short: "-R", help: "read a directory of manifests with its subdirectories" },
+} as const satisfies Flags;
+
+export const releaseFlags = {
+  releaseName: {
+    value: "<name>",
+    help: "the name of the chart's release, which is upgraded if the cluster has it",
+    parse: parseObjectName,
+    defaultText: "release",
+  },
+  resetValues: { help: "upgrade with the chart's default values instead of the release's, as for helm" },
 } as const satisfies Flags;
 
 export const manifestFlagNames = ["namespace", "values", "set", "recursive"] as const;

@@ -15,7 +15,7 @@ import {
   path,
   positiveIntegerParser,
 } from "../flags.ts";
-import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
+import { manifestFlagNames, manifestFlags, releaseFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 /** Returns the parser of a flag that may be repeated. */
@@ -55,13 +55,7 @@ export const bench = defineVerb({
     },
     ...manifestFlags,
     setString: { ...manifestFlags.set, help: "a value for the chart that stays a string, as for helm; repeatable" },
-    releaseName: {
-      value: "<name>",
-      help: "the name of the chart's release, which makes --add an upgrade if the cluster has it",
-      parse: parseObjectName,
-      defaultText: "release",
-    },
-    resetValues: { help: "upgrade with the chart's default values instead of the release's, as for helm" },
+    ...releaseFlags,
     withoutNodes: {
       value: "<selector>",
       help:

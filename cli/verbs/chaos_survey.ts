@@ -1,7 +1,7 @@
 import { maxControlPlanes } from "../../cluster/model/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
 import { outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
-import { manifestFlags } from "../manifest_flags.ts";
+import { manifestFlags, releaseFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
 
 /** A survey has four runs for each worker, and a run costs more with each. */
@@ -19,6 +19,7 @@ export const chaosSurvey = defineVerb({
       parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
     },
     ...manifestFlags,
+    ...releaseFlags,
     cluster: {
       value: "<path>",
       help:

@@ -1,5 +1,6 @@
 /** Tells the findings' experiments how to read the survey's input again. */
 import type { ManifestObject } from "../../cluster/model/mod.ts";
+import type { Remark } from "../bench/capacity/remark.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
 import type { ClusterSource, Input, ManifestOptions } from "../engine/input/mod.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
@@ -22,6 +23,10 @@ export interface ReadInput {
   readonly source?: ClusterSource | undefined;
   /** The objects of `source`. */
   readonly dump?: Input | undefined;
+  /** The objects that an upgrade deletes, with their pods. They have been removed from `dump`. */
+  readonly deleted?: readonly ManifestObject[] | undefined;
+  /** The reasons why applying the manifests to the cluster fails, or may end otherwise than it does here. */
+  readonly remarks?: readonly Remark[] | undefined;
   readonly fullSimulation?: boolean | undefined;
   /** Returns a path as the findings' experiments must name it. */
   readonly pathOf: (path: string) => string;
@@ -40,11 +45,12 @@ const clusterCopy = "input/cluster.yaml";
 const standInFile = "input/stand-in-workloads.yaml";
 
 export function experimentInputOf(
-  { paths, streams, read, options = {}, fields, source, dump, pathOf }: ReadInput,
+  { paths, streams, read, options = {}, fields, source, dump, deleted = [], pathOf }: ReadInput,
   { hasDefaultDisks, standIns }: { readonly hasDefaultDisks: boolean; readonly standIns: readonly ManifestObject[] },
 ): ExperimentInput {
   const isPiped = (path: string) => path === standardInput.path || streams?.has(path) === true;
-  const from = source && ("kubeconfig" in source || isPiped(source.file) ? clusterCopy : pathOf(source.file));
+  const from = source &&
+    ("kubeconfig" in source || isPiped(source.file) || deleted.length > 0 ? clusterCopy : pathOf(source.file));
   // The experiments are published, so they get a redacted copy of the objects in the place of a --set with a password.
   const isCopied = options.set?.some((each) => redactedAssignments(each) !== each) || options.values?.some(isPiped);
   // The copy has only the definitions that have won, so one in the place of the last pipe serves for all.
@@ -62,7 +68,7 @@ export function experimentInputOf(
       ...fields,
       ...from !== undefined && { from },
       ...listed.length > 0 && { manifests: listed },
-      ...fieldsOfOptions(isCopied ? { ...options, values: [], set: [] } : options, pathOf),
+      ...fieldsOfOptions(isCopied ? { ...options, values: [], set: [], releaseName: undefined } : options, pathOf),
     },
     files: {
       ...isCopied && { [renderedCopy]: dumpText(read.objects.map(({ object }) => object)) },
@@ -77,11 +83,12 @@ export function experimentInputOf(
 
 /** Returns the fields of an experiment's `cluster` with which `chaos run` reads the manifests as the survey did. */
 function fieldsOfOptions(
-  { namespace, values = [], set = [], recursive }: ManifestOptions,
+  { namespace, releaseName, values = [], set = [], recursive }: ManifestOptions,
   pathOf: ReadInput["pathOf"],
 ): Fields {
   return {
     ...namespace !== undefined && { namespace },
+    ...releaseName !== undefined && { releaseName },
     ...values.length > 0 && { values: values.map(pathOf) },
     ...set.length > 0 && { set },
     ...recursive && { recursive },

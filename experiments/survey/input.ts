@@ -24,7 +24,7 @@ import { recountedBudgetsOf, type Update, updatesOf } from "./updates.ts";
 import { declaredQuorumOf, hasRollout, quorumAnnotation } from "./workloads.ts";
 
 /** The part of the input that the runs and the diagnosis need. */
-export interface Subject {
+export interface Subject extends Pick<ReadInput, "deleted" | "remarks"> {
   /** The cluster with the completed manifests. A running one has its objects only for the full simulation. */
   readonly cluster: ClusterDescription;
   /** The same without the user's nodes and objects. */
@@ -86,6 +86,8 @@ export function surveyInputOf(input: ReadInput): SurveyInput {
     plain,
     given,
     own,
+    deleted: input.deleted,
+    remarks: input.remarks,
     hasRealNodes: source !== undefined,
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
@@ -113,16 +115,16 @@ function runningSubjectOf({ plain, read, fullSimulation }: ReadInput, dump: Inpu
 }
 
 function installedSubjectOf(
-  { plain, source, dump }: ReadInput,
+  { plain, source, dump, deleted }: ReadInput,
   manifests: Input,
   given: readonly ManifestObject[],
 ): Prepared {
   const described = source && dump ? onCluster(plain, dump, manifests, source) : { ...plain, ...manifests };
   const cluster = prepareCluster(described, { isVirtual: true });
-  const asWritten = installedApplicationOf(cluster, given);
+  const asWritten = installedApplicationOf(cluster, given, deleted);
   const scaled = scaleToMinimum(asWritten);
   const headless = letClientsChoose(asWritten.objects);
-  const application = installedApplicationOf(cluster, given);
+  const application = installedApplicationOf(cluster, given, deleted);
   const unrolled = application.workloads.filter((each) => !hasRollout(each)).map(({ object }) =>
     assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
   );
@@ -130,7 +132,8 @@ function installedSubjectOf(
     cluster: {
       ...cluster,
       assumptions: [
-        ...cluster.assumptions,
+        // The cluster's version of a workload and its manifest lead to many of the same assumptions.
+        ...new Map(cluster.assumptions.map((each) => [JSON.stringify(each), each])).values(),
         ...scaled,
         ...headless,
         ...unrolled,

@@ -1,7 +1,8 @@
 /** The survey of files or of a cluster, in several threads. */
 import { relative, resolve } from "node:path";
 import { must } from "../../base/assert.ts";
-import { isStream, usageError } from "../../cluster/system/mod.ts";
+import { CliError, exitCode, isStream, usageError } from "../../cluster/system/mod.ts";
+import type { QuestionOptions } from "../bench/input/options.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
@@ -17,12 +18,13 @@ import { requireSound } from "../engine/pipeline.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
 import type { Fields } from "./application.ts";
 import { type SurveyInput, surveyInputOf } from "./input.ts";
+import { readForCluster } from "./release.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
 import { createThreadPool } from "../engine/driver/virtual_runs.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { pauses } from "../engine/common/pauses.ts";
 
-export interface SurveyOptions extends JudgeOptions, ManifestOptions {
+export interface SurveyOptions extends JudgeOptions, ManifestOptions, Pick<QuestionOptions, "resetValues"> {
   /** Files, directories, kustomizations and charts, or `-` for standard input. */
   readonly paths: readonly string[];
   /** The cluster whose nodes replace the stand-in ones. Without `paths`, its own workloads are judged. */
@@ -51,8 +53,9 @@ async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
   }
   await requireChartForValues(paths, options);
   const dump = source && await readCluster(source, { recursive: options.recursive });
-  const existing = dump?.objects.map(({ object }) => object) ?? [];
-  const read = await readObjects(paths.map((path) => ({ path })), {}, { ...options, existing });
+  const objects = dump !== undefined && paths.length > 0
+    ? await readForCluster(dump, { ...options, add: paths })
+    : { dump, read: await readObjects(paths.map((path) => ({ path })), {}, options) };
   const pathOf = (path: string) => relative(resolve(options.out), resolve(path)) || ".";
   const streams = new Set<string>();
   for (const path of [...paths, ...options.values ?? [], ...source && "file" in source ? [source.file] : []]) {
@@ -61,12 +64,11 @@ async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
   return surveyInputOf({
     paths,
     streams,
-    read,
+    ...objects,
     options,
     plain,
     fields,
     source,
-    dump,
     pathOf,
     fullSimulation: options.fullSimulation,
   });
@@ -91,5 +93,12 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
     ? 0
     : input.application.workloads.reduce((sum, { replicas }) => sum + (replicas ?? 1), 0);
   using pool = createThreadPool(options.fullSimulation ? Infinity : Math.floor(pods / podsPerThread));
-  return await judge(input, { ...options, pause: pauses() }, { paths: options.paths, pool, version: ownVersion() });
+  try {
+    return await judge(input, { ...options, pause: pauses() }, { paths: options.paths, pool, version: ownVersion() });
+  } catch (cause) {
+    if (!(cause instanceof CliError) || cause.code !== exitCode.usage || !input.remarks?.length) throw cause;
+    // There is no report, and a remark may be the reason why the application does not start.
+    const hint = [cause.hint ?? [], input.remarks.map(({ text }) => text)].flat().join(" ");
+    throw usageError(cause.message, { hint, cause });
+  }
 }

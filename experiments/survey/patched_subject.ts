@@ -38,7 +38,7 @@ export function patchedSubject(
     patches.filter((each) => ofCluster.has(nameOf(each)) || isDeletion(each)),
   );
   const cluster = { ...subject.cluster, objects, restored };
-  return { ...common, cluster, application: installedApplicationOf(cluster, given) };
+  return { ...common, cluster, application: installedApplicationOf(cluster, given, subject.deleted) };
 }
 
 /** A patched workload gets new pods as in `bench --add`, and a patched budget's status no longer holds. */

@@ -11,7 +11,7 @@ import type { ClusterDescription } from "../engine/file/types.ts";
 import { followsManifest } from "../engine/input/field_origins.ts";
 import { assumption, nameOf, ofKind, podPartOf } from "../engine/input/objects.ts";
 import { restoredOwnerOf } from "../engine/input/restored_pods.ts";
-import type { Assumption, Input } from "../engine/input/types.ts";
+import type { Assumption, Input, SourceObject } from "../engine/input/types.ts";
 import { type UpdatedObject, updatedObjectOf } from "../engine/input/updated_objects.ts";
 
 export interface Update extends Pick<UpdatedObject, "kept" | "unsure"> {
@@ -19,6 +19,8 @@ export interface Update extends Pick<UpdatedObject, "kept" | "unsure"> {
   /** The template of the completed manifest, if the present pods come from it and therefore stay. */
   readonly unchangedTemplate: PodTemplateSpec | undefined;
   readonly hadPods: boolean;
+  /** The workload's pods in the dump. */
+  readonly pods: readonly Pod[];
   /** The nodes that are not ready, and have one of its pods. */
   readonly unreadyHosts: readonly string[];
 }
@@ -36,10 +38,12 @@ export function updatesOf(manifests: Input, dump: Input, cluster: ClusterDescrip
   );
   const unready = new Set(ofKind<Node>(all, "Node").filter(isNodeUnready).map(({ metadata }) => metadata?.name));
   const updates = new Map<string, Update>();
-  for (const [name, manifest] of byName(manifests.objects)) {
+  const sources: readonly SourceObject[] = manifests.objects;
+  for (const { object: manifest, written } of sources) {
+    const name = nameOf(manifest);
     const before = restored.get(name);
     if (before === undefined || !followsManifest(manifest)) continue;
-    const { object, kept, unsure } = updatedObjectOf(manifest, before);
+    const { object, kept, unsure } = updatedObjectOf(manifest, before, written);
     const isUnchanged = keepsPods(object, dumped.get(name) ?? {}, dump.valueHashes?.get(name));
     const hosts = new Set(pods.get(name)?.flatMap(({ spec }) => spec?.nodeName ?? []));
     updates.set(name, {
@@ -47,6 +51,7 @@ export function updatesOf(manifests: Input, dump: Input, cluster: ClusterDescrip
       kept,
       unsure,
       unchangedTemplate: isUnchanged ? podPartOf(completed.get(name) ?? {})?.pod : undefined,
+      pods: pods.get(name) ?? [],
       hadPods: hosts.size > 0,
       unreadyHosts: [...hosts.intersection(unready)],
     });

@@ -19,7 +19,7 @@ import { isHook, stepsOf } from "./hooks.ts";
 import { keptReplicasRemarks } from "./kept_fields.ts";
 import { ownershipRemarks } from "./ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "./prerequisites.ts";
-import { newestKubeletOf, readApplication } from "./read_application.ts";
+import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
@@ -53,10 +53,22 @@ export async function install(
   cluster: Input,
   contents: ClusterContents,
   options: QuestionOptions,
+  setup: QuestionSetup,
+): Promise<Installation> {
+  const read = await readRelease(cluster.objects.map(({ object }) => object), contents, options, setup.version);
+  requireApplication(read.application, options.add ?? []);
+  return await installApplication(read, cluster, contents, options, setup);
+}
+
+/** Installs an application that has been read already. @throws CliError for bad input */
+export async function installApplication(
+  { application, release }: ReadRelease,
+  cluster: Input,
+  contents: ClusterContents,
+  options: QuestionOptions,
   { version, schedulerNames }: QuestionSetup,
 ): Promise<Installation> {
   const present = cluster.objects.map(({ object }) => object);
-  const { application, release } = await readApplication(present, contents, options, version);
   const secret = releaseSecretOf(release);
   // Helm's output may go to kubectl, so its Secret must not take the quota of another object.
   const last = application.fromHelm?.size ? [secret] : [];

@@ -11,13 +11,18 @@ import type { ClusterContents } from "./contents.ts";
 import { apiVersionsOf } from "./custom_resources.ts";
 import { type Release, releaseIn } from "./releases.ts";
 
+export interface ReadRelease {
+  readonly application: AcceptedInput;
+  readonly release: Release;
+}
+
 /** Reads the application as for `helm install`, or for `helm upgrade` if the cluster has it. @throws CliError */
-export async function readApplication(
+export async function readRelease(
   cluster: readonly KubeObject[],
   contents: ClusterContents,
   options: QuestionOptions,
   version: VersionSettings,
-): Promise<{ readonly application: AcceptedInput; readonly release: Release }> {
+): Promise<ReadRelease> {
   const { add: paths = [] } = options;
   const existing = [...contents.objects, ...contents.pods.map(({ pod }) => pod)];
   const clusterVersion = newestKubeletOf(contents.nodes);
@@ -29,6 +34,11 @@ export async function readApplication(
   const apiVersions = apiVersionsOf([...isRendered && !isUpgrade ? skippedIfPresent : [], ...cluster]);
   const differs = isUpgrade || apiVersions.length > settings.apiVersions.length;
   const read = differs ? await readPaths({ ...settings, isUpgrade, apiVersions }) : first;
+  return { application: read, release: { ...releaseIn(read, options, cluster, contents), isUpgrade } };
+}
+
+/** @throws CliError if the objects have no pods, or are those of a cluster */
+export function requireApplication(read: AcceptedInput, paths: readonly string[]): void {
   const given = read.objects.map(({ object }) => object);
   if (!given.some((object) => podPartOf(object) !== undefined)) {
     const kinds = [...new Set(given.map(({ kind }) => kind))].join(", ") || "no object";
@@ -39,7 +49,6 @@ export async function readApplication(
   if (given.some(({ kind }) => kind === "Node")) {
     throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
   }
-  return { application: read, release: { ...releaseIn(read, options, cluster, contents), isUpgrade } };
 }
 
 /** A dump does not have the apiserver's version, and no kubelet may be newer than that. */

@@ -7,8 +7,6 @@ import type { Amounts } from "./shapes.ts";
 export interface QuestionOptions extends ManifestOptions {
   /** Files, directories, kustomizations or charts, or `-`. */
   readonly add?: readonly string[] | undefined;
-  /** The name of the release of a chart among those. */
-  readonly releaseName?: string | undefined;
   /** Whether an upgrade without values has the chart's defaults, and not the values of the release. */
   readonly resetValues?: boolean | undefined;
   /** Label selectors, or lists of names. */

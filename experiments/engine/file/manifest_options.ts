@@ -1,3 +1,4 @@
+import { parseObjectName } from "../../../base/values/mod.ts";
 import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
 import { parseAssignments, parseNamespace } from "../input/option_values.ts";
 import type { ManifestOptions } from "../input/types.ts";
@@ -19,9 +20,11 @@ export function takeManifestOptions(
   const listOf = (parse: (text: string) => string) => (tree: DocumentNode) =>
     builder.items(tree).flatMap((item) => builder.value(item, parse) ?? []);
   const namespace = take("namespace", (tree) => builder.value(tree, parseNamespace));
+  const releaseName = take("releaseName", (tree) => builder.value(tree, parseObjectName));
   const recursive = take("recursive", (tree) => builder.isTrue(tree));
   return {
     namespace: flags.namespace ?? namespace,
+    ...releaseName !== undefined && { releaseName },
     values: [...take("values", listOf((text) => builder.pathOf(text))) ?? [], ...flags.values ?? []],
     set: [...take("set", listOf(parseAssignments)) ?? [], ...flags.set ?? []],
     recursive: flags.recursive || recursive,

@@ -84,6 +84,7 @@ export function experimentJsonSchema(): Schema {
             type: ["array", "string"],
             items: { type: "string" },
           },
+          releaseName: { description: "the name of the charts' release", type: "string" },
           recursive: { description: "whether directories are read with their subdirectories", type: "boolean" },
           place: {
             description: "workloads, each with the node or zone on which it starts",

@@ -13,6 +13,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { tryParseJson } from "../../../base/json.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { defaultRules } from "./api_rules.ts";
+import { compareKeys, withEnclosingMaps } from "./atomic_maps.ts";
 import { isBuiltIn } from "./objects.ts";
 import { markPodEdits } from "./pod_edits.ts";
 
@@ -106,7 +107,10 @@ function editsSinceLastApply(object: KubeObject): FieldsV1 | undefined {
     return rules.decode(JSON.parse(plain)).object;
   };
   try {
-    const { added, modified } = rules.compare(comparable(spec), comparable(getPath(object, "spec")));
+    const applied = comparable(spec);
+    const live = comparable(getPath(object, "spec"));
+    const { modified } = rules.compare(applied, live);
+    const added = withEnclosingMaps(compareKeys(applied, live).added, modified);
     return toFieldsV1(union(added, difference(modified, fieldSetOf({ spec }, rules.applyTypeOf(object)))));
   } catch (error) {
     if (error instanceof ValueError) return undefined;

@@ -59,7 +59,7 @@ export async function acceptSources<Source extends ManifestSource>(
 ): Promise<AcceptedInput> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
-  const byName = new Map<string, ManifestObject>();
+  const byName = new Map<string, SourceObject>();
   const names = new GeneratedNames(existing);
   const assumptions: Assumption[] = [];
   const findings: Findings = { assumptions, unknownFields: [], removedObjects: [] };
@@ -78,7 +78,7 @@ export async function acceptSources<Source extends ManifestSource>(
         const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
         assumptions.push(assumption(object, "", assumed));
       }
-      byName.set(key, { ...given, object });
+      byName.set(key, { ...given, object, written: given.object });
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       problems.push(problemText(given, error));

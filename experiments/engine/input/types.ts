@@ -1,3 +1,4 @@
+import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 
 /** A stand-in, an omission, or a field that the model ignores. It never holds the value of a Secret or a variable. */
@@ -40,6 +41,8 @@ export type Completeness = Pick<Input, "gaps" | "isListed">;
 export interface ManifestOptions {
   /** The namespace of a chart's release, and of each object that names none. */
   readonly namespace?: string | undefined;
+  /** The name of a chart's release. Default `release`. */
+  readonly releaseName?: string | undefined;
   /** The files of a chart's values. Later ones win. */
   readonly values?: readonly string[] | undefined;
   /** Assignments such as `a.b=1,c=2`, which win over the files. */
@@ -55,8 +58,6 @@ export interface ManifestOptions {
 export interface RenderOptions extends ManifestOptions {
   /** Whether a chart is rendered as for `helm upgrade`. */
   readonly isUpgrade?: boolean | undefined;
-  /** The name of a chart's release. Default `release`. */
-  readonly releaseName?: string | undefined;
   /** The version of the cluster into which a chart would be installed, such as `v1.29.3-eks-1`. */
   readonly clusterVersion?: string | undefined;
   /** The API versions and kinds that the cluster has besides the built-in ones, as `helm template` takes them. */
@@ -64,6 +65,8 @@ export interface RenderOptions extends ManifestOptions {
 }
 
 export interface SourceObject extends ManifestObject {
+  /** The manifest without the API's defaults, which shows the fields that an update overwrites. */
+  readonly written?: KubeObject;
   /** The chart that Helm's `# Source:` comment names. For a subchart's object, it is the outermost one. */
   readonly chart?: string;
   /** Whether it is from one of that chart's templates, and not from its directory `crds`. */

@@ -6,9 +6,10 @@ import { childType, fieldSetOf, isLeaf, itemsByKey } from "../../../api/apply/wa
 import { asRecord, clone, getPath, setOwnProperty } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { defaultRules } from "./api_rules.ts";
+import { compareKeys } from "./atomic_maps.ts";
 import { editsOf, followsManifest } from "./field_origins.ts";
 import { assumption, nameOf } from "./objects.ts";
-import type { Assumption, Input } from "./types.ts";
+import type { Assumption, Input, SourceObject } from "./types.ts";
 
 export interface UpdatedObject {
   readonly object: KubeObject;
@@ -18,13 +19,18 @@ export interface UpdatedObject {
   readonly unsure: readonly string[];
 }
 
-export function updatedObjectOf(manifest: KubeObject, before: KubeObject): UpdatedObject {
+/** @param written the manifest without the API's defaults, if that is known */
+export function updatedObjectOf(manifest: KubeObject, before: KubeObject, written?: KubeObject): UpdatedObject {
   const fields = editedFieldsOf(before);
   if (fields === undefined) return { object: manifest, kept: [], unsure: [] };
   const rules = defaultRules();
   const type = rules.applyTypeOf(manifest);
   const object = clone(manifest);
-  copyMissing(before, object, fields, type);
+  copyMissing(before, object, fields, type, editsOf(before)?.isApplied ?? false);
+  if (written !== undefined) {
+    const differing = intersection(fields, rules.compare(before, object).modified);
+    overwrite(before, object, difference(differing, fieldSetOf(written, type)), type);
+  }
   // The API refuses these parameters with any other strategy, and kubectl clears them.
   for (const name of ["strategy", "updateStrategy"]) {
     const strategy = asRecord(getPath(object, "spec", name));
@@ -34,10 +40,12 @@ export function updatedObjectOf(manifest: KubeObject, before: KubeObject): Updat
   const overwritten = intersection(fields, modified);
   const stated = rules.compare(object, rules.decode(asRecord(removePaths(object, overwritten, type))).object);
   const defaulted = difference(overwritten, union(stated.modified, stated.removed));
+  const changes = compareKeys(manifest, object);
+  const orphaned = intersection(fields, removed);
   return {
     object,
-    kept: outermostPathsOf(rules.compare(manifest, object).added),
-    unsure: outermostPathsOf(union(defaulted, intersection(fields, removed))),
+    kept: outermostPathsOf(union(changes.added, changes.modified)),
+    unsure: outermostPathsOf(written === undefined ? union(defaulted, orphaned) : orphaned),
   };
 }
 
@@ -45,11 +53,11 @@ export function updatedObjectOf(manifest: KubeObject, before: KubeObject): Updat
 export function withKeptFields(input: Input, cluster: readonly KubeObject[]): Input {
   const present = new Map(cluster.filter(followsManifest).map((each) => [nameOf(each), each]));
   const assumptions: Assumption[] = [...input.assumptions];
-  const objects = input.objects.map((each) => {
+  const objects = input.objects.map((each: SourceObject) => {
     const before = present.get(nameOf(each.object));
     if (before === undefined || !followsManifest(each.object)) return each;
-    const { object, kept } = updatedObjectOf(each.object, before);
-    const lost = outermostPathsOf(defaultRules().compare(before, object).removed)
+    const { object, kept } = updatedObjectOf(each.object, before, each.written);
+    const lost = outermostPathsOf(compareKeys(before, object).removed)
       .filter((path) => /^spec\.(?!replicas|ipFamil)/.test(path));
     assumptions.push(
       ...kept.map((path) => assumption(object, path, "The update keeps it, because no manifest has set it.")),
@@ -70,13 +78,14 @@ function editedFieldsOf(before: KubeObject): FieldSet | undefined {
 }
 
 /** A field whose parent the manifest removes is not copied, because only server-side apply would keep it. */
-function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyType): void {
+function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyType, isApplied: boolean): void {
+  if (type.kind === "map" && type.atomic && !isApplied) return copyMissingKeys(from, to, fields);
   if (isLeaf(type, from) || isLeaf(type, to)) return;
   if (type.kind === "list") {
     const present = itemsByKey(type, to);
     for (const [key, item] of itemsByKey(type, from)) {
       const inner = fields.children.get(key);
-      if (inner !== undefined && present.has(key)) copyMissing(item, present.get(key), inner, type.of);
+      if (inner !== undefined && present.has(key)) copyMissing(item, present.get(key), inner, type.of, isApplied);
       else if (inner?.member && Array.isArray(to)) to.push(clone(item));
     }
     return;
@@ -85,8 +94,30 @@ function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyTy
     const inner = fields.children.get(`f:${name}`);
     const innerType = childType(type, name);
     if (inner === undefined || innerType === undefined) continue;
-    if (getPath(to, name) !== undefined) copyMissing(value, getPath(to, name), inner, innerType);
+    if (getPath(to, name) !== undefined) copyMissing(value, getPath(to, name), inner, innerType, isApplied);
     else if (inner.member) setOwnProperty(asRecord(to), name, clone(value));
+  }
+}
+
+/** Copies the values of fields that both objects have. */
+function overwrite(from: unknown, to: unknown, fields: FieldSet, type: ApplyType): void {
+  for (const [key, inner] of fields.children) {
+    if (type.kind === "list") {
+      overwrite(itemsByKey(type, from).get(key), itemsByKey(type, to).get(key), inner, type.of);
+      continue;
+    }
+    const name = key.slice("f:".length);
+    const innerType = childType(type, name);
+    if (inner.member) setOwnProperty(asRecord(to), name, clone(getPath(from, name)));
+    else if (innerType !== undefined) overwrite(getPath(from, name), getPath(to, name), inner, innerType);
+  }
+}
+
+/** Managed fields do not show which keys of an atomic map were added, so without the last apply all are kept. */
+function copyMissingKeys(from: unknown, to: unknown, { children }: FieldSet): void {
+  for (const [key, value] of Object.entries(asRecord(from))) {
+    const isAdded = children.size === 0 || children.has(`f:${key}`);
+    if (isAdded && getPath(to, key) === undefined) setOwnProperty(asRecord(to), key, value);
   }
 }
 

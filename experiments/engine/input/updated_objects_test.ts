@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { formatPaths } from "../../../api/apply/field_set.ts";
+import { must } from "../../../base/assert.ts";
 import { defaultRules } from "./api_rules.ts";
-import { markFieldOrigins } from "./field_origins.ts";
+import { editsOf, markFieldOrigins } from "./field_origins.ts";
 import { deployment } from "./testing.ts";
 import { updatedObjectOf } from "./updated_objects.ts";
 
@@ -33,3 +35,25 @@ for (const [tool, metadata] of Object.entries(origins)) {
     assert.deepEqual(updatedObjectOf(object, before), { object, kept: [], unsure: [] });
   });
 }
+
+Deno.test("a client's update keeps a key that was added to an atomic map, and server-side apply replaces the map", () => {
+  const last = JSON.stringify(deployment("web", { nodeSelector: { pool: "a", old: "a" } }));
+  const applied = { annotations: { "kubectl.kubernetes.io/last-applied-configuration": last } };
+  const cases = [
+    [applied, { added: "a" }],
+    [origins.Helm, { added: "a", old: "a" }],
+    [origins["server-side apply"], {}],
+  ] as const;
+  const path = "spec.template.spec.nodeSelector";
+  for (const [metadata, keys] of cases) {
+    const before = decoded({ nodeSelector: { pool: "a", old: "a", added: "a" } });
+    before.metadata = { ...before.metadata, ...metadata };
+    markFieldOrigins(before);
+    assert.ok(formatPaths(must(editsOf(before), "it is edited").fields).includes(`.${path}`));
+    assert.deepEqual(updatedObjectOf(decoded({ nodeSelector: { pool: "b" } }), before), {
+      object: decoded({ nodeSelector: { pool: "b", ...keys } }),
+      kept: Object.keys(keys).map((key) => `${path}.${key}`),
+      unsure: [],
+    });
+  }
+});

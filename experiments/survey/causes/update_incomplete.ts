@@ -1,11 +1,15 @@
-import type { PodTemplateSpec, Service } from "../../../api/gen/types.ts";
+import type { Pod, PodTemplateSpec, Service } from "../../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
-import { nameOf, podPartOf } from "../../engine/input/objects.ts";
+import { getPath } from "../../../api/json_value.ts";
+import { isPodReady } from "../../../api/pods.ts";
+import type { Remark } from "../../bench/capacity/remark.ts";
+import { nameOf, podPartOf, someOf } from "../../engine/input/objects.ts";
 import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../application.ts";
 import { advice } from "../remedies.ts";
 import type { Scene } from "../scene.ts";
 import { changesTemplate, isHeld, type Update } from "../updates.ts";
 import type { Cause, Diagnosis, Doubt, Severity } from "../weakness.ts";
+import { whyQuorum } from "../workloads.ts";
 
 /** These fields change neither where a pod runs nor when it serves, or have a diagnosis of their own. */
 const harmlessPaths =
@@ -13,17 +17,33 @@ const harmlessPaths =
 
 export const updateIncomplete: Cause = {
   name: "update incomplete",
-  meaning: "An update does not finish by itself, keeps fields of others, or ends what the present pods do.",
+  meaning:
+    "An update may be refused, does not finish by itself, keeps fields of others, or ends what the present pods do.",
   checks: {},
   doubts(scene) {
-    const { updates, application: { objects, workloads } } = scene.subject;
+    const { updates, remarks = [], application: { objects, workloads } } = scene.subject;
     if (updates === undefined) return [];
+    const names = new Set(objects.map(({ object }) => nameOf(object)));
+    // A remark belongs to the first object that it names, or else to the first workload.
+    const remarksByName = Map.groupBy(
+      remarks,
+      ({ text }) =>
+        text.match(/\w+\/[\w./-]*\w/g)?.find((word) => names.has(word)) ??
+          nameOf((workloads[0] ?? objects[0])?.object ?? {}),
+    );
+    const isCertain = !remarks.some(({ doubtsRefusal }) => doubtsRefusal);
     return objects.flatMap((each): Doubt[] => {
       const update = updates.get(nameOf(each.object));
-      if (update === undefined) return [];
+      const own = remarksByName.get(nameOf(each.object)) ?? [];
+      if (update === undefined && own.length === 0) return [];
       const workload = workloads.find(({ object }) => object === each.object);
-      const replacesPods = workload !== undefined && update.hadPods && changesTemplate(each.object, update);
-      const found = [...replacesPods ? ofPods(workload, update, scene) : [], ...ofFields(update)];
+      const replacesPods = workload !== undefined && update !== undefined && update.hadPods &&
+        changesTemplate(each.object, update);
+      const found = [
+        ...ofRemarks(own, isCertain),
+        ...replacesPods ? ofPods(workload, update, scene) : [],
+        ...update ? ofFields(update) : [],
+      ];
       // A report has one finding for each object and cause, so that one must say everything.
       return found.length === 0 ? [] : [{
         blamed: workload ?? named(each),
@@ -38,6 +58,18 @@ export const updateIncomplete: Cause = {
 
 function diagnosis(severity: Severity, explanation: string, text: string): Diagnosis {
   return { severity, explanation, remedy: advice(text) };
+}
+
+function ofRemarks(remarks: readonly Remark[], isCertain: boolean): Diagnosis[] {
+  if (remarks.length === 0) return [];
+  const fails = isCertain && remarks.some(({ verdict }) => verdict === "does not fit");
+  return [
+    diagnosis(
+      fails ? "error" : "warning",
+      remarks.map(({ text }) => text).join(" "),
+      "Resolve this first, because the other results assume that the manifests are applied as given.",
+    ),
+  ];
 }
 
 function* ofPods(workload: Workload, update: Update, scene: Scene): Generator<Diagnosis> {
@@ -58,6 +90,7 @@ function* ofPods(workload: Workload, update: Update, scene: Scene): Generator<Di
       "Finish the update by hand.",
     );
   }
+  yield* ofUnreadyPods(workload, update.pods);
   if (update.unreadyHosts.length > 0) {
     const names = update.unreadyHosts.join(", ");
     yield diagnosis(
@@ -89,6 +122,32 @@ function* ofPods(workload: Workload, update: Update, scene: Scene): Generator<Di
       );
     }
   }
+}
+
+/** A Parallel StatefulSet replaces its pods from the highest ordinal down, without waiting for a lower one. */
+function ofUnreadyPods(workload: Workload, pods: readonly Pod[]): Diagnosis[] {
+  const { object } = workload;
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  const ordered = pods.toSorted((a, b) => compare(nameOf(b), nameOf(a)));
+  const unready = ordered.filter((pod) => !isPodReady(pod));
+  if (object.kind !== "StatefulSet" || unready.length === 0) return [];
+  const waiting = ordered.slice(ordered.findIndex((pod) => isPodReady(pod))).filter((pod) => !isPodReady(pod));
+  const lowest = pods.length - waiting.length - 1;
+  const isParallel = getPath(object, "spec", "podManagementPolicy") === "Parallel" && !isHeld(object);
+  const takesMore = isParallel && waiting.length > 0 && unready.length < pods.length;
+  const isOutage = takesMore && lowest <= (whyQuorum(workload) === undefined ? 0 : pods.length / 2);
+  const effect = takesMore
+    ? ` The rollout takes a ready pod first, which can leave ${lowest} of ${pods.length} ready.`
+    : "";
+  return [
+    diagnosis(
+      isOutage ? "error" : "warning",
+      `Some pods are unready, and their successors were taken to get ready: ${
+        someOf(unready.map(nameOf), 3)
+      }.${effect}`,
+      "Repair those pods first.",
+    ),
+  ];
 }
 
 function servedPortsOf(service: Service, template: PodTemplateSpec): Set<number> {

@@ -11,6 +11,7 @@ async function severitiesOf(objects: Objects, facts: Partial<Update> = {}): Prom
     unsure: [],
     unchangedTemplate: undefined,
     hadPods: true,
+    pods: [],
     unreadyHosts: [],
     ...facts,
   };

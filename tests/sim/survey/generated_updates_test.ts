@@ -69,3 +69,32 @@ Deno.test("an update does not pass where a fresh installation of the same manife
   });
   await fc.assert(property, { seed: 1, numRuns });
 });
+
+Deno.test("an update does not pass if a Service selects by a label that only the old pods have", async () => {
+  const origins = ["exposed pod", "edit after Helm", "edit after kubectl apply"] as const;
+  const stated = service({}, "extra");
+  const metadataByOrigin = {
+    "exposed pod": {},
+    "edit after Helm": {
+      managedFields: [
+        { manager: "helm", operation: "Update", fieldsV1: { "f:spec": { "f:ports": {} } } },
+        { manager: "kubectl-patch", operation: "Update", fieldsV1: { "f:spec": { "f:selector": {} } } },
+      ],
+    },
+    "edit after kubectl apply": {
+      annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(stated) },
+    },
+  };
+  for (const origin of origins) {
+    const property = fc.asyncProperty(strategies, async (strategy) => {
+      const [workload = {}, ...pods] = app(merged(sound, strategy));
+      const revision = strategy.kind === undefined ? {} : { "controller-revision-hash": "web-1" };
+      for (const { metadata } of pods) Object.assign(metadata?.labels ?? {}, revision);
+      const live = service({ selector: pods[0]?.metadata?.labels ?? {} }, "extra");
+      Object.assign(live.metadata ?? {}, metadataByOrigin[origin]);
+      const next = app({ ...merged(sound, strategy), cpu: 2 }).slice(0, 1);
+      return !await passes(origin === "exposed pod" ? next : [...next, stated], [...cluster, workload, ...pods, live]);
+    });
+    await fc.assert(property, { seed: 1, numRuns: Math.ceil(numRuns / origins.length) });
+  }
+});

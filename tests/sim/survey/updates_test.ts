@@ -3,7 +3,15 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
 import type { SurveyResult } from "../../../experiments/survey/survey.ts";
-import { app, type AppShape, budget, type Objects, service, threeNodes } from "../../../experiments/survey/testing.ts";
+import {
+  app,
+  type AppShape,
+  budget,
+  type Objects,
+  quorum,
+  service,
+  threeNodes,
+} from "../../../experiments/survey/testing.ts";
 import { hostKey, labelSelector, surveyOf, type TestOptions, web, zoneKey } from "./manifests.ts";
 
 function update(cluster: Objects, manifests: Objects, options: TestOptions = {}): Promise<SurveyResult> {
@@ -125,4 +133,25 @@ Deno.test("a manifest that changes nothing leaves the pods where they are", asyn
   const live = { ...manifest, status: { replicas: 2, updatedReplicas: 2 } };
   const result = await update([live, pods], [manifest], { only: ["node"] });
   assert.deepEqual(causesOf(result), ["error deployment/web: replicas on one node"]);
+});
+
+Deno.test("a Parallel StatefulSet's rollout takes ready pods before it reaches an unready one", async () => {
+  const shape = { ...quorum, spec: { podManagementPolicy: "Parallel" } };
+  const status = { phase: "Running", conditions: [{ type: "Ready", status: "False" }] };
+  const withUnready = (name: string) =>
+    app(shape).map((each) => each.metadata?.name === name ? { ...each, status } : each);
+  const severitiesOf = async (name: string) =>
+    (await update([withUnready(name)], [app({ ...shape, ...next })])).findings.map(({ severity }) => severity);
+  assert.deepEqual(await severitiesOf("web-0"), ["error"]);
+  assert.deepEqual(await severitiesOf("web-2"), ["warning"]);
+});
+
+Deno.test("an edit of a default stays, unless the manifest states that field", async () => {
+  const [live = {}, ...pods] = app({ spec: { strategy: { type: "Recreate" } } });
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(app()[0]) };
+  const cluster = [{ ...live, metadata: { ...live.metadata, annotations } }, pods];
+  const found = async (spec: object) =>
+    causesOf(await update(cluster, [app({ ...next, spec })], { only: ["rollout"] }));
+  assert.deepEqual(await found({}), ["error deployment/web: rollout stops all replicas"]);
+  assert.deepEqual(await found({ strategy: { type: "RollingUpdate" } }), []);
 });

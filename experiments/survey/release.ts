@@ -1,0 +1,88 @@
+/** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
+import type { KubeObject } from "../../api/meta.ts";
+import { contentsOf } from "../bench/capacity/contents.ts";
+import { installApplication } from "../bench/capacity/installation.ts";
+import { readRelease } from "../bench/capacity/read_application.ts";
+import { otherReleasesOf, releaseIn } from "../bench/capacity/releases.ts";
+import { type Remark, remarkOn } from "../bench/capacity/remark.ts";
+import type { QuestionOptions } from "../bench/input/options.ts";
+import { Owners, ownerText } from "../bench/input/owners.ts";
+import type { AcceptedInput } from "../engine/input/manifests.ts";
+import { assumption, groupOf, nameOf, podPartOf } from "../engine/input/objects.ts";
+import type { Input } from "../engine/input/types.ts";
+import { withKeptFields } from "../engine/input/updated_objects.ts";
+import type { ReadInput } from "./experiment_input.ts";
+import { routesOf } from "./routes.ts";
+
+/** The old pods need objects of other kinds to be restored, and a remark says if the new pods would miss those. */
+const removableKinds =
+  /^(Service|PodDisruptionBudget|HorizontalPodAutoscaler|ScaledObject|ResourceQuota|LimitRange|Ingress|\w+Route|\w+WebhookConfiguration)$/;
+
+/** @throws CliError */
+export async function readForCluster(
+  dump: Input,
+  options: QuestionOptions,
+): Promise<Pick<ReadInput, "read" | "dump" | "deleted" | "remarks">> {
+  const present = dump.objects.map(({ object }) => object);
+  const contents = contentsOf(dump);
+  const { application, release: { isUpgrade } } = await readRelease(present, contents, options, {});
+  const updated = asUpdated(application, present);
+  const release = { ...releaseIn(updated, options, present, contents), isUpgrade };
+  const setup = { version: {}, schedulerNames: ["default-scheduler"] };
+  const { remarks } = await installApplication({ application: updated, release }, dump, contents, options, setup);
+  const obsolete = new Set(
+    present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
+  ).intersection(release.deleted);
+  const owners = new Owners(present);
+  const isObsolete = (object: KubeObject) =>
+    obsolete.has(nameOf(object)) ||
+    Boolean(object.metadata?.ownerReferences?.length) && obsolete.has(ownerText(owners.of(object)));
+  const { deleted = [], staying = [] } = Object.groupBy(
+    dump.objects,
+    ({ object }) => release.isRendered && isObsolete(object) ? "deleted" : "staying",
+  );
+  const objects = latestOf(application.objects);
+  const isNameMissing = release.isRendered && options.releaseName === undefined;
+  const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
+  const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
+  const caveats = release.objects.size > 0 ? remarks.filter(({ verdict }) => verdict === "fits") : [];
+  return {
+    read: {
+      objects,
+      assumptions: [
+        ...application.assumptions,
+        ...deleted.filter(({ object }) => obsolete.has(nameOf(object)))
+          .map(({ object }) => assumption(object, "", "The upgrade deletes it, because the chart no longer has it.")),
+        ...caveats.map(({ text }) => ({ object: "the release", field: "", assumed: text })),
+      ],
+    },
+    dump: { ...dump, objects: staying },
+    deleted,
+    remarks: [
+      ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),
+      ...remarks.filter(({ verdict }) => verdict !== "fits"),
+      ...release.isRendered
+        ? remarkOn(
+          "does not fit",
+          "Routes whose Service the upgrade deletes",
+          brokenRoutes.map(({ from }) => from.name),
+        )
+        : remarkOn("unknown", "Taken to stay, although helm upgrade deletes them if this is the whole chart", obsolete),
+    ],
+  };
+}
+
+/** The survey keeps the fields that others have added, so no remark must say that it leaves them out. */
+function asUpdated(application: AcceptedInput, cluster: readonly KubeObject[]): AcceptedInput {
+  const { objects } = withKeptFields(application, cluster);
+  const fromHelm = new Map(objects.flatMap(({ object }, i) => {
+    const origin = application.fromHelm?.get(application.objects[i]?.object ?? object);
+    return origin === undefined ? [] : [[object, origin] as const];
+  }));
+  return { ...application, objects, fromHelm };
+}
+
+/** Keeps the last definition of each object, since a hook may have the name of another object. */
+function latestOf(objects: Input["objects"]): Input["objects"] {
+  return [...new Map(objects.map((each) => [`${groupOf(each.object)} ${nameOf(each.object)}`, each])).values()];
+}
