@@ -16,6 +16,10 @@ export const reportedStallMs = 500;
 
 /** How long the workloads may take to become ready before the first step. Virtual time allows three times as long. */
 export const startTimeoutMs = 300_000;
+/** How long an operator has to give a custom resource a Ready condition, before a run takes it to have none. */
+export const firstConditionMs = 60_000;
+/** How long the command of a `found/` target is tried again, since a database may be electing its primary. */
+export const findRetryMs = 60_000;
 /** The traffic must succeed for this long before it is recorded, and is then recorded for as long before the first step. */
 export const baselineMs = 1_000;
 /** The default timeout of `wait` and `drain`. It exceeds Kubernetes's six minutes for a lost node. */

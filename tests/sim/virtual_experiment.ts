@@ -14,14 +14,19 @@ export async function run(fields: object): Promise<ExperimentReport> {
 }
 
 /** Runs an experiment whose fields are made from the path of a file with these objects. */
-export async function runWith(
+export function runWith(
   objects: readonly object[],
   fieldsOf: (file: string) => object,
 ): Promise<ExperimentReport> {
+  return withManifest(objects, (file) => run(fieldsOf(file)));
+}
+
+/** Calls `use` with the path of a temporary file that has these objects. */
+export async function withManifest<T>(objects: readonly object[], use: (file: string) => Promise<T>): Promise<T> {
   const file = await Deno.makeTempFile({ suffix: ".yaml" });
   try {
     await Deno.writeTextFile(file, manifestText(objects));
-    return await run(fieldsOf(file));
+    return await use(file);
   } finally {
     await Deno.remove(file);
   }

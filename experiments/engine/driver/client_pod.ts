@@ -241,6 +241,7 @@ function podOf(name: string, nodeName: string, { namespace, pod }: ClientRequest
         name: container,
         image: pod.image,
         env,
+        ...pod.envFrom?.length && { envFrom: [...pod.envFrom] },
         ...pod.command.length > 0 && { command: [...pod.command] },
         ...hasFiles && {
           workingDir: workingDirectory,

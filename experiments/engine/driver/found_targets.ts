@@ -5,23 +5,28 @@ import { must } from "../../../base/assert.ts";
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import { foundTarget } from "../file/references.ts";
 import type { Step, UserCommand } from "../file/types.ts";
+import * as limits from "../limits.ts";
 import type { ClusterView } from "./cluster_view.ts";
-import type { UserCommands } from "./user_commands.ts";
+import type { CommandContext, UserCommands } from "./user_commands.ts";
 
 /** These steps undo an earlier one, so their words mean what they meant there. */
 const undoing: readonly Step["kind"][] = ["heal", "resume", "uncordon"];
+
+const retryPauseMs = 1_000;
 
 export class FoundTargets {
   readonly #finders: ReadonlyMap<string, UserCommand>;
   readonly #commands: UserCommands;
   readonly #view: ClusterView;
+  readonly #context: CommandContext;
   /** The meaning of each name in the last fault or drain. */
   readonly #meant = new Map<string, string>();
 
-  constructor(finders: ReadonlyMap<string, UserCommand>, commands: UserCommands, view: ClusterView) {
+  constructor(finders: ReadonlyMap<string, UserCommand>, commands: UserCommands, context: CommandContext) {
     this.#finders = finders;
     this.#commands = commands;
-    this.#view = view;
+    this.#view = context.view;
+    this.#context = context;
   }
 
   /** @throws CliError if a command fails, or prints no pod or node */
@@ -59,6 +64,19 @@ export class FoundTargets {
 
   async #find(name: string): Promise<string> {
     const command = must(this.#finders.get(name), "the plan has checked the names");
+    const { subject: { platform: { clock, timers } }, signal } = this.#context;
+    const deadlineMs = clock.monotonic() + Math.min(command.timeoutMs, limits.findRetryMs);
+    for (;;) {
+      try {
+        return await this.#findOnce(name, command);
+      } catch (error) {
+        if (!(error instanceof CliError) || clock.monotonic() >= deadlineMs) throw error;
+      }
+      await timers.sleep(retryPauseMs, signal);
+    }
+  }
+
+  async #findOnce(name: string, command: UserCommand): Promise<string> {
     const lines = await this.#commands.run(command, `found/${name}`).catch((cause) => {
       throw cause instanceof CliError ? notReadyError(`found/${name}: ${cause.message}`, { cause }) : cause;
     });

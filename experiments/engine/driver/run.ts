@@ -4,7 +4,14 @@ import { must } from "../../../base/assert.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
 import { describeFaults } from "../../../cluster/host/faults/mod.ts";
-import { type ClusterTimers, readTimer, runtimeOf, timerNames, timersOf } from "../../../cluster/model/mod.ts";
+import {
+  type ClusterTimers,
+  type ManifestObject,
+  readTimer,
+  runtimeOf,
+  timerNames,
+  timersOf,
+} from "../../../cluster/model/mod.ts";
 import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { defaultKubernetesVersion } from "../../../api/versions/mod.ts";
 import { forceDetachMs } from "../../../controllers/limits.ts";
@@ -12,7 +19,7 @@ import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
 import { workloadResources } from "../file/references.ts";
-import type { ObjectName, Traffic, Variant } from "../file/types.ts";
+import type { ObjectName, Step, Traffic, Variant } from "../file/types.ts";
 import { nameOf } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
@@ -27,6 +34,7 @@ import { ClusterView, dnsService } from "./cluster_view.ts";
 import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { FoundTargets } from "./found_targets.ts";
 import { startInsideTraffic } from "./inside_traffic.ts";
+import { awaitBarePods, awaitCustomResources, type InstallContext } from "./installation.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
 import { applyWithPlaces } from "./place.ts";
 import { startPodTraffic } from "./pod_traffic.ts";
@@ -84,6 +92,10 @@ export function driveRun(subject: Subject, variant: Variant, options: RunOptions
   });
 }
 
+function isExpectedError(error: unknown): boolean {
+  return [CliError, ApiError, TransportError].some((kind) => error instanceof kind);
+}
+
 class Run {
   readonly #subject: Subject;
   readonly #view: ClusterView;
@@ -105,6 +117,8 @@ class Run {
   #originMs = Infinity;
   #podsBefore: PodRow[] | undefined;
   #waitNoticedAtMs = -Infinity;
+  /** The rows of the steps of `setup`, which the recording leaves out. */
+  #setupRows = 0;
   /** It is null until the first step. */
   #writers: WritingServers | null = null;
 
@@ -127,8 +141,9 @@ class Run {
     });
     const { containers, traffic, finders = new Map() } = variant;
     this.#logs = new RunLogs(subject, view);
-    this.#commands = new UserCommands({ subject, view, logs: this.#logs, signal: this.#signal });
-    this.#found = new FoundTargets(finders, this.#commands, view);
+    const commandContext = { subject, view, logs: this.#logs, signal: this.#signal };
+    this.#commands = new UserCommands(commandContext);
+    this.#found = new FoundTargets(finders, this.#commands, commandContext);
     this.#steps = new StepRunner({
       subject,
       view,
@@ -143,6 +158,10 @@ class Run {
 
   get #nowMs(): number {
     return this.#subject.platform.clock.monotonic();
+  }
+
+  get #installing(): InstallContext {
+    return { subject: this.#subject, signal: this.#signal, onWaiting: (what) => this.#noteWaiting(what) };
   }
 
   async record(): Promise<RunRecording> {
@@ -163,8 +182,10 @@ class Run {
       subject: this.#subject,
       view: this.#view,
       signal: this.#signal,
-      apply: (objects) => this.#steps.apply(objects, workloadGapMs),
+      apply: (objects) => this.#steps.apply(objects, workloadGapMs, this.#installing),
     }).catch((error) => {
+      // An interrupted run still reports what it has.
+      if (this.#signal.aborted) return;
       throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
     });
     using stalls = this.#subject.system === "virtual" ? null : new StallMonitor(platform);
@@ -186,7 +207,7 @@ class Run {
       setup,
       durationMs: end.atMs - originMs,
       traffic,
-      steps: this.#steps.rows.map((row) => ({ ...row, atMs: row.atMs - originMs })),
+      steps: this.#steps.rows.slice(this.#setupRows).map((row) => ({ ...row, atMs: row.atMs - originMs })),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
       caveats: [
@@ -213,7 +234,7 @@ class Run {
       await work();
       return true;
     } catch (error) {
-      const isExpected = [CliError, ApiError, TransportError].some((kind) => error instanceof kind);
+      const isExpected = isExpectedError(error);
       if (!isExpected && !this.#signal.aborted) throw error;
       const isAbort = this.#signal.aborted && (!isExpected || error === this.#signal.reason);
       const hint = error instanceof CliError && error.hint !== undefined ? ` (${error.hint})` : "";
@@ -228,11 +249,7 @@ class Run {
     if (cluster.spec.storeOnly || this.#variant.steps.some(({ kind }) => kind === "settle" || kind === "nemesis")) {
       await awaitRecovery(cluster, platform, this.#signal);
     }
-    await awaitStart(
-      this.#workloads(),
-      (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + this.#variant.containers.startMs,
-      { subject: this.#subject, view: this.#view, steps: this.#steps, onWaiting: (what) => this.#noteWaiting(what) },
-    );
+    await this.#awaitApplication();
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     const clients = await this.#clientContext();
     for (const [i, each] of this.#variant.traffic.entries()) {
@@ -267,9 +284,50 @@ class Run {
     };
   }
 
+  /** Custom resources come last, because a step of `setup` may be what makes one ready. */
+  async #awaitApplication(): Promise<void> {
+    const { cluster, setup } = this.#variant;
+    await this.#awaitStartOf(cluster?.objects ?? []);
+    if (setup !== undefined) {
+      await this.#takeSetupSteps(setup);
+      const applied = setup.flatMap((step) => step.kind === "apply" ? step.objects : []);
+      if (applied.length > 0) await this.#awaitStartOf(applied);
+    }
+    if (cluster?.subject === "cluster" && this.#subject.dial !== null) {
+      this.#caveats.push(...await awaitCustomResources(this.#installing));
+    }
+  }
+
+  async #awaitStartOf(objects: readonly ManifestObject[]): Promise<void> {
+    const { cluster, containers } = this.#variant;
+    await awaitStart(
+      this.#workloads(objects),
+      (this.#subject.system === "virtual" ? 3 : 1) * limits.startTimeoutMs + containers.startMs,
+      { ...this.#installing, view: this.#view, steps: this.#steps },
+    );
+    if (cluster?.barePods?.length) this.#caveats.push(...await awaitBarePods(cluster.barePods, this.#installing));
+  }
+
+  async #takeSetupSteps(setup: readonly Step[]): Promise<void> {
+    for (const step of setup) {
+      try {
+        if (step.kind === "apply") await this.#steps.apply(step.objects, 0, this.#installing);
+        else await this.#steps.run(await this.#found.inStep(step));
+      } catch (cause) {
+        if (!isExpectedError(cause) || this.#signal.aborted) throw cause;
+        throw notReadyError(`line ${step.line}: ${step.text}: ${errorMessage(cause)}`, { cause });
+      } finally {
+        // A command that prepares the run is no check of it, and no traffic has measured these faults.
+        this.#commands.passed.length = 0;
+        this.#steps.faultLog.records.length = 0;
+        this.#setupRows = this.#steps.rows.length;
+      }
+    }
+  }
+
   /** Returns the workloads of the manifests, and those whose pods get the traffic. */
-  #workloads(): ObjectName[] {
-    const applied = (this.#variant.cluster?.objects ?? []).flatMap(({ object: { kind, metadata } }) => {
+  #workloads(objects: readonly ManifestObject[]): ObjectName[] {
+    const applied = objects.flatMap(({ object: { kind, metadata } }) => {
       const resource = workloadResources.find((each) => each === `${kind?.toLowerCase()}s`);
       return resource === undefined
         ? []

@@ -30,7 +30,9 @@ import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
 import { isClientPod } from "./client_pod.ts";
 import type { ClusterView } from "./cluster_view.ts";
+import { awaitCondition } from "./conditions.ts";
 import { FaultLog } from "./fault_log.ts";
+import { install, type InstallContext } from "./installation.ts";
 import { hasSimulatedPods, withNamespacesFirst, withTimes } from "./manifests.ts";
 import { type NemesisKind, runNemesis } from "./nemesis.ts";
 import { NodeChanges } from "./node_changes.ts";
@@ -132,6 +134,7 @@ export class StepRunner {
         announce();
         return await this.#commands.check(step);
       case "wait":
+        if (step.condition !== undefined) return await awaitCondition(step, step.condition, this.#context);
         if (step.object.resource === "jobs") return await this.#commands.awaitJob(step);
         return await this.awaitReady([step.object], step.timeoutMs, steadyMs, step.replicas);
       case "drain": {
@@ -246,8 +249,11 @@ export class StepRunner {
     return reach;
   }
 
-  /** @param workloadGapMs the pause after each workload */
-  async apply(objects: readonly ManifestObject[], workloadGapMs = 0): Promise<void> {
+  /**
+   * @param workloadGapMs the pause after each workload
+   * @param installing is given before the traffic starts, when an object may wait for its operator
+   */
+  async apply(objects: readonly ManifestObject[], workloadGapMs = 0, installing?: InstallContext): Promise<void> {
     const { subject, containers } = this.#context;
     const timed = objects.map((each) =>
       hasSimulatedPods(subject) ? { ...each, object: withTimes(each.object, containers) } : each
@@ -255,6 +261,7 @@ export class StepRunner {
     if (objects.length === 0) return;
     const { items: namespaces } = await subject.client.list(resources.namespaces);
     const ordered = withNamespacesFirst(timed, new Set(namespaces.map(({ metadata }) => metadata?.name)));
+    if (installing !== undefined && subject.dial !== null) return await install(ordered, installing);
     for (const each of ordered) {
       await applyObjects([each], subject.transport, subject.platform);
       if (workloadGapMs > 0 && each.object.apiVersion === "apps/v1") await subject.platform.timers.sleep(workloadGapMs);

@@ -2,6 +2,7 @@
 import { Semaphore } from "../../../platform/async/mod.ts";
 import { must } from "../../../base/assert.ts";
 import { driveRun, type RunOptions } from "./run.ts";
+import { allStepsOf } from "../file/steps.ts";
 import type { Variant } from "../file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
 import { NeedsFullSimulation, virtualSubject, whyFileNeedsFull } from "../subjects/virtual.ts";
@@ -15,7 +16,7 @@ export interface VirtualRunOptions extends Pick<RunOptions, "seed" | "signal"> {
 export async function runVirtually(variant: Variant, options: VirtualRunOptions): Promise<RunRecording> {
   async function run(fullReason: string | null): Promise<RunRecording> {
     const { request } = must(variant.cluster, "a cluster");
-    await using subject = await virtualSubject(request, variant.steps, options.seed, {
+    await using subject = await virtualSubject(request, allStepsOf(variant), options.seed, {
       isAbridged: fullReason === null,
     });
     const recording = await driveRun(subject, variant, options);

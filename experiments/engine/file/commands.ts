@@ -1,8 +1,10 @@
 /** Reads what an experiment runs of the user's own: commands, the targets that they find, and client pods. */
+import type { EnvFromSource } from "../../../api/gen/types.ts";
 import { trimSpaceAndQuotes } from "../../../base/values/mod.ts";
 import { type ConfigBuilder, type DocumentNode, ignoreField } from "../../../cluster/compat/config/portable.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
+import { parseObjectName } from "../../../cluster/options/portable.ts";
 import * as limits from "../limits.ts";
 import { namespaceField, readFields } from "./fields.ts";
 import { foundName, parseObjectReference, placedResources } from "./references.ts";
@@ -92,21 +94,39 @@ export function readFinders(reader: ConfigBuilder, tree: DocumentNode): Map<stri
   return finders;
 }
 
+const envSourceFields = {
+  name: { value: "<name>", help: "name of the Secret or ConfigMap", parse: parseObjectName, required: true },
+  optional: { help: "start the client even if it does not exist" },
+} as const satisfies Flags;
+
+function readEnvSource(reader: ConfigBuilder, item: DocumentNode): EnvFromSource {
+  const source: EnvFromSource = {};
+  const kind = reader.kindOf(item, ["secretRef", "configMapRef"]);
+  if (kind === undefined) return source;
+  reader.fields(item, {
+    prefix: (each) => source.prefix = reader.text(each) ?? "",
+    [kind]: (each: DocumentNode) => source[kind] = { ...readFields(reader, each, envSourceFields) },
+  });
+  return source;
+}
+
 /** Reads the field `pod` of traffic. The files' contents are left empty, because reading them is asynchronous. */
 export function readClientPod(reader: ConfigBuilder, tree: DocumentNode): ClientPod | undefined {
   let command: string[] = [];
   let paths: string[] = [];
   let env: Record<string, string> = {};
+  let envFrom: EnvFromSource[] = [];
   let labels: Record<string, string> = {};
   const given = readFields(reader, tree, clientPodFields, {
     command: (each) => command = readWords(reader, each),
     files: (each) =>
       paths = reader.items(each).flatMap((item) => reader.value(item, (text) => reader.pathOf(text)) ?? []),
     env: (each) => env = readExactTexts(reader, each),
+    envFrom: (each) => envFrom = reader.items(each).map((item) => readEnvSource(reader, item)),
     labels: (each) => labels = reader.texts(each),
   });
   const files = paths.map((path) => ({ path, name: baseName(path), bytes: new Uint8Array() }));
   const twice = files.find(({ name }, i) => files.findIndex((other) => other.name === name) < i);
   if (twice !== undefined) return void reader.refuse(tree, `has two files with the name ${twice.name}`);
-  return given && { image: given.image, command, files, env, labels, graceMs: given.grace };
+  return given && { image: given.image, command, files, env, envFrom, labels, graceMs: given.grace };
 }

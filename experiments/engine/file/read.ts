@@ -88,15 +88,22 @@ function renamed(variants: readonly Variant[], redacted: string): Variant[] {
   const areDistinct = new Set(documents.map(({ name }) => name)).size === variants.length;
   return variants.map((variant, i) => {
     const { name = "", tree } = documents.length === variants.length && documents[i] || {};
-    const stepsTree = tree?.kind === "mapping" ? tree.entries.get("steps") : undefined;
-    const round = stepsTree === undefined ? [] : readSteps(builder, stepsTree);
-    const steps = variant.steps.map((step, number) => {
-      if (step.kind !== "run" && step.kind !== "exec") return step;
-      // An alias can put a redacted value where it is invalid, and then the step is missing from the redacted round.
-      const twin = round[number % round.length];
-      return { ...step, text: twin?.kind === step.kind && twin.line === step.line ? twin.text : step.kind };
-    });
-    return { ...variant, name: areDistinct ? name : `variant ${i + 1}`, steps };
+    function renamedSteps(field: "setup" | "steps"): Step[] {
+      const stepsTree = tree?.kind === "mapping" ? tree.entries.get(field) : undefined;
+      const round = stepsTree === undefined ? [] : readSteps(builder, stepsTree);
+      return (variant[field] ?? []).map((step, number) => {
+        if (step.kind !== "run" && step.kind !== "exec") return step;
+        // An alias can put a redacted value where it is invalid, and then the step is missing from the redacted round.
+        const twin = round[number % round.length];
+        return { ...step, text: twin?.kind === step.kind && twin.line === step.line ? twin.text : step.kind };
+      });
+    }
+    return {
+      ...variant,
+      name: areDistinct ? name : `variant ${i + 1}`,
+      ...variant.setup && { setup: renamedSteps("setup") },
+      steps: renamedSteps("steps"),
+    };
   });
 }
 
@@ -168,6 +175,7 @@ class FileReader {
     let containersTree: DocumentNode | undefined;
     let expectTree: DocumentNode | undefined;
     let traffic: Traffic[] = [];
+    let setup: Step[] = [];
     let steps: Step[] = [];
     let subjectTree: DocumentNode | undefined;
     let rounds = 1;
@@ -183,6 +191,10 @@ class FileReader {
       containers: (each) => containersTree = each,
       expect: (each) => expectTree = each,
       traffic: (each) => traffic = readTraffic(builder, each),
+      setup: (each) => {
+        setup = readSteps(builder, each);
+        if (setup.some(({ kind }) => kind === "nemesis")) builder.refuse(each, "a nemesis belongs in steps");
+      },
       steps: (each) => steps = readSteps(builder, each),
       targets: (each) => finders = readFinders(builder, each),
       seed: (each) => this.seed = builder.value(each, parseWholeNumber) ?? 1,
@@ -201,7 +213,7 @@ class FileReader {
       traffic.map((each) => this.#at(each.line, each.name, () => withFiles(each))),
     );
     const subject = subjectTree && readFields(builder, subjectTree, subjectFields);
-    const appliedPaths = steps.flatMap((step) => step.kind === "apply" ? step.path : []);
+    const appliedPaths = [...setup, ...steps].flatMap((step) => step.kind === "apply" ? step.path : []);
     const cluster = (clusterTree ?? subjectTree) === undefined
       ? null
       : await this.cluster(clusterTree ?? empty, appliedPaths);
@@ -217,6 +229,7 @@ class FileReader {
       traffic: withContents.filter((each) => each !== undefined),
       ...finders.size > 0 &&
         { finders: new Map([...finders].map(([name, each]) => [name, withAbsoluteDirectory(each)])) },
+      ...setup.length > 0 && { setup: await Promise.all(setup.map((step) => this.#withObjects(step, cluster))) },
       steps: Array.from({ length: rounds }, () => round).flat(),
       expect,
     };

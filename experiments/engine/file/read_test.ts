@@ -181,3 +181,12 @@ Deno.test("a list in vary gives each variant its own fields, and needs variants 
   await assert.rejects(listed("[{ seed: 1 }]"), /must begin with cluster/);
   await assert.rejects(listed("[{ steps.0.for: 1s }, { steps.0.for: 1s, expect.gap: 1s }]"), /same variant twice/);
 });
+
+Deno.test("setup steps are checked and redacted as other steps are", async () => {
+  const steps = "cluster: {}\nsteps: [{ sleep: 1s }]\n";
+  const { source, variants } = await checked(`${steps}setup: [{ run: [login, hunter2] }]`);
+  assert.doesNotMatch(`${source} ${variants[0]?.setup?.[0]?.text}`, /hunter2/);
+  await assert.rejects(checked(`${steps}setup: [{ run: a }]`, "virtual"), /run needs a live cluster/);
+  await assert.rejects(checked(`${steps}setup: [{ wait: cluster/pg }]`), /Other kinds need condition/);
+  await assert.rejects(checked(`${steps}traffic: [{ pod: { image: a, envFrom: [{ prefix: A }] } }]`), /secretRef/);
+});

@@ -8,8 +8,8 @@ import { redactedAssignments } from "../input/option_values.ts";
 const privateWord = /^(metadata\.(?!name$)|traffic\.(\d+\.)?(headers\.(?!host$)|body$|pod\.env\.))/is;
 const chartValues = /^cluster\.set(\.\d+)?$/;
 const requestPath = /^traffic\.(\d+\.)?path$/;
-const command = /^(traffic\.(\d+\.)?pod\.command|(steps\.(\d+\.)?|targets\.[^.]+\.)(run|command))$/;
-const commandWord = /^(traffic|steps|targets)\..*\b(run|command)\.\d+$/;
+const command = /^(traffic\.(\d+\.)?pod\.command|((steps|setup)\.(\d+\.)?|targets\.[^.]+\.)(run|command))$/;
+const commandWord = /^(traffic|steps|setup|targets)\..*\b(run|command)\.\d+$/;
 /** A setting that was turned into a comment still holds its value. */
 const privateComment =
   /\b(bearer|basic) \S|(passw|token|secret|auth|cookie|api.?key|headers|env|body|command|run)\w*"?\s*[:=]|\b(path|set)"?\s*:|:\/\/\S+@/i;

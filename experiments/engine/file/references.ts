@@ -18,6 +18,7 @@ export function parseObjectReference(
   reference: string,
   namespace: string,
   allowed: readonly ObjectName["resource"][],
+  hint = "",
 ): ObjectName {
   // The pod's name is filled in when its step begins.
   if (reference.startsWith("found/") && allowed.includes("pods")) {
@@ -30,5 +31,16 @@ export function parseObjectReference(
     infos.findIndex((info) => [info?.resource, info?.singular, ...info?.shortNames ?? []].includes(word.toLowerCase()))
   ];
   if (resource !== undefined && name !== undefined) return { resource, namespace: own, name };
-  throw new ValueError(`Not one of ${infos.map((info) => `${info?.singular}/NAME`).join(", ")}.`);
+  throw new ValueError(`Not one of ${infos.map((info) => `${info?.singular}/NAME`).join(", ")}.${hint}`);
+}
+
+/** Parses `KIND[.GROUP]/[NAMESPACE/]NAME` for a kind that may not be defined yet. @throws ValueError */
+export function parseAnyReference(reference: string, namespace: string): { kind: string; object: ObjectName } {
+  if (reference.startsWith("found/")) return { kind: "pod", object: { resource: "pods", namespace, name: reference } };
+  const [, kind, own = namespace, name] =
+    /^([a-zA-Z][a-zA-Z\d.-]*)\/(?:([a-z\d-]+)\/)?([a-z\d][a-z\d.:-]*)$/.exec(reference) ?? [];
+  if (kind === undefined || name === undefined) {
+    throw new ValueError("Not like KIND/NAME or KIND.GROUP/NAMESPACE/NAME.");
+  }
+  return { kind, object: { resource: "other", namespace: own, name } };
 }

@@ -49,6 +49,7 @@ export function experimentJsonSchema(): Schema {
     command: words,
     files: { description: "files for the client's working directory", type: ["array", "string"] },
     env: { description: "environment variables", type: "object" },
+    envFrom: { description: "Secrets and ConfigMaps with variables, as in a container", type: "array" },
     labels: { description: "labels of the pod", type: "object" },
   });
   const traffic = [
@@ -57,6 +58,11 @@ export function experimentJsonSchema(): Schema {
     object(pod, { pod: client }, "pod"),
     ...kindsOf(otherTraffic),
   ];
+  const steps = {
+    type: "array",
+    maxItems: limits.maxSteps,
+    items: { anyOf: [...faults, ...kindsOf(stepFields), ...commands, { enum: ["heal", "resume"] }] },
+  };
   return {
     $schema,
     title: "A Sauropod experiment",
@@ -101,11 +107,8 @@ export function experimentJsonSchema(): Schema {
         type: "object",
         additionalProperties: { anyOf: commands },
       },
-      steps: {
-        type: "array",
-        maxItems: limits.maxSteps,
-        items: { anyOf: [...faults, ...kindsOf(stepFields), ...commands, { enum: ["heal", "resume"] }] },
-      },
+      setup: { description: "steps before the traffic starts", ...steps },
+      steps,
       rounds: {
         description: "times that one run takes the steps",
         type: "integer",

@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../../base/objects.ts";
-import { trimSpaceAndQuotes } from "../../../base/values/mod.ts";
+import { trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import {
   type ConfigBuilder,
   type DocumentNode,
@@ -12,8 +12,8 @@ import { duration, parseWholeNumber } from "../../../cluster/options/portable.ts
 import * as limits from "../limits.ts";
 import { readCommand } from "./commands.ts";
 import { namespaceField, readFields } from "./fields.ts";
-import { parseObjectReference, workloadResources } from "./references.ts";
-import type { Action, ObjectName, Step } from "./types.ts";
+import { parseAnyReference, parseObjectReference, workloadResources } from "./references.ts";
+import type { Action, ObjectName, Step, Variant } from "./types.ts";
 
 const timeout = {
   value: "<duration>",
@@ -24,6 +24,12 @@ const timeout = {
 
 function text(help: string) {
   return { value: "<text>", help, parse: trimSpaceAndQuotes, required: true } as const satisfies Flag;
+}
+
+function parseCondition(text: string): { type: string; status: string } {
+  const [, type, status = "True"] = /^([\w./-]+)(?:=(true|false|unknown))?$/i.exec(trimSpaceAndQuotes(text)) ?? [];
+  if (type === undefined) throw new ValueError("Not a condition such as Ready or Degraded=False.");
+  return { type, status };
 }
 
 /** The fields of the steps that are not faults of `sauropod chaos`. */
@@ -49,6 +55,7 @@ export const stepFields = {
   },
   wait: {
     wait: text("wait until a workload, Service, pod or node is ready, or a Job has succeeded"),
+    condition: { value: "<type>", help: "or until an object of any kind has this condition", parse: parseCondition },
     replicas: { value: "<n>", help: "and has at least this many pods", parse: parseWholeNumber },
     namespace: namespaceField,
     timeout,
@@ -101,6 +108,11 @@ export function readSteps(reader: ConfigBuilder, tree: DocumentNode): Step[] {
   });
 }
 
+/** Returns the steps of `setup` and of `steps`, in the order in which a run takes them. */
+export function allStepsOf({ setup = [], steps }: Pick<Variant, "setup" | "steps">): Step[] {
+  return [...setup, ...steps];
+}
+
 function isFaultVerb(verb: string): verb is FaultVerb {
   return Object.hasOwn(faultKinds, verb);
 }
@@ -151,7 +163,16 @@ function readAction(
     }
     case "wait": {
       const given = readFields(reader, item, stepFields.wait);
-      const object = objectOf(given, ...workloadResources, "replicasets", "services", "pods", "nodes", "jobs");
+      if (given?.condition !== undefined) {
+        if (given.replicas !== undefined) return void reader.refuse(item, "takes condition or replicas, not both");
+        const named = reader.value(value, () => parseAnyReference(given.wait, given.namespace));
+        return named &&
+          { kind, object: named.object, timeoutMs: given.timeout, condition: { ...given.condition, kind: named.kind } };
+      }
+      const allowed = [...workloadResources, "replicasets", "services", "pods", "nodes", "jobs"] as const;
+      const hint = " Other kinds need condition, such as condition: Ready.";
+      const object = given &&
+        reader.value(value, (text) => parseObjectReference(text.trim(), given.namespace, allowed, hint));
       if (object?.resource === "jobs" && given?.replicas !== undefined) {
         return void reader.refuse(item, "a Job is awaited until it has succeeded: leave out replicas");
       }

@@ -1,4 +1,5 @@
 /** An experiment file after it has been read and checked. Everything is plain data, which a worker thread can receive. */
+import type { EnvFromSource } from "../../../api/gen/types.ts";
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
@@ -21,6 +22,8 @@ export interface Variant {
   readonly cluster: ClusterDescription | null;
   readonly containers: ContainerTimes;
   readonly traffic: readonly Traffic[];
+  /** The steps before the traffic starts. */
+  readonly setup?: readonly Step[];
   readonly steps: readonly Step[];
   /** The command for each NAME of `found/NAME`. */
   readonly finders?: ReadonlyMap<string, UserCommand>;
@@ -46,6 +49,8 @@ export interface ClusterDescription {
   readonly missingPods?: readonly string[];
   readonly assumptions: readonly Assumption[];
   readonly places?: readonly Place[];
+  /** The pods without a controller for which a run waits. */
+  readonly barePods?: readonly ObjectName[];
 }
 
 /** A workload that starts while only the target's nodes take new pods. */
@@ -101,6 +106,7 @@ export interface ClientPod {
   /** The files in the client's working directory. */
   readonly files: readonly { readonly path: string; readonly name: string; readonly bytes: Uint8Array }[];
   readonly env: Readonly<Record<string, string>>;
+  readonly envFrom?: readonly EnvFromSource[];
   readonly labels: Readonly<Record<string, string>>;
   readonly graceMs: number;
 }
@@ -146,7 +152,9 @@ export interface ObjectName {
     | "pods"
     | "nodes"
     | "services"
-    | "jobs";
+    | "jobs"
+    /** Only the cluster knows the resource, and the step's condition has the word for it. */
+    | "other";
   readonly namespace: string;
   readonly name: string;
 }
@@ -159,6 +167,13 @@ export type UserCommand =
     | { readonly kind: "exec"; readonly object: ObjectName; readonly container: string | undefined }
   );
 
+export interface AwaitedCondition {
+  /** The object's kind as kubectl takes it, such as `pvc` or `cluster.postgresql.cnpg.io`. */
+  readonly kind: string;
+  readonly type: string;
+  readonly status: string;
+}
+
 export type Action =
   | UserCommand
   /** The step `terminate` is a `kill` of machines with `terminates`. */
@@ -170,6 +185,7 @@ export type Action =
     readonly object: ObjectName;
     readonly timeoutMs: number;
     readonly replicas?: number | undefined;
+    readonly condition?: AwaitedCondition;
   }
   | { readonly kind: "drain"; readonly target: string; readonly timeoutMs: number }
   | { readonly kind: "uncordon"; readonly target: string }

@@ -66,8 +66,8 @@ function listedVariants(reader: ConfigReader, base: DocumentNode, vary: Document
 /** Splits a field's path. Returns null, and refuses `origin`, if that field cannot vary. */
 function keysOf(reader: ConfigReader, path: string, origin: DocumentNode): string[] | null {
   const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
-  if (["cluster", "traffic", "steps", "targets", "containers", "expect"].includes(keys[0] ?? "")) return keys;
-  reader.refuse(origin, "must begin with cluster, traffic, steps, targets, containers or expect");
+  if (["cluster", "traffic", "setup", "steps", "targets", "containers", "expect"].includes(keys[0] ?? "")) return keys;
+  reader.refuse(origin, "must begin with cluster, traffic, steps, setup, targets, containers or expect");
   return null;
 }
 

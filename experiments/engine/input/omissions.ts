@@ -10,7 +10,7 @@ import type { Assumption } from "./types.ts";
 const callingKinds = /^((Validating|Mutating)WebhookConfiguration|APIService)$/;
 
 /** A live cluster defines the custom resources of these groups itself, or through an add-on. */
-const ownGroups =
+export const ownGroups =
   /^((gateway\.networking|snapshot\.storage|autoscaling)\.k8s\.io|multicluster\.x-k8s\.io|.*\.karmada\.io)$/;
 
 export function omitWhatCannotRun(draft: Draft): void {

@@ -12,6 +12,7 @@ import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
 import { hostTarget, parseObjectReference, placedResources } from "../file/references.ts";
+import { allStepsOf } from "../file/steps.ts";
 import type { ClusterDescription, Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
@@ -78,7 +79,7 @@ export async function problemsOf(
   for (const { object: { resource, namespace, name } } of variant.cluster?.places ?? []) {
     await at(variant.cluster?.line ?? 1, "cluster.place", () => requireObject(variant, resource, namespace, name));
   }
-  for (const step of new Set(variant.steps)) {
+  for (const step of new Set(allStepsOf(variant))) {
     await at(step.line, step.text, () => checkStep(step, variant, cluster, system));
   }
   return problems;
@@ -145,7 +146,7 @@ async function checkStep(given: Step, variant: Variant, cluster: FaultableCluste
     .map(([, , reference = ""]) => parseObjectReference(reference, "default", placedResources));
   for (const { resource, namespace, name } of [...placed, ..."object" in step ? [step.object] : []]) {
     if (resource === "nodes") await resolveTargets(`node/${name}`, cluster, { namespace, kindMeans: "all" });
-    else if (resource !== "pods" && resource !== "replicasets") requireObject(variant, resource, namespace, name);
+    else if (!["pods", "replicasets", "other"].includes(resource)) requireObject(variant, resource, namespace, name);
   }
   if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request);
   if (
@@ -182,7 +183,9 @@ export function subjectProblems(
 }
 
 /** Refuses an object that the manifests lack, unless an add-on, an operator among them or a command could create it. */
-function requireObject({ cluster, steps }: Variant, resource: string, namespace: string, name: string): void {
+function requireObject(variant: Variant, resource: string, namespace: string, name: string): void {
+  const { cluster } = variant;
+  const steps = allStepsOf(variant);
   if (cluster === null || namespace === "kube-system" || name === "kubernetes") return;
   const applied = [cluster, ...steps].flatMap((each) => "objects" in each ? each.objects : []);
   const objects = [...cluster.restored, ...applied].map(({ object }) => object);

@@ -64,8 +64,9 @@ export function checkFoundTargets(
   return names.length > 0;
 }
 
-/** Returns the first thing in a file that runs the user's own code, or undefined if it has none. */
-export function firstProgramOf({ steps, traffic, finders }: Variant): string | undefined {
+/** Returns the first thing in a file that may run the user's own code, or undefined if it has none. */
+export function firstProgramOf({ setup, steps, traffic, finders }: Variant): string | undefined {
+  if (setup !== undefined) return "the field setup";
   const step = steps.find(({ kind }) => kind === "run" || kind === "exec");
   const client = traffic.find(isSentByPod);
   if (step !== undefined) return `the step ${step.kind} in line ${step.line}`;

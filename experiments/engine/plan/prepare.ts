@@ -1,11 +1,13 @@
 /** Completes a variant's manifests and nodes for the system that will run it. */
 import type { KubeObject } from "../../../api/meta.ts";
+import { allStepsOf } from "../file/steps.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { complete, withoutWhatCannotRun } from "../input/complete.ts";
 import type { Target } from "../input/draft.ts";
 import { ignoredFieldsOf } from "../input/field_classes.ts";
 import { replaceNamesOfStep, withNodePools } from "../input/node_pools.ts";
 import { withNodeSizes } from "../input/node_sizes.ts";
+import { namespaceOf, ofKind } from "../input/objects.ts";
 import { suspendedJobsOf } from "../input/omissions.ts";
 import { containerAssumptionsOf } from "../input/simulated_containers.ts";
 import type { Assumption } from "../input/types.ts";
@@ -20,7 +22,7 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
   const assumptions = [...cluster.assumptions];
   // With `rounds`, one step stands in several places.
   const prepared = new Map<Step, Step>();
-  for (const step of new Set(variant.steps)) {
+  for (const step of new Set(allStepsOf(variant))) {
     if (step.kind !== "apply") continue;
     const input = withoutWhatCannotRun(step, present, target);
     assumptions.push(...input.assumptions);
@@ -33,9 +35,15 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
     if (simulatesPods(cluster, target)) assumptions.push(...containerAssumptionsOf(objectsOf(input.objects), present));
     prepared.set(step, { ...step, objects: input.objects });
   }
+  const setup = variant.setup?.map((step) => prepared.get(step) ?? step);
+  const installed = [cluster, ...setup ?? []].flatMap((each) => "objects" in each ? objectsOf(each.objects) : []);
+  const barePods = ofKind(installed, "Pod").map((pod) =>
+    ({ resource: "pods", namespace: namespaceOf(pod), name: pod.metadata?.name ?? "" }) as const
+  );
   return {
     ...variant,
-    cluster: { ...cluster, assumptions },
+    cluster: { ...cluster, assumptions, barePods },
+    ...setup && { setup },
     steps: variant.steps.map((step) => prepared.get(step) ?? step),
   };
 }
