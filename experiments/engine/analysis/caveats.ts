@@ -5,6 +5,8 @@ export interface Caveat {
   readonly text: string;
   /** The traffic whose figures say nothing about the step, so that an expectation of it cannot be met. */
   readonly inconclusive: readonly string[];
+  /** Whether the user's own checks, too, say nothing about the step. */
+  readonly coversChecks?: true;
   /** An outage that this traffic's requests leave out: one of clients inside the cluster, or a client pod's silence. */
   readonly unmeasured?: { readonly traffic: string; readonly durationMs: number };
 }
@@ -12,7 +14,8 @@ export interface Caveat {
 /** These steps change the pods themselves, wherever they run. */
 const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", "rollback", "delete"];
 
-export function caveatsOf({ steps, traffic, faultProblems, caveats = [], missingPods = [] }: RunRecording): Caveat[] {
+export function caveatsOf(recording: RunRecording): Caveat[] {
+  const { steps, traffic, faultProblems, caveats = [], missingPods = [] } = recording;
   const requested = traffic.filter(({ kind }) => kind === "service" || kind === "ingress");
   // The Lease of an operator is held by a pod, so it too depends on what reaches the pods.
   const ofPods = traffic.filter((each) => requested.includes(each) || each.isHeldByPod || each.kind === "pod");
@@ -53,6 +56,10 @@ export function caveatsOf({ steps, traffic, faultProblems, caveats = [], missing
     ...missingPods.map((text) => ({ text, inconclusive: namesOf(traffic) })),
     ...caveats.map((text) => ({ text, inconclusive: [] })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
+    ...missedClientCaveats(recording),
+    ...steps.flatMap(({ text, missed }): Caveat[] =>
+      missed === undefined ? [] : [{ text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
+    ),
     ...steps.flatMap(keptWritesCaveat),
     ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
@@ -60,6 +67,30 @@ export function caveatsOf({ steps, traffic, faultProblems, caveats = [], missing
     ...steps.some(({ kind, reach }) => kind === "fault" && reach?.servingPods) ? traffic.flatMap(retryCaveat) : [],
     ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
   ];
+}
+
+/** A client pod does not say which pods it needs, so every pod outside kube-system may be its database. */
+function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat[] {
+  const clients = traffic.filter(({ kind }) => kind === "pod");
+  if (clients.length === 0) return [];
+  const hitsPods = (reach: StepReach) => reach.servingPods + reach.otherPods > 0 && !reach.separatesNothing;
+  // A fault of the DNS or of a control plane has reached the clients if they noticed it.
+  const wasNoticed = timeline.some(({ event }) => event === "affected") &&
+    clients.some(({ requests }) => requests.some(({ blockedMs }) => blockedMs !== undefined));
+  const wasReached = wasNoticed ||
+    steps.some(({ kind, reach }) => reach ? hitsPods(reach) : workloadSteps.includes(kind));
+  return steps.flatMap(({ text, reach }): Caveat[] => {
+    if (reach === undefined || reach.unaffected.length > 0 || hitsPods(reach)) return [];
+    const what = reach.separatesNothing
+      ? "It lay between no two pods of the application or its clients"
+      : "It hit no pod of the application, and no client";
+    // A step that names only components is meant to leave the pods alone.
+    const isExcused = wasReached || reach.sidesWithPods === 0;
+    return [{
+      text: `${text}: ${what}.`,
+      ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
+    }];
+  });
 }
 
 function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {

@@ -138,7 +138,7 @@ export function reportOf(
   );
   return {
     ...provenance,
-    green: isComplete && expectations.every(({ ok }) => ok),
+    green: isComplete && expectations.every(({ ok }) => ok) && !runs.some(hasInconclusiveChecks),
     verdict: isComplete ? worstVerdict(expectations, runs) : "red",
     caveats,
     notes: [...caveats, ...notesOf(runs)],
@@ -157,8 +157,16 @@ export function reportOf(
 function worstVerdict(expectations: readonly ExpectationResult[], runs: readonly RunResult[]): ExperimentVerdict {
   const worstFirst = ["red", "inconclusive", "green"] as const;
   // A check of the user's is an expectation too, and one that failed is among its run's problems.
-  const ofChecks = runs.some(({ checks }) => checks.length > 0) ? "green" : "no expectations";
-  return worstFirst.find((each) => expectations.some(({ verdict }) => verdict === each)) ?? ofChecks;
+  const ofChecks = runs.filter(({ checks }) => checks.length > 0).map((run) =>
+    hasInconclusiveChecks(run) ? "inconclusive" : "green"
+  );
+  const verdicts = [...expectations.map(({ verdict }) => verdict), ...ofChecks];
+  return worstFirst.find((each) => verdicts.includes(each)) ?? "no expectations";
+}
+
+/** Whether checks of the user's have passed after a step that missed. */
+export function hasInconclusiveChecks({ checks, caveats }: RunResult): boolean {
+  return checks.length > 0 && caveats.some(({ coversChecks }) => coversChecks);
 }
 
 function caveatsOfGroup(group: Group, runs: readonly RunResult[]): RunResult["caveats"] {

@@ -5,6 +5,7 @@ import type { Expectations } from "../file/types.ts";
 import type { Group } from "../plan/runs.ts";
 import type { RunRecording, Setup, StepReach } from "../recording/rows.ts";
 import { experimentHtml } from "../report/html.ts";
+import { experimentJunit } from "../report/junit.ts";
 import { experimentText } from "../report/text.ts";
 import { type ExperimentReport, reportOf } from "./report.ts";
 import { resultOf } from "./run_result.ts";
@@ -148,4 +149,11 @@ Deno.test("a limit that clients behind a partition would have missed is inconclu
   const verdicts = [{ outage: 3_000 }, { outage: 5_000 }, { failed: 0.3 }, { failed: 0.5 }]
     .map((expect) => reportFor(expect, [split]).verdict);
   assert.deepEqual(verdicts, ["inconclusive", "green", "inconclusive", "green"]);
+});
+
+Deno.test("a check of the user's is inconclusive after a step that missed", () => {
+  const steps = [{ atMs: 0, kind: "apply", line: 1, text: "apply a", missed: "Nothing was applied" }] as const;
+  const report = reportFor({}, [{ ...recordingOf(0), steps, checks: ["it exited with 0"] }]);
+  assert.deepEqual([report.verdict, report.green], ["inconclusive", false]);
+  assert.match(experimentJunit(report), /<failure message="inconclusive/);
 });

@@ -67,7 +67,7 @@ export interface RunResult {
   readonly setup: Setup;
   readonly durationMs: number;
   readonly traffic: readonly TrafficResult[];
-  readonly steps: readonly Omit<StepRow, "reach" | "isCheckInFault">[];
+  readonly steps: readonly Omit<StepRow, "reach" | "isCheckInFault" | "missed">[];
   readonly timeline: readonly TimelineEvent[];
   /** The caveats say what the run did not test, and the notes how its traffic treated the Services. */
   readonly caveats: readonly Caveat[];

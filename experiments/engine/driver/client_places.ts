@@ -1,9 +1,12 @@
 /** Finds the nodes for client pods: those that `from` selects, and those that the steps are going to hit. */
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
+import { randomTarget } from "../file/references.ts";
+import { namespaceOfRequest } from "../file/steps.ts";
 import type { Step } from "../file/types.ts";
 import type { ClientContext } from "./client_pod.ts";
 import type { FoundTargets } from "./found_targets.ts";
-import { nodeNamesOf, type StepTargets } from "./step_targets.ts";
+import { type GroupScene, membersOf } from "./group_members.ts";
+import { nodeNamesOf, StepTargets } from "./step_targets.ts";
 
 /** A client does not outlive these faults of its node, or prints nothing during them. */
 const stopping: readonly string[] = ["kill", "pause", "shutdown"];
@@ -11,20 +14,31 @@ const stopping: readonly string[] = ["kill", "pause", "shutdown"];
 /** The risks are those of the targets as they are now, so a later step may still hit a node that seemed safe. */
 export async function clientPlacesOf(
   steps: readonly Step[],
-  targets: StepTargets,
+  scene: GroupScene,
   found: FoundTargets,
 ): Promise<Pick<ClientContext, "nodesOf" | "riskOf">> {
+  const targets = new StepTargets(scene.view, scene.subject.cluster);
   const known = new Map<string, string>();
   const resolve = async (words: string) => await targets.resolve(await found.inWords(words, known));
   const risks = new Map<string, number>();
+  function noteRisk(nodes: readonly string[], verbs: readonly string[]): void {
+    const risk = verbs.some((verb) => stopping.includes(verb)) ? 2 : 1;
+    for (const node of nodes) risks.set(node, Math.max(risk, risks.get(node) ?? 0));
+  }
+  const nodesAmong = async (group: string, namespace: string) =>
+    (await membersOf(group, namespace, scene)).flatMap(({ node, pod }) => pod ? [] : node);
   for (const step of new Set(steps)) {
     if (step.kind !== "fault") continue;
     // The first side is the one that a fault is aimed at, and the others are usually the rest of the cluster.
     const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));
     // The step itself reports a target that selects nothing.
     const hit = await resolve(side).catch((error) => error instanceof CliError ? [] : Promise.reject(error));
-    const risk = stopping.includes(step.request.verb) ? 2 : 1;
-    for (const node of nodeNamesOf(hit)) risks.set(node, Math.max(risk, risks.get(node) ?? 0));
+    noteRisk(nodeNamesOf(hit), [step.request.verb]);
+    for (
+      const [, group = ""] of side.replace(/node-of\/one-of\/(node-of\/)?/g, "one-of/node-of/").matchAll(randomTarget)
+    ) {
+      noteRisk(await nodesAmong(group, namespaceOfRequest(step.request)), [step.request.verb]);
+    }
   }
   return {
     riskOf: (node) => risks.get(node) ?? 0,

@@ -46,7 +46,6 @@ import { RunLogs } from "./run_logs.ts";
 import { ServiceModel } from "./service_model.ts";
 import { StallMonitor } from "./stalls.ts";
 import { awaitStart } from "./start.ts";
-import { StepTargets } from "./step_targets.ts";
 import { StepRunner } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
 import type { TrafficSource } from "./traffic_source.ts";
@@ -357,9 +356,9 @@ class Run {
 
   async #clientContext(): Promise<ClientContext> {
     const { steps, traffic } = this.#variant;
-    const targets = new StepTargets(this.#view, this.#subject.cluster);
-    const places = await clientPlacesOf(traffic.some(isSentByPod) ? steps : [], targets, this.#found);
-    return { ...places, subject: this.#subject, view: this.#view, signal: this.#signal, stepTimes: this.#stepTimes };
+    const scene = { subject: this.#subject, view: this.#view };
+    const places = await clientPlacesOf(traffic.some(isSentByPod) ? steps : [], scene, this.#found);
+    return { ...places, ...scene, signal: this.#signal, stepTimes: this.#stepTimes };
   }
 
   #startTraffic(

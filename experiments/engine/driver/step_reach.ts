@@ -36,12 +36,15 @@ export function reachOf(sides: readonly (readonly Target[])[], faults: readonly 
         hit: present,
         unaffected: [...faults.flatMap(({ unaffected = [] }) => unaffected), ...unstarved(targets, faults)],
       };
+  const isOccupied = (side: readonly Target[]) =>
+    side.some(({ instances }) => instances.length > 0) || podsOfTargets(side, scene.view).some(mayMatter);
   return {
     unaffected: [...new Set(unaffected)],
     sides: sides.length,
     sidesWithPods: sides.filter((side) => side.some(({ nodes, pods }) => nodes.length + pods.length > 0)).length,
     servingPods: hit.filter((pod) => serving.has(pod)).length,
     otherPods: hit.filter((pod) => !serving.has(pod) && mayMatter(pod)).length,
+    ...sides.length > 1 && sides.filter(isOccupied).length < 2 && { separatesNothing: true },
   };
 }
 

@@ -2,7 +2,7 @@
 import type { FaultableCluster } from "../../../cluster/host/faults/mod.ts";
 import { resolveTargets } from "../../../cluster/host/faults/mod.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
-import { hostTarget, parseObjectReference, placedResources } from "../file/references.ts";
+import { hostTarget, parseObjectReference, placedResources, randomTarget } from "../file/references.ts";
 import type { ClusterView } from "./cluster_view.ts";
 
 export type Target = Awaited<ReturnType<typeof resolveTargets>>[number];
@@ -27,6 +27,7 @@ export class StepTargets {
    * first of them. @throws CliError if there is none
    */
   placed(targets: string): string {
+    if (targets.match(randomTarget)) throw notReadyError(`this run has no fault of ${targets}`);
     return targets.replace(hostTarget, (whole, kind: string, reference: string) => {
       const object = parseObjectReference(reference, "default", placedResources);
       const pods = this.#view.podsOf(object).filter(({ spec }) => spec?.nodeName);
@@ -72,6 +73,7 @@ export function recall(words: string, meanings: readonly Meaning[]): Target[] | 
 
 /** Gives `node-of/deploy/web` and `node-of/deployment/default/web` one spelling. */
 function canonical(words: string): string {
+  if (words.match(randomTarget)) return words;
   return words.replace(hostTarget, (_, kind: string, reference: string) => {
     const { resource, namespace, name } = parseObjectReference(reference, "default", placedResources);
     return `${kind}-of/${resource}/${namespace}/${name}`;

@@ -24,6 +24,8 @@ import { parseTarget } from "../../../cluster/sim/readiness.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
+import { randomTarget } from "../file/references.ts";
+import { namespaceOfRequest } from "../file/steps.ts";
 import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts";
 import { chooseComponents } from "../plan/component_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
@@ -32,6 +34,7 @@ import { isClientPod } from "./client_pod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { awaitCondition } from "./conditions.ts";
 import { FaultLog } from "./fault_log.ts";
+import { chooseMembers } from "./group_members.ts";
 import { install, type InstallContext } from "./installation.ts";
 import { hasSimulatedPods, withNamespacesFirst, withTimes } from "./manifests.ts";
 import { type NemesisKind, runNemesis } from "./nemesis.ts";
@@ -113,6 +116,7 @@ export class StepRunner {
       line: step.line,
       text: step.text,
       ...isCheckInFault && { isCheckInFault },
+      ...step.kind === "apply" && step.missed !== undefined && { missed: step.missed },
     });
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     // A write to an apiserver that has just died is not repeated. A read is, and moves the client to one that responds.
@@ -197,7 +201,7 @@ export class StepRunner {
   /** Returns the step with a name in the place of `node-of/`, `zone-of/` or `pod-of/`. @throws CliError if that selects nothing */
   resolved(step: Step): Step {
     if (step.kind === "fault") {
-      const targets = step.request.targets.map((each) => this.#targets.placed(each));
+      const targets = step.request.targets.map((each) => each.match(randomTarget) ? each : this.#targets.placed(each));
       return { ...step, request: { ...step.request, targets } };
     }
     if ("target" in step && step.target !== undefined) {
@@ -346,6 +350,7 @@ export class StepRunner {
   async firstNodeOf(step: Step | undefined): Promise<string | undefined> {
     if (step?.kind !== "fault") return undefined;
     const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));
+    if (side.match(randomTarget)) return undefined;
     return nodeNamesOf(await this.#targets.resolve(side).catch(() => []))[0];
   }
 
@@ -353,7 +358,7 @@ export class StepRunner {
     const request = await this.#withChosenComponents(step.request);
     const { subject, view, timeline, signal, traffic = [] } = this.#context;
     const targets = request.targets.map((each) => this.#targets.placed(each));
-    const namespace = typeof request.options.namespace === "string" ? request.options.namespace : undefined;
+    const namespace = namespaceOfRequest(request);
     if (step.terminates && subject.isShared) {
       throw notReadyError("it cannot be undone, and this cluster outlives the run");
     }
@@ -370,7 +375,10 @@ export class StepRunner {
     // A fault with an intent follows its selector, and would switch a machine on again when its Node is deleted.
     const faults: Fault[] = step.terminates ? (await planning).map(({ intent: _, ...fault }) => fault) : await planning;
     const meanings = await resolving;
-    for (const fault of faults) this.#faulted.set(wordsKeyOf(fault), meanings.flat());
+    // The words of a random choice, too, keep their meaning while the fault lasts.
+    const drawn = step.request.targets.flatMap((each) => each.split("|"))
+      .flatMap((words, i) => words.match(randomTarget) ? [{ words, targets: meanings[i]?.[0].targets ?? [] }] : []);
+    for (const fault of faults) this.#faulted.set(wordsKeyOf(fault), [...meanings.flat(), ...drawn]);
     const listed = meanings.map(([whole]) => whole.targets);
     const terminated = step.terminates ? listed.flat().flatMap((each) => requireNodes(each.name, [each])) : [];
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
@@ -468,10 +476,11 @@ export class StepRunner {
       await poll(platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, hasLeader);
     }
     const draw = (bound: number) => this.#random.int(bound);
-    return {
-      ...request,
-      targets: await Promise.all(request.targets.map((each) => chooseComponents(each, cluster, draw))),
-    };
+    const sides: string[] = [];
+    for (const each of request.targets) {
+      sides.push(await chooseMembers(each, namespaceOfRequest(request), this.#context, draw));
+    }
+    return { ...request, targets: await Promise.all(sides.map((each) => chooseComponents(each, cluster, draw))) };
   }
 
   async #heal(verb: string | undefined, target: string | undefined, cause: string): Promise<void> {

@@ -27,6 +27,7 @@ import { missingPodsOf, readCluster, readObjects, requireChartForValues } from "
 import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
 import type { Input, ManifestOptions } from "../input/types.ts";
 import * as limits from "../limits.ts";
+import { chaosMeshAdvice, isChaosMesh } from "./chaos_mesh.ts";
 import { readFinders } from "./commands.ts";
 import {
   containerFields,
@@ -38,6 +39,7 @@ import {
 } from "./fields.ts";
 import { takeManifestOptions } from "./manifest_options.ts";
 import { readPlaces } from "./places.ts";
+import { plainValueOf } from "./plain_value.ts";
 import { redactedExperiment } from "./redact.ts";
 import { readSteps } from "./steps.ts";
 import { readTraffic } from "./traffic.ts";
@@ -156,7 +158,12 @@ class FileReader {
     const { builder } = this;
     const header = `apiVersion: ${experimentFormat.apiVersion} and kind: ${experimentFormat.kind}`;
     try {
-      const [tree, second] = readDocuments(source);
+      const documents = readDocuments(source);
+      const [tree, second] = documents;
+      for (const each of documents) {
+        const object = plainValueOf(each);
+        if (isChaosMesh(object)) builder.refuse(each, chaosMeshAdvice(object));
+      }
       if (tree === undefined) builder.problems.push(`it is empty: begin with ${header}`);
       else if (Object.entries(experimentFormat).some(([name, value]) => builder.textOf(tree, name) !== value)) {
         builder.refuse(tree, `an experiment begins with ${header}`);

@@ -9,6 +9,9 @@ export const workloadResources = ["deployments", "statefulsets", "daemonsets"] a
 export const hostTarget = /\b(node|zone|pod)-of\/([^,|\s]*)/g;
 export const placedResources = [...workloadResources, "services", "pods"] as const;
 
+/** Matches `one-of/` with an object, a zone or a whole label selector, and not with a kind of component. */
+export const randomTarget = /\bone-of\/([^,|\s=]*=[^,|\s]*(?:,[\w./-]+!?=[^,|\s]*)*|[^,|\s/]*\/[^,|\s]*)/g;
+
 /** Matches `found/primary`, which stands for the pod or node that a command of `targets` names. */
 export const foundTarget = /(?<=^|[,|\s]|-of\/)found\/([^,|\s]*)/g;
 export const foundName = /^[a-z\d-]+$/;
@@ -32,6 +35,15 @@ export function parseObjectReference(
   ];
   if (resource !== undefined && name !== undefined) return { resource, namespace: own, name };
   throw new ValueError(`Not one of ${infos.map((info) => `${info?.singular}/NAME`).join(", ")}.${hint}`);
+}
+
+/** Parses what follows `one-of/`. @returns no object for a zone or a label selector @throws ValueError */
+export function parseGroup(words: string, namespace: string): { ofNodes: boolean; words: string; object?: ObjectName } {
+  const inner = words.replace(/^(node|pod)-of\//, "");
+  const group = { ofNodes: words.startsWith("node-of/"), words: inner };
+  if (inner.includes("=")) return group;
+  const hint = " A zone or a label selector works too.";
+  return { ...group, object: parseObjectReference(inner, namespace, [...workloadResources, "services"], hint) };
 }
 
 /** Parses `KIND[.GROUP]/[NAMESPACE/]NAME` for a kind that may not be defined yet. @throws ValueError */

@@ -6,7 +6,13 @@ import {
   ignoreField,
   taintOfText,
 } from "../../../cluster/compat/config/portable.ts";
-import { faultKinds, type FaultVerb, faultVerbs, parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
+import {
+  faultKinds,
+  type FaultRequest,
+  type FaultVerb,
+  faultVerbs,
+  parseFaultDuration,
+} from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import { duration, parseWholeNumber } from "../../../cluster/options/portable.ts";
 import * as limits from "../limits.ts";
@@ -111,6 +117,10 @@ export function readSteps(reader: ConfigBuilder, tree: DocumentNode): Step[] {
 /** Returns the steps of `setup` and of `steps`, in the order in which a run takes them. */
 export function allStepsOf({ setup = [], steps }: Pick<Variant, "setup" | "steps">): Step[] {
   return [...setup, ...steps];
+}
+
+export function namespaceOfRequest({ options }: FaultRequest): string {
+  return typeof options.namespace === "string" ? options.namespace : "default";
 }
 
 function isFaultVerb(verb: string): verb is FaultVerb {

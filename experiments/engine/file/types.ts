@@ -190,7 +190,8 @@ export type Action =
   | { readonly kind: "drain"; readonly target: string; readonly timeoutMs: number }
   | { readonly kind: "uncordon"; readonly target: string }
   | { readonly kind: "taint"; readonly target: string; readonly taint: Taint }
-  | Input & { readonly kind: "apply"; readonly path: string }
+  /** `missed` says why the step cannot have its effect, if the run leaves out the objects that matter. */
+  | Input & { readonly kind: "apply"; readonly path: string; readonly missed?: string }
   | { readonly kind: "scale"; readonly object: ObjectName; readonly replicas: number }
   | { readonly kind: "restart" | "rollback"; readonly object: ObjectName }
   /** Deletes a pod, or one pod of a workload. */

@@ -11,8 +11,8 @@ import { apiServerPort, type ClusterSpec, instancesOf, runtimeOf } from "../../.
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
-import { hostTarget, parseObjectReference, placedResources } from "../file/references.ts";
-import { allStepsOf } from "../file/steps.ts";
+import { hostTarget, parseGroup, parseObjectReference, placedResources, randomTarget } from "../file/references.ts";
+import { allStepsOf, namespaceOfRequest } from "../file/steps.ts";
 import type { ClusterDescription, Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
@@ -106,10 +106,24 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
 }
 
 /** Returns the step with one of the names for which `one-of/` or `machine-of/` may stand. */
-async function withExampleTargets(step: Step, cluster: FaultableCluster): Promise<Step> {
+async function withExampleTargets(step: Step, variant: Variant, cluster: FaultableCluster): Promise<Step> {
+  const withExample = (words: string, namespace?: string) =>
+    words.replace(randomTarget, (_, group: string) => {
+      if (namespace !== undefined) checkGroup(group, namespace, variant);
+      else if (!["heal", "resume", "taint"].includes(step.kind)) throw usageError("only a fault takes one-of/");
+      // The run resolves the name of a pod, so any will do.
+      return "pod/chosen";
+    });
+  if ("target" in step && step.target !== undefined) return { ...step, target: withExample(step.target) };
   if (step.kind !== "fault") return step;
-  const targets = await Promise.all(step.request.targets.map((each) => chooseComponents(each, cluster, () => 0)));
+  const sides = step.request.targets.map((each) => withExample(each, namespaceOfRequest(step.request)));
+  const targets = await Promise.all(sides.map((each) => chooseComponents(each, cluster, () => 0)));
   return { ...step, request: { ...step.request, targets } };
+}
+
+function checkGroup(words: string, namespace: string, variant: Variant): void {
+  const { object } = parseGroup(words, namespace);
+  if (object !== undefined) requireObject(variant, object.resource, object.namespace, object.name);
 }
 
 /** @throws CliError if the step needs more than a store alone, etcd or the machines have */
@@ -137,7 +151,7 @@ function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableClus
 }
 
 async function checkStep(given: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
-  const step = await withExampleTargets(given, cluster);
+  const step = await withExampleTargets(given, variant, cluster);
   requireSubjectCan(step, variant, cluster, system);
   if (step.kind === "run" || step.kind === "exec") checkCommand(step, cluster.spec, system);
   if (checkFoundTargets(wordsOf(step), variant, cluster.spec, system)) return;

@@ -1,5 +1,6 @@
 /** Completes a variant's manifests and nodes for the system that will run it. */
 import type { KubeObject } from "../../../api/meta.ts";
+import { chaosMeshAdvice, isChaosMesh } from "../file/chaos_mesh.ts";
 import { allStepsOf } from "../file/steps.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { complete, withoutWhatCannotRun } from "../input/complete.ts";
@@ -33,7 +34,11 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
     // One step may bring the CRD of the next one's objects.
     present = [...present, ...objectsOf(input.objects)];
     if (simulatesPods(cluster, target)) assumptions.push(...containerAssumptionsOf(objectsOf(input.objects), present));
-    prepared.set(step, { ...step, objects: input.objects });
+    prepared.set(step, {
+      ...step,
+      objects: input.objects,
+      ...whyMissed(objectsOf(step.objects), objectsOf(input.objects)),
+    });
   }
   const setup = variant.setup?.map((step) => prepared.get(step) ?? step);
   const installed = [cluster, ...setup ?? []].flatMap((each) => "objects" in each ? objectsOf(each.objects) : []);
@@ -46,6 +51,14 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
     ...setup && { setup },
     steps: variant.steps.map((step) => prepared.get(step) ?? step),
   };
+}
+
+function whyMissed(given: readonly KubeObject[], kept: readonly KubeObject[]): { missed?: string } {
+  const fault = given.find(isChaosMesh);
+  if (fault !== undefined && !kept.some(isChaosMesh)) return { missed: chaosMeshAdvice(fault) };
+  return given.length > 0 && kept.length === 0
+    ? { missed: "All its objects were left out, so it changed nothing" }
+    : {};
 }
 
 export function prepareCluster(

@@ -139,6 +139,8 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
   readonly reach?: StepReach;
   /** Whether it is a command of the user's that ran while a fault of the run lasted. */
   readonly isCheckInFault?: true;
+  /** Why an `apply` did not have its effect. */
+  readonly missed?: string;
 }
 
 export interface StepReach {
@@ -153,6 +155,8 @@ export interface StepReach {
   /** The pods among the targets that get the traffic, and the others. */
   readonly servingPods: number;
   readonly otherPods: number;
+  /** Whether it lies between several sides, of which at most one has such pods or a component. */
+  readonly separatesNothing?: true;
 }
 
 export interface TrafficRecording {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ExperimentReport } from "../analysis/report.ts";
+import { type ExperimentReport, hasInconclusiveChecks } from "../analysis/report.ts";
 import { junitSuite, type TestCase } from "../common/formats.ts";
 import { runTitle, verdictReason, verdictText } from "./tables.ts";
 
@@ -16,7 +16,7 @@ export function experimentJunit(report: ExperimentReport): string {
       name: runTitle(run),
       ...run.setup.system !== "virtual" && { seconds: run.durationMs / 1_000 },
       output: [...run.checks, ...run.caveats.map(({ text }) => text)],
-      ...failureOf(run.problems),
+      ...failureOf([...run.problems, ...hasInconclusiveChecks(run) ? ["inconclusive: a step missed its aim"] : []]),
     })),
     ...report.expectations.map((each) => {
       const found = verdictText(each, report);
