@@ -28,6 +28,9 @@ export const zonalParameter = "sauropod.dev/zonal";
  */
 export const crashTestParameter = "sauropod.dev/crash-test";
 
+/** A crash-test volume whose class sets this to "true" loses every unsynced write, however old. It has it as an annotation. */
+export const strictSyncParameter = "sauropod.dev/strict-sync";
+
 /** Marks the volumes that pods use on one node at a time: those of zonal and crash-test classes, and a dump's disks. */
 export const diskAnnotation = "sauropod.dev/one-node-at-a-time";
 

@@ -1,7 +1,8 @@
 /**
  * The server of one crash-test volume on one node. It runs in the cluster's directory. argv: the node, the directory that
- * the kubelet keeps for the volume, and the volume's own directory.
+ * the kubelet keeps for the volume, the volume's own directory, and optionally "strict".
  */
+import { rmSync } from "node:fs";
 import { basename } from "node:path";
 import { errorMessage } from "../../base/errors.ts";
 import { diskPaths } from "../../kubelet/records/mod.ts";
@@ -12,13 +13,15 @@ import { volumeConditionOf } from "../host/faults/disks.ts";
 import { FaultFeed } from "../host/faults/feed.ts";
 import { decodeTable } from "../host/faults/publisher.ts";
 import { noFaults } from "../host/faults/table.ts";
+import { writeBackSignal } from "../host/volumes/power_loss.ts";
 import { podsUsing, serverFiles } from "../host/volumes/records.ts";
 import { powerLossSignal } from "../host/volumes/servers.ts";
-import { tryRead } from "../system/files.ts";
-import { identifyProcess, onSignals, recordProcess } from "../system/processes.ts";
+import { tryRead, writeTextAtomic } from "../system/files.ts";
+import { identifyProcess, onSignals } from "../system/processes.ts";
 import { listenForFaults } from "./_faults.ts";
 
-const [node = "", directory = "", backingDirectory = ""] = Deno.args;
+const [node = "", directory = "", backingDirectory = "", kind] = Deno.args;
+const isStrict = kind === "strict";
 const name = `volume-${basename(directory)}`;
 const processFile = `${directory}/${serverFiles.process}`;
 lockCurrentBundle();
@@ -38,6 +41,7 @@ let mount: CrashTestMount;
 try {
   mount = mountCrashTestVolume({
     backingDirectory,
+    isStrict,
     mountPoint: `${directory}/${diskPaths.mount}`,
     scratchFile: `${directory}/${serverFiles.scratch}`,
   }, { ...platform, faults });
@@ -47,13 +51,22 @@ try {
   Deno.exit(1);
 }
 onSignals(() => {
-  platform.log.info("lost power", { filesRolledBack: mount.losePower() });
+  mount.writeBack("all");
+  rmSync(`${directory}/${serverFiles.writeBackRequest}`, { force: true });
+}, [writeBackSignal]);
+onSignals(() => {
+  const seedFile = `${directory}/${serverFiles.seed}`;
+  const seed = Number(tryRead(seedFile) ?? platform.random.int(2 ** 31));
+  const files = mount.losePower(seed);
+  platform.log.info("lost power", { seed, filesRolledBack: files.length });
+  Deno.writeTextFileSync(`${directory}/${serverFiles.losses}`, JSON.stringify({ files }) + "\n");
+  rmSync(seedFile, { force: true });
   Deno.removeSync(processFile);
   Deno.exit(0);
 }, [powerLossSignal]);
 await feed.publish(decodeTable(tryRead(clusterPaths.faults)));
 // Faults end with the supervisor, so that a stalled disk does not hold up the pods while the cluster stops.
 listenForFaults(name, feed, { ...faultPlatform, onLost: () => void feed.publish(noFaults) });
-await recordProcess(processFile, identifyProcess(Deno.pid));
+await writeTextAtomic(processFile, JSON.stringify({ ...identifyProcess(Deno.pid), writesBack: !isStrict }) + "\n");
 await mount.unmounted;
 Deno.exit(0);

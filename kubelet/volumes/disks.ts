@@ -4,7 +4,7 @@
  */
 import type { PersistentVolume, Pod } from "../../api/gen/types.ts";
 import { persistentVolumes } from "../../api/resources.ts";
-import { isCrashTestVolume, uniqueDiskName, whyNotAttached } from "../../api/volume_binding.ts";
+import { isCrashTestVolume, strictSyncParameter, uniqueDiskName, whyNotAttached } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -17,7 +17,12 @@ export interface CrashTestServers {
   isServing(directory: string): Promise<boolean>;
   /** Resolves once the volume is mounted. @throws Error with a user-facing message */
   start(
-    volume: { readonly name: string; readonly directory: string; readonly backingDirectory: string },
+    volume: {
+      readonly name: string;
+      readonly directory: string;
+      readonly backingDirectory: string;
+      readonly isStrict: boolean;
+    },
   ): Promise<void>;
   /** Ends the server, if there is one. Every write is kept. */
   stop(directory: string): Promise<void>;
@@ -72,7 +77,7 @@ export class NodeDisks {
         this.#users.getOrInsert(name, new Set()).add(podUid);
       }
       await reportInUse();
-      return isCrashTestVolume(volume) ? await this.#mount(name, backingDirectory) : backingDirectory;
+      return isCrashTestVolume(volume) ? await this.#mount(volume, backingDirectory) : backingDirectory;
     });
   }
 
@@ -110,7 +115,8 @@ export class NodeDisks {
     if (problem !== null) throw new Error(problem);
   }
 
-  async #mount(name: string, backingDirectory: string): Promise<string> {
+  async #mount({ metadata }: Readonly<PersistentVolume>, backingDirectory: string): Promise<string> {
+    const { name = "", annotations } = metadata ?? {};
     const { disk, mounts, crashTestServers: servers } = this.#deps;
     if (mounts === undefined || servers === undefined) throw new Error("crash-test volumes need --runtime container");
     const directory = `${this.#root}/${name}`;
@@ -120,7 +126,7 @@ export class NodeDisks {
     await servers.stop(directory);
     await mounts.unmount(mountPoint);
     await disk.mkdir(mountPoint);
-    await servers.start({ name, directory, backingDirectory });
+    await servers.start({ name, directory, backingDirectory, isStrict: annotations?.[strictSyncParameter] === "true" });
     return mountPoint;
   }
 

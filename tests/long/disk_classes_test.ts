@@ -5,6 +5,7 @@ import { fuseObstacle } from "../../platform/deno/crash_test/testing.ts";
 import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { claim, pod, User } from "../e2e/storage_user.ts";
+import { strictClass } from "../e2e/strict_class.ts";
 import { busyboxArchive } from "./busybox_image.ts";
 
 const sleeper = { image: "busybox:test", command: ["sh", "-c", "trap exit TERM; sleep 900 & wait"] };
@@ -33,7 +34,8 @@ asRootInOwnNetwork(import.meta.url, () => {
       const canExec = (name: string) =>
         test.until(`${name} runs`, async () => (await test.kubectl(["exec", name, "--", "true"])).code === 0);
       await user.apply(
-        claim("lossy", { storageClassName: "crash-test" }),
+        strictClass,
+        claim("lossy", { storageClassName: "strict" }),
         claim("zonal", { storageClassName: "zonal-disk" }),
         claim("plain"),
         podOn("worker-2", "db", { lossy: "lossy", zonal: "zonal", plain: "plain" }),

@@ -1,5 +1,6 @@
 /** Crash-test volumes of an ordinary user, on a system whose /dev/fuse is as the distribution made it. */
 import assert from "node:assert/strict";
+import { strictClass } from "../e2e/strict_class.ts";
 import { user } from "./base_image.ts";
 import { Checks, pod, up } from "./checks.ts";
 import type { Guest } from "./guest.ts";
@@ -9,7 +10,7 @@ const claim = {
   apiVersion: "v1",
   kind: "PersistentVolumeClaim",
   metadata: { name: "data" },
-  spec: { storageClassName: "crash-test", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  spec: { storageClassName: "strict", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 };
 
 export async function volumes(guest: Guest): Promise<void> {
@@ -21,7 +22,7 @@ export async function volumes(guest: Guest): Promise<void> {
     const container = { securityContext: { runAsUser: 70 }, volumeMounts: [{ name: "data", mountPath: "/data" }] };
     const { spec, ...rest } = pod("db", "exec sleep 100000", container);
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
-    await checks.apply(claim, { ...rest, spec: { ...spec, volumes } });
+    await checks.apply(strictClass, claim, { ...rest, spec: { ...spec, volumes } });
     await guest.until(user.name, "kubectl get events | grep 'FailedMount.*may not open /dev/fuse'");
     await guest.run("root", "chmod 666 /dev/fuse");
   });

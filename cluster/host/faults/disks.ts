@@ -2,6 +2,7 @@
 import type { DiskCondition } from "../../../platform/faults/mod.ts";
 import { usageError } from "../../system/portable.ts";
 import { type FaultDraft, processesOfTarget } from "./effects.ts";
+import { powerLossesOf } from "./queries.ts";
 import { type FaultTable, type VolumeFault, wordsKeyOf } from "./table.ts";
 import type { FaultableCluster, MountedVolume, Target } from "./targets.ts";
 
@@ -56,9 +57,11 @@ function includes({ node, podUid }: Pick<VolumeFault, "node" | "podUid">, volume
 }
 
 /** Returns the combined effect of all faults on a crash-test volume. */
-export function volumeConditionOf({ faults }: FaultTable, volume: MountedVolume): DiskCondition | null {
+export function volumeConditionOf(table: FaultTable, volume: MountedVolume): DiskCondition | null {
+  // However long the node's processes take to end, its disk finishes no sync and no write-back meanwhile.
+  if (powerLossesOf(table).some(({ name }) => name === volume.node)) return { full: false, stalled: true };
   // A selector has a fault for each pod, and a volume that several of them share suffers it once.
-  const ownByRequest = new Map(faults.flatMap((fault) => {
+  const ownByRequest = new Map(table.faults.flatMap((fault) => {
     const own = fault.volumes?.find((each) => includes(each, volume));
     return own === undefined ? [] : [[wordsKeyOf(fault), own] as const];
   }));

@@ -51,3 +51,16 @@ Deno.test("volumeConditionOf() adds the delays of two commands, but counts a sel
   assert.equal(delayOf(await slowDisk("app=db")), 100);
   assert.equal(delayOf([...await slowDisk("pod/db"), ...await slowDisk("worker-1")]), 200);
 });
+
+Deno.test("a volume syncs nothing once its node has lost power, unless the node has shut down", () => {
+  function isStalled(name: string, hasSynced: boolean): boolean {
+    const outages = [{ scope: "node", name, state: "off", hasSynced } as const];
+    const fault: Fault = { verb: "kill", owner: "user", targets: [name], lines: [], outages };
+    return volumeConditionOf(withFaults(noFaults, [fault]), volume)?.stalled === true;
+  }
+  assert.deepEqual([isStalled("worker-1", false), isStalled("worker-1", true), isStalled("worker-2", false)], [
+    true,
+    false,
+    false,
+  ]);
+});

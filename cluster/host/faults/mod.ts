@@ -45,3 +45,4 @@ export {
   resolveTargets,
   selectableFieldsOf,
 } from "./targets.ts";
+export type { VolumeLoss, VolumePowerControl } from "./volume_power.ts";

@@ -51,3 +51,8 @@ export function hasSelector({ intent }: Fault, selector: string, namespace: stri
   if (selector.startsWith("pod/") && (intent?.options.namespace ?? "default") !== namespace) return false;
   return intent?.targets.some((side) => `,${side},`.includes(`,${selector},`)) ?? false;
 }
+
+/** Returns the outages of the nodes that are off without having shut down. */
+export function powerLossesOf(table: FaultTable): Outage[] {
+  return outagesOf(table, "node", "off").filter(({ hasSynced }) => !hasSynced);
+}

@@ -16,6 +16,7 @@ import {
   zoneAt,
   zoneLabel,
 } from "../../model/mod.ts";
+import type { VolumePowerControl } from "./volume_power.ts";
 
 /** The state of a component that matters when one of its kind is chosen. */
 export interface ComponentState {
@@ -37,6 +38,7 @@ export interface FaultableCluster {
   pods(namespace: string, selectors: { labelSelector?: string; fieldSelector?: string }): Promise<readonly Pod[]>;
   /** Lists the crash-test volumes that are mounted now. Only a live cluster has any. */
   crashTestVolumes?(): Promise<readonly MountedVolume[]>;
+  readonly volumePower?: VolumePowerControl;
 }
 
 export interface MountedVolume {

@@ -12,6 +12,7 @@ import {
   outagesOf,
   type PacketFault,
   packetFaultsOf,
+  powerLossesOf,
   starvationPeriodMs,
 } from "../faults/mod.ts";
 import { identifyProcess, isAlive, signalProcess } from "../../system/mod.ts";
@@ -33,6 +34,8 @@ export interface NodeControl {
 /** Each write of the rules starts a process, so only every fifth refresh writes them again. */
 const refreshesPerRewrite = 5;
 
+type ComponentPool = Pick<InstancePool, "statuses" | "hold">;
+
 interface Suspension {
   readonly outage: Outage;
   processes: readonly ProcessId[];
@@ -42,11 +45,13 @@ interface Suspension {
 
 /** Carries out faults on this machine's processes and packets. */
 export class ProcessFaultEnforcer implements FaultEnforcer {
-  readonly #pool: InstancePool;
+  readonly #pool: ComponentPool;
   readonly #directory: string;
   readonly #loadNodeControl: () => Promise<NodeControl>;
   readonly #deps: Pick<Platform, "timers">;
   readonly #suspensions = new Map<string, Suspension>();
+  /** The processes of each node that has lost power. They are stopped until they are killed. */
+  readonly #frozen = new Map<string, readonly ProcessId[]>();
   /** The outages that act once, and have done so. */
   readonly #done = new WeakSet<Outage>();
   /** The faults whose packets the kernel drops or delays. */
@@ -57,7 +62,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   #isClosed = false;
 
   constructor(
-    config: { readonly pool: InstancePool; readonly directory: string; readonly nodes: () => Promise<NodeControl> },
+    config: { readonly pool: ComponentPool; readonly directory: string; readonly nodes: () => Promise<NodeControl> },
     deps: Pick<Platform, "timers">,
   ) {
     this.#pool = config.pool;
@@ -69,6 +74,8 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   async prepare(table: FaultTable): Promise<ReadonlySet<string>> {
     if (this.#isClosed) return new Set();
     this.#table = table;
+    this.#thawNodesWithPower();
+    await this.#freezeNodesWithoutPower();
     const wanted = suspensionsOf(table);
     for (const [key, suspension] of this.#suspensions) if (!wanted.has(key)) this.#resume(key, suspension);
     const kinds = new Map(this.#pool.statuses().map(({ name, kind }) => [name, kind]));
@@ -91,6 +98,8 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
 
   async enforce(table: FaultTable): Promise<void> {
     if (this.#isClosed) return;
+    // A process may have forked, or a container started, since the first search.
+    await this.#freezeNodesWithoutPower();
     // Packets vanish first, so that nobody sees a killed container's connections close.
     await this.#breakPackets(table);
     await this.#pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
@@ -134,7 +143,32 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   close(): void {
     this.#isClosed = true;
     this.#table = noFaults;
+    this.#thawNodesWithPower();
     for (const [key, suspension] of this.#suspensions) this.#resume(key, suspension);
+  }
+
+  /**
+   * Stops the containers of all nodes that lose power at one instant. A database that ran on after its packets were cut
+   * would have time to sync all that it had acknowledged.
+   */
+  async #freezeNodesWithoutPower(): Promise<void> {
+    const outages = powerLossesOf(this.#table).filter((outage) => !this.#done.has(outage));
+    const found = await Promise.all(
+      outages.map(async (outage) => [outage.name, await this.#processesOf(outage)] as const),
+    );
+    if (this.#isClosed) return;
+    for (const [node, processes] of found) this.#frozen.set(node, processes);
+    signalAll(found.flatMap(([, processes]) => processes), "SIGSTOP");
+  }
+
+  /** Resumes the processes that are left if a loss of power has failed and was withdrawn. */
+  #thawNodesWithPower(): void {
+    const off = namesIn(this.#table, "node", "off");
+    for (const [node, processes] of this.#frozen) {
+      if (off.has(node)) continue;
+      this.#frozen.delete(node);
+      signalAll(this.#withoutPaused(processes), "SIGCONT");
+    }
   }
 
   #isFirstTime(outage: Outage): boolean {
@@ -191,7 +225,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     const paused = [...this.#suspensions.values()].flatMap((each) =>
       each.outage.state === "paused" ? each.processes : []
     );
-    const pids = new Set(paused.map(({ pid }) => pid));
+    const pids = new Set([paused, ...this.#frozen.values()].flat().map(({ pid }) => pid));
     return processes.filter(({ pid }) => !pids.has(pid));
   }
 
@@ -214,5 +248,5 @@ function suspensionsOf(table: FaultTable): Map<string, Outage> {
 }
 
 function signalAll(processes: readonly ProcessId[], signal: Deno.Signal): void {
-  for (const process of processes) if (isAlive(process)) signalProcess(process.pid, signal);
+  for (const process of processes.filter(isAlive)) signalProcess(process.pid, signal);
 }

@@ -9,6 +9,12 @@ export const serverFiles = {
   process: "server.json",
   log: "server.log",
   scratch: "undo-log",
+  /** The server removes this once it has written every file back. */
+  writeBackRequest: "write-back",
+  /** The seed of the next loss of power. Without it, the server draws one. */
+  seed: "seed",
+  /** The files that lost data in the last loss of power. */
+  losses: "losses.json",
 } as const;
 
 export interface ServedVolume {

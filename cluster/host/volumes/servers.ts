@@ -32,7 +32,7 @@ export function createCrashTestServers(
   const serverOf = (directory: string) => readRunningProcess(`${directory}/${serverFiles.process}`);
   return {
     isServing: async (directory) => await serverOf(directory) !== null,
-    async start({ name, directory, backingDirectory }) {
+    async start({ name, directory, backingDirectory, isStrict }) {
       await requireFuse();
       // The volume was detached by force from a node that still runs. Its pods there get I/O errors, as on a cloud.
       for (const other of await listServedVolumes(clusterDirectory, disk)) {
@@ -42,7 +42,8 @@ export function createCrashTestServers(
       await disk.remove(log);
       using entries = new EntryFileResolver(ownProgram);
       const flags = ["--v8-flags=--max-semi-space-size=2"];
-      const command = denoRunCommand(ownProgram, flags, entries.of("volume_server"), node, directory, backingDirectory);
+      const args = [node, directory, backingDirectory, ...isStrict ? ["strict"] : []];
+      const command = denoRunCommand(ownProgram, flags, entries.of("volume_server"), ...args);
       // With the containers' mark, `stop` ends the server only after the containers have had their grace period.
       const child = spawnDetached(command, log, { env: { SAUROPOD_CONTAINER_OF: clusterDirectory } });
       child.unref();

@@ -12,7 +12,7 @@ import {
   planFaults,
 } from "../../host/faults/mod.ts";
 import { isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
-import { listServedVolumes } from "../../host/volumes/mod.ts";
+import { createVolumePowerControl, listServedVolumes } from "../../host/volumes/mod.ts";
 import { type ClusterSpec, instancesOf, processesOf } from "../../model/mod.ts";
 import { type CliError, notReadyError, signalProcess } from "../../system/mod.ts";
 import { withLeaders } from "./component_statuses.ts";
@@ -33,6 +33,7 @@ export function liveFaultableCluster(spec: ClusterSpec, platform: Platform): Fau
     nodes: (selector) => listers().nodes(selector),
     pods: (namespace, selectors) => listers().pods(namespace, selectors),
     crashTestVolumes: () => listServedVolumes(dataDirectory(spec.name), platform.disk),
+    volumePower: createVolumePowerControl(dataDirectory(spec.name), platform),
   };
 }
 

@@ -59,6 +59,7 @@ import {
   type Fault,
   type FaultChange,
   noFaults,
+  powerLossesOf,
   type PublishResult,
 } from "../../host/faults/mod.ts";
 import { cliPlatform } from "../../host/access/mod.ts";
@@ -87,11 +88,20 @@ const responseMs = 10_000;
 const standbysMs = 120_000;
 /** The timeout for requests that stop processes, each of which may use its whole grace period. */
 const slowResponseMs = 60_000;
+/** The timeout for a loss of power, in which one node after another ends its processes and rolls its volumes back. */
+const powerLossMs = 600_000;
 /** The timeout for each cleanup step that depends on another program or the kernel. */
 const cleanUpMs = 30_000;
 const maxKillRounds = 5;
 
 export type SupervisorStatus = ControlResponse & { op: "status" };
+
+function responseTimeoutOf(request: ControlRequest): number {
+  if (request.op !== "faults") return request.op === "status" ? responseMs : slowResponseMs;
+  if (request.change === null) return responseMs;
+  const faults = request.change.kind === "add" ? request.change.faults ?? [] : [];
+  return powerLossesOf({ ...noFaults, faults }).length > 0 ? powerLossMs : slowResponseMs;
+}
 
 /** Sends a request to the supervisor. Returns null if none is running. @throws DeadlineError if it does not respond */
 async function callSupervisor(
@@ -99,7 +109,7 @@ async function callSupervisor(
   request: ControlRequest,
   platform: Platform,
 ): Promise<ControlResponse | null> {
-  const ms = scaledTimeout(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs) +
+  const ms = scaledTimeout(responseTimeoutOf(request)) +
     (request.op === "shutdown" ? request.podGraceMs ?? 0 : 0);
   const expiry = new AbortController();
   const timer = platform.timers.schedule(ms, () => {

@@ -1,6 +1,12 @@
 /** Decides where a new local volume lies, and whether it behaves like a disk: in one zone, and on one node at a time. */
 import type { Node, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
-import { bindingAnnotations, crashTestParameter, diskAnnotation, zonalParameter } from "../../../api/volume_binding.ts";
+import {
+  bindingAnnotations,
+  crashTestParameter,
+  diskAnnotation,
+  strictSyncParameter,
+  zonalParameter,
+} from "../../../api/volume_binding.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 import { chooseMachine, machineOf } from "./machines.ts";
@@ -60,8 +66,11 @@ function hasSharedMode(accessModes: readonly string[] = []): boolean {
 
 /** Returns why a class of local volumes cannot serve the claim, or null if it can. */
 export function diskRejectionReason(claim: Claim, { parameters = {} }: Readonly<StorageClass>): string | null {
-  for (const name of [zonalParameter, crashTestParameter]) {
+  for (const name of [zonalParameter, crashTestParameter, strictSyncParameter]) {
     if (!["true", "false"].includes(parameters[name] ?? "false")) return `parameter ${name} must be "true" or "false"`;
+  }
+  if (parameters[strictSyncParameter] === "true" && parameters[crashTestParameter] !== "true") {
+    return `parameter ${strictSyncParameter} needs ${crashTestParameter}: "true"`;
   }
   return parameters[crashTestParameter] === "true" && hasSharedMode(claim.spec?.accessModes)
     ? "a crash-test volume is used on one node at a time, so it must be ReadWriteOnce or ReadWriteOncePod"
@@ -76,5 +85,6 @@ export function diskAnnotationsOf(
   return {
     ...(isCrashTest || places.length > 0) && { [diskAnnotation]: "true" },
     ...isCrashTest && { [crashTestParameter]: "true" },
+    ...parameters[strictSyncParameter] === "true" && { [strictSyncParameter]: "true" },
   };
 }

@@ -3,15 +3,21 @@
  * also opens files by itself once OPEN and CREATE have been declined, and follows a write with O_SYNC or O_DSYNC, and
  * an msync, with a request to sync.
  */
+import { utf8 } from "../../../base/bytes.ts";
+import { crc32c } from "../../../base/crc32c.ts";
+import { prng } from "../../../base/prng.ts";
+import { allocatedBytes, type ByteRange, roundUpToBlock } from "./extents.ts";
 import { type Inode, InodeTable } from "./inodes.ts";
 import { type FuseRequest, type FuseResponse, opcodes } from "./protocol.ts";
 import {
+  allocation,
   AT,
   callNumbers,
   type CString,
   cString,
   emptyPath,
   errnos,
+  type FileStatus,
   fileTypes,
   O,
   pathOfDescriptor,
@@ -21,7 +27,6 @@ import {
 import { UndoLog } from "./undo_log.ts";
 
 const changed = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32, atimeToNow: 128, mtimeToNow: 256 } as const;
-const allocation = { keepSize: 1, punchHole: 2, zeroRange: 16 } as const;
 const renameExchange = 2;
 const unchangedId = 0xffff_ffff;
 const setGroupId = 0o2000;
@@ -32,6 +37,14 @@ export interface FileSystemConfig {
   /** The path at which the undo log's file is created. It is unlinked at once. */
   readonly scratchFile: string;
   readonly isFull: () => boolean;
+  readonly nowMs: () => number;
+}
+
+export interface FileLoss {
+  readonly path: string;
+  readonly bytes: number;
+  /** The age of the file's oldest change that was not durable. */
+  readonly ageMs: number;
 }
 
 export class CrashTestFileSystem {
@@ -40,13 +53,13 @@ export class CrashTestFileSystem {
   readonly #undoLog: UndoLog<Inode>;
   readonly #isFull: () => boolean;
 
-  constructor({ backingDirectory, scratchFile, isFull }: FileSystemConfig, calls: SystemCalls) {
+  constructor({ backingDirectory, scratchFile, isFull, nowMs }: FileSystemConfig, calls: SystemCalls) {
     this.#calls = calls;
     this.#isFull = isFull;
     this.#inodes = new InodeTable(backingDirectory, calls);
     const scratch = calls.open(AT.FDCWD, cString(scratchFile), O.RDWR | O.CREAT | O.TRUNC);
     calls.check(calls.libc.unlinkat(AT.FDCWD, cString(scratchFile), 0));
-    this.#undoLog = new UndoLog({ scratch, descriptorOf: (inode) => this.#inodes.descriptorOf(inode) }, calls);
+    this.#undoLog = new UndoLog({ scratch, nowMs, descriptorOf: (inode) => this.#inodes.descriptorOf(inode) }, calls);
   }
 
   /** Handles any request but a sync. @returns the length of the response's body, or null if the request has no response */
@@ -83,13 +96,27 @@ export class CrashTestFileSystem {
     if (result < 0) throw new SystemCallError(errnos.EIO);
   }
 
-  /** Takes back every write that was not synced. @returns the number of files that had such writes */
-  dropUnsyncedWrites(): number {
-    const unsynced = this.#undoLog.unsynced();
-    for (const inode of unsynced) {
+  /** Makes each file durable whose first unsynced change has this age. Like Linux, it writes a file back as a whole. */
+  writeBack(minAgeMs: number): void {
+    for (const { file, ageMs } of this.#undoLog.dirtyFiles()) {
+      if (ageMs < minAgeMs) break;
+      this.#undoLog.commit(file);
+      if (this.#inodes.isUnreferenced(file)) this.#inodes.remove(file);
+    }
+  }
+
+  /** Takes back the writes that are not durable. @param survivalSeed chooses some that stay. With null, none does. */
+  dropUnsyncedWrites(survivalSeed: number | null): FileLoss[] {
+    const losses: FileLoss[] = [];
+    for (const { file, ageMs } of this.#undoLog.dirtyFiles()) {
       this.#inodes.closeExcess();
       try {
-        this.#undoLog.rollBack(inode);
+        if (this.#isDeleted(file)) continue;
+        const path = this.#inodes.pathOf(file);
+        // Each file has its own generator, so that its fate does not depend on which other files are dirty.
+        const survival = survivalSeed === null ? null : prng(crc32c(utf8(`${survivalSeed} ${path}`)));
+        const bytes = this.#undoLog.rollBack(file, survival);
+        if (bytes > 0) losses.push({ path, bytes, ageMs });
       } catch (error) {
         // A file that was removed or replaced in the backing directory itself has nothing to take back.
         const isGone = error instanceof SystemCallError &&
@@ -97,7 +124,7 @@ export class CrashTestFileSystem {
         if (!isGone) throw error;
       }
     }
-    return unsynced.length;
+    return losses;
   }
 
   #handleOn(inode: Inode, request: FuseRequest, response: FuseResponse): number {
@@ -119,6 +146,13 @@ export class CrashTestFileSystem {
       case opcodes.allocate:
         this.#allocate(inode, { start: request.number(8), length: request.number(16), mode: request.u32(24) });
         return 0;
+      case opcodes.seek:
+        return response.offset(calls.seek(descriptor, request.number(8), request.u32(16)));
+      case opcodes.temporaryFile: {
+        this.#requireSpace();
+        const file = this.#inodes.adopt(calls.open(descriptor, cString("."), O.TMPFILE | O.RDWR, request.u32(4)));
+        return response.openedEntry(file.id, this.#giveToCaller(file, inode, request));
+      }
       case opcodes.readLink:
         return calls.check(libc.readlinkat(descriptor, emptyPath, response.body, 4096n));
       case opcodes.makeNode:
@@ -141,10 +175,12 @@ export class CrashTestFileSystem {
         return this.#entry(inode, request.name(8), response);
       }
       case opcodes.unlink:
-      case opcodes.removeDirectory:
-        this.#inodes.detach(inode, request.name(0));
+      case opcodes.removeDirectory: {
+        const removed = this.#inodes.openEntry(inode, request.name(0));
         calls.check(libc.unlinkat(descriptor, request.name(0), request.opcode === opcodes.unlink ? 0 : AT.REMOVEDIR));
+        if (removed !== undefined) this.#inodes.removeName(removed, inode, request.name(0));
         return 0;
+      }
       case opcodes.rename:
       case opcodes.renameWithFlags:
         this.#rename(inode, request);
@@ -176,8 +212,16 @@ export class CrashTestFileSystem {
   }
 
   #forget(inodeId: number, count: number): void {
-    const gone = this.#inodes.forget(inodeId, count);
-    if (gone !== undefined) this.#undoLog.commit(gone);
+    const inode = this.#inodes.forget(inodeId, count);
+    if (inode === undefined || !this.#inodes.isUnreferenced(inode)) return;
+    // The file may have a hard link that the kernel has not used, whose data a loss of power must still take back.
+    if (this.#undoLog.isDirty(inode) && !this.#isDeleted(inode)) return;
+    this.#undoLog.commit(inode);
+    this.#inodes.remove(inode);
+  }
+
+  #isDeleted(inode: Inode): boolean {
+    return this.#calls.status(this.#inodes.descriptorOf(inode)).links === 0;
   }
 
   #statFileSystem(response: FuseResponse): number {
@@ -191,16 +235,21 @@ export class CrashTestFileSystem {
     return response.entry(inode.id, status);
   }
 
+  #newEntry(parent: Inode, name: CString, request: FuseRequest, response: FuseResponse): number {
+    const { inode } = this.#inodes.lookUp(parent, name);
+    return response.entry(inode.id, this.#giveToCaller(inode, parent, request));
+  }
+
   /** Gives a file that this process has just created to the user who asked for it. */
-  #newEntry(parent: Inode, name: CString, { uid, gid }: FuseRequest, response: FuseResponse): number {
+  #giveToCaller(inode: Inode, parent: Inode, { uid, gid }: FuseRequest): FileStatus {
     const calls = this.#calls;
-    const { inode, status } = this.#inodes.lookUp(parent, name);
     const descriptor = this.#inodes.descriptorOf(inode);
+    const status = calls.status(descriptor);
     const inheritsGroup = (calls.status(this.#inodes.descriptorOf(parent)).mode & setGroupId) !== 0;
     calls.check(calls.libc.fchownat(descriptor, emptyPath, uid, inheritsGroup ? unchangedId : gid, AT.EMPTY_PATH));
     // A change of owner clears these bits of a file.
     if (status.mode & setIds) calls.check(calls.libc.chmod(pathOfDescriptor(descriptor), status.mode));
-    return response.entry(inode.id, calls.status(descriptor));
+    return calls.status(descriptor);
   }
 
   #rename(parent: Inode, request: FuseRequest): void {
@@ -211,18 +260,21 @@ export class CrashTestFileSystem {
     const name = request.name(namesAt);
     const newParent = inodes.get(request.number(0));
     const newName = request.name(namesAt + name.length);
-    const moved = inodes.detach(parent, name);
-    const replaced = inodes.detach(newParent, newName);
+    const moved = inodes.openEntry(parent, name);
+    const replaced = inodes.openEntry(newParent, newName);
     this.#calls.check(
       this.#calls.libc.renameat2(inodes.descriptorOf(parent), name, inodes.descriptorOf(newParent), newName, flags),
     );
-    if (moved !== undefined) inodes.setName(moved, newParent, newName);
-    if (replaced !== undefined && flags & renameExchange) inodes.setName(replaced, parent, name);
+    if (moved !== undefined) inodes.removeName(moved, parent, name);
+    if (replaced !== undefined) inodes.removeName(replaced, newParent, newName);
+    if (moved !== undefined) inodes.addName(moved, newParent, newName);
+    if (replaced !== undefined && flags & renameExchange) inodes.addName(replaced, parent, name);
   }
 
   #write(inode: Inode, offset: number, bytes: Uint8Array<ArrayBuffer>): number {
-    this.#requireSpaceUpTo(inode, offset + bytes.length);
-    this.#undoLog.preserve(inode, offset, offset + bytes.length);
+    const range = { start: offset, end: offset + bytes.length };
+    this.#requireSpaceFor(inode, range);
+    this.#undoLog.beforeWrite(inode, range);
     this.#calls.writeAt(this.#inodes.descriptorOf(inode), bytes, offset);
     return bytes.length;
   }
@@ -230,10 +282,11 @@ export class CrashTestFileSystem {
   #allocate(inode: Inode, { start, length, mode }: Readonly<Record<"start" | "length" | "mode", number>>): void {
     const { keepSize, punchHole, zeroRange } = allocation;
     if (mode & ~(keepSize | punchHole | zeroRange)) throw new SystemCallError(errnos.EOPNOTSUPP);
-    if (!(mode & punchHole)) this.#requireSpaceUpTo(inode, start + length);
-    this.#undoLog.preserve(inode, start, mode & (punchHole | zeroRange) ? start + length : start);
-    const descriptor = this.#inodes.descriptorOf(inode);
-    this.#calls.check(this.#calls.libc.fallocate(descriptor, mode, BigInt(start), BigInt(length)));
+    const range = { start, end: start + length };
+    if (!(mode & punchHole)) this.#requireSpaceFor(inode, range);
+    if (mode & (punchHole | zeroRange)) this.#undoLog.beforeDiscard(inode, range);
+    else this.#undoLog.beforeWrite(inode, { start, end: start });
+    this.#calls.allocate(this.#inodes.descriptorOf(inode), mode, start, length);
   }
 
   #setAttributes(inode: Inode, request: FuseRequest): void {
@@ -242,8 +295,8 @@ export class CrashTestFileSystem {
     const fields = request.u32(0);
     if (fields & changed.size) {
       const size = request.number(16);
-      this.#requireSpaceUpTo(inode, size);
-      this.#undoLog.preserve(inode, size, Infinity);
+      if (size > calls.status(descriptor).size) this.#requireSpace();
+      this.#undoLog.beforeTruncate(inode, size);
       calls.truncate(descriptor, size);
     }
     if (fields & (changed.uid | changed.gid)) {
@@ -274,7 +327,12 @@ export class CrashTestFileSystem {
     if (this.#isFull()) throw new SystemCallError(errnos.ENOSPC);
   }
 
-  #requireSpaceUpTo(inode: Inode, size: number): void {
-    if (this.#isFull() && size > this.#calls.status(this.#inodes.descriptorOf(inode)).size) this.#requireSpace();
+  #requireSpaceFor(inode: Inode, { start, end }: ByteRange): void {
+    if (!this.#isFull()) return;
+    const descriptor = this.#inodes.descriptorOf(inode);
+    const { size } = this.#calls.status(descriptor);
+    // The rest of a file's last block does not count as reserved, so that the fault hits the very next append.
+    const needed = { start, end: end > size ? Math.max(end, roundUpToBlock(size) + 1) : end };
+    if (allocatedBytes(descriptor, needed, this.#calls) < needed.end - start) this.#requireSpace();
   }
 }

@@ -1,138 +1,15 @@
 /** The crash-test file system, as the kernel and ordinary programs use it. */
 import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
-import type { DiskCondition } from "../../faults/mod.ts";
-import { testRandom } from "../../testing.ts";
 import { skipIf, testWith } from "../test_tools.ts";
 import { until } from "../test_wait.ts";
+import { Volume } from "./test_volume.ts";
 import { fuseObstacle } from "./testing.ts";
-
-/** A volume that is mounted in its server's own mount namespace, so that no mount outlives the server. */
-class Volume implements AsyncDisposable {
-  readonly #directory = Deno.makeTempDirSync();
-  readonly backing = `${this.#directory}/backing`;
-  readonly #server: Deno.ChildProcess;
-  readonly #input: WritableStreamDefaultWriter<Uint8Array>;
-  readonly #output: ReadableStreamDefaultReader<Uint8Array>;
-
-  constructor() {
-    const paths = [this.backing, `${this.#directory}/mount`];
-    for (const path of paths) Deno.mkdirSync(path);
-    const program = new URL("./test_server.ts", import.meta.url).pathname;
-    const args = ["--mount", Deno.execPath(), "run", "-A", "--no-check", program, ...paths, `${this.#directory}/log`];
-    this.#server = new Deno.Command("unshare", { args, stdin: "piped", stdout: "piped" }).spawn();
-    this.#input = this.#server.stdin.getWriter();
-    this.#output = this.#server.stdout.getReader();
-  }
-
-  static async mount(): Promise<Volume> {
-    const volume = new Volume();
-    assert.equal((await volume.#output.read()).done, false);
-    return volume;
-  }
-
-  get path(): string {
-    return `/proc/${this.#server.pid}/root${this.#directory}/mount`;
-  }
-
-  async set(condition: DiskCondition | null): Promise<void> {
-    await this.#input.write(utf8(`${JSON.stringify(condition)}\n`));
-    await this.#output.read();
-  }
-
-  async losePower(): Promise<void> {
-    await this.#input.write(utf8("power\n"));
-    assert.equal((await this.#server.status).code, 0);
-  }
-
-  async kill(): Promise<void> {
-    this.#server.kill("SIGKILL");
-    await this.#server.status;
-  }
-
-  spawn(script: string): Deno.ChildProcess {
-    const args = ["-ec", `cd "$0"; ${script}`, this.path];
-    return new Deno.Command("sh", { args, stdout: "piped", stderr: "piped", env: { LC_ALL: "C" } }).spawn();
-  }
-
-  async sh(script: string): Promise<string> {
-    const { stdout, stderr } = await this.spawn(script).output();
-    return new TextDecoder().decode(new Uint8Array([...stdout, ...stderr])).trim();
-  }
-
-  stored(name: string): string {
-    return Deno.readTextFileSync(`${this.backing}/${name}`);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#input.close().catch(() => {});
-    await this.#server.status;
-    await this.#output.cancel();
-    await Deno.remove(this.#directory, { recursive: true });
-  }
-}
 
 function test(name: string, run: (volume: Volume) => Promise<void>, ...tools: string[]): void {
   testWith(tools, skipIf(fuseObstacle(), name), async () => {
-    await using volume = await Volume.mount();
+    await using volume = await Volume.mount("strict");
     await run(volume);
-  });
-}
-
-interface ModelFile {
-  present: Uint8Array;
-  synced: Uint8Array;
-}
-
-function resized(bytes: Uint8Array, size: number): Uint8Array {
-  const copy = new Uint8Array(size);
-  copy.set(bytes.subarray(0, size));
-  return copy;
-}
-
-/** Applies a random operation to the directory and to its model, in which names may share a file. */
-function randomStep(directory: string, model: Map<string, ModelFile>, below: (limit: number) => number): void {
-  const name = `f${below(40)}`;
-  const other = `f${below(40)}`;
-  const file = model.getOrInsert(name, { present: new Uint8Array(), synced: new Uint8Array() });
-  using handle = Deno.openSync(`${directory}/${name}`, { read: true, write: true, create: true });
-  const choice = below(20);
-  if (choice < 10) {
-    const offset = below(20_000);
-    const bytes = new Uint8Array(1 + below(9_000)).fill(1 + below(255));
-    handle.seekSync(offset, Deno.SeekMode.Start);
-    assert.equal(handle.writeSync(bytes), bytes.length);
-    file.present = resized(file.present, Math.max(file.present.length, offset + bytes.length));
-    file.present.set(bytes, offset);
-  } else if (choice < 13) {
-    file.present = resized(file.present, below(25_000));
-    handle.truncateSync(file.present.length);
-  } else if (choice < 16) {
-    if (choice === 13) handle.syncSync();
-    else handle.syncDataSync();
-    file.synced = file.present;
-  } else if (choice === 16 && model.get(other) !== file) {
-    Deno.renameSync(`${directory}/${name}`, `${directory}/${other}`);
-    model.set(other, file).delete(name);
-  } else if (choice === 17 && !model.has(other)) {
-    Deno.linkSync(`${directory}/${name}`, `${directory}/${other}`);
-    model.set(other, file);
-  } else if (choice === 18) {
-    Deno.removeSync(`${directory}/${name}`);
-    model.delete(name);
-  } else assert.deepEqual(Deno.readFileSync(`${directory}/${name}`), file.present);
-}
-
-for (const seed of [1, 2]) {
-  test(`after random operations and a loss of power, each file is as at its last sync (seed ${seed})`, async (volume) => {
-    const random = testRandom(seed);
-    const model = new Map<string, ModelFile>();
-    for (let i = 0; i < 1_000; i++) randomStep(volume.path, model, (limit) => Math.floor(random.next() * limit));
-    const names = [...model.keys()].sort();
-    assert.deepEqual([...Deno.readDirSync(volume.path)].map(({ name }) => name).sort(), names);
-    assert.ok([...model.values()].some(({ present, synced }) => present !== synced && synced.length > 0));
-    await volume.losePower();
-    for (const [name, { synced }] of model) assert.deepEqual(Deno.readFileSync(`${volume.backing}/${name}`), synced);
   });
 }
 
@@ -245,3 +122,53 @@ print(os.listdir("source"))`;
   },
   "python3",
 );
+
+test(
+  "a loss of power leaves holes unallocated, and reserved space reserved",
+  async (volume) => {
+    const output = await volume.sh(`
+    truncate -s 16M emptied filled; fallocate -l 1M reserved; touch beyond; fallocate -n -l 1M beyond; sync *
+    truncate -s 0 emptied reserved; yes | head -c 1M 1<>filled; echo unsynced >>beyond
+    python3 -c 'import os; print(os.lseek(os.open("filled", os.O_RDONLY), 0, os.SEEK_HOLE))'`);
+    await volume.losePower();
+    const mebibytes = ["emptied", "filled", "reserved", "beyond"].map((name) => {
+      const { size, blocks } = Deno.statSync(`${volume.backing}/${name}`);
+      return [size / 2 ** 20, Math.round((blocks ?? NaN) / 2048)];
+    });
+    assert.deepEqual(mebibytes, [[16, 0], [16, 0], [1, 1], [0, 1]]);
+    assert.equal(output, `${2 ** 20}`);
+  },
+  "fallocate",
+  "python3",
+);
+
+test("a full disk takes writes to reserved space, but not to a hole", async (volume) => {
+  await volume.sh("truncate -s 1M sparse; fallocate -l 1M reserved; touch beyond; fallocate -n -l 1M beyond");
+  await volume.set({ full: true });
+  assert.equal(await volume.sh("printf a 1<>reserved; printf b >>beyond; printf c >>beyond; cat beyond"), "bc");
+  assert.match(await volume.sh("echo a | cat 1<>sparse"), /No space left on device/);
+}, "fallocate");
+
+test("a file of O_TMPFILE can be linked, and keeps what was synced", async (volume) => {
+  const program = `
+import os
+file = os.open(".", os.O_TMPFILE | os.O_RDWR, 0o640)
+os.write(file, b"old")
+os.fsync(file)
+print(os.listdir("."), os.fstat(file).st_nlink)
+os.link(str(file), "named", src_dir_fd=os.open("/proc/self/fd", os.O_RDONLY))
+os.write(file, b"new")`;
+  assert.equal(await volume.sh(`python3 -c '${program}'; stat -c '%a %h %s' named`), "[] 0\n640 1 6");
+  assert.deepEqual(await volume.losePower(), [{ path: "named", bytes: 3, ageMs: 0 }]);
+  assert.equal(volume.stored("named"), "old");
+}, "python3");
+
+test("files that are published by link and unlink need no descriptor each", async (volume) => {
+  for (let i = 0; i < 700; i++) {
+    Deno.writeTextFileSync(`${volume.path}/draft`, "unsynced");
+    Deno.linkSync(`${volume.path}/draft`, `${volume.path}/${i}`);
+    Deno.removeSync(`${volume.path}/draft`);
+  }
+  assert.ok(volume.descriptorCount < 600);
+  assert.equal((await volume.losePower()).length, 700);
+});

@@ -19,12 +19,21 @@ import {
 const openFilesMax = 512;
 const rootId = 1;
 
+interface Link {
+  readonly parent: Inode;
+  readonly name: CString;
+}
+
+function keyOf(parent: Inode, name: CString): string {
+  return `${parent.id}/${String.fromCharCode(...name)}`;
+}
+
 export interface Inode {
   readonly id: number;
   readonly identity: string;
   readonly type: number;
-  /** One of the file's names. A file without a known name keeps its descriptor, which is then the only way to it. */
-  location: { readonly parent: Inode; readonly name: CString } | null;
+  /** The names that the kernel has used. A file without any keeps its descriptor, which is then the only way to it. */
+  readonly links: Map<string, Link>;
   descriptor: number | null;
   /** The references that the kernel holds. */
   lookups: number;
@@ -57,18 +66,40 @@ export class InodeTable {
   lookUp(parent: Inode, name: CString): { readonly inode: Inode; readonly status: FileStatus } {
     const status = this.#calls.status(this.descriptorOf(parent), name);
     const inode = this.#byIdentity.get(status.identity) ?? this.#add(status);
-    this.setName(inode, parent, name);
+    this.addName(inode, parent, name);
     inode.lookups++;
     return { inode, status };
   }
 
-  setName(inode: Inode, parent: Inode, name: CString): void {
-    inode.location = { parent, name: name.slice() };
+  /** Takes over the descriptor of a new file without a name, and counts a reference of the kernel to it. */
+  adopt(descriptor: number): Inode {
+    const inode = this.#add(this.#calls.status(descriptor));
+    inode.descriptor = descriptor;
+    inode.lookups++;
+    return inode;
+  }
+
+  addName(inode: Inode, parent: Inode, name: CString): void {
+    inode.links.set(keyOf(parent, name), { parent, name: name.slice() });
     if (inode.descriptor !== null) this.#closable.add(inode);
   }
 
+  /** @param inode the result of {@linkcode openEntry} in the same request */
+  removeName(inode: Inode, parent: Inode, name: CString): void {
+    inode.links.delete(keyOf(parent, name));
+    if (inode.links.size === 0) this.#closable.delete(inode);
+  }
+
+  /** Returns one of the file's paths in the volume, for a message. */
+  pathOf(inode: Inode): string {
+    const [link] = inode.links.values();
+    if (link === undefined) return "(a hard link of a removed file)";
+    const name = new TextDecoder().decode(link.name.subarray(0, -1));
+    return link.parent.id === rootId ? name : `${this.pathOf(link.parent)}/${name}`;
+  }
+
   /** Opens the file whose name is about to be removed or changed, so that it can be reached afterwards. */
-  detach(parent: Inode, name: CString): Inode | undefined {
+  openEntry(parent: Inode, name: CString): Inode | undefined {
     let status: FileStatus;
     try {
       status = this.#calls.status(this.descriptorOf(parent), name);
@@ -78,32 +109,36 @@ export class InodeTable {
     }
     const inode = this.#byIdentity.get(status.identity);
     if (inode === undefined) return undefined;
-    this.setName(inode, parent, name);
+    this.addName(inode, parent, name);
     this.descriptorOf(inode);
-    inode.location = null;
-    this.#closable.delete(inode);
     return inode;
   }
 
-  /** Drops references of the kernel. @returns the inode if it is gone for good, because it has no name either */
+  /** Drops references of the kernel. */
   forget(id: number, count: number): Inode | undefined {
     const inode = this.#byId.get(id);
-    if (inode === undefined) return undefined;
-    inode.lookups -= count;
-    if (inode.lookups > 0 || inode.location !== null || id === rootId) return undefined;
-    if (this.#calls.status(this.descriptorOf(inode)).links > 0) return undefined;
-    this.#close(inode);
-    this.#byId.delete(id);
-    this.#byIdentity.delete(inode.identity);
+    if (inode !== undefined) inode.lookups -= count;
     return inode;
+  }
+
+  /** Whether neither the kernel nor a known name leads to the file. */
+  isUnreferenced({ id, lookups, links }: Inode): boolean {
+    return lookups <= 0 && links.size === 0 && id !== rootId;
+  }
+
+  remove(inode: Inode): void {
+    this.#close(inode);
+    this.#byId.delete(inode.id);
+    this.#byIdentity.delete(inode.identity);
   }
 
   /** Returns a descriptor that is valid until {@linkcode closeExcess}. That of a regular file can read and write. */
   descriptorOf(inode: Inode): number {
     if (inode.descriptor !== null) return inode.descriptor;
-    if (inode.location === null) throw new SystemCallError(errnos.ESTALE);
+    const [link] = inode.links.values();
+    if (link === undefined) throw new SystemCallError(errnos.ESTALE);
     const calls = this.#calls;
-    const { parent, name } = inode.location;
+    const { parent, name } = link;
     const handle = calls.open(this.descriptorOf(parent), name, O.PATH | O.NOFOLLOW);
     try {
       if (calls.status(handle).identity !== inode.identity) throw new SystemCallError(errnos.ESTALE);
@@ -132,7 +167,7 @@ export class InodeTable {
   }
 
   #add({ identity, type }: FileStatus): Inode {
-    const inode: Inode = { id: ++this.#lastId, identity, type, location: null, descriptor: null, lookups: 0 };
+    const inode: Inode = { id: ++this.#lastId, identity, type, links: new Map(), descriptor: null, lookups: 0 };
     this.#byId.set(inode.id, inode);
     this.#byIdentity.set(identity, inode);
     return inode;

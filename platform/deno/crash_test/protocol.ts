@@ -27,6 +27,8 @@ export const opcodes = {
   batchForget: 42,
   allocate: 43,
   renameWithFlags: 45,
+  seek: 46,
+  temporaryFile: 51,
 } as const;
 
 /** The largest read or write that the kernel sends in one request. */
@@ -134,6 +136,18 @@ export class FuseResponse {
     this.#view.setBigUint64(24, cacheSeconds, true);
     this.#putStatus(40, status);
     return length;
+  }
+
+  /** Adds an empty `struct fuse_open_out` to the entry, since this server has no file handles. */
+  openedEntry(inodeId: number, status: FileStatus): number {
+    const length = this.zeros(144);
+    this.entry(inodeId, status);
+    return length;
+  }
+
+  offset(offset: number): number {
+    this.#view.setBigUint64(0, BigInt(offset), true);
+    return 8;
   }
 
   attributes(status: FileStatus): number {

@@ -1,7 +1,8 @@
 /** Mounts the crash-test file system, and passes requests and responses between it and the kernel. */
+import { prng } from "../../../base/prng.ts";
 import type { DiskFaults } from "../../faults/mod.ts";
 import type { Platform } from "../../mod.ts";
-import { CrashTestFileSystem } from "./file_system.ts";
+import { CrashTestFileSystem, type FileLoss } from "./file_system.ts";
 import { FuseRequest, FuseResponse, opcodes } from "./protocol.ts";
 import { AT, cString, errnos, fileTypes, O, SystemCallError, SystemCalls } from "./system_calls.ts";
 
@@ -11,6 +12,9 @@ const lingerMs = 1;
 const turnMs = 5;
 /** The period in which a thread that waits for a slow disk is checked for SIGKILL. */
 const killCheckMs = 100;
+/** The default of Linux's `vm.dirty_expire_centisecs`. */
+const dirtyExpiryMs = 30_000;
+const writeBackPeriodMs = 1_000;
 const noSetuidNoDevices = 2n | 4n;
 
 export interface CrashTestMountConfig {
@@ -18,22 +22,29 @@ export interface CrashTestMountConfig {
   readonly mountPoint: string;
   /** The path at which the undo log's file is created. It is unlinked at once. */
   readonly scratchFile: string;
+  /** A strict disk writes nothing back, and a loss of power takes back every write that was not synced. */
+  readonly isStrict: boolean;
 }
 
 export interface CrashTestMount {
   /** Resolves when the last mount of the file system is gone. */
   readonly unmounted: Promise<void>;
-  /** Stops serving, and takes back every write that was not synced. @returns the number of files that had such writes */
-  losePower(): number;
+  /** Makes unsynced files durable, unless the disk is strict or stalled. The mount itself does so for the expired ones. */
+  writeBack(files: "all" | "expired"): void;
+  /** Stops serving, and takes back the writes that are not durable: all of them for half of the seeds, or else some. */
+  losePower(seed: number): FileLoss[];
 }
 
-type Deps = Pick<Platform, "timers" | "log"> & { readonly faults: DiskFaults };
+type Deps = Pick<Platform, "timers" | "log"> & {
+  readonly faults: DiskFaults;
+  readonly clock: Pick<Platform["clock"], "monotonic">;
+};
 
 /** The process must have no umask, must not use the mount itself, and must exit afterwards. @throws if it cannot mount */
 export function mountCrashTestVolume(config: CrashTestMountConfig, deps: Deps): CrashTestMount {
   const calls = new SystemCalls();
   const isFull = () => deps.faults.condition?.full === true;
-  const fileSystem = new CrashTestFileSystem({ ...config, isFull }, calls);
+  const fileSystem = new CrashTestFileSystem({ ...config, isFull, nowMs: () => deps.clock.monotonic() }, calls);
   const device = explained(
     "/dev/fuse cannot be opened",
     () => calls.open(AT.FDCWD, cString("/dev/fuse"), O.RDWR | O.NONBLOCK),
@@ -49,7 +60,22 @@ export function mountCrashTestVolume(config: CrashTestMountConfig, deps: Deps): 
       cString(options),
     )));
   const session = new Session(device, fileSystem, calls, deps);
-  return { unmounted: session.serve(), losePower: () => session.losePower() };
+  function writeBack(files: "all" | "expired"): void {
+    if (!config.isStrict && !deps.faults.condition?.stalled) fileSystem.writeBack(files === "all" ? 0 : dirtyExpiryMs);
+  }
+  function writeBackPeriodically(): void {
+    writeBack("expired");
+    deps.timers.schedule(writeBackPeriodMs, writeBackPeriodically);
+  }
+  writeBackPeriodically();
+  return {
+    unmounted: session.serve(),
+    writeBack,
+    losePower(seed) {
+      session.stop();
+      return fileSystem.dropUnsyncedWrites(config.isStrict || prng(seed).int(2) === 0 ? null : seed);
+    },
+  };
 }
 
 function explained<T>(problem: string, call: () => T): T {
@@ -83,9 +109,8 @@ class Session {
     do await this.#calls.libc.pollInBackground(readable, 1n, -1); while (this.#hasPower && this.#serveTurn(readable));
   }
 
-  losePower(): number {
+  stop(): void {
     this.#hasPower = false;
-    return this.#fileSystem.dropUnsyncedWrites();
   }
 
   /** @returns whether the file system is still mounted */

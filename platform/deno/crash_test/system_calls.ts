@@ -12,6 +12,7 @@ const symbols = {
   pread: { parameters: ["i32", "buffer", "usize", "i64"], result: "i32" },
   pwrite: { parameters: ["i32", "buffer", "usize", "i64"], result: "i32" },
   lseek: { parameters: ["i32", "i64", "i32"], result: "i64" },
+  ioctl: { parameters: ["i32", "u64", "buffer"], result: "i32" },
   ftruncate: { parameters: ["i32", "i64"], result: "i32" },
   fallocate: { parameters: ["i32", "i32", "i64", "i64"], result: "i32" },
   fsync: { parameters: ["i32"], result: "i32", nonblocking: true },
@@ -47,7 +48,11 @@ export const O = {
   NONBLOCK: 0o4000,
   NOFOLLOW: isArm ? 0o100000 : 0o400000,
   PATH: 0o10000000,
+  TMPFILE: isArm ? 0o20040000 : 0o20200000,
 } as const;
+
+/** The modes of fallocate. */
+export const allocation = { keepSize: 1, punchHole: 2, zeroRange: 16 } as const;
 
 export const AT = { FDCWD: -100, SYMLINK_NOFOLLOW: 0x100, REMOVEDIR: 0x200, SYMLINK_FOLLOW: 0x400, EMPTY_PATH: 0x1000 };
 
@@ -55,6 +60,7 @@ export const errnos = {
   ENOENT: 2,
   EINTR: 4,
   EIO: 5,
+  ENXIO: 6,
   EAGAIN: 11,
   ENODEV: 19,
   EINVAL: 22,
@@ -133,8 +139,8 @@ export class SystemCalls {
     return result;
   }
 
-  open(directory: number, name: CString, flags: number): number {
-    return this.check(this.libc.openat(directory, name, flags, 0o600));
+  open(directory: number, name: CString, flags: number, mode = 0o600): number {
+    return this.check(this.libc.openat(directory, name, flags, mode));
   }
 
   /** Describes an open file, or an entry of an open directory. No symbolic link is followed. */
@@ -164,6 +170,14 @@ export class SystemCalls {
         this.libc.pwrite(descriptor, bytes.subarray(done), BigInt(bytes.length - done), BigInt(offset + done)),
       );
     }
+  }
+
+  seek(descriptor: number, offset: number, whence: number): number {
+    return this.check(Number(this.libc.lseek(descriptor, BigInt(offset), whence)));
+  }
+
+  allocate(descriptor: number, mode: number, start: number, length: number): void {
+    this.check(this.libc.fallocate(descriptor, mode, BigInt(start), BigInt(length)));
   }
 
   truncate(descriptor: number, size: number): void {
