@@ -274,6 +274,8 @@ class Run {
       const beats = Math.ceil(this.#timers.node.monitorPeriodMs / periodMs);
       if (beats > 1) await platform.timers.sleep(periodMs * (this.#options.seed % beats), this.#signal);
     }
+    // A real deployment was installed long before its first fault.
+    await cluster.volumePower?.writeBack();
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
     this.#timeline.onEvent = (event) => {

@@ -39,6 +39,7 @@ import { install, type InstallContext } from "./installation.ts";
 import { hasSimulatedPods, withNamespacesFirst, withTimes } from "./manifests.ts";
 import { type NemesisKind, runNemesis } from "./nemesis.ts";
 import { NodeChanges } from "./node_changes.ts";
+import { preparePowerLoss } from "./power_loss.ts";
 import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
 import { controlPlanesOf, podDependenciesOf, podsWithKeptWrites, reachOf } from "./step_reach.ts";
 import { awaitShutdowns } from "./shutdown_step.ts";
@@ -383,6 +384,7 @@ export class StepRunner {
     const terminated = step.terminates ? listed.flat().flatMap((each) => requireNodes(each.name, [each])) : [];
     const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
     const kept = await podsWithKeptWrites(listed.flat(), faults, { view, cluster: subject.cluster });
+    const noteLosses = await preparePowerLoss(faults, this.rows.length, this.#context);
     const coming = await this.faultLog.expect(request, faults, listed.flat());
     signal.throwIfAborted();
     const { unaffected } = this.#noteReach(
@@ -414,6 +416,7 @@ export class StepRunner {
     const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
     if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
     if (subject.system !== "virtual") timeline.noteInEffect("fault", firstEvent);
+    await noteLosses();
     await awaitShutdowns(faults, { subject, view, timeline, signal });
     const forMs = request.options.for;
     if (typeof forMs !== "number") return;
