@@ -85,12 +85,22 @@ export class RealTenants {
       const state = options.stateOf?.(pod) ?? "ready";
       return state === "ready" && pod.spec?.containers[0]?.image === brokenImage ? "unready" : state;
     };
+    let stale: PodDisruptionBudget[] = [];
     await until(async () => {
       const pods = await this.#cluster.settle({ ...options, stateOf, reconcile: (pods) => this.#operate(pods) });
       const budgets = await client.list<PodDisruptionBudget>(resources.podDisruptionBudgets);
       const quotas = await client.list<ResourceQuota>(resources.resourceQuotas);
-      return budgets.items.every((each) => isUpToDate(each, pods)) && quotas.items.every(({ status }) => status?.used);
-    }, { description: "the budgets and quotas are up to date", timeoutMs: 240_000 });
+      stale = budgets.items.filter((each) => !isUpToDate(each, pods));
+      // The controller counts only one of a pod's budgets again when that pod changes.
+      for (const { metadata: { name = "", namespace = "", resourceVersion } = {} } of stale) {
+        const metadata = { annotations: { "example.com/recount": resourceVersion } };
+        await client.patch(resources.podDisruptionBudgets, { name, namespace }, "merge", { metadata });
+      }
+      return stale.length === 0 && quotas.items.every(({ status }) => status?.used);
+    }, {
+      description: () => `the quotas and these budgets are up to date: ${JSON.stringify(stale)}`,
+      timeoutMs: 240_000,
+    });
   }
 
   async #awaitInjector(): Promise<void> {
