@@ -6,7 +6,7 @@ import { resources } from "../../api/resources.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import { withObjects } from "../bench/capacity/application.ts";
+import { type WithObjects, withObjects } from "../bench/capacity/application.ts";
 import type { ClusterContents } from "../bench/capacity/contents.ts";
 import { nameOf, namespaceOf } from "../engine/input/objects.ts";
 import type { Workload } from "./application.ts";
@@ -23,7 +23,7 @@ export function patchedSubject(
   const given = withPatches(subject.given, patches);
   const common = { ...subject, given, own: withPatches(subject.own, patches) };
   if (subject.contents !== undefined) {
-    const contents = patchedContents(subject.contents, given, new Set(patches.map(nameOf)));
+    const { contents } = patchedContents(subject.contents, patches);
     return { ...common, contents, application: runningApplicationOf(given, contents.pods) };
   }
   const dropped = new Set(
@@ -42,16 +42,14 @@ export function patchedSubject(
 }
 
 /** A patched workload gets new pods as in `bench --add`, and a patched budget's status no longer holds. */
-function patchedContents(
-  contents: ClusterContents,
-  given: readonly ManifestObject[],
-  names: ReadonlySet<string>,
-): ClusterContents {
-  const changed = given.map(({ object }) => object).filter((each) => names.has(nameOf(each)))
+export function patchedContents(contents: ClusterContents, patches: readonly KubeObject[]): WithObjects {
+  const names = new Set(patches.map(nameOf));
+  const targets = contents.objects.filter((each) => names.has(nameOf(each))).map((object) => ({ object, file: "" }));
+  const changed = withPatches(targets, patches).map(({ object }) => object)
     .map((each) => each.kind === "PodDisruptionBudget" ? { ...each, status: {} } : each);
   const deleted = names.difference(new Set(changed.map(nameOf)));
   const objects = contents.objects.filter((each) => !deleted.has(nameOf(each)));
-  return withObjects({ ...contents, objects }, changed, defaultFeatures).contents;
+  return withObjects({ ...contents, objects }, changed, defaultFeatures);
 }
 
 function isDeletion(patch: KubeObject): boolean {

@@ -50,7 +50,11 @@ export function whyStateful({ object, template }: Workload): string | undefined 
   ) {
     return "It has a persistent volume";
   }
-  if (containers.some(({ image = "" }) => databaseImages.test(image) && !/exporter|operator|client/i.test(image))) {
+  if (
+    containers.some(({ image = "" }) =>
+      databaseImages.test(image) && !/exporter|operator|client|dashboard/i.test(image)
+    )
+  ) {
     return "Its image suggests that it keeps data";
   }
   const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts);

@@ -18,11 +18,14 @@ import {
   worseFirst,
 } from "./findings.ts";
 import { followsRecovery, isOutage, type Loss } from "./losses.ts";
+import { unsafeRolloutsOf } from "./patch_rollouts.ts";
 import { patchedSubject } from "./patched_subject.ts";
 import { hasProbe } from "./workloads.ts";
 
 export interface RemedyTrial extends Effect {
   readonly removesFinding: boolean;
+  /** The reason why applying the patch to a running cluster would fail or do harm. */
+  readonly whyUnsafe?: string;
   /** The workload's errors that the trial has shown and the survey has not, such as one that the finding has hidden. */
   readonly nextErrors: readonly { readonly object: string; readonly cause: string }[];
 }
@@ -45,7 +48,8 @@ export async function tryRemedies(
   const rounds = roundsOf(cases);
   for (const [i, round] of rounds.entries()) {
     options.onProgress(i, rounds.length);
-    await tester.test(round);
+    const safe = examination.model.scene.subject.isRunning ? await tester.withoutUnsafe(round) : round;
+    if (safe.length > 0) await tester.test(safe);
   }
   return tester;
 }
@@ -72,6 +76,18 @@ class Tester {
     this.#knownErrors = new Set(known.filter(isError).map(findingKeyOf));
     this.#options = options;
     this.#searchesLeft = Math.min(searchLimits.trials, searchLimits.pods / original.model.contents.pods.length);
+  }
+
+  /** Rejects the patches whose own rollouts are unsafe, and returns the other cases. */
+  async withoutUnsafe(round: readonly Case[]): Promise<Case[]> {
+    const patchesOf = ({ weakness }: Case) => weakness.remedy.patches;
+    const reasons = await unsafeRolloutsOf(this.#original.model, round.flatMap(patchesOf));
+    for (const each of round) {
+      const [whyUnsafe] = patchesOf(each).flatMap((patch) => reasons.get(nameOf(patch)) ?? []);
+      if (whyUnsafe === undefined) continue;
+      this.trials.set(each, { outage: null, impact: null, removesFinding: false, nextErrors: [], whyUnsafe });
+    }
+    return round.filter((each) => !this.trials.has(each));
   }
 
   async test(round: readonly Case[]): Promise<void> {

@@ -6,7 +6,7 @@ import type { Named } from "./application.ts";
 import { casesOf, sightingsOf } from "./findings.ts";
 import { patchOf } from "./remedies.ts";
 import { tryRemedies } from "./remedy_trials.ts";
-import { app, budget, examined, type Objects, threeNodes } from "./testing.ts";
+import { app, budget, examined, type Objects, service, threeNodes } from "./testing.ts";
 
 /** Tries the remedy of each case of a cause. @param patchFor gives a patch in place of the cause's own */
 async function tried(objects: Objects, cause: string, patchFor?: (blamed: Named) => object) {
@@ -21,6 +21,7 @@ async function tried(objects: Objects, cause: string, patchFor?: (blamed: Named)
     offered: Object.fromEntries(
       cases.map((each) => [each.weakness.blamed.object.metadata?.name, trials.get(each)?.removesFinding]),
     ),
+    reasons: [...trials.values()].map(({ whyUnsafe }) => whyUnsafe).join(),
     patches: cases.flatMap(({ weakness }) => weakness.remedy.patches),
   };
 }
@@ -74,4 +75,25 @@ Deno.test("a spread names no zones if the nodes have none", async () => {
   const { offered, patches } = await tried([nodes, app({ on: ["n0", "n0"] })], "replicas on one node");
   assert.deepEqual(offered, { web: true });
   assert.doesNotMatch(JSON.stringify(patches), /zone/);
+});
+
+Deno.test("tryRemedies() withholds a patch whose own rollout would not finish, or would do harm", async () => {
+  const on = ["n0", "n0"];
+  const [plain = {}, ...pods] = app({ on });
+  const live = { live: "true" };
+  const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard: { pods: "2" } } };
+  const unfinished = { ...plain, status: { replicas: 3, updatedReplicas: 1 } };
+  const cases: [Objects, RegExp][] = [
+    [[app({ on }), quota], /finds no free node or quota/],
+    [[app({ on, spec: { strategy: { type: "Recreate" } } })], /stops all/],
+    [[app({ on, spec: { paused: true } })], /paused/],
+    [[unfinished, pods], /has not finished/],
+    [[plain, app({ on, labels: live }).slice(1), service({ selector: live })], /label by which service\/web/],
+  ];
+  for (const [objects, reason] of cases) {
+    const { offered, reasons } = await tried(objects, "replicas on one node");
+    assert.deepEqual(offered, { web: false });
+    assert.match(reasons, reason);
+  }
+  assert.deepEqual((await tried([plain, pods], "replicas on one node")).offered, { web: true });
 });

@@ -93,6 +93,8 @@ export interface Finding extends Effect {
   readonly patch: Patch | null;
   /** Whether the survey tried a patch that did not remove the finding, and therefore offers none. */
   readonly isPatchRejected: boolean;
+  /** It is present if that is because of the rollout that the patch would start. */
+  readonly whyPatchUnsafe?: string;
   /** The team's reason, which may be "", if the finding is accepted. Otherwise it is null. */
   readonly accepted: string | null;
   /** The experiment that repeats it, and the name of its file. */
@@ -329,6 +331,7 @@ function findingOf(
     damage: damage?.kind ?? null,
     ...isUncertain(weakness) && { dependsOnOrder: true },
     remedy: remedy.advice,
+    ...trial?.whyUnsafe !== undefined && { whyPatchUnsafe: trial.whyUnsafe },
     losses,
     outage,
     impact: impact && markedImpact(impact, damage?.evidence),

@@ -121,7 +121,8 @@ export function seenText(finding: Finding): string {
 }
 
 export function patchText(finding: Finding, out: string | null): string {
-  const { patch, isPatchRejected, damage } = finding;
+  const { patch, isPatchRejected, whyPatchUnsafe, damage } = finding;
+  if (whyPatchUnsafe !== undefined) return `The usual patch is not offered, because ${whyPatchUnsafe}.`;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
   const others = damage === "failed requests" && patch.after.outage?.failed ? ", for other reasons" : "";
   const effect = effectText(finding, patch.after) + others;
@@ -144,8 +145,8 @@ function filesText({ files }: Patch, out: string): string {
 }
 
 /** Returns the remedy of a finding that gets only one line. */
-export function shortRemedyText({ patch, remedy }: Finding, out: string | null): string {
-  if (patch === null) return `It has no patch. ${remedy}`;
+export function shortRemedyText({ patch, remedy, whyPatchUnsafe }: Finding, out: string | null): string {
+  if (patch === null) return `It has no patch${whyPatchUnsafe ? `, because ${whyPatchUnsafe}` : ""}. ${remedy}`;
   return (out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`) + nextErrorsText(patch);
 }
 
