@@ -61,9 +61,10 @@ export function sightingsOf(
   return [
     ...ofInput.map((weakness) => ({ weakness, loss })),
     ...unfinished.map(sightingOfUnfinished),
-    ...trials.flatMap(({ loss, damages }) =>
+    // A lost control plane concerns every workload that has lost a pod with it.
+    ...trials.flatMap(({ loss, evidence, damages }) =>
       damages.flatMap((each) => explain(each, scene, causes))
-        .filter((each) => each.workload !== undefined || selection.hasObjectOf(each))
+        .filter((each) => evidence.length > 0 || selection.hasObjectOf(each))
         .map((weakness) => ({ weakness, loss }))
     ),
   ];

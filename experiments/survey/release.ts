@@ -1,10 +1,11 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
-import { contentsOf } from "../bench/capacity/contents.ts";
-import { installApplication } from "../bench/capacity/installation.ts";
+import { type ClusterContents, contentsOf } from "../bench/capacity/contents.ts";
+import { installApplication, type Installation } from "../bench/capacity/installation.ts";
 import { readRelease } from "../bench/capacity/read_application.ts";
 import { otherReleasesOf, releaseIn } from "../bench/capacity/releases.ts";
 import { type Remark, remarkOn } from "../bench/capacity/remark.ts";
+import { playScenario } from "../bench/capacity/scenario.ts";
 import type { QuestionOptions } from "../bench/input/options.ts";
 import { Owners, ownerText } from "../bench/input/owners.ts";
 import type { AcceptedInput } from "../engine/input/manifests.ts";
@@ -12,6 +13,8 @@ import { assumption, groupOf, nameOf, podPartOf } from "../engine/input/objects.
 import type { Input } from "../engine/input/types.ts";
 import { withKeptFields } from "../engine/input/updated_objects.ts";
 import type { ReadInput } from "./experiment_input.ts";
+import { obstacleOfMessage } from "./obstacles.ts";
+import { simulationDepsOf } from "./placement/model.ts";
 import { routesOf } from "./routes.ts";
 
 /** The old pods need objects of other kinds to be restored, and a remark says if the new pods would miss those. */
@@ -29,7 +32,8 @@ export async function readForCluster(
   const updated = asUpdated(application, present);
   const release = { ...releaseIn(updated, options, present, contents), isUpgrade };
   const setup = { version: {}, schedulerNames: ["default-scheduler"] };
-  const { remarks } = await installApplication({ application: updated, release }, dump, contents, options, setup);
+  const installation = await installApplication({ application: updated, release }, dump, contents, options, setup);
+  const remarks = [...installation.remarks, ...await placementRemarks(installation, contents)];
   const obsolete = new Set(
     present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
   ).intersection(release.deleted);
@@ -70,6 +74,23 @@ export async function readForCluster(
         : remarkOn("unknown", "Taken to stay, although helm upgrade deletes them if this is the whole chart", obsolete),
     ],
   };
+}
+
+/** The survey's own installation makes up what the cluster lacks, and scales a workload to its autoscaler's minimum. */
+async function placementRemarks(installation: Installation, before: ClusterContents): Promise<Remark[]> {
+  const added = new Set(installation.contents.pods).difference(new Set(before.pods));
+  const scenario = { ...installation, added, removedNodes: new Set<string>(), hasQuestion: true };
+  const deps = simulationDepsOf(scenario.contents, { seed: 1 });
+  const { simulation, stuckRollouts = [], orders } = await playScenario(scenario, deps);
+  const waiting = simulation.pods.filter(({ source, state }) => state === "waiting" && added.has(source));
+  const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
+  return [
+    ...[...reasons].map(([name, reason]): Remark => ({
+      verdict: orders?.failed === orders?.tried ? "does not fit" : "unknown",
+      text: `In the cluster as it is now, ${name} does not get all its pods: ${obstacleOfMessage(reason).text}`,
+    })),
+    ...remarkOn("unknown", "Rollouts that may get stuck, because a step finds no free node or quota", stuckRollouts),
+  ];
 }
 
 /** The survey keeps the fields that others have added, so no remark must say that it leaves them out. */

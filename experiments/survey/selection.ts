@@ -85,6 +85,8 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
       .map(({ owner }) => workloadNameOf(owner)),
   );
   const controlPlanes = subject.contents && controlPlaneOf(subject.contents).nodeNames;
+  // Beside `node` or `drain`, a zone stands for its nodes.
+  const placesOf = ({ kind, place }: Loss) => chosen.losses.has(kind) ? [place, zones.get(place) ?? ""] : [place];
   function wordsOf({ kind, name, place, isInRollout, isWorstPlacement }: Loss): string[] {
     // An upgrade drains every node, so whatever blocks a drain blocks it too.
     if (kind === "drain" && !isInRollout) return [kind, name, "upgrade"];
@@ -100,7 +102,7 @@ export function selectionOf(words: readonly string[], subject: Subject, namespac
       return [chosen.places, lostPlaces].every((places) => allows(places, node, zones.get(node) ?? "")) &&
         (isSelected(pod) || allows(chosen.objects, ...names));
     },
-    hasLoss: (loss) => allows(chosen.losses, ...wordsOf(loss)) && allows(chosen.places, loss.place),
+    hasLoss: (loss) => allows(chosen.losses, ...wordsOf(loss)) && allows(chosen.places, ...placesOf(loss)),
     hasWorkload: (workload) =>
       servedNames.has(workload.name) || owners.has(workload.name) ||
       allows(

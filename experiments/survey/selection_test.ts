@@ -10,6 +10,7 @@ Deno.test("selectionOf() joins words of one sort by or, and sorts by and", async
     singleLossesOf(input, scene.nodes).filter(selectionOf(words, input).hasLoss).map(({ name }) => name);
   assert.equal(losses().length, 9);
   assert.deepEqual(losses("drain", "n0", "node/n2"), ["drain of n0", "drain of n2"]);
+  assert.deepEqual(losses("zone=b", "drain"), ["drain of n1"]);
   assert.deepEqual(losses("zone=b"), ["loss of b"]);
   assert.deepEqual(losses("loss of n1"), ["loss of n1"]);
   assert.deepEqual(losses("upgrade", "n1"), ["drain of n1"]);

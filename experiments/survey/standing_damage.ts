@@ -100,7 +100,10 @@ function ofRoutes({ subject: { given, own, isRunning } }: Scene): Damage[] {
   const services = new Map(namedOfKind<Service>(given, "Service").map((each) => [each.name, each]));
   // A dump without any Service says nothing about them.
   if (isRunning && services.size === 0) return [];
-  return routesOf(own).flatMap((route): Damage[] => {
+  // An update of a Service may take away the port that a route of the cluster names.
+  const names = new Set(own.map(({ object }) => nameOf(object)));
+  const ofCluster = routesOf(given).filter(({ from, service }) => names.has(service) && !names.has(from.name));
+  return [...routesOf(own), ...ofCluster].flatMap((route): Damage[] => {
     const backend = services.get(route.service);
     const { ports = [], type } = backend?.object.spec ?? {};
     const hasPort = route.port === undefined || type === "ExternalName" ||

@@ -7,7 +7,7 @@ import { type Budgets, budgetsOf } from "../../bench/capacity/budgets.ts";
 import { type ClusterContents, isEnding } from "../../bench/capacity/contents.ts";
 import { Disks } from "../../bench/capacity/disks.ts";
 import { replay } from "../../bench/capacity/scenario.ts";
-import type { PodState, Simulation } from "../../bench/capacity/simulation.ts";
+import type { PodState, Simulation, SimulationDeps } from "../../bench/capacity/simulation.ts";
 import { LabelIndex } from "../../bench/input/label_index.ts";
 import { nameOf } from "../../engine/input/objects.ts";
 import { type Budget, type Named, namedOfKind, selectorOfService, type Workload } from "../application.ts";
@@ -46,19 +46,10 @@ export class ClusterModel {
   readonly #pods = new Map<Workload, PodState[]>();
   readonly #hosts = new Map<string, string[]>();
 
-  static async create(subject: Subject, given: ClusterContents, { seed, pause }: ModelOptions): Promise<ClusterModel> {
+  static async create(subject: Subject, given: ClusterContents, options: ModelOptions): Promise<ClusterModel> {
     const contents = subject.hasRealNodes ? given : { ...given, nodes: given.nodes.map(withAmpleRoom) };
-    const schedulerName = "default-scheduler";
-    const names = new Set([schedulerName, ...contents.pods.flatMap(({ pod }) => pod.spec?.schedulerName ?? [])]);
-    const evaluatorOf = (name: string) =>
-      createFastEvaluator(profileWithUserPlugins([], { schedulerName: name }, defaultFeatures));
-    const { simulation } = await replay({ contents: { ...contents, replaced: [] }, added: new Set() }, {
-      features: defaultFeatures,
-      seed,
-      schedulerName,
-      evaluators: async () => [...names].map(evaluatorOf),
-      pause: pause ?? (async () => {}),
-    });
+    const scenario = { contents: { ...contents, replaced: [] }, added: new Set<never>() };
+    const { simulation } = await replay(scenario, simulationDepsOf(contents, options));
     const pending = simulation.pods.filter(({ state }) => state === "waiting")
       .sort((a, b) => (b.pod.spec?.priority ?? 0) - (a.pod.spec?.priority ?? 0));
     for (const pod of pending.slice(pendingMax)) simulation.end(pod);
@@ -118,6 +109,21 @@ export class ClusterModel {
       for (const pod of parts) this.partialServices.getOrInsert(pod, []).push(partial);
     }
   }
+}
+
+/** The default scheduler stands in for every other that a pod names. */
+export function simulationDepsOf({ pods }: ClusterContents, { seed, pause }: ModelOptions): SimulationDeps {
+  const schedulerName = "default-scheduler";
+  const names = new Set([schedulerName, ...pods.flatMap(({ pod }) => pod.spec?.schedulerName ?? [])]);
+  const evaluatorOf = (name: string) =>
+    createFastEvaluator(profileWithUserPlugins([], { schedulerName: name }, defaultFeatures));
+  return {
+    features: defaultFeatures,
+    seed,
+    schedulerName,
+    evaluators: async () => [...names].map(evaluatorOf),
+    pause: pause ?? (async () => {}),
+  };
 }
 
 /** The size of a stand-in node is arbitrary, so no verdict may depend on what else it holds. */

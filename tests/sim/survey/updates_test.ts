@@ -6,7 +6,10 @@ import type { SurveyResult } from "../../../experiments/survey/survey.ts";
 import {
   app,
   type AppShape,
+  autoscaler,
   budget,
+  ingress,
+  objectOf,
   type Objects,
   quorum,
   service,
@@ -154,4 +157,18 @@ Deno.test("an edit of a default stays, unless the manifest states that field", a
     causesOf(await update(cluster, [app({ ...next, spec })], { only: ["rollout"] }));
   assert.deepEqual(await found({}), ["error deployment/web: rollout stops all replicas"]);
   assert.deepEqual(await found({ strategy: { type: "RollingUpdate" } }), []);
+});
+
+Deno.test("an update fails if it takes the port that an Ingress of the cluster names", async () => {
+  const cluster = [app(), service(), ingress("web", { number: 80 })];
+  const moved = service({ ports: [{ port: 81, targetPort: 80 }] });
+  assert.deepEqual(causesOf(await update(cluster, [app(), moved])), ["error ingress/front: route matches nothing"]);
+});
+
+Deno.test("an update fails if it fits only at its autoscaler's minimum, or names an account that is missing", async () => {
+  const failed = ["error deployment/web: update incomplete"];
+  const on = [...threeNodes, ...threeNodes];
+  assert.deepEqual(causesOf(await update([app({ on }), autoscaler(6)], [app({ on, cpu: 5 })])), failed);
+  const cluster = [app(), objectOf("v1", "ServiceAccount", "default")];
+  assert.deepEqual(causesOf(await update(cluster, [app({ pod: { serviceAccountName: "absent" } })])), failed);
 });
