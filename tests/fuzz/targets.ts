@@ -506,6 +506,18 @@ const texts: readonly Target[] = [
     history.add({ atMs: 0, text });
     ok(history.rows(() => true).every(({ dueMs, latencyMs }) => Number.isFinite(dueMs) && latencyMs >= 0));
   }),
+  target(
+    "a register's line of a client pod",
+    fc.tuple(
+      fc.constantFrom("", "read k ", "write k v 1 "),
+      textOf(["write ", "read ", " ok", " fail", "- ", "1", "2 ", ".", ",", "e", " "]),
+    ),
+    (parts) => {
+      const history = new ClientHistory("registers");
+      history.add({ atMs: 0, text: parts.join("") });
+      ok(history.rows(() => true).every(({ dueMs, latencyMs }) => Number.isFinite(dueMs) && latencyMs >= 0));
+    },
+  ),
   target("a Dockerfile", textOf(dockerfile), (input) => void parseDockerfile(`FROM a\n${input}`), [BuildError]),
   target(
     "a word of a Dockerfile",

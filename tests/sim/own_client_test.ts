@@ -3,6 +3,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { deployments } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { deployment } from "../../experiments/engine/input/testing.ts";
+import { experimentHtml } from "../../experiments/engine/report/html.ts";
 import { dial, found, run, steady, trafficOf } from "./scripted_client.ts";
 
 Deno.test("a client's ok line with too many words counts, a lost ID has one row, and Go's units are no servers", async () => {
@@ -135,4 +136,36 @@ Deno.test("a run with a client waits for the cluster's DNS, and says so", async 
   });
   assert.equal(waits[0], "service/kube-system/kube-dns to be ready: it does not exist");
   assert.match(report.runs[0]?.problems[0] ?? "", /^nothing was measured: service\/kube-system\/kube-dns/);
+});
+
+Deno.test("a client's duplicates are reported, and so are refused writes that are there and were not sent again", async () => {
+  const outcome = await run({
+    tick: (n) => n === 1 ? ["ok 1", "has 1", "fail a", "fail b", "fail c", "unknown c", "fail 2"] : [`ok ${n}`],
+    readBack: (ticks) => [...found(ticks), "has 5", "has 5", "has 6", "has a", "has c"],
+  });
+  const { duplicates, refusedButPresent } = trafficOf(outcome).client ?? {};
+  assert.deepEqual([duplicates, refusedButPresent, outcome.report.verdict], [2, 1, "green"]);
+  assert.match(outcome.text, /2 of its writes more than once.*\n.*1 of its refused writes, such as "a"/);
+});
+
+Deno.test("check: registers judges a client's reads, and the page draws a violation", async () => {
+  async function reportWith(line: string, check: object = { check: "registers" }) {
+    const tick = (
+      n: number,
+    ) => [`write k <${n}> ${n}.01 ${n}.02 ok`, n === 30 ? line : `read k <${n}> ${n}.03 ${n}.04`];
+    const fields = {
+      traffic: [{ pod: { image: "a" }, ...check }],
+      expect: "check" in check ? { linearizable: true } : {},
+    };
+    const { report } = await run({ tick, readBack: () => [] }, fields);
+    return { report, answer: [report.verdict, report.runs[0]?.linearizable] };
+  }
+  const staleRead = "read k <29> 30.03 30.04";
+  assert.deepEqual((await reportWith("fail read timeout")).answer, ["green", true]);
+  assert.deepEqual((await reportWith("write k <1> 30.03 30.04 ok")).answer, ["inconclusive", null]);
+  assert.deepEqual((await reportWith("read k 30.03 30.04")).answer, ["red", null]);
+  assert.equal((await reportWith(staleRead, {})).report.runs[0]?.traffic[0]?.client?.hasOperations, false);
+  const { report, answer } = await reportWith(staleRead);
+  assert.deepEqual(answer, ["red", false]);
+  assert.match(experimentHtml(report), /write &lt;30&gt; ok.*get = &lt;29&gt;/s);
 });

@@ -7,6 +7,7 @@ import {
   percentiles,
   supportedOnly,
 } from "../common/statistics.ts";
+import { checksRegisters } from "../file/traffic.ts";
 import type { Expectations, Traffic } from "../file/types.ts";
 import type { Assumption } from "../input/types.ts";
 import type { Group } from "../plan/runs.ts";
@@ -114,7 +115,10 @@ interface Runs {
   readonly windowMs: number;
 }
 
-const figures: Readonly<Record<Exclude<keyof Expectations, "lost">, (traffic: Measured) => number>> = {
+/** The figures that each item of traffic has by itself. */
+type Figure = Exclude<keyof Expectations, "linearizable">;
+
+const figures: Readonly<Record<Exclude<Figure, "lost">, (traffic: Measured) => number>> = {
   outage: ({ outageMs }) => outageMs,
   outageSum: ({ outageSumMs }) => outageSumMs,
   gap: ({ gapMs }) => gapMs,
@@ -130,7 +134,9 @@ export function reportOf(
 ): ExperimentReport {
   const runs = finished.map(({ result }) => result).toSorted((a, b) => a.run - b.run);
   const windowMs = windowOf(runs);
-  const expectations = groups.flatMap((group) => verdictsOf(group, { runs, windowMs }));
+  const expectations = groups.flatMap((
+    group,
+  ) => [...verdictsOf(group, { runs, windowMs }), ...linearizabilityOf(group, runs)]);
   const [baseline, ...others] = groups;
   const isComplete = !provenance.interrupted && runs.length > 0 && runs.every(({ problems }) => problems.length === 0);
   const caveats = groups.flatMap((group) =>
@@ -234,8 +240,33 @@ function comparisonsOf(baseline: Group, group: Group, all: Runs): Comparison[] {
   });
 }
 
+/** The clients of registers share one history, and so one result. Its figure is 1 for a violation. */
+function linearizabilityOf(group: Group, runs: readonly RunResult[]): ExpectationResult[] {
+  const limit = group.variant.expect.linearizable;
+  if (limit === undefined) return [];
+  const names = group.variant.traffic.filter(checksRegisters).map(({ name }) => name);
+  const answers = runs.filter(({ variant }) => variant === group.name).map(({ linearizable }) => linearizable);
+  const worst = answers.includes(false) ? 1 : answers.length > 0 && answers.every(Boolean) ? 0 : null;
+  const isUntested = caveatsOfGroup(group, runs).some(({ inconclusive }) =>
+    inconclusive.some((name) => names.includes(name))
+  );
+  const verdict = worst === 1 ? "red" : worst === null || isUntested ? "inconclusive" : "green";
+  const caveats = caveatTexts(group, runs);
+  return [{
+    variant: group.name,
+    traffic: names.join(", "),
+    figure: "linearizable",
+    limit,
+    worst,
+    ok: verdict === "green",
+    verdict,
+    caveats,
+  }];
+}
+
 function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
-  const limits = Object.entries(group.variant.expect) as [keyof Expectations, number][];
+  const { linearizable: _, ...ofTraffic } = group.variant.expect;
+  const limits = Object.entries(ofTraffic) as [Figure, number][];
   const caveats = caveatTexts(group, all.runs);
   const clientsOf = (name: string) =>
     all.runs.filter(({ variant }) => variant === group.name).flatMap(({ traffic }) =>
@@ -246,8 +277,12 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
     const clients = clientsOf(name);
     return clients.length === 0 || clients.some(({ client }) => client?.hasOperations);
   });
+  const writing = group.variant.traffic.filter((each) =>
+    each.kind === "pod" && (!checksRegisters(each) || clientsOf(each.name).some(({ client }) => client?.acknowledged))
+  );
   const isJudged = (traffic: Traffic, figure: keyof Expectations) => {
-    const applies = ({ kind }: Traffic) => figure !== "lost" || kind === "pod";
+    const applies = (each: Traffic) =>
+      figure !== "lost" || (writing.length > 0 ? writing.includes(each) : each.kind === "pod");
     return applies(traffic) && (printing.includes(traffic) || !printing.some(applies));
   };
   return group.variant.traffic.flatMap((traffic) => {

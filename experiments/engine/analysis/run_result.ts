@@ -16,6 +16,7 @@ import { type Failover, failoverOf } from "./failover.ts";
 import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } from "./history.ts";
 import { excerptsOf, type LogExcerpt, plainText } from "./log_excerpts.ts";
 import { type Outage, type OutageEdge, outagesOf } from "./outages.ts";
+import { checkRegisters, type RegistersResult } from "./registers.ts";
 import { type TwoWriters, twoWritersOf } from "./two_writers.ts";
 
 export interface TrafficResult {
@@ -60,7 +61,7 @@ export interface ClientResult extends Omit<ClientRecording, "lost"> {
   readonly lostBetweenMs?: readonly [first: number, last: number];
 }
 
-export interface RunResult {
+export interface RunResult extends Partial<RegistersResult> {
   readonly run: number;
   readonly variant: string;
   readonly seed: number;
@@ -110,6 +111,8 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     ...traffic.filter(({ client }) => client?.hasOperations === false && client.failure === null)
       .map(({ name }) => `${name} printed no operations, and exited with 0`),
   ];
+  const judged = checkRegisters(recording.traffic);
+  const whyUndecided = judged?.registers.whyUndecided;
   const hasReaction = timeline.some(({ event }) =>
     !["fault", "step", "affected", "healed", "recovered"].includes(event)
   );
@@ -126,7 +129,11 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     traffic,
     steps: recording.steps.map(({ atMs, kind, line, text }) => ({ atMs: Math.round(atMs), kind, line, text })),
     timeline,
-    caveats: caveatsOf(recording),
+    ...judged,
+    caveats: [
+      ...caveatsOf(recording),
+      ...whyUndecided ? [{ text: `Linearizability is undecided, because ${whyUndecided}.`, inconclusive: [] }] : [],
+    ],
     notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...traffic.flatMap(latencyNote)],
     checks,
     logs: excerptsOf(identity.run, recording.logs ?? []),
@@ -218,10 +225,10 @@ function latencyNote({ name, client }: TrafficResult): string[] {
   ];
 }
 
-function problemsOfSender({ name, problem, client }: TrafficRecording): string[] {
+function problemsOfSender({ name, problem, client, registers }: TrafficRecording): string[] {
   if (problem !== undefined) return [`${name}: ${problem}`];
   if (!client?.failure) return [];
-  return [`${name}: ${client.hasOperations ? "lost is unknown, because " : ""}${client.failure}`];
+  return [`${name}: ${client.hasOperations && !registers ? "lost is unknown, because " : ""}${client.failure}`];
 }
 
 /** A simulated Job passes no check, but the run has seen it end, and a caveat says what that is worth. */

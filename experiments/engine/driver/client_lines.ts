@@ -1,5 +1,6 @@
 /** Reads the lines that a client pod prints: `ok ID [SERVER]`, `fail ID`, `unknown ID` and `has ID`. */
-import type { LogLine, RequestRow } from "../recording/rows.ts";
+import type { LogLine, RegisterLine, RequestRow } from "../recording/rows.ts";
+import { parseRegisterLine, resemblesRegisterLine } from "./register_lines.ts";
 
 export type ClientLine =
   | { readonly word: "has"; readonly id: string }
@@ -79,8 +80,12 @@ export interface Operation extends Omit<Extract<ClientLine, { detail: string }>,
 /** The lines that one client has printed so far. */
 export class ClientHistory {
   readonly operations: Operation[] = [];
+  /** Each of these is also among the operations, with an empty ID. It is null for a client without the check. */
+  readonly registers: RegisterLine[] | null;
   /** When each ID was last read back. */
   readonly #foundAtMs = new Map<string, number>();
+  /** When an ID was read back for the last time but one. */
+  readonly #foundBeforeAtMs = new Map<string, number>();
   /** The lines that begin as those of the protocol do, and were not understood. */
   readonly unclear = new LineTally();
   /** The `ok` lines with too many words, which count without a server. */
@@ -90,14 +95,20 @@ export class ClientHistory {
   /** The time of the first `has`. */
   firstFoundAtMs = Infinity;
 
+  constructor(check?: "registers") {
+    this.registers = check === undefined ? null : [];
+  }
+
   /** @returns whether the line belongs to the protocol */
   add({ atMs, text }: LogLine): boolean {
-    const line = parseClientLine(text) ?? this.#parseWordy(text);
+    const line = parseClientLine(text) ?? this.#parseWordy(text) ?? this.#addRegisterLine(text);
     if (line === undefined) {
-      if (resemblesProtocol(text)) this.unclear.add(text);
+      if (resemblesProtocol(text) || this.registers !== null && resemblesRegisterLine(text)) this.unclear.add(text);
       return false;
     }
     if (line.word === "has") {
+      const beforeMs = this.#foundAtMs.get(line.id);
+      if (beforeMs !== undefined) this.#foundBeforeAtMs.set(line.id, beforeMs);
       this.#foundAtMs.set(line.id, atMs);
       this.firstFoundAtMs = Math.min(this.firstFoundAtMs, atMs);
       return true;
@@ -119,6 +130,25 @@ export class ClientHistory {
     if (!/\d/.test(id)) return undefined;
     this.wordy.add(text);
     return { word: "ok", id, detail: "", latencyMs: latencyOf(rest.at(-1)) };
+  }
+
+  #addRegisterLine(text: string): ClientLine | undefined {
+    const line = this.registers && parseRegisterLine(text);
+    if (!line) return undefined;
+    this.registers?.push(line);
+    const latencyMs = (line.endSeconds - line.startSeconds) * 1_000;
+    return { word: line.word === "read" ? "ok" : line.outcome, id: "", detail: "", latencyMs };
+  }
+
+  /** Returns the IDs of the operations that were printed with one of these words. */
+  idsOf(...words: Operation["word"][]): Set<string> {
+    return new Set(
+      this.operations.values().filter(({ word, id }) => id !== "" && words.includes(word)).map(({ id }) => id),
+    );
+  }
+
+  foundTwiceSince(atMs: number): Set<string> {
+    return new Set(this.#foundBeforeAtMs.entries().filter(([, beforeMs]) => beforeMs >= atMs).map(([id]) => id));
   }
 
   get foundCount(): number {

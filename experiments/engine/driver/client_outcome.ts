@@ -3,6 +3,7 @@ import { timerText } from "../analysis/causes.ts";
 import type { PodTraffic } from "../file/types.ts";
 import { batchMs, type ClientHistory } from "./client_lines.ts";
 import type { ClientEnd } from "./client_pod.ts";
+import { registerGrammar } from "./register_lines.ts";
 
 /** A shell that leaves its trap with a bare `exit` has the code of the SIGTERM that it handled. */
 const sigtermExitCode = 143;
@@ -12,6 +13,8 @@ export interface ClientOutcome {
   readonly acknowledged: number;
   /** The IDs that were acknowledged and not read back, or null if they are unknown. */
   readonly lost: ReadonlySet<string> | null;
+  readonly duplicates: number;
+  readonly refusedButPresent: number;
   readonly failure: string | undefined;
   readonly caveats: readonly string[];
 }
@@ -30,16 +33,20 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
   const askedAtMs = "askedAtMs" in end ? end.askedAtMs : undefined;
   // The margin keeps a prompt read-back whose stamp is a little early.
   const readBackFromMs = askedAtMs === undefined ? stepTimes.endedAtMs : askedAtMs - batchMs;
-  const found = history.foundSince(readBackFromMs === Infinity ? -Infinity : readBackFromMs);
-  const acknowledged = new Set(operations.values().filter(({ word }) => word === "ok").map(({ id }) => id));
+  const countsFromMs = readBackFromMs === Infinity ? -Infinity : readBackFromMs;
+  const found = history.foundSince(countsFromMs);
+  const acknowledged = history.idsOf("ok");
+  const hasOnlyRegisters = history.registers !== null && acknowledged.size === 0;
   const hasOperations = operations.length > 0;
-  const unclearText = `${unclear.text} that should be ${grammar}`;
+  const unclearText = `${unclear.text} that should be ${hasOnlyRegisters ? registerGrammar : grammar}`;
   // A load generator may print such a line by chance, and is still judged by its exit code.
-  const isUnclear = unclear.count > 0 && (hasOperations || history.foundCount > 0 || hasLimitOnLost);
+  const isUnclear = unclear.count > 0 &&
+    (hasOperations || history.foundCount > 0 || hasLimitOnLost || hasOnlyRegisters);
   // Lines that were not understood may be the read-back, so they are named before its absence is.
-  const failure = failureOf(end, traffic, { hasOperations, hasReadBack: found.size > 0 || isUnclear, tail }) ??
-    (isUnclear ? `it printed ${unclearText}` : undefined);
-  const lost = hasOperations && failure === undefined ? acknowledged.difference(found) : null;
+  const failure =
+    failureOf(end, traffic, { hasOperations, hasReadBack: found.size > 0 || isUnclear || hasOnlyRegisters, tail }) ??
+      (isUnclear ? `it printed ${unclearText}` : undefined);
+  const lost = hasOperations && !hasOnlyRegisters && failure === undefined ? acknowledged.difference(found) : null;
 
   const caveats: string[] = [];
   const caveat = (words: string) => caveats.push(`${traffic.name} ${words}.`);
@@ -65,7 +72,28 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
       );
     }
   }
-  return { acknowledged: acknowledged.size, lost, failure, caveats };
+  const duplicates = history.foundTwiceSince(countsFromMs).intersection(history.idsOf("ok", "fail", "unknown"));
+  if (duplicates.size > 0) {
+    caveat(
+      `read back ${duplicates.size} of its writes more than once. The first duplicate is "${firstOf(duplicates)}"`,
+    );
+  }
+  // A write that failed and was sent again may well be there.
+  const refused = history.idsOf("fail").difference(history.idsOf("ok", "unknown")).intersection(found);
+  if (refused.size > 0) {
+    caveat(
+      `read back ${refused.size} of its refused writes, such as "${firstOf(refused)}". ` +
+        'After a timeout, a client should print "unknown" and not "fail"',
+    );
+  }
+  return {
+    acknowledged: acknowledged.size,
+    lost,
+    duplicates: duplicates.size,
+    refusedButPresent: refused.size,
+    failure,
+    caveats,
+  };
 }
 
 function firstOf(ids: ReadonlySet<string>): string {

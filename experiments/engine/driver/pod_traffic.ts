@@ -25,7 +25,7 @@ export async function startPodTraffic(
   { operations, output, expectsWrites, hasLimitOnLost }: PodTrafficOptions,
 ): Promise<TrafficSource> {
   const { stepTimes, subject: { platform: { clock } } } = context;
-  const history = new ClientHistory();
+  const history = new ClientHistory(traffic.check);
   const client = await RunningClient.start(
     traffic,
     context,
@@ -39,10 +39,12 @@ export async function startPodTraffic(
     const last = history.operations.at(-1);
     if (last !== undefined) return last.word === "ok" || client.hasEnded ? null : errorOf(last);
     if (client.hasEnded) return null;
-    const mayBeSilent = !expectsWrites && clock.monotonic() - startedAtMs > limits.firstOperationMs;
+    const mayBeSilent = !expectsWrites && traffic.check === undefined &&
+      clock.monotonic() - startedAtMs > limits.firstOperationMs;
     if (mayBeSilent) return null;
     const tail = output.tailText();
-    return `it has printed no line such as "ok 1"${tail === "" ? "" : `. Its last output was${tail}`}`;
+    const example = traffic.check === undefined ? "ok 1" : "read KEY VALUE START END";
+    return `it has printed no line such as "${example}"${tail === "" ? "" : `. Its last output was${tail}`}`;
   }
 
   function troubleInLines(atMs: number): string | null {
@@ -74,7 +76,7 @@ export async function startPodTraffic(
     },
     async finish() {
       const end = await client.terminate().finally(() => client.remove());
-      const { acknowledged, lost, failure, caveats } = outcomeOf(history, end, {
+      const { acknowledged, lost, duplicates, refusedButPresent, failure, caveats } = outcomeOf(history, end, {
         traffic,
         stepTimes,
         hasLimitOnLost,
@@ -86,11 +88,19 @@ export async function startPodTraffic(
         hasOperations: history.operations.length > 0,
         acknowledged,
         lost: lost?.size ?? null,
+        ...lost !== null && { duplicates, refusedButPresent },
         failure: failure ?? null,
         timesItself: history.operations.every(({ latencyMs }) => latencyMs !== undefined),
       };
       const { rows, finalMs } = withSilences(history.rows((id) => lost?.has(id) ?? false), stoppedAtMs);
-      return { requests: rows, client: recording, caveats, ...finalMs > 0 && { finalSilenceMs: finalMs } };
+      const mayLack = failure !== undefined ? "any" : recording.exitCode === 0 ? "none" : "last";
+      return {
+        requests: rows,
+        client: recording,
+        ...history.registers && { registers: { lines: history.registers, mayLack } },
+        caveats,
+        ...finalMs > 0 && { finalSilenceMs: finalMs },
+      };
     },
   };
 }

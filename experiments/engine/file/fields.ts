@@ -1,6 +1,12 @@
 /** The fields of experiment files, defined as flags are, so that the reader and the JSON schema share them. */
 import { object, parsed, type Shape } from "../../../base/validation/shapes.ts";
-import { normalizeToAscii, parseIntegerBetween, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
+import {
+  normalizeToAscii,
+  parseBoolean,
+  parseIntegerBetween,
+  trimSpaceAndQuotes,
+  ValueError,
+} from "../../../base/values/mod.ts";
 import type { ConfigReader, DocumentNode, FieldHandler } from "../../../cluster/compat/config/mod.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
 import { type Flag, type Flags, injectableStoreBugs, type ParsedValue } from "../../../cluster/model/mod.ts";
@@ -159,7 +165,12 @@ export const trafficFields = {
     protocol: { value: "<protocol>", help: "https uses port 443", choices: ["http", "https"], default: "http" },
     ...requestFields,
   },
-  pod: { name: paceFields.name, namespace: namespaceField, from: fromField },
+  pod: {
+    name: paceFields.name,
+    namespace: namespaceField,
+    from: fromField,
+    check: { value: "<check>", help: "check the reads and writes that the client prints", choices: ["registers"] },
+  },
   lease: { lease: named("Lease whose holder must be renewing it"), namespace: namespaceField, ...paceFields },
   workload: {
     workload: {
@@ -192,6 +203,12 @@ export const trafficFields = {
   },
 } as const satisfies Record<string, Flags>;
 
+/** Returns the limit on violations. */
+function parseLinearizable(text: string): 0 {
+  if (parseBoolean(text)) return 0;
+  throw new ValueError("Must be true. Without check: registers, the reads are not judged.");
+}
+
 export const expectFields = {
   outage: { value: "<duration>", help: "longest time from the first failed request to the last", parse: duration },
   outageSum: { value: "<duration>", help: "largest sum of the lengths of all outages", parse: duration },
@@ -199,6 +216,11 @@ export const expectFields = {
   failed: { value: "<share>", help: "largest share of failed requests", parse: parseLimitShare },
   p99: { value: "<duration>", help: "largest 99th percentile of the latency", parse: duration },
   lost: { value: "<n>", help: "most acknowledged writes that a client pod may miss", parse: parseWholeNumber },
+  linearizable: {
+    value: "<true>",
+    help: "one order must explain what the clients with check: registers saw",
+    parse: parseLinearizable,
+  },
 } as const satisfies Flags;
 
 function parseContainerTime(text: string): number {

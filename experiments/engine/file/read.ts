@@ -42,7 +42,7 @@ import { readPlaces } from "./places.ts";
 import { plainValueOf } from "./plain_value.ts";
 import { redactedExperiment } from "./redact.ts";
 import { readSteps } from "./steps.ts";
-import { readTraffic } from "./traffic.ts";
+import { checksRegisters, readTraffic } from "./traffic.ts";
 import { withFiles } from "./named_files.ts";
 import type { ClusterDescription, Experiment, Step, Traffic, UserCommand, Variant } from "./types.ts";
 import { expandVary, type VariedDocument } from "./vary.ts";
@@ -216,6 +216,10 @@ class FileReader {
     if (this.isSound && expect.lost !== undefined && !traffic.some(({ kind }) => kind === "pod")) {
       builder.refuse(expectTree ?? tree, "lost needs traffic with pod, whose client reads its writes back");
     }
+    const hasRegisters = traffic.some(checksRegisters);
+    if (this.isSound && expect.linearizable !== undefined && !hasRegisters) {
+      builder.refuse(expectTree ?? tree, "linearizable needs traffic with pod and check: registers");
+    }
     const withContents = await Promise.all(
       traffic.map((each) => this.#at(each.line, each.name, () => withFiles(each))),
     );
@@ -238,7 +242,7 @@ class FileReader {
         { finders: new Map([...finders].map(([name, each]) => [name, withAbsoluteDirectory(each)])) },
       ...setup.length > 0 && { setup: await Promise.all(setup.map((step) => this.#withObjects(step, cluster))) },
       steps: Array.from({ length: rounds }, () => round).flat(),
-      expect,
+      expect: { ...expect, ...hasRegisters && { linearizable: 0 } },
     };
   }
 

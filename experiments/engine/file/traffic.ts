@@ -133,3 +133,7 @@ function flattened(tree: DocumentNode, kind: string): DocumentNode {
   if (tree.kind !== "mapping" || inner?.kind !== "mapping") return tree;
   return { ...tree, entries: new Map([...[...tree.entries].filter(([name]) => name !== kind), ...inner.entries]) };
 }
+
+export function checksRegisters(traffic: Traffic): boolean {
+  return traffic.kind === "pod" && traffic.check === "registers";
+}

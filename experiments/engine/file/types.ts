@@ -116,6 +116,7 @@ export interface PodTraffic extends TrafficBase {
   readonly kind: "pod";
   readonly namespace: string;
   readonly pod: ClientPod;
+  readonly check?: "registers" | undefined;
   readonly from: string | undefined;
 }
 
@@ -212,4 +213,6 @@ export interface Expectations {
   readonly p99?: number;
   /** The acknowledged writes that a client pod did not find again. */
   readonly lost?: number;
+  /** The histories of registers in a run that may fail to be linearizable. */
+  readonly linearizable?: 0;
 }

@@ -39,6 +39,20 @@ export interface LogRecording {
   readonly dropped: number;
 }
 
+/** An operation of a client with `check: registers`. Its times are the client's own, and null is an absent key. */
+export type RegisterLine =
+  & { readonly key: string; readonly startSeconds: number; readonly endSeconds: number }
+  & (
+    | { readonly word: "read"; readonly value: string | null }
+    | { readonly word: "write"; readonly value: string; readonly outcome: "ok" | "fail" | "unknown" }
+  );
+
+export interface RegisterRecording {
+  readonly lines: readonly RegisterLine[];
+  /** The operations that the lines may lack. A client that SIGTERM ends at once does not print those under way. */
+  readonly mayLack: "none" | "last" | "any";
+}
+
 /** The outcome of a client pod. */
 export interface ClientRecording {
   readonly node: string;
@@ -50,6 +64,9 @@ export interface ClientRecording {
   readonly acknowledged: number;
   /** The number of those that it did not read back, or null if that is unknown. */
   readonly lost: number | null;
+  /** If `lost` is known, the IDs that it read back more than once, and those that it read back although they had failed. */
+  readonly duplicates?: number;
+  readonly refusedButPresent?: number;
   /** Why it has not passed, or null if it has. */
   readonly failure: string | null;
   /** Whether each of its operations came with a latency. */
@@ -173,6 +190,7 @@ export interface TrafficRecording {
   /** Why the requests are not all that the file asks for. */
   readonly problem?: string;
   readonly client?: ClientRecording;
+  readonly registers?: RegisterRecording;
   /** For a client pod, its lost writes, including those from before and after the time of the run. */
   readonly lostWrites?: readonly RequestRow[];
   /** For a client pod that hung when the run ended, how long it had printed no operation. */

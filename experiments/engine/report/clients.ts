@@ -15,7 +15,9 @@ export function lostWritesTable({ runs }: ExperimentReport): Table | undefined {
     );
     const more = periods.length > 2 ? [`and ${periods.length - 2} more periods`] : [];
     const writers = run.twoWriters === undefined ? "-" : [...periods.slice(0, 2), ...more].join("; ") || "never";
-    return run.traffic.flatMap(({ name, client, lost }) => client?.hasOperations ? [{ name, client, lost }] : [])
+    return run.traffic.flatMap(({ name, client, lost }) =>
+      client?.hasOperations && (client.acknowledged > 0 || !run.registers) ? [{ name, client, lost }] : []
+    )
       .map(({ name, client: { node, acknowledged, lostBetweenMs }, lost }, i) => [
         runTitle(run).replace(/^run /, ""),
         name,

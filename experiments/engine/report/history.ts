@@ -15,6 +15,7 @@ export function historySections({ runs }: Pick<ExperimentReport, "runs">): Secti
   return [
     ...[...groups].flatMap(([name, own]) => failoverSections(name, own.map(({ traffic }) => traffic))),
     ...measured.flatMap(({ run, traffic }) => checkSections(run, traffic)),
+    ...runs.flatMap((run) => counterexampleSections(run, run.registers?.counterexample)),
   ];
 }
 
@@ -64,14 +65,17 @@ function faultTable(fault: FaultTimeline): Table {
   return [["after the fault", "event"], ...rows.map(({ what, atMs }) => [timeText(atMs), what])];
 }
 
-function checkSections(run: RunResult, { name, history, windows }: TrafficResult): Section[] {
-  const drawing = (history ?? windows)?.linearizable.counterexample ?? null;
+function counterexampleSections(run: RunResult, drawing: string | null = null): Section[] {
   const title = `The shortest part of the history of ${runTitle(run)} that no order explains, whatever came before it`;
+  return drawing === null ? [] : [{ title, drawing }];
+}
+
+function checkSections(run: RunResult, { name, history, windows }: TrafficResult): Section[] {
   return [
     ...windows === undefined
       ? []
       : [{ title: `Checks of ${name} in ${runTitle(run)}`, table: windowTable(windows, run) }],
-    ...drawing === null ? [] : [{ title, drawing }],
+    ...counterexampleSections(run, (history ?? windows)?.linearizable.counterexample),
   ];
 }
 

@@ -141,6 +141,11 @@ export function verdictText(
   { variant, traffic, figure, limit, worst, verdict }: ExpectationResult,
   { windowMs, variants }: ExperimentReport,
 ): string {
+  const subject = `${variant === "" ? "" : `${variant}: `}${traffic}`;
+  if (figure === "linearizable") {
+    if (worst === null) return `${subject}: linearizability is undecided`;
+    return `${subject}: the reads and writes are ${worst > limit ? "not " : ""}linearizable`;
+  }
   const format = figure === "failed" ? shareText : figure === "lost" ? String : timeText;
   const summary = variants.find(({ name }) => name === variant)?.traffic.find(({ name }) => name === traffic);
   const count = summary?.outageCount.max ?? 0;
@@ -155,7 +160,7 @@ export function verdictText(
     : verdict !== "red" || worst > limit
     ? `is ${isLowerBound ? "over " : ""}${format(worst)}${scope}`
     : "had not ended";
-  return `${variant === "" ? "" : `${variant}: `}${traffic}: ${figure} ${found}; the limit is ${format(limit)}`;
+  return `${subject}: ${figure} ${found}; the limit is ${format(limit)}`;
 }
 
 const verdictReasons: Readonly<Record<ExperimentVerdict, string>> = {
@@ -166,7 +171,10 @@ const verdictReasons: Readonly<Record<ExperimentVerdict, string>> = {
 };
 
 /** Returns the sentence that follows the verdict. */
-export function verdictReason({ verdict, caveats }: ExperimentReport): string {
+export function verdictReason({ verdict, caveats, runs }: ExperimentReport): string {
+  if (verdict === "inconclusive" && runs.some(({ linearizable }) => linearizable === null)) {
+    return "No expectation failed, but a history could not be judged.";
+  }
   const isQualified = verdict === "green" && caveats.length > 0;
   return `${verdictReasons[verdict]}${isQualified ? `, with ${counted(caveats.length, "caveat")}` : ""}.`;
 }
@@ -235,14 +243,16 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
   ];
 }
 
-/** Returns each variant's run with a problem, or else with most lost writes, or the longest outage. */
+/** Returns each variant's run with a problem or a violation, or else with most lost writes, or the longest outage. */
 export function worstRuns({ runs }: ExperimentReport): RunResult[] {
   const badness = ({ problems, traffic }: RunResult) =>
     problems.length > 0
       ? Number.MAX_VALUE
       : Math.max(0, ...traffic.map(({ outageSumMs, gapMs }) => outageSumMs + gapMs));
-  const lostIn = ({ problems, traffic }: RunResult) =>
-    problems.length > 0 ? Number.MAX_VALUE : traffic.reduce((sum, { lost }) => sum + (lost ?? 0), 0);
+  const lostIn = ({ problems, traffic, linearizable }: RunResult) =>
+    problems.length > 0 || linearizable === false
+      ? Number.MAX_VALUE
+      : traffic.reduce((sum, { lost }) => sum + (lost ?? 0), 0);
   return [...Map.groupBy(runs, ({ variant }) => variant).values()].flatMap((own) =>
     own.toSorted((a, b) => lostIn(b) - lostIn(a) || badness(b) - badness(a))[0] ?? []
   );

@@ -59,9 +59,14 @@ function shortestFailingPrefix(history: readonly RegisterOperation[]): RegisterO
 function shortestFailingSuffix(history: readonly RegisterOperation[]): RegisterOperation[] | null {
   const times = [-Infinity, ...history.map((each) => each.returnedAt).sort((a, b) => a - b)];
   const from = (time: number) => history.filter((each) => each.outcome.kind === "unknown" || each.returnedAt > time);
-  if (!fails(history, true)) return null;
-  let low = 0;
+  // Each value of a suffix is tried as the initial one, which is quadratic, so the short suffixes come first.
   let high = times.length - 1;
+  let low = high;
+  for (let length = 1; !fails(from(times[low] ?? -Infinity), true); length *= 2) {
+    if (low === 0) return null;
+    high = low - 1;
+    low = Math.max(0, low - length);
+  }
   while (low < high) {
     const middle = (low + high + 1) >> 1;
     if (fails(from(times[middle] ?? -Infinity), true)) low = middle;

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { must } from "../../../base/assert.ts";
+import { parseRegisterLine } from "../driver/register_lines.ts";
+import type { RegisterRecording } from "../recording/rows.ts";
+import { checkRegisters } from "./registers.ts";
+
+/** One client has printed the writes, and another one the reads. */
+function check(texts: readonly string[], mayLack: RegisterRecording["mayLack"] = "none") {
+  const lines = texts.map((text) => must(parseRegisterLine(text), text));
+  return checkRegisters(
+    ["write", "read"].map((name) => ({
+      name,
+      registers: { lines: lines.filter(({ word }) => word === name), mayLack },
+    })),
+  );
+}
+
+Deno.test("checkRegisters() says true or false only where the lines prove it", () => {
+  const cases: [string, boolean | null, RegisterRecording["mayLack"]?][] = [
+    ["read k a 3 4; read other - 3 4", true],
+    ["read k - 3 4", false],
+    ["write k b 3 4 ok; read k a 5 6", false],
+    ["write k b 3 4 ok; read k a 4 4", true],
+    ["write k b 3 4 unknown; read k a 5 6; read k b 7 8", true],
+    ["write k b 3 4 unknown; read k b 5 6; read k a 7 8", false],
+    ["write k b 3 4 fail; read k b 5 6", false],
+    ["write k b 3 4 fail; write k b 5 6 ok; read k b 7 8", true],
+    ["read k a 3 4; read k x 5 6", false],
+    ["read k a 3 4; read k x 5 6", null, "last"],
+    ["read k a 3 4", null, "any"],
+    ["read k - 3 4", false, "any"],
+    ["write k a 3 4 ok; read k a 5 6", null],
+    ["read other - 3 4", null],
+  ];
+  for (const [text, expected, mayLack] of cases) {
+    assert.equal(check(["write k a 1 2 ok", ...text.split(";")], mayLack)?.linearizable, expected, text);
+  }
+});
+
+Deno.test("checkRegisters() reduces a long history of one key to the stale read and the write before it", () => {
+  const lines = Array.from({ length: 3_000 }, (_, i) => [
+    `write k v${i} ${i}.1 ${i}.2 ok`,
+    `write k u${i} ${i}.3 ${i}.4 unknown`,
+    `read k v${i === 2_900 ? 7 : i} ${i}.5 ${i}.6`,
+  ]);
+  const { failing, counterexample = "" } = check(lines.flat())?.registers ?? {};
+  assert.equal(failing?.length, 2);
+  assert.match(counterexample, /client 2 is read\n.*write v2900 ok.*\n.*get = v7 /);
+});
