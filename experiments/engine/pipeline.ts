@@ -7,10 +7,11 @@ import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { type ClusterSpec, type ImageSource, maxWorkers } from "../../cluster/model/mod.ts";
 import { requireUnix, usageError } from "../../cluster/system/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
-import { type ExperimentReport, type FinishedRun, type Provenance, reportOf } from "./analysis/report.ts";
+import { type ExperimentReport, type FinishedRun, isRed, type Provenance, reportOf } from "./analysis/report.ts";
 import { resultOf, type RunResult } from "./analysis/run_result.ts";
 import type { WindowChecks } from "./checkers/window_checks.ts";
 import type { LoadRecord } from "./clients/load.ts";
+import { writeFiles } from "./common/output_files.ts";
 import { driveRun } from "./driver/run.ts";
 import { defaultCluster, experimentError } from "./file/read.ts";
 import type { Experiment } from "./file/types.ts";
@@ -19,6 +20,7 @@ import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
 import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendEvidence, appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
+import { nemesisFileOf } from "./report/nemesis_file.ts";
 import { etcdSubject } from "./subjects/etcd.ts";
 import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
@@ -67,6 +69,7 @@ export async function runPipeline(
   const { signal = new AbortController().signal, onProgress = () => {} } = options;
   // Traffic to the store changes the working directory.
   const out = options.out === undefined ? undefined : resolve(options.out);
+  const path = resolve(given.file);
   const existing = await chooseExisting(given, options);
   const variants = await Promise.all(
     given.variants.map(async (each) =>
@@ -90,7 +93,16 @@ export async function runPipeline(
   const finished: FinishedRun[] = [];
   const writeMutex = new Mutex();
   async function finish({ run, group, seed }: PlannedRun, recording: RunRecording): Promise<void> {
-    const result = resultOf({ run, variant: group.name, seed }, recording);
+    let result = resultOf({ run, variant: group.name, seed }, recording);
+    if (out !== undefined && recording.nemesisSteps?.length && isRed(group, result)) {
+      const text = nemesisFileOf({ ...experiment, file: path }, { run, group, seed }, recording.nemesisSteps, out);
+      const nemesisFile = `nemesis-run-${run}.yaml`;
+      if (text !== undefined) {
+        await writeFiles(out, { [nemesisFile]: text });
+        const note = `The steps that the nemesis took in run ${run} are in ${nemesisFile}, beside the report.`;
+        result = { ...result, nemesisFile, notes: [...result.notes, note] };
+      }
+    }
     const latenciesMs = recording.traffic.map(({ requests }) => Float32Array.from(requests, (row) => row.latencyMs));
     finished.push({ result, latenciesMs });
     if (out !== undefined) {

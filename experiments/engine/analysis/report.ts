@@ -160,6 +160,15 @@ export function reportOf(
   };
 }
 
+/** Whether one run, judged by itself, has a problem or fails an expectation. */
+export function isRed(group: Group, run: RunResult): boolean {
+  const expectations = [
+    ...verdictsOf(group, { runs: [run], windowMs: windowOf([run]) }),
+    ...linearizabilityOf(group, [run]),
+  ];
+  return run.problems.length > 0 || expectations.some(({ verdict }) => verdict === "red");
+}
+
 function worstVerdict(expectations: readonly ExpectationResult[], runs: readonly RunResult[]): ExperimentVerdict {
   const worstFirst = ["red", "inconclusive", "green"] as const;
   // A check of the user's is an expectation too, and one that failed is among its run's problems.

@@ -83,6 +83,8 @@ export interface RunResult extends Partial<RegistersResult> {
   readonly stoppedBy?: string;
   /** How many faults of each kind the `nemesis` steps injected. */
   readonly nemesis?: Readonly<Record<string, number>>;
+  /** For a red run, the file in the directory of `--out` that has the steps of its nemesis. */
+  readonly nemesisFile?: string;
 }
 
 const bucketsMax = 150;

@@ -1,7 +1,7 @@
 /** Finds the nodes for client pods: those that `from` selects, and those that the steps are going to hit. */
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import { randomTarget } from "../file/references.ts";
-import { namespaceOfRequest } from "../file/steps.ts";
+import { namespaceOfRequest, nemesisFaults } from "../file/steps.ts";
 import type { Step } from "../file/types.ts";
 import type { ClientContext } from "./client_pod.ts";
 import type { FoundTargets } from "./found_targets.ts";
@@ -28,6 +28,9 @@ export async function clientPlacesOf(
   const nodesAmong = async (group: string, namespace: string) =>
     (await membersOf(group, namespace, scene)).flatMap(({ node, pod }) => pod ? [] : node);
   for (const step of new Set(steps)) {
+    if (step.kind === "nemesis" && step.aim !== undefined) {
+      noteRisk(await nodesAmong(step.aim.on, step.aim.namespace), step.aim.faults ?? nemesisFaults);
+    }
     if (step.kind !== "fault") continue;
     // The first side is the one that a fault is aimed at, and the others are usually the rest of the cluster.
     const [side = ""] = step.request.targets.flatMap((each) => each.split("|"));

@@ -6,6 +6,7 @@ import { disarmNoSpaceAlarms } from "../../../cluster/operations/reshape/portabl
 import { CliError } from "../../../cluster/system/portable.ts";
 import { firstOf } from "../clients/store_users.ts";
 import type { Subject } from "../subjects/subject.ts";
+import { type NemesisJournal, writtenStepOf } from "./nemesis_journal.ts";
 import { PeriodicWork } from "./periodic.ts";
 import { awaitRecovery, storeStates } from "./recovery.ts";
 
@@ -35,15 +36,16 @@ export interface NemesisContext {
   readonly subject: Subject;
   readonly random: Prng;
   readonly signal: AbortSignal;
+  readonly journal: NemesisJournal;
   inject(request: FaultRequest): Promise<void>;
   /** Heals the faults of these verbs. */
   heal(verbs: readonly string[]): Promise<void>;
-  onFault(kind: NemesisKind): void;
+  onFault(kind: string): void;
 }
 
 /** @throws CliError if the store does not recover from a fault */
 export async function runNemesis(forMs: number, context: NemesisContext): Promise<void> {
-  const { subject, random, signal } = context;
+  const { subject, random, signal, journal } = context;
   const { cluster, platform } = subject;
   const endMs = platform.clock.monotonic() + forMs;
   const remainingMs = () => Math.max(0, endMs - platform.clock.monotonic());
@@ -66,16 +68,23 @@ export async function runNemesis(forMs: number, context: NemesisContext): Promis
     if (target === undefined) return;
     const members = cluster.instances.filter((each) => each.kind === "store").map(({ name }) => name);
     const requests = requestsOf(kind, target.name, members, random);
+    let isLasting = false;
     try {
       isDiskFull = kind === "disk-full";
-      for (const request of requests) await context.inject(request);
+      for (const request of requests) {
+        await journal.record([writtenStepOf(request)], () => context.inject(request));
+        isLasting = request.verb !== "kill";
+      }
       context.onFault(kind);
-      if (!kind.startsWith("kill")) await sleepWithin(faultMs);
+      if (isLasting) await sleepWithin(faultMs);
     } catch (error) {
       // The target may have died since it was chosen. The next fault finds another.
       if (!(error instanceof CliError && error.message.endsWith("is not running"))) throw error;
     } finally {
-      await context.heal(requests.map(({ verb }) => verb));
+      await journal.record(
+        isLasting ? [{ heal: target.name }] : [],
+        () => context.heal(requests.map(({ verb }) => verb)),
+      );
       isDiskFull = false;
     }
   }
@@ -93,7 +102,7 @@ interface Range {
   readonly most: number;
 }
 
-function drawFrom({ least, most }: Range, random: Prng): number {
+export function drawFrom({ least, most }: Range, random: Prng): number {
   return least + random.int(most - least);
 }
 

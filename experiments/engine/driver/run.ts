@@ -19,6 +19,7 @@ import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
 import { workloadResources } from "../file/references.ts";
+import { isStoreNemesis } from "../file/steps.ts";
 import type { ObjectName, Step, Traffic, Variant } from "../file/types.ts";
 import { nameOf } from "../input/objects.ts";
 import * as limits from "../limits.ts";
@@ -208,7 +209,8 @@ class Run {
       traffic,
       steps: this.#steps.rows.slice(this.#setupRows).map((row) => ({ ...row, atMs: row.atMs - originMs })),
       faults: await this.#steps.faultLog.finish(),
-      ...this.#variant.steps.some(({ kind }) => kind === "nemesis") && { nemesis: this.#steps.nemesisCounts },
+      ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
+        { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
       caveats: [
         ...caveats,
         ...this.#caveats,
@@ -245,7 +247,7 @@ class Run {
   async #begin(): Promise<void> {
     const { platform, cluster, client } = this.#subject;
     // Steps that expect a whole cluster afterwards must also begin with one.
-    if (cluster.spec.storeOnly || this.#variant.steps.some(({ kind }) => kind === "settle" || kind === "nemesis")) {
+    if (cluster.spec.storeOnly || this.#variant.steps.some((step) => step.kind === "settle" || isStoreNemesis(step))) {
       await awaitRecovery(cluster, platform, this.#signal);
     }
     await this.#awaitApplication();

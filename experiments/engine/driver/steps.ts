@@ -30,6 +30,7 @@ import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts
 import { chooseComponents } from "../plan/component_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
+import { runApplicationNemesis } from "./application_nemesis.ts";
 import { isClientPod } from "./client_pod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { awaitCondition } from "./conditions.ts";
@@ -37,7 +38,8 @@ import { FaultLog } from "./fault_log.ts";
 import { chooseMembers } from "./group_members.ts";
 import { install, type InstallContext } from "./installation.ts";
 import { hasSimulatedPods, withNamespacesFirst, withTimes } from "./manifests.ts";
-import { type NemesisKind, runNemesis } from "./nemesis.ts";
+import { type NemesisContext, runNemesis } from "./nemesis.ts";
+import { NemesisJournal } from "./nemesis_journal.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { preparePowerLoss } from "./power_loss.ts";
 import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
@@ -88,7 +90,8 @@ export class StepRunner {
   readonly #faulted = new Map<string, readonly Meaning[]>();
   readonly faultLog: FaultLog;
   /** How many faults of each kind the `nemesis` steps have injected. */
-  readonly nemesisCounts: Partial<Record<NemesisKind, number>> = {};
+  readonly nemesisCounts: Record<string, number> = {};
+  readonly nemesisJournals: NemesisJournal[] = [];
   readonly #random: Prng;
 
   constructor(context: StepContext) {
@@ -133,7 +136,7 @@ export class StepRunner {
       case "settle":
         return await this.#settle(step.ms);
       case "nemesis":
-        return await this.#runNemesis(step.ms, step.line);
+        return await this.#runNemesis(step);
       case "run":
       case "exec":
         announce();
@@ -449,9 +452,12 @@ export class StepRunner {
     this.faultLog.noteSettled();
   }
 
-  #runNemesis(forMs: number, line: number): Promise<void> {
-    const { subject, signal } = this.#context;
-    return runNemesis(forMs, {
+  async #runNemesis({ ms, aim, line }: Step & { kind: "nemesis" }): Promise<void> {
+    const { subject, view, signal } = this.#context;
+    const journal = new NemesisJournal(subject.platform.clock);
+    this.nemesisJournals.push(journal);
+    const context: NemesisContext = {
+      journal,
       subject,
       signal,
       random: this.#random,
@@ -461,7 +467,12 @@ export class StepRunner {
         for (const verb of verbs) await this.#heal(verb, undefined, "by the nemesis");
       },
       onFault: (kind) => void (this.nemesisCounts[kind] = (this.nemesisCounts[kind] ?? 0) + 1),
-    });
+    };
+    if (aim !== undefined) {
+      return await runApplicationNemesis(ms, aim, { ...context, view }).finally(() => journal.noteIdleTime());
+    }
+    // The nemesis of the store ends by requiring that the store has recovered.
+    await runNemesis(ms, context).finally(() => journal.steps.push({ settle: "1s" }));
   }
 
   /** Waits for a leader if the request names one, since an election may be under way, and resolves `one-of/` and its like. */

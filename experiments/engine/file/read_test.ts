@@ -217,3 +217,18 @@ Deno.test("a file of Chaos Mesh is refused with a corresponding step that an exp
     if (step !== null) await checked(`cluster: {}\nsteps: [${step}]`);
   }
 });
+
+Deno.test("a nemesis, a random target or a check of registers that cannot work is refused", async () => {
+  const cases = [
+    ["[{ nemesis: 1m, faults: [kill] }]", /faults needs on/],
+    ["[{ nemesis: 1m, on: deploy/hello, faults: [] }]", /faults needs some of/],
+    ["[{ nemesis: 1m, on: deploy/hello, faults: [clock] }]", /kill, pause, partition/],
+    ["[{ nemesis: 1m, on: deploy/hello, faults: [pause] }]", /cannot be paused/],
+    ["[{ nemesis: 1m, on: sts/db }]", /has no StatefulSet/],
+    ["[{ drain: one-of/node-of/deploy/hello }]", /only a fault takes one-of/],
+    ["[{ sleep: 1s }]\ntraffic: [{ api: true }]\nexpect: { linearizable: true }", /check: registers/],
+  ] as const;
+  for (const [steps, message] of cases) {
+    await assert.rejects(checked(`cluster: { manifests: [../hello.yaml] }\nsteps: ${steps}`, "virtual"), message);
+  }
+});

@@ -6,7 +6,7 @@ import * as limits from "../limits.ts";
 import { clientPodFields, commandFields } from "./commands.ts";
 import { containerFields, expectFields, experimentFormat, subjectFields, trafficFields } from "./fields.ts";
 import { clusterFields } from "./read.ts";
-import { stepFields } from "./steps.ts";
+import { nemesisFaults, stepFields } from "./steps.ts";
 
 type Schema = Readonly<Record<string, unknown>>;
 
@@ -58,10 +58,16 @@ export function experimentJsonSchema(): Schema {
     object(pod, { pod: client }, "pod"),
     ...kindsOf(otherTraffic),
   ];
+  const { nemesis, ...otherSteps } = stepFields;
+  const drawn = { description: "the faults to choose from", type: ["array", "string"], items: { enum: nemesisFaults } };
   const steps = {
     type: "array",
     maxItems: limits.maxSteps,
-    items: { anyOf: [...faults, ...kindsOf(stepFields), ...commands, { enum: ["heal", "resume"] }] },
+    items: {
+      anyOf: [...faults, ...kindsOf(otherSteps), object(nemesis, { faults: drawn }), ...commands, {
+        enum: ["heal", "resume"],
+      }],
+    },
   };
   return {
     $schema,

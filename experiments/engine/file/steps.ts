@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../../base/objects.ts";
-import { trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
+import { parseChoice, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import {
   type ConfigBuilder,
   type DocumentNode,
@@ -19,7 +19,7 @@ import * as limits from "../limits.ts";
 import { readCommand } from "./commands.ts";
 import { namespaceField, readFields } from "./fields.ts";
 import { parseAnyReference, parseObjectReference, workloadResources } from "./references.ts";
-import type { Action, ObjectName, Step, Variant } from "./types.ts";
+import type { Action, NemesisAim, ObjectName, Step, Variant } from "./types.ts";
 
 const timeout = {
   value: "<duration>",
@@ -38,6 +38,8 @@ function parseCondition(text: string): { type: string; status: string } {
   return { type, status };
 }
 
+export const nemesisFaults = ["kill", "pause", "partition"] as const;
+
 /** The fields of the steps that are not faults of `sauropod chaos`. */
 export const stepFields = {
   heal: { heal: { value: "<target>", help: "end the run's faults of a target, or all", parse: trimSpaceAndQuotes } },
@@ -54,10 +56,16 @@ export const stepFields = {
   nemesis: {
     nemesis: {
       value: "<duration>",
-      help: "inject random faults into the members of the store for this long",
+      help: "inject random faults for this long",
       parse: duration,
       required: true,
     },
+    on: {
+      value: "<target>",
+      help: "pods or nodes to strike, as after one-of/; by default the members of the store",
+      parse: trimSpaceAndQuotes,
+    },
+    namespace: namespaceField,
   },
   wait: {
     wait: text("wait until a workload, Service, pod or node is ready, or a Job has succeeded"),
@@ -123,6 +131,10 @@ export function namespaceOfRequest({ options }: FaultRequest): string {
   return typeof options.namespace === "string" ? options.namespace : "default";
 }
 
+export function isStoreNemesis(step: Step): boolean {
+  return step.kind === "nemesis" && step.aim === undefined;
+}
+
 function isFaultVerb(verb: string): verb is FaultVerb {
   return Object.hasOwn(faultKinds, verb);
 }
@@ -168,8 +180,20 @@ function readAction(
       return given && { kind, ms: given.settle };
     }
     case "nemesis": {
-      const given = readFields(reader, item, stepFields.nemesis);
-      return given && { kind, ms: given.nemesis };
+      let faults: NemesisAim["faults"];
+      const given = readFields(reader, item, stepFields.nemesis, {
+        faults: (list) =>
+          faults = reader.items(list).flatMap((each) =>
+            reader.value(each, (text) => parseChoice(nemesisFaults, text)) ?? []
+          ),
+      });
+      if (given === undefined) return undefined;
+      const { nemesis: ms, on, namespace } = given;
+      if (faults?.length === 0) return void reader.refuse(item, `faults needs some of ${nemesisFaults.join(", ")}`);
+      if (on !== undefined) return { kind, ms, aim: { on, namespace, faults } };
+      return faults === undefined
+        ? { kind, ms }
+        : void reader.refuse(item, "faults needs on, such as on: statefulset/db");
     }
     case "wait": {
       const given = readFields(reader, item, stepFields.wait);

@@ -175,12 +175,22 @@ export interface AwaitedCondition {
   readonly status: string;
 }
 
+export interface NemesisAim {
+  /** The pods or nodes, in the words that follow `one-of/`. */
+  readonly on: string;
+  readonly namespace: string;
+  /** The default is all that a target can take. */
+  readonly faults: readonly ("kill" | "pause" | "partition")[] | undefined;
+}
+
 export type Action =
   | UserCommand
   /** The step `terminate` is a `kill` of machines with `terminates`. */
   | { readonly kind: "fault"; readonly request: FaultRequest; readonly terminates?: true }
   | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
-  | { readonly kind: "sleep" | "settle" | "nemesis"; readonly ms: number }
+  | { readonly kind: "sleep" | "settle"; readonly ms: number }
+  /** Without `aim`, it strikes the members of the store. */
+  | { readonly kind: "nemesis"; readonly ms: number; readonly aim?: NemesisAim }
   | {
     readonly kind: "wait";
     readonly object: ObjectName;

@@ -12,8 +12,8 @@ import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
 import { hostTarget, parseGroup, parseObjectReference, placedResources, randomTarget } from "../file/references.ts";
-import { allStepsOf, namespaceOfRequest } from "../file/steps.ts";
-import type { ClusterDescription, Step, Traffic, Variant } from "../file/types.ts";
+import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../file/steps.ts";
+import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
 import { checkCommand, checkFoundTargets, checkSender, wordsOf } from "./check_commands.ts";
@@ -121,6 +121,14 @@ async function withExampleTargets(step: Step, variant: Variant, cluster: Faultab
   return { ...step, request: { ...step.request, targets } };
 }
 
+function checkAim({ on, namespace, faults }: NemesisAim, variant: Variant, spec: ClusterSpec): void {
+  checkGroup(on, namespace, variant);
+  const { object, ofNodes } = parseGroup(on, namespace);
+  if (object !== undefined && !ofNodes && faults?.includes("pause") && runtimeOf(spec).images === "none") {
+    throw usageError("simulated pods cannot be paused", { hint: `leave out pause, or say on: node-of/${on}` });
+  }
+}
+
 function checkGroup(words: string, namespace: string, variant: Variant): void {
   const { object } = parseGroup(words, namespace);
   if (object !== undefined) requireObject(variant, object.resource, object.namespace, object.name);
@@ -132,7 +140,7 @@ function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableClus
   if (step.kind === "fault" && step.terminates && (variant.cluster === null || subject !== "cluster")) {
     throw usageError("it cannot be undone, so it needs a whole cluster that the file describes", { hint: "use kill" });
   }
-  if (step.kind === "nemesis") {
+  if (isStoreNemesis(step)) {
     if (subject === "etcd" || subject === "machines" || system === "kubernetes" || spec.store || spec.allInOne) {
       throw usageError("the nemesis needs Sauropod's store, as processes on this machine");
     }
@@ -153,6 +161,7 @@ function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableClus
 async function checkStep(given: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
   const step = await withExampleTargets(given, variant, cluster);
   requireSubjectCan(step, variant, cluster, system);
+  if (step.kind === "nemesis" && step.aim !== undefined) checkAim(step.aim, variant, cluster.spec);
   if (step.kind === "run" || step.kind === "exec") checkCommand(step, cluster.spec, system);
   if (checkFoundTargets(wordsOf(step), variant, cluster.spec, system)) return;
   const targets = step.kind === "fault" ? step.request.targets : "target" in step && step.target ? [step.target] : [];

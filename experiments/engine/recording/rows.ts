@@ -276,6 +276,9 @@ export interface PodRow {
   readonly unschedulable: string;
 }
 
+/** A step with the fields that it has in an experiment file. */
+export type WrittenStep = Readonly<Record<string, unknown>>;
+
 export interface RunRecording {
   readonly setup: Setup;
   readonly durationMs: number;
@@ -284,6 +287,8 @@ export interface RunRecording {
   readonly faults?: readonly FaultRecord[];
   /** How many faults of each kind the `nemesis` steps injected. */
   readonly nemesis?: Readonly<Record<string, number>>;
+  /** For each `nemesis` step that began, ordinary steps that do what it did. */
+  readonly nemesisSteps?: readonly (readonly WrittenStep[])[];
   /** A sentence for each way in which the run did not begin as its input describes. */
   readonly caveats?: readonly string[];
   /** A sentence for each reason why the dump of the run's cluster may lack pods, which would have taken room. */

@@ -37,6 +37,7 @@ import { createWorld, type World } from "../../../platform/sim/portable.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
+import { isStoreNemesis } from "../file/steps.ts";
 import { simulatedNodeSize } from "../limits.ts";
 import { readModelledMetrics } from "./modelled_metrics.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
@@ -115,7 +116,7 @@ export function whyFileNeedsFull({ cluster, traffic, setup = [], steps }: Varian
 
 function needsFaultyDisks(steps: readonly Step[]): boolean {
   return steps.some((step) =>
-    step.kind === "nemesis" || step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks
+    isStoreNemesis(step) || step.kind === "fault" && faultKinds[step.request.verb].needsFaultyDisks
   );
 }
 
