@@ -13,6 +13,7 @@ export interface LogExcerpt extends Pick<LogRecording, "kind" | "source"> {
 const linesOfLogMax = 200;
 const linesOfRunMax = 2_000;
 const lineLengthMax = 400;
+const periodMs = 5_000;
 /** A line that comes again after a longer pause is shown again. */
 const repeatMs = 15_000;
 
@@ -26,8 +27,8 @@ export function excerptsOf(run: number, logs: readonly LogRecording[]): LogExcer
     const shown = kind === "pod"
       ? withoutRepeats(lines.filter(({ atMs }) => atMs >= 0))
       : lines.map((line) => ({ ...line, repeats: 0 }));
-    // A pod says most when a fault hits it, and a command or a client at its end.
-    const kept = kind === "pod" ? shown.slice(0, linesMax) : shown.slice(-linesOfLogMax);
+    // A pod may say what matters at any time, and a command or a client does so at its end.
+    const kept = kind === "pod" ? spreadOverTime(shown, linesMax) : shown.slice(-linesOfLogMax);
     return {
       kind,
       source,
@@ -50,6 +51,14 @@ export function logFileOf(run: number, index: number, source: string): string {
 /** Removes the colours and other control sequences of a terminal. */
 export function plainText(text: string): string {
   return text.replace(/\p{Cc}\[[\d;?]*[A-Za-z]/gu, "").replace(/\p{Cc}/gu, " ");
+}
+
+/** Keeps the first lines of each period, so that a burst at one fault leaves room for what a pod says at the next. */
+function spreadOverTime<T extends LogLine>(lines: readonly T[], linesMax: number): T[] {
+  const periods = [...Map.groupBy(lines, ({ atMs }) => Math.floor(atMs / periodMs)).values()];
+  const ranked = periods.flatMap((own) => own.map((line, rank) => ({ line, rank }))).sort((a, b) => a.rank - b.rank);
+  const kept = new Set(ranked.slice(0, linesMax).map(({ line }) => line));
+  return lines.filter((line) => kept.has(line));
 }
 
 function withoutRepeats(lines: readonly LogLine[]): (LogLine & { repeats: number })[] {

@@ -157,3 +157,16 @@ Deno.test("a check of the user's is inconclusive after a step that missed", () =
   assert.deepEqual([report.verdict, report.green], ["inconclusive", false]);
   assert.match(experimentJunit(report), /<failure message="inconclusive/);
 });
+
+Deno.test("the page offers each log to its filter, and keeps a pod's late line after a burst", () => {
+  const burst = Array.from({ length: 300 }, (_, i) => ({ atMs: i, text: "x".repeat(i + 1) }));
+  const logs = [{
+    kind: "pod",
+    source: 'db"<0>',
+    lines: [...burst, { atMs: 9_500, text: "rollback" }],
+    dropped: 0,
+  }] as const;
+  const page = experimentHtml(reportFor({}, [{ ...recordingOf(0), logs }]));
+  assert.match(page, /<option value="db&quot;&lt;0&gt;">/);
+  assert.match(page, /data-seconds="9.5">.*rollback/);
+});

@@ -17,6 +17,7 @@ import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } fr
 import { excerptsOf, type LogExcerpt, plainText } from "./log_excerpts.ts";
 import { type Outage, type OutageEdge, outagesOf } from "./outages.ts";
 import { checkRegisters, type RegistersResult } from "./registers.ts";
+import { serverChanges, writesByServer } from "./servers.ts";
 import { type TwoWriters, twoWritersOf } from "./two_writers.ts";
 
 export interface TrafficResult {
@@ -53,6 +54,8 @@ export interface TrafficResult {
     readonly ok: readonly number[];
     readonly failed: readonly number[];
     readonly lost?: readonly number[];
+    /** For a client pod, the writes that each server acknowledged, and how many of all those are lost. */
+    readonly servers?: readonly { readonly name: string; readonly ok: readonly number[]; readonly lost: number }[];
   };
 }
 
@@ -100,6 +103,7 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     ...recording.timeline,
     ...recording.traffic.flatMap((each) => failureEvents(each, recording.steps)),
     ...traffic.flatMap(lostEvents),
+    ...recording.traffic.flatMap(serverChanges),
     ...(twoWriters ?? []).flatMap((each) => writerEvents(each, durationMs)),
   ]
     .map((each) => ({ ...each, atMs: Math.round(each.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
@@ -182,7 +186,15 @@ function trafficResult(
       bucketMs,
       ok: counts(requests.filter((row) => !hasFailed(row))),
       failed: counts(failures),
-      ...client && { lost: counts(requests.filter(({ lostId }) => lostId !== undefined)) },
+      ...client &&
+        {
+          lost: counts(requests.filter(isLost)),
+          servers: writesByServer(requests).map(([name, rows]) => ({
+            name,
+            ok: counts(rows),
+            lost: rows.filter(isLost).length,
+          })),
+        },
     },
   };
 }
@@ -236,6 +248,10 @@ function problemsOfSender({ name, problem, client, registers }: TrafficRecording
 /** A simulated Job passes no check, but the run has seen it end, and a caveat says what that is worth. */
 function isWaitForJob({ kind, text }: StepRow): boolean {
   return kind === "wait" && /^wait\s+job/i.test(text);
+}
+
+function isLost({ lostId }: RequestRow): boolean {
+  return lostId !== undefined;
 }
 
 function hasFailed({ error }: RequestRow): boolean {

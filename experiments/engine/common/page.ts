@@ -11,7 +11,7 @@ td,th{padding:.2rem .6rem;text-align:right;border-bottom:1px solid var(--rule);w
 table.words td,table.words th{text-align:left;white-space:normal}
 table.timeline td:nth-child(-n+3){white-space:nowrap}table.timeline{margin-top:1rem}.unsure{color:var(--amber)}
 table.logs td{font:12px/1.4 ui-monospace,monospace;vertical-align:top;white-space:pre-wrap;overflow-wrap:anywhere}table.logs td:nth-child(-n+2){white-space:nowrap}
-table.logs .event td{background:var(--panel);font-weight:700}details{margin-top:1rem}summary{cursor:pointer}
+table.logs .event td{background:var(--panel);font-weight:700}details{margin-top:1rem}summary{cursor:pointer}details input{width:5rem}select{max-width:100%}
 .good{color:var(--good)}.bad{color:var(--bad)}small{color:var(--soft)}
 pre{background:var(--panel);padding:1rem;overflow:auto;border-radius:6px}
 figure{margin:.8rem 0;background:var(--panel);border-radius:6px;overflow:hidden}
@@ -27,7 +27,7 @@ export function escapeHtml(text: string): string {
 }
 
 /**
- * Returns a page that needs no other file and no network, in light and dark themes. It has scripts only if it has plots.
+ * Returns a page that needs no other file and no network, in light and dark themes. It adds scripts only for plots.
  * @param body HTML
  */
 export function htmlPage(title: string, body: string): string {

@@ -94,6 +94,7 @@ export type EventName =
   | "last failure"
   | "first lost write"
   | "last lost write"
+  | "server changed"
   | "two writers"
   | "one writer"
   | "last heartbeat"

@@ -2,6 +2,7 @@
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { escapeHtml } from "../common/page.ts";
+import { filterLogs } from "./log_filter_script.ts";
 import { causeText, counted, runTitle, type Table, timeText, zeroOf } from "./tables.ts";
 
 const outputLinesMax = 30;
@@ -58,17 +59,23 @@ export function logsHtml({ logs, timeline }: RunResult): string[] {
     kind: "event",
   }));
   const rows = [...events, ...lines].sort((a, b) => a.atMs - b.atMs).map(({ atMs, cells, kind }) =>
-    `<tr class="${kind}">${
+    `<tr class="${kind}" data-seconds="${(atMs - zeroMs) / 1_000}">${
       [timeText(atMs - zeroMs), ...cells].map((cell) => `<td>${escapeHtml(cell)}</td>`).join("")
     }</tr>`
   );
   const omitted = logs.reduce((sum, each) => sum + each.omitted, 0);
+  const options = logs.filter(({ lines }) => lines.length > 0).map(({ source }) => escapeHtml(source)).sort()
+    .map((source) => `<option value="${source}">${source}</option>`);
   const files = logs.map(({ source, file }) => `<a href="${escapeHtml(file)}">${escapeHtml(source)}</a>`);
   return [
     `<details><summary>The logs, between the events of the timeline (${counted(lines.length, "line")})</summary>`,
     `<p><small>${omitted === 0 ? "" : `${omitted} more lines are left out. `}--out writes the whole logs: ${
       files.join(", ")
     }</small></p>`,
-    `<div class="wide"><table class="words logs">${rows.join("")}</table></div></details>`,
+    `<p hidden><label>Log of <select><option value="">everything</option>${options.join("")}</select></label>`,
+    ...["from", "until"].map((label) => `<label>${label} <input type="number" step="any"> s</label>`),
+    "</p>",
+    `<div class="wide"><table class="words logs">${rows.join("")}</table></div>`,
+    `<script>(${filterLogs})(document.currentScript.parentElement);</script></details>`,
   ];
 }

@@ -11,7 +11,15 @@ import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
 /** The reactions that a plot marks besides the steps, each at its first occurrence after a step. */
-const marked: readonly EventName[] = ["NotReady", "evicted", "leader elected", "healed", "two writers", "one writer"];
+const marked: readonly EventName[] = [
+  "NotReady",
+  "evicted",
+  "leader elected",
+  "healed",
+  "server changed",
+  "two writers",
+  "one writer",
+];
 
 const verdictClasses = { green: "good", red: "bad", inconclusive: "unsure", "no expectations": "" } as const;
 const findingClasses = { ok: "good", FAILED: "bad", unsure: "unsure", caveat: "unsure" } as const;
@@ -40,7 +48,7 @@ export function experimentHtml(report: ExperimentReport): string {
     ...tables.worstRuns(report).flatMap((run) => [
       `<h2>Timeline of ${escapeHtml(tables.runTitle(run))}${report.repeat > 1 ? ", the worst" : ""}</h2>`,
       `<p><small>${escapeHtml(tables.setupText(run.setup))}</small></p>`,
-      ...run.traffic.filter(({ requests }) => requests > 0).map((each) => requestPlot(each, run)),
+      ...run.traffic.filter(({ requests }) => requests > 0).flatMap((each) => trafficPlots(each, run)),
       ...run.traffic.some(({ failed }) => failed > 0) ? [htmlTable(tables.outageTable(run))] : [],
       htmlTable(tables.timelineTable(run.timeline), "words timeline"),
       ...clientOutputs(run).map(({ title, lines }) =>
@@ -56,7 +64,10 @@ export function experimentHtml(report: ExperimentReport): string {
   return htmlPage(report.file, parts.join("\n"));
 }
 
-function requestPlot({ name, buckets: { bucketMs, ok, failed, lost = [] } }: TrafficResult, run: RunResult): string {
+function trafficPlots(
+  { name, buckets: { bucketMs, ok, failed, lost = [], servers = [] } }: TrafficResult,
+  run: RunResult,
+): string[] {
   const zeroMs = tables.zeroOf(run.timeline);
   const secondsAt = (atMs: number) => (atMs - zeroMs) / 1_000;
   const ratesOf = (counts: readonly number[]) => {
@@ -65,7 +76,8 @@ function requestPlot({ name, buckets: { bucketMs, ok, failed, lost = [] } }: Tra
     return closed.map((count, i) => [secondsAt(i * bucketMs), count * 1_000 / bucketMs] as const);
   };
   const hasLost = lost.some((count) => count > 0);
-  return htmlPlot({
+  const marks = marksOf(run, secondsAt);
+  const requests = htmlPlot({
     title: `${name}: requests a second, with the failed ones in red${hasLost ? ", and the lost writes in amber" : ""}`,
     x: { label: "time", unit: "s" },
     y: { label: "requests", unit: "/s" },
@@ -82,8 +94,20 @@ function requestPlot({ name, buckets: { bucketMs, ok, failed, lost = [] } }: Tra
         : [],
       { name: "failed", area: "bad", points: ratesOf(failed) },
     ],
-    marks: marksOf(run, secondsAt),
+    marks,
   });
+  if (servers.length === 0) return [requests];
+  const writes = htmlPlot({
+    title: `${name}: writes a second, by the server that acknowledged them`,
+    x: { label: "time", unit: "s" },
+    y: { label: "writes", unit: "/s" },
+    series: servers.map(({ name, ok, lost }) => ({
+      name: lost > 0 ? `${name} (${lost} lost)` : name,
+      points: ratesOf(ok),
+    })),
+    marks,
+  });
+  return [requests, writes];
 }
 
 /** Returns a mark for every step that acts, and for the first reaction of each kind before the next one. */
