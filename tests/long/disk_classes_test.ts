@@ -1,5 +1,8 @@
 /** The classes crash-test and zonal-disk on a live cluster of real containers, by real kubectl. */
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
+import { cliPlatform } from "../../cluster/host/access/mod.ts";
+import { listServedVolumes } from "../../cluster/host/volumes/mod.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { fuseObstacle } from "../../platform/deno/crash_test/testing.ts";
 import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
@@ -38,7 +41,8 @@ asRootInOwnNetwork(import.meta.url, () => {
         claim("lossy", { storageClassName: "strict" }),
         claim("zonal", { storageClassName: "zonal-disk" }),
         claim("plain"),
-        podOn("worker-2", "db", { lossy: "lossy", zonal: "zonal", plain: "plain" }),
+        claim("usual", { storageClassName: "crash-test" }),
+        podOn("worker-2", "db", { lossy: "lossy", zonal: "zonal", plain: "plain", usual: "usual" }),
         podOn("worker-1", "neighbour", { plain: "plain" }),
       );
 
@@ -54,6 +58,37 @@ asRootInOwnNetwork(import.meta.url, () => {
         await chaos("kill", "zone=zone-b", "--for=1ms");
         await canExec("db");
         assert.equal(await logs(), "aabab");
+      });
+
+      await t.step("an experiment first writes back all volumes but strict ones, and names what is lost", async () => {
+        await user.sh("db", "for v in usual lossy; do seq 100000 >/$v/early-$v; done");
+        const steps = [
+          { exec: "pod/db", command: "seq 100000 >/usual/late" },
+          { kill: "worker-2", for: "1s" },
+          { wait: "pod/db" },
+        ];
+        const file = `${test.home}/power.yaml`;
+        await Deno.writeTextFile(
+          file,
+          JSON.stringify({ apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment", steps }),
+        );
+        const report = await chaos("run", file, "--seed=1");
+        assert.match(report, /lost unsynced data in "late"/);
+        assert.match(report, /lost unsynced data in "early-lossy"/);
+        await canExec("db");
+        assert.equal(await user.sh("db", "wc -l </usual/early-usual"), "100000");
+      });
+
+      await t.step("a kill waits for a slow rollback", async () => {
+        const [volume] = await listServedVolumes(`${test.home}/clusters/default`, cliPlatform().disk);
+        assert.ok(volume);
+        Deno.kill(volume.server.pid, "SIGSTOP");
+        const killing = test.cluster(["chaos", "kill", "worker-2", "--for=1ms"]);
+        // Other requests to the supervisor time out after 10 s.
+        await setTimeout(13_000);
+        Deno.kill(volume.server.pid, "SIGCONT");
+        assert.equal((await killing).code, 0);
+        await canExec("db");
       });
 
       await t.step(

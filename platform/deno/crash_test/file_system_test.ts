@@ -1,13 +1,23 @@
 /** The crash-test file system, as the kernel and ordinary programs use it. */
 import assert from "node:assert/strict";
+import { statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { utf8 } from "../../../base/bytes.ts";
 import { skipIf, testWith } from "../test_tools.ts";
 import { until } from "../test_wait.ts";
 import { Volume } from "./test_volume.ts";
 import { fuseObstacle } from "./testing.ts";
 
-function test(name: string, run: (volume: Volume) => Promise<void>, ...tools: string[]): void {
-  testWith(tools, skipIf(fuseObstacle(), name), async () => {
+const tmpfsType = 0x01021994;
+const extentsObstacle = statfsSync(tmpdir()).type === tmpfsType ? "tmpfs does not list extents" : null;
+
+function test(
+  title: string | ReturnType<typeof skipIf>,
+  run: (volume: Volume) => Promise<void>,
+  ...tools: string[]
+): void {
+  const own = typeof title === "string" ? skipIf(null, title) : title;
+  testWith(tools, own.ignore ? own : skipIf(fuseObstacle(), own.name), async () => {
     await using volume = await Volume.mount("strict");
     await run(volume);
   });
@@ -124,7 +134,7 @@ print(os.listdir("source"))`;
 );
 
 test(
-  "a loss of power leaves holes unallocated, and reserved space reserved",
+  skipIf(extentsObstacle, "a loss of power leaves holes unallocated, and reserved space reserved"),
   async (volume) => {
     const output = await volume.sh(`
     truncate -s 16M emptied filled; fallocate -l 1M reserved; touch beyond; fallocate -n -l 1M beyond; sync *
@@ -142,7 +152,7 @@ test(
   "python3",
 );
 
-test("a full disk takes writes to reserved space, but not to a hole", async (volume) => {
+test(skipIf(extentsObstacle, "a full disk takes writes to reserved space, but not to a hole"), async (volume) => {
   await volume.sh("truncate -s 1M sparse; fallocate -l 1M reserved; touch beyond; fallocate -n -l 1M beyond");
   await volume.set({ full: true });
   assert.equal(await volume.sh("printf a 1<>reserved; printf b >>beyond; printf c >>beyond; cat beyond"), "bc");
