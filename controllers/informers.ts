@@ -317,13 +317,13 @@ function metadataOnlyObject(metadata: KubeObject["metadata"]): KubeObject {
   return withoutManagedFields(metadata === undefined ? {} : { metadata });
 }
 
-/** Drops a CRD's schemas, which are large and never read. */
+/** Drops a CRD's schemas, which are large and never read. It copies, because the abridged simulation shares objects. */
 function withoutSchemas(definition: CustomResourceDefinition): CustomResourceDefinition {
-  for (const version of definition.spec.versions) delete version.schema;
-  return withoutManagedFields(definition);
+  const versions = definition.spec.versions.map(({ schema: _, ...version }) => version);
+  return withoutManagedFields({ ...definition, spec: { ...definition.spec, versions } });
 }
 
-/** Removes managedFields in place, which is safe because a transform owns the freshly parsed object. */
+/** Removes managedFields in place, which is safe because an object that has them is freshly parsed and not shared. */
 export function withoutManagedFields<T extends KubeObject>(object: T): T {
   if (object.metadata !== undefined) delete object.metadata.managedFields;
   return object;
