@@ -172,10 +172,13 @@ Deno.test("check: registers judges a client's reads, and the page draws a violat
 
 Deno.test("the report shows which server acknowledged a client's writes, and when that changed", async () => {
   const { report } = await run({
-    tick: (n) => [`ok ${n} db-${n < 40 ? 0 : 1}`],
+    tick: (n) => [`ok ${n} ${n < 40 ? "db-0" : "pg://app:hunter2@db-1"}`],
     readBack: (ticks) => found(ticks).toSpliced(36, 3),
   });
   const events = report.runs[0]?.timeline.filter(({ event }) => /last lost write|server changed/.test(event));
-  assert.deepEqual(events?.slice(1).map(({ cause }) => cause), ["db-1 acknowledges its writes, after db-0"]);
+  assert.deepEqual(events?.slice(1).map(({ cause }) => cause), [
+    "pg://redacted@db-1 acknowledges its writes, after db-0",
+  ]);
+  assert.doesNotMatch(experimentHtml(report), /hunter2/);
   assert.match(experimentHtml(report), /data-plot="[^"]*db-0 \(3 lost\)[^"]*db-1&quot;/);
 });
