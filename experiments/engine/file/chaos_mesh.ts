@@ -1,5 +1,5 @@
 /** Names the step that corresponds to an object of Chaos Mesh. docs/experiments.md has the table. */
-import { asRecord, getPath } from "../../../api/json_value.ts";
+import { asRecord, getPath, items } from "../../../api/json_value.ts";
 
 export function isChaosMesh(object: unknown): boolean {
   return textAt(object, "apiVersion").startsWith("chaos-mesh.org/");
@@ -12,6 +12,12 @@ export function chaosMeshAdvice(object: unknown): string {
   if (kind === "Workflow" || kind === "Schedule") {
     return `${lead}: list its faults in steps, and repeat them with rounds`;
   }
+  if (items(getPath(object, "spec", "externalTargets")).length > 0) {
+    return `${lead}, and no step corresponds to its externalTargets`;
+  }
+  if (textAt(object, "spec", "action") === "netem") {
+    return `${lead}: write its delay and loss as the steps delay and drop`;
+  }
   const step = correspondingStep(object);
   if (step === undefined) return `${lead}, and no step corresponds to it`;
   const fields = Object.entries(step).filter(([, value]) => value).map(([name, value]) =>
@@ -23,11 +29,14 @@ export function chaosMeshAdvice(object: unknown): string {
 function correspondingStep(object: unknown): Record<string, unknown> | undefined {
   const spec = asRecord(getPath(object, "spec"));
   const at = (...path: string[]) => textAt(spec, ...path);
-  const own = [getPath(spec, "selector", "namespaces")].flat()[0] ?? textAt(object, "metadata", "namespace");
+  const [own] = namespacesOf(spec, object);
+  // A step selects pods by their labels in one namespace only.
+  const podsOf = (selection: unknown) =>
+    namespacesOf(selection, object).every((each) => each === own) ? targetOf(selection) : "PODS";
   const namespace = own === "default" ? "" : own;
-  const pods = targetOf(spec);
+  const pods = podsOf(spec);
   const lasting = { for: at("duration"), namespace };
-  const sides = [pods, targetOf(spec["target"])];
+  const sides = [pods, podsOf(spec["target"])];
   const between = spec["target"] === undefined ? pods : at("direction") === "from" ? sides.toReversed() : sides;
   const link = { oneWay: spec["target"] !== undefined && at("direction") !== "both", ...lasting };
   switch (`${textAt(object, "kind")} ${at("action")}`.trim()) {
@@ -58,6 +67,12 @@ function correspondingStep(object: unknown): Record<string, unknown> | undefined
 }
 
 const noSpaceErrno = "28";
+
+/** A selector that names no namespace has that of its object. */
+function namespacesOf(selection: unknown, object: unknown): readonly unknown[] {
+  const named = items(getPath(selection, "selector", "namespaces"));
+  return named.length > 0 ? named : [textAt(object, "metadata", "namespace") || "default"];
+}
 
 function targetOf(selection: unknown): string {
   const { labelSelectors, namespaces: _, ...others } = asRecord(getPath(selection, "selector"));

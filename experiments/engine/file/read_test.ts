@@ -193,7 +193,7 @@ Deno.test("setup steps are checked and redacted as other steps are", async () =>
 
 Deno.test("a file of Chaos Mesh is refused with a corresponding step that an experiment accepts", async () => {
   const selector = { namespaces: ["shop"], labelSelectors: { app: "web" } };
-  const target = { mode: "one", selector: { labelSelectors: { app: "db", role: "a" } } };
+  const target = { mode: "one", selector: { ...selector, labelSelectors: { app: "db", role: "a" } } };
   const cases = [
     [
       "NetworkChaos",
@@ -206,6 +206,7 @@ Deno.test("a file of Chaos Mesh is refused with a corresponding step that an exp
     ["IOChaos", { action: "latency", delay: "1s" }, "slow-disk: pod/app=web, by: 1s"],
     ["IOChaos", { action: "fault", errno: 28 }, "disk-full: pod/app=web"],
     ["StressChaos", { stressors: { cpu: { workers: 1 } } }, "starve: pod/app=web, share: 10%"],
+    ["NetworkChaos", { action: "partition", externalTargets: ["example.com"] }, null],
     ["TimeChaos", {}, null],
   ] as const;
   for (const [kind, fields, expected] of cases) {
@@ -215,6 +216,19 @@ Deno.test("a file of Chaos Mesh is refused with a corresponding step that an exp
     const step = expected && `{ ${expected}, for: 20s, namespace: shop }`;
     assert.ok(message.includes(step ?? "no step corresponds"), message);
     if (step !== null) await checked(`cluster: {}\nsteps: [${step}]`);
+  }
+});
+
+Deno.test("the advice for Chaos Mesh knows netem, and does not move pods into another namespace", async () => {
+  const side = (...namespaces: string[]) => ({ mode: "all", selector: { namespaces, labelSelectors: { app: "web" } } });
+  const cases = [
+    [{ action: "netem", ...side() }, /steps delay and drop/],
+    [{ action: "partition", ...side("a"), target: side("b") }, /partition: \[pod\/app=web, PODS\]/],
+    [{ action: "partition", ...side("a", "b") }, /partition: PODS/],
+  ] as const;
+  for (const [spec, advice] of cases) {
+    const source = JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind: "NetworkChaos", spec });
+    await assert.rejects(readExperiment(source, "a.yaml"), advice);
   }
 });
 
