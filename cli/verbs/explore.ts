@@ -5,7 +5,7 @@ import { defineVerb } from "../verb.ts";
 
 export const explore = defineVerb({
   name: "explore",
-  summary: "find an operator's bugs by running a scenario under crashes and API faults",
+  summary: "test how an operator recovers from crashes and failed writes",
   flags: {
     setup: {
       value: "<file>",
@@ -31,7 +31,7 @@ export const explore = defineVerb({
     },
     mode: {
       value: "<mode>",
-      help: "what runs beside the apiserver, as for envtest",
+      help: "what runs beside the apiserver, as for envtest; only full makes pods and claims for workloads",
       choices: envtestModes,
       default: "cleanup",
     },
@@ -66,6 +66,7 @@ export const explore = defineVerb({
   takes: { operator: { help: "the command that runs the operator, after --; it is given KUBECONFIG", many: true } },
   passesThrough: true,
   examples: ["deno task cluster explore --setup scenario.yaml -- ./bin/manager"],
-  notes: "The exit code is 4 if a bug was found.",
+  notes:
+    "The exit code is 4 if a bug was found. It never restarts the operator against a stale apiserver, and never hides a step's state from it.",
   run: async (given) => (await import("../explore.ts")).exploreOperator(given),
 });

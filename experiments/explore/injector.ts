@@ -4,6 +4,7 @@ import type { ResourceRequest } from "../../apiserver/request_info.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { Fault, StepActivity } from "./faults.ts";
+import { writesLeaderLock } from "./leader_lock.ts";
 
 /** The user in the operator's kubeconfig. Faults affect only this user's requests. */
 export const operatorUser = "operator";
@@ -25,6 +26,8 @@ export interface InjectorDeps extends Pick<Platform, "clock" | "timers"> {
   kill(): Promise<void>;
   /** Returns the name of the most recently created object of this kind. */
   newest(kind: string): string | undefined;
+  /** Whether the scenario ignores all objects of this kind. */
+  isIgnored(kind: string): boolean;
   record(line: string): void;
 }
 
@@ -45,6 +48,8 @@ export class FaultInjector {
   readonly #pausedResources = new Set<string>();
   /** Resources whose next resumed watch fails with "too old resource version". */
   readonly #expired = new Set<string>();
+  /** The objects of ignored kinds that the operator has written in this step. */
+  readonly #ignoredWritten = new Set<string>();
   #faults: readonly Fault[] = [];
   #writes = 0;
   #notified = new Set<string>();
@@ -68,6 +73,7 @@ export class FaultInjector {
   beginStep(faults: readonly Fault[]): void {
     this.#faults = faults;
     this.#writes = 0;
+    this.#ignoredWritten.clear();
     this.#notified = new Set();
     this.lastActivityMs = this.#deps.clock.monotonic();
     for (const fault of faults) {
@@ -109,7 +115,7 @@ export class FaultInjector {
     }
     const countsAsActivity = !["get", "list"].includes(info.verb) &&
       !bookkeeping.test(`${info.info.group}/${info.info.resource}`) &&
-      !info.query.has("dryRun");
+      !info.query.has("dryRun") && !writesLeaderLock(info.info.kind, exchange.body);
     return await (countsAsActivity ? this.#write(exchange, info, next) : next(exchange));
   };
 
@@ -131,8 +137,13 @@ export class FaultInjector {
           subresource && `/${subresource}`
         }${where}${outcome}`,
       );
-    this.#noteActivity();
-    if (has("conflict") || has("kill") || has("lost-response")) this.injected++;
+    const isHit = has("conflict") || has("kill") || has("lost-response");
+    if (isHit) this.injected++;
+    // Repeated writes of an ignored object may be a heartbeat, so they can take a fault but do not prolong the step.
+    const key = `${info.kind} ${namespace}/${name}`;
+    const prolongsStep = isHit || !this.#ignoredWritten.has(key);
+    if (name !== "" && this.#deps.isIgnored(info.kind)) this.#ignoredWritten.add(key);
+    if (prolongsStep) this.#noteActivity();
     if (has("conflict")) {
       const canConflict = verb === "update" || verb === "patch" && fromUtf8(exchange.body).includes("resourceVersion");
       record("");
@@ -143,7 +154,7 @@ export class FaultInjector {
     if (outcome.status === "rejected") record(` (${outcome.reason?.status?.reason ?? "failed"})`);
     // A create has no name in its URL and its body may be protobuf, so use the name of the newest object.
     else record("", name || verb === "create" && this.#deps.newest(info.kind) || "");
-    this.lastActivityMs = this.#deps.clock.monotonic();
+    if (prolongsStep) this.lastActivityMs = this.#deps.clock.monotonic();
     if (has("kill")) {
       this.#deps.record("! the operator is killed before it sees the response, and starts again");
       await this.#deps.kill();

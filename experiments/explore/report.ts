@@ -1,7 +1,7 @@
 import { junitSuite, type TestCase } from "../engine/common/formats.ts";
 import { type Fault, faultText } from "./faults.ts";
 import type { Failure, RunResult } from "./run.ts";
-import type { Difference } from "./state.ts";
+import { type Difference, keptSuffix } from "./state.ts";
 
 export interface RunRecord {
   readonly phase: "quiet" | "crash" | "seeded" | "shrink" | "rerun";
@@ -50,6 +50,8 @@ export function differenceText(all: readonly Difference[]): string {
   const lines = all.slice(0, differencesMax).map(({ object, field, expected, actual }) =>
     field === ""
       ? `  ${object} ${actual === undefined ? "is missing" : "should not exist"}`
+      : field.endsWith(keptSuffix)
+      ? `  ${object}: ${field.slice(0, -keptSuffix.length)} was replaced, although a run without faults keeps it`
       : `  ${object}: ${field} is ${truncate(actual)}, expected ${truncate(expected)}`
   );
   return [...lines, ...all.length > lines.length ? [`  and ${all.length - lines.length} more`] : []].join("\n");

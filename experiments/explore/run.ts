@@ -10,8 +10,10 @@ import type { TestKeys } from "../../cluster/compat/envtest/standalone.ts";
 import { CliError, failedError } from "../../cluster/system/errors.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
+import { DataHistory } from "./data_history.ts";
 import type { Fault, StepActivity } from "./faults.ts";
 import { FaultInjector } from "./injector.ts";
+import { isLeaderLock } from "./leader_lock.ts";
 import { OperatorProcess } from "./operator_process.ts";
 import { type Scenario, type Step, stepText } from "./scenario.ts";
 import { type ClusterState, type Difference, diffStates, firstRevision, isIgnored, stateOf } from "./state.ts";
@@ -103,6 +105,9 @@ class Run {
   /** All objects that were written since the server was ready, by their keys in the store. */
   readonly #objects = new Map<string, Json>();
   readonly #newest = new Map<string, string>();
+  /** The leader locks other than Leases, by their keys in the store. */
+  readonly #locks = new Map<string, KubeObject>();
+  readonly #history = new DataHistory();
   #state: ClusterState | null = null;
   #lastChangeMs = 0;
   #crashes = 0;
@@ -121,6 +126,7 @@ class Run {
       ...platform,
       kill: () => this.#kill(),
       newest: (kind) => this.#newest.get(kind),
+      isIgnored: (kind) => settings.scenario.ignore.some((rule) => rule.kind === kind && rule.field === undefined),
       record: (line) => this.#record(line),
     });
   }
@@ -154,6 +160,8 @@ class Run {
         failure = { step: index, reason: "exits", differences: [] };
       }
       states.push(this.#currentState());
+      this.#history.endStep([...this.#objects.values()]);
+      this.#state = null;
       steps.push(this.injector.activity);
       if (index === 0) watched = this.injector.watched;
     }
@@ -182,6 +190,8 @@ class Run {
         for (const { type, kv } of events) {
           const key = fromUtf8(kv.key);
           const object: Json | null = type === "put" && kv.value[0] === 0x7b ? JSON.parse(fromUtf8(kv.value)) : null;
+          if (object !== null && isLeaderLock(object)) this.#locks.set(key, object);
+          else this.#locks.delete(key);
           if (typeof object?.kind === "string" && !isIgnored(object, this.#settings.scenario.ignore)) {
             this.#objects.set(key, object);
             if (kv.version === 1) this.#newest.set(object.kind, key.slice(key.lastIndexOf("/") + 1));
@@ -195,7 +205,7 @@ class Run {
   }
 
   #currentState(): ClusterState {
-    return this.#state ??= stateOf([...this.#objects.values()], this.#settings.scenario.ignore);
+    return this.#state ??= stateOf([...this.#objects.values()], this.#settings.scenario.ignore, this.#history);
   }
 
   #kill(): Promise<void> {
@@ -217,7 +227,8 @@ class Run {
     }
     if (operator.isStarted) return true;
     await this.#stopping;
-    // The operator's successor would otherwise wait for the Lease of its leader election to expire.
+    // The operator's successor would otherwise wait for the lock of its leader election to expire.
+    for (const lock of [...this.#locks.values()]) await deleteObject(lock, transport);
     for (const [namespace = "", name = ""] of injector.leases.values().map((each) => each.split("/"))) {
       await deleteObject(
         { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { namespace, name } },

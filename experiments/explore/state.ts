@@ -1,4 +1,6 @@
 import { getPath, isRecord, type Json, text } from "../../api/json_value.ts";
+import type { DataHistory } from "./data_history.ts";
+import { isLeaderLock } from "./leader_lock.ts";
 
 /** Maps `Kind namespace/name` to the object's JSON values by field path. Nondeterministic values are omitted. */
 export type ClusterState = ReadonlyMap<string, ReadonlyMap<string, string>>;
@@ -16,6 +18,9 @@ export interface Difference {
   readonly expected: string | undefined;
   readonly actual: string | undefined;
 }
+
+/** A state has an extra field, with this after the path, for each field whose data has survived from an earlier step. */
+export const keptSuffix = " (kept)";
 
 const alwaysIgnored: readonly IgnoreRule[] = [
   ...["Event", "Lease", "IPAddress"].map((kind) => ({ kind })),
@@ -54,7 +59,7 @@ function rulesFor(object: Json, ignored: readonly IgnoreRule[]): IgnoreRule[] {
 }
 
 export function isIgnored(object: Json, ignored: readonly IgnoreRule[]): boolean {
-  return rulesFor(object, ignored).some(({ field }) => field === undefined);
+  return isLeaderLock(object) || rulesFor(object, ignored).some(({ field }) => field === undefined);
 }
 
 /** Returns whether the object is an old ReplicaSet of a Deployment. Which ones exist depends on timing. */
@@ -63,7 +68,7 @@ function isHistory(object: Json): boolean {
     getPath(object, "metadata", "ownerReferences") !== undefined;
 }
 
-export function stateOf(objects: readonly Json[], ignored: readonly IgnoreRule[]): ClusterState {
+export function stateOf(objects: readonly Json[], ignored: readonly IgnoreRule[], history?: DataHistory): ClusterState {
   const generated = new Map(objects.flatMap(({ metadata }): [string, string][] => {
     const name = text(getPath(metadata, "name"));
     const prefix = text(getPath(metadata, "generateName"));
@@ -84,6 +89,9 @@ export function stateOf(objects: readonly Json[], ignored: readonly IgnoreRule[]
       );
       const skipped = rulesFor(object, ignored);
       const fields = fieldsOf(object, new Set(skipped.flatMap(({ field }) => field ?? [])), normalize);
+      for (const field of history?.keptFields(object) ?? []) {
+        if (fields.has(field)) fields.set(field + keptSuffix, "true");
+      }
       return { key: `${object.kind} ${namespace ? `${namespace}/` : ""}${name}`, fields };
     },
   );
@@ -142,6 +150,8 @@ export function diffStates(
       return [{ object, field: "", expected: before && "present", actual: after && "present" }];
     }
     return [...new Set([...before.keys(), ...after.keys()])]
+      // Data that only the run with faults has kept is no loss.
+      .filter((field) => before.has(field) || !field.endsWith(keptSuffix))
       .map((field) => ({ object, field, expected: before.get(field), actual: after.get(field) }))
       .filter((each) =>
         each.expected !== each.actual && !masked.has(maskKeyOf(each)) &&
@@ -157,6 +167,7 @@ export function ignoredText(ignored: readonly IgnoreRule[], masked: readonly str
   const sections: Record<string, readonly string[]> = {
     "Never compared": [
       ...alwaysIgnored.map(ruleText),
+      "a ConfigMap or Endpoints that is only the lock of a leader election",
       "a Deployment's ReplicaSets without replicas",
       "the order of conditions and finalizers, and the random end of a generated name",
       `in any field, the values that reports show as ${placeholders}`,
