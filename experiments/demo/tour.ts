@@ -184,7 +184,8 @@ export class Tour implements AsyncDisposable {
     }
     const run = async (given: Step, by = runner) => {
       const step = by.resolved(given);
-      if (step.kind === "wait") await requireObject(step.object);
+      // A wait for a condition takes kinds that the view lacks, and objects that appear later.
+      if (step.kind === "wait" && step.condition === undefined) await requireObject(step.object);
       const command = commandOf(step);
       if (command !== null) announce(command);
       // The runner needs the words as they were given, so that a later step can refer to the same target.

@@ -67,3 +67,11 @@ Deno.test("a step of a tour lets its own traffic succeed before its fault, so th
     /^shop: \d{3} of \d{3} requests have failed/,
   );
 });
+
+Deno.test("a step of a tour waits for an object's condition", async () => {
+  const tour = programFile("tests/sim/demo/testdata/wait_for_condition.yaml");
+  const own = await readSitePlan({ file: undefined, tour, workers: 3 }, () => {});
+  const session = await Session.start({ ...own, objects: [], traffic: [] }, { seed: 1, step: 0, actions: [] });
+  await session.advance(4_000);
+  assert.match(`${session.story.narrator.lines.map(englishOf)}`, /kubectl uncordon worker-1/);
+});
