@@ -65,13 +65,13 @@ function numbers(args: readonly Value[]): readonly Value[] {
   return args.length === 1 && isList(args[0]) ? args[0] : args;
 }
 
-/** Returns the cost of a quadratic operation: the product of the two lists' lengths. */
 /** To sort a list or to find its duplicates, cel-go charges each pair of items twice, and a tenth more for text. */
 export function pairwiseCost(list: readonly Value[]): number {
   const isText = typeof list[0] === "string" || list[0] instanceof Uint8Array;
   return Math.floor(list.length ** 2 * (isText ? 2.1 : 2));
 }
 
+/** Returns the cost of a quadratic operation: the product of the two lists' lengths. */
 function quadraticCost(args: readonly Value[]): number {
   return listArgument(args, 0).length * listArgument(args, args.length - 1).length;
 }
