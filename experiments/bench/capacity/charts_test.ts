@@ -310,3 +310,11 @@ Deno.test("an upgrade is doubted if kubectl has changed a ConfigMap of Helm 4's"
   );
   assert.match(await upgrade(), /^fits.*conflicts with edited labels/);
 });
+
+Deno.test("an upgrade does not fit if it deletes the account of another's workload", async () => {
+  const account = ownedBy("a", { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "shared" } });
+  const other = workload("Deployment", "other", 1, requesting(1, { serviceAccountName: "shared" }));
+  const upgrade = (user: KubeObject) => add([...installed, account, user], { templates: [web] }, reset);
+  assert.match(await upgrade(other), /^does not fit.*serviceaccount\/shared/);
+  assert.match(await upgrade(ownedBy("a", other)), /^fits/);
+});

@@ -13,6 +13,8 @@ import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, runsToCompletion, 
 import type { Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
+const lastingKinds = /^(Deployment|StatefulSet|DaemonSet|CronJob)$/;
+
 /** Returns the names of the objects without which a pod, or the pods of a workload, do not start. */
 export function namesUsedBy(object: KubeObject): string[] {
   const spec = podPartOf(object)?.pod.spec;
@@ -87,6 +89,10 @@ export function prerequisiteRemarks(
   for (const name of release.deleted) deleted.set(name, lacking.afterUpgrade);
   run(post);
   main.filter((each) => podPartOf(each) !== undefined).forEach(start);
+  // The cluster's other workloads need their objects again for each new pod.
+  const updated = new Set(given.map(nameOf)).union(release.deleted);
+  const others = cluster.filter((each) => lastingKinds.test(each.kind ?? "") && !updated.has(nameOf(each)));
+  lacking.afterUpgrade.push(...others.flatMap(namesUsedBy).filter((name) => release.deleted.has(name)));
   // A claim is not deleted while a pod with a node has it, even one that has finished.
   const heldBefore = new Set(ofKind<Pod>(cluster, "Pod").filter(({ spec }) => spec?.nodeName).flatMap(namesUsedBy));
   const heldAfter = new Set([...pre, ...post].filter((each) => !isDeletedOnSuccess(each)).flatMap(namesUsedBy));

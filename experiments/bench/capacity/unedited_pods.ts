@@ -37,9 +37,17 @@ export function withoutEdits(pod: Readonly<Pod>, template: Readonly<Pod> | undef
       ...initContainers && { initContainers: initContainers.map(withFirstSize) },
       ...tolerations && { tolerations: tolerations.filter((each) => !added.has(each)) },
       ...mayBeResized &&
-        { resources: resetResources(resources, template?.spec?.resources ?? {}, (_path, isShrunk) => isShrunk) },
+        { resources: resetResources(resources, podResourcesOf(template), (_path, isShrunk) => isShrunk) },
     },
   };
+}
+
+/** The request of a whole pod defaults to that of its containers, and to its limit only if they have none. */
+function podResourcesOf({ spec }: Readonly<Pod> = {}): ResourceRequirements {
+  const { resources = {}, ...rest } = spec ?? { containers: [] };
+  const { cpu, memory } = requestsOf({ spec: rest });
+  const ofContainers = { ...cpu && { cpu: `${cpu}m` }, ...memory && { memory: `${memory}` } };
+  return { ...resources, requests: { ...ofContainers, ...resources.requests } };
 }
 
 /** Gives the amounts that `isReset` selects, by paths such as `requests/cpu`, the values of a template. */

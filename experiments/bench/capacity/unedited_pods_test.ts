@@ -70,4 +70,7 @@ Deno.test("a pod whose own resources were lowered is replaced with those of its 
     withoutEdits({ metadata: { generation: 2 }, spec: { containers: [], resources } }, limited),
   );
   assert.deepEqual([cpu, memory], [2000, 800]);
+  const withRequests = { spec: { ...limited.spec, containers: [{ name: "app", resources }] } };
+  const edited = { metadata: { generation: 2 }, spec: { ...withRequests.spec, resources } };
+  assert.equal(requestsOf(withoutEdits(edited, withRequests)).cpu, 1000);
 });
