@@ -83,7 +83,7 @@ export function damagesOf(evidence: Evidence): Damage[] {
   if (evidence.isBackOnNode) found.push({ ...common, kind: "back on node" });
   if (evidence.fillsZone) found.push({ ...common, kind: "fills zone" });
   const isReplaced = followsRecovery(loss) && evidence.lowest < before;
-  for (const by of isReplaced ? selectorsMissingTemplateOf(workload) : []) {
+  for (const by of isReplaced ? [...selectorsMissingTemplateOf(workload), ...evidence.deselectedBy ?? []] : []) {
     found.push({ ...common, kind: "deselected", by });
   }
   for (const refusal of refusals) found.push({ ...common, kind: "not evicted", refusal });

@@ -67,6 +67,8 @@ export interface Evidence extends Ending {
   readonly isBackOnNode?: boolean;
   /** The Services that select only some of its pods, and have lost all their endpoints. */
   readonly emptied?: readonly Named<Service>[];
+  /** Those such Services that have selected a lost pod, and do not select its replacement. */
+  readonly deselectedBy?: readonly Named<Service>[];
   /** Whether its worst placement has a pod on every node of a zone, and more elsewhere. */
   readonly fillsZone?: boolean;
   /** The kinds of its damage that some orders of arrival did not show. */

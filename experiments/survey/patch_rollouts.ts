@@ -1,16 +1,18 @@
 /** A patch of a template starts a rollout, which no loss of a running cluster tries. */
-import type { Deployment } from "../../api/gen/types.ts";
+import type { DaemonSet, Deployment, Service } from "../../api/gen/types.ts";
+import { scaledValue } from "../../api/int_or_string.ts";
 import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
+import { rolloutLimitsOf } from "../../controllers/core/rolling.ts";
 import { Rollouts } from "../bench/capacity/rollouts.ts";
 import { ephemeralClaimsOf } from "../bench/capacity/new_pods.ts";
 import { maxRolloutReplicas } from "../bench/limits.ts";
 import { nameOf } from "../engine/input/objects.ts";
-import type { Workload } from "./application.ts";
+import type { Named, Workload } from "./application.ts";
 import { patchedContents } from "./patched_subject.ts";
 import type { ClusterModel } from "./placement/model.ts";
-import { hasRollout, selectorsMissingTemplateOf } from "./workloads.ts";
+import { hasRollout, podNameLabels, selectorsMissingTemplateOf } from "./workloads.ts";
 
 /** Returns why such a rollout would not finish or would do harm, by the names of the patched workloads. */
 export async function unsafeRolloutsOf(
@@ -21,10 +23,9 @@ export async function unsafeRolloutsOf(
   const reasons = new Map<string, string>();
   const played = new Set<string>();
   for (const workload of model.workloads.filter(({ name }) => names.has(name))) {
-    const reason = whyUnsafe(workload);
-    const canPlay = (workload.replicas ?? 0) <= maxRolloutReplicas && ephemeralClaimsOf(workload.template).length === 0;
-    if (reason !== undefined) reasons.set(workload.name, reason);
-    else if (canPlay) played.add(workload.name);
+    const reason = whyUnsafe(workload, model);
+    if (reason === undefined) played.add(workload.name);
+    else reasons.set(workload.name, reason);
   }
   if (played.size === 0) return reasons;
   const { simulation, contents: earlier } = model;
@@ -44,12 +45,38 @@ export async function unsafeRolloutsOf(
   return reasons;
 }
 
-function whyUnsafe(workload: Workload): string | undefined {
+function whyUnsafe(workload: Workload, model: ClusterModel): string | undefined {
   // The cast is safe, because the other kinds have these fields too or lack them.
-  const { spec, status: { replicas = 0, updatedReplicas = replicas } = {} } = workload.object as Deployment;
+  const { replicas = 0, updatedReplicas = replicas } = (workload.object as Deployment).status ?? {};
+  const ready = model.readyCountOf(workload);
   if (!hasRollout(workload)) return "the workload is paused, partitioned or updated by hand";
   if (updatedReplicas < replicas) return "the workload's last rollout has not finished";
-  if (spec?.strategy?.type === "Recreate") return "its rollout stops all pods at once";
-  const [selector] = selectorsMissingTemplateOf(workload);
+  if (ready < (workload.replicas ?? 0)) return "its rollout would begin while some pods are not ready";
+  if (stopsAll(workload, ready)) return "its rollout stops all pods at once";
+  if ((workload.replicas ?? 0) > maxRolloutReplicas || ephemeralClaimsOf(workload.template).length > 0) {
+    return `no rollout with ephemeral claims or over ${maxRolloutReplicas} replicas is tried`;
+  }
+  const [selector] = [...selectorsMissingTemplateOf(workload), ...servicesMissingRevision(workload, model)];
   return selector && `its new pods may lack a label by which ${selector.name} selects the present ones`;
+}
+
+/** Any change of its template restarts the only pod of a StatefulSet, so that is no fault of a patch. */
+function stopsAll({ object }: Workload, ready: number): boolean {
+  if (object.kind !== "Deployment") {
+    // The cast is safe, because a StatefulSet has the same field.
+    const { maxUnavailable = 1 } = (object as DaemonSet).spec?.updateStrategy?.rollingUpdate ?? {};
+    return ready > 1 && (scaledValue(maxUnavailable, ready, "up") ?? 1) >= ready;
+  }
+  const deployment: Deployment = object;
+  return deployment.spec?.strategy?.type === "Recreate" ||
+    ready > 1 && rolloutLimitsOf(deployment).unavailable >= ready;
+}
+
+/** A pod of the next revision has only the labels of the template, and those of its name in a StatefulSet. */
+function servicesMissingRevision(workload: Workload, model: ClusterModel): Named<Service>[] {
+  const partial = model.podsOf(workload).flatMap((pod) => model.partialServices.get(pod) ?? []);
+  const stays = ([key, value]: [string, string]) =>
+    podNameLabels.includes(key) || workload.template.metadata?.labels?.[key] === value;
+  return [...workload.services, ...partial.map(({ service }) => service)]
+    .filter(({ object }) => !Object.entries(object.spec?.selector ?? {}).every(stays));
 }

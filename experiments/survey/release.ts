@@ -86,7 +86,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
   return [
     ...[...reasons].map(([name, reason]): Remark => ({
-      verdict: orders?.failed === orders?.tried ? "does not fit" : "unknown",
+      verdict: orders !== undefined && orders.failed < orders.tried ? "unknown" : "does not fit",
       text: `In the cluster as it is now, ${name} does not get all its pods: ${obstacleOfMessage(reason).text}`,
     })),
     ...remarkOn("unknown", "Rollouts that may get stuck, because a step finds no free node or quota", stuckRollouts),

@@ -88,6 +88,10 @@ Deno.test("tryRemedies() withholds a patch whose own rollout would not finish, o
     [[app({ on, spec: { strategy: { type: "Recreate" } } })], /stops all/],
     [[app({ on, spec: { paused: true } })], /paused/],
     [[unfinished, pods], /has not finished/],
+    [[app({ on, spec: { strategy: { rollingUpdate: { maxUnavailable: "100%" } } } })], /stops all/],
+    [[app({ on: [...on, "n0"], unready: 1 })], /not ready/],
+    [[app({ on }), service({ selector: { "pod-template-hash": "abc" } })], /label by which/],
+    [[plain, pods.slice(0, 1), app({ on, labels: live }).slice(2), service({ selector: live })], /label by which/],
     [[plain, app({ on, labels: live }).slice(1), service({ selector: live })], /label by which service\/web/],
   ];
   for (const [objects, reason] of cases) {

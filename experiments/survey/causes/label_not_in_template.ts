@@ -1,11 +1,11 @@
 import type { Service } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
+import { podEditsOf } from "../../engine/input/pod_edits.ts";
 import { type Named, selectorOfService, type Workload } from "../application.ts";
 import { advice } from "../remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause } from "../weakness.ts";
-import { needsLabelFromKubectl } from "./_edited_labels.ts";
 
 export const labelNotInTemplate: Cause = {
   name: "label not in template",
@@ -20,8 +20,7 @@ export const labelNotInTemplate: Cause = {
       return {
         blamed: by,
         severity: isCertain ? "error" : "warning",
-        explanation:
-          `It selects the pods of ${workload.name} by a label that their template lacks, so it misses their ` +
+        explanation: `It selects pods of ${workload.name} by a label that their template lacks, so it misses their ` +
           `replacements${isCertain ? "" : " unless a webhook or a program labels those too"}.`,
         remedy: advice(`Put that label into the template${isCertain ? "" : ", if it was set by hand"}.`),
       };
@@ -34,4 +33,10 @@ function selectsOldRevision({ namespace, object }: Named<Service>, workload: Wor
   const revision = getPath(workload.object, "status", "updateRevision");
   return revision !== undefined &&
     scene.podsAndTemplates.select(namespace, selectorOfService(object)).every((pod) => revisionOf(pod) !== revision);
+}
+
+/** Whether a Service selects its pods by a label that somebody has set by hand, and that no new pod gets. */
+function needsLabelFromKubectl({ namespace, object }: Named<Service>, { podsAndTemplates }: Scene): boolean {
+  return podsAndTemplates.select(namespace, selectorOfService(object))
+    .some((pod) => podEditsOf(pod).labels.some((key) => object.spec?.selector?.[key] !== undefined));
 }

@@ -2,7 +2,6 @@ import type { Evidence } from "../evidence.ts";
 import { addBudget, advice, keepsData, rollOneByOne } from "../remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
-import { needsLabelFromKubectl } from "./_edited_labels.ts";
 import { isAllInPlace } from "./_placement.ts";
 
 export const noReplicaLeft: Cause = {
@@ -30,10 +29,10 @@ export const noReplicaLeft: Cause = {
       explanation: "None of the pods that it selects is ready now.",
       remedy: advice("Find out why."),
     }),
-    "endpoints lost": ({ service, workload }, scene) => ({
+    "endpoints lost": ({ service, workload }) => ({
       blamed: service,
-      // The labels that tell the pods of one workload apart usually come from a program, which may move them.
-      severity: needsLabelFromKubectl(service, scene) ? "error" : "warning",
+      // The labels that tell the pods of one workload apart come from a program, which may move them.
+      severity: "warning",
       explanation:
         `It selects only some pods of ${workload.name}, and has no endpoint until another pod gets their labels.`,
       remedy: advice(

@@ -1,11 +1,12 @@
 /** Follows the ready pods of the workloads through one trial of the model. */
+import { matchesLabelSelector } from "../../../api/labels.ts";
 import { stillSelects } from "../../bench/capacity/budgets.ts";
 import { belongsToNode } from "../../bench/capacity/contents.ts";
 import type { Refusal } from "../../bench/capacity/drain.ts";
 import { outstaysLoss, staysTerminating } from "../../bench/capacity/hung_nodes.ts";
 import type { PodState } from "../../bench/capacity/simulation.ts";
 import { nameOf } from "../../engine/input/objects.ts";
-import type { Workload } from "../application.ts";
+import { selectorOfService, type Workload } from "../application.ts";
 import type { Ending, Evidence, RefusedEviction } from "../evidence.ts";
 import type { Loss } from "../losses.ts";
 import { attachedElsewhere, type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
@@ -94,6 +95,7 @@ export class Observation {
         preemptedBy: preemption && model.workloadOf(preemption.by),
         refusals: refused.get(workload)?.map((each) => this.#describe(each)) ?? [],
         emptied: [...emptied],
+        deselectedBy: [...new Set(this.#inPlace.get(workload)?.flatMap((pod) => this.#servicesMissing(pod)))],
         isBackOnNode: this.#loss.kind === "drain" &&
           (this.#inPlace.get(workload)?.some(({ isEvicted, node }) => isEvicted && node === this.#loss.place) ?? false),
       };
@@ -134,6 +136,11 @@ export class Observation {
     const { disks } = this.#model;
     const isHeld = pod.isEvicted && this.#hungNodes.has(pod.source.from) && staysTerminating(pod.source.pod);
     return disks.serves(pod) && !(isHeld && disks.has(pod));
+  }
+
+  #servicesMissing(state: PodState): PartialService["service"][] {
+    return (this.#model.partialServices.get(state) ?? []).map(({ service }) => service)
+      .filter(({ object }) => !matchesLabelSelector(selectorOfService(object), state.pod.metadata?.labels));
   }
 
   #dipOf(workload: Workload): Dip {

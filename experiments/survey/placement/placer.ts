@@ -233,6 +233,7 @@ function withBothFates(hung: readonly Evidence[], deleted: readonly Evidence[]):
       ...worst,
       ...endingIn(ifHung),
       ifDeleted: endingIn(ifDeleted),
+      deselectedBy: ifDeleted.get(workload)?.deselectedBy ?? [],
       isServed: own.every(({ isServed }) => isServed),
       uncertain: own.flatMap(({ uncertain = [] }) => uncertain),
     };

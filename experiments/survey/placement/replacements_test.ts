@@ -120,19 +120,19 @@ Deno.test("budgets and Services miss a replacement that lacks a label from kubec
   assert.doesNotMatch(await drained(labelledBy("operator"), rules), /error/);
 });
 
-Deno.test("a Service of one pod that was labelled with kubectl stays empty, unless a sidecar has run that", async () => {
+Deno.test("a Service loses for good the pods that were labelled with kubectl, unless a sidecar has run that", async () => {
   const labels = { role: "active" };
-  const withActivePod = (image: string) => {
-    const shape = { kind: "StatefulSet", container: { image } };
+  const withActivePods = (image: string) => {
+    const shape = { kind: "StatefulSet", on: ["n0", "n1", "n2"], container: { image } };
     const active = editedBy(
       "kubectl-label",
       { "f:metadata": { "f:labels": { "f:role": {} } } },
       app({ ...shape, labels }),
     );
-    return drained(app(shape).toSpliced(1, 1, ...active.slice(1, 2)), service({ selector: labels }));
+    return drained(app(shape).toSpliced(1, 2, ...active.slice(1, 3)), service({ selector: labels }));
   };
-  assert.match(await withActivePod("redis"), /^error no replica left/);
-  assert.match(await withActivePod("example.com/kubectl:1"), /^warning no replica left/);
+  assert.match(await withActivePods("redis"), /^error label not in template/);
+  assert.equal(await withActivePods("example.com/kubectl:1"), "");
 });
 
 Deno.test("a Service misses the replacements of pods whose new template lacks its label", async () => {
