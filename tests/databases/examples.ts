@@ -9,6 +9,8 @@ export interface Example {
   readonly listed?: string;
   /** @param runs those of one seed, in the order of the variants @returns each claim, with whether it holds */
   claims(runs: readonly RunResult[], latencyOf: (run: RunResult) => LatencyShift): Readonly<Record<string, boolean>>;
+  /** Whether the unsafe variant has lost data. That depends on chance, so it need only hold for most seeds. */
+  showsLoss?(runs: readonly RunResult[]): boolean;
 }
 
 /** The median latency of the writes before the first fault, and during it. */
@@ -23,8 +25,22 @@ export function lostIn(run: RunResult | undefined): number {
 }
 
 const psql = "psql -h localhost -U postgres -At -F ' ' -c";
+const postgresListing = { exec: "service/pg", command: `${psql} "select 'writer', n from writes"` };
 const etcdListing = { exec: "pod/etcd-2", command: "etcdctl get --prefix --keys-only w/ | sed -n 's|^w/|writer |p'" };
 const roundTripMs = 150;
+
+/** Describes a file whose first variant is safe against a loss of power, and whose second is not. */
+function powerLossPair(file: string, listing: NonNullable<Example["listing"]>): Example {
+  return {
+    file,
+    listing,
+    claims: ([safe]) => ({
+      "the power is lost at least three times": (safe?.steps.filter(({ kind }) => kind === "fault").length ?? 0) >= 3,
+      "the safe variant passes": lostIn(safe) === 0 && safe?.problems.length === 0,
+    }),
+    showsLoss: ([, unsafe]) => lostIn(unsafe) > 0,
+  };
+}
 
 export const examples: Readonly<Record<string, Example>> = {
   sentinel: {
@@ -50,13 +66,33 @@ export const examples: Readonly<Record<string, Example>> = {
   },
   postgres: {
     file: "postgres/power-loss.yaml",
-    listing: { exec: "service/pg", command: `${psql} "select 'writer', n from writes"` },
+    listing: postgresListing,
     claims: ([synced, unsynced]) => ({
       "none is lost with fsync": lostIn(synced) === 0,
       "without fsync, writes are lost or the database does not recover": lostIn(unsynced) > 0 ||
         /wait statefulset\/pg/.test(unsynced?.stoppedBy ?? ""),
     }),
   },
+  "postgres-commit": powerLossPair("postgres/asynchronous-commit.yaml", postgresListing),
+  sqlite: {
+    ...powerLossPair("sqlite/power-loss.yaml", {
+      exec: "service/sqlite",
+      command: `sqlite3 -cmd '.timeout 10000' /data/db "select 'writer ' || n from writes"`,
+    }),
+    showsLoss: ([, unsafe]) =>
+      lostIn(unsafe) > 0 ||
+      (unsafe?.logs ?? []).some(({ lines }) => lines.some(({ text }) => /Error: .*is malformed/.test(text))),
+  },
+  mongodb: powerLossPair("mongodb/power-loss.yaml", {
+    exec: "service/mongo",
+    command:
+      `python3 -c 'import pymongo\nfor row in pymongo.MongoClient().test.writes.find(): print("writer", row["_id"])'`,
+  }),
+  galera: powerLossPair("galera/power-loss.yaml", {
+    exec: "service/galera",
+    command:
+      `mariadb -h 127.0.0.1 -u writer app -Nse "set wsrep_sync_wait = 1; select concat('writer ', n) from writes"`,
+  }),
   etcd: {
     file: "etcd/zones.yaml",
     listing: etcdListing,

@@ -1,7 +1,8 @@
-/** Usage: `deno task soak:databases [--seeds N] [--from SEED] [--image FILE] [--program SAUROPOD] [--keep DIR] [EXAMPLE...]`. */
+/** Usage: `deno task soak:databases [--seeds N] [--from SEED] [--image FILE] [--program SAUROPOD] [--keep DIR [--resume]] [EXAMPLE...]`. */
 import { cp } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
+import { exitCode, readTextIfPresent, writeTextAtomic } from "../../cluster/system/mod.ts";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
 import { percentile } from "../../experiments/engine/common/statistics.ts";
@@ -12,9 +13,13 @@ import { standInArchive, standInName } from "./image.ts";
 const text = { type: "string" } as const;
 const { values: flags, positionals } = parseArgs({
   args: Deno.args,
-  options: { seeds: text, from: text, image: text, program: text, keep: text },
+  options: { seeds: text, from: text, image: text, program: text, keep: text, resume: { type: "boolean" } },
   allowPositionals: true,
 });
+if (flags.resume && flags.keep === undefined) {
+  console.error("--resume needs --keep DIR, the directory that has the earlier results");
+  Deno.exit(2);
+}
 const chosen = (positionals.length > 0 ? positionals : Object.keys(examples)).map((name) => {
   const example = examples[name];
   if (example !== undefined) return { name, example };
@@ -26,6 +31,14 @@ const chosen = (positionals.length > 0 ? positionals : Object.keys(examples)).ma
 const convergeTime = "15s";
 const readyTime = "3m";
 const runMs = 30 * 60_000;
+/** An unsafe variant must lose data with at least this share of the seeds. */
+const lossShareMin = 0.8;
+
+/** The result of one example with one seed. */
+interface Outcome {
+  readonly checks: readonly (readonly [title: string, holds: boolean])[];
+  readonly showsLoss?: boolean | undefined;
+}
 
 // The stand-in gets the names of public images, so it must stay out of the user's own store.
 const test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
@@ -94,16 +107,22 @@ function latencyShiftOf(requests: readonly string[][], { run, timeline }: RunRes
   return { beforeMs: medianOf(0, timeOf("fault")), duringMs: medianOf(timeOf("fault") + tookMs, timeOf("healed")) };
 }
 
-async function tryExample(name: string, { file, listing, listed, claims }: Example, seed: number): Promise<void> {
+/** @returns the error if the command reached no verdict */
+async function tryExample(name: string, example: Example, seed: number, out: string): Promise<Outcome | string> {
+  const { file, listing, listed, claims, showsLoss } = example;
+  const checks: [string, boolean][] = [];
   const experiment = parse(await Deno.readTextFile(`${home}/examples/${file}`));
   if (listing !== undefined) {
+    // The database lists its writes once, after the last round.
+    experiment.steps = Array.from({ length: experiment.rounds ?? 1 }, () => structuredClone(experiment.steps)).flat();
+    delete experiment.rounds;
     experiment.steps.push({ sleep: convergeTime }, { wait: listed ?? listing.exec, timeout: readyTime }, listing);
   }
   const path = `${home}/examples/${file}`.replace(/\.yaml$/, "-counted.yaml");
   await Deno.writeTextFile(path, stringify(experiment));
-  const out = `${flags.keep ?? home}/${name}-${seed}`;
   const ran = await sauropod("chaos", "run", path, "--seed", `${seed}`, "--out", out, "-o", "json");
-  if (!ran.stdout.startsWith("{")) return check(`${name}, seed ${seed}: exit code ${ran.code}: ${ran.stderr}`, false);
+  const hasVerdict = ran.code === 0 || ran.code === exitCode.violated;
+  if (!hasVerdict || !ran.stdout.startsWith("{")) return `exit code ${ran.code}: ${ran.stderr}`;
   const { runs }: ExperimentReport = JSON.parse(ran.stdout);
   const requests = (await Deno.readTextFile(`${out}/requests.csv`)).split("\n").map((line) => line.split(","));
   for (const result of runs) {
@@ -120,19 +139,46 @@ async function tryExample(name: string, { file, listing, listed, claims }: Examp
       const counts = before === null
         ? "the database gave no list"
         : `${before.reported.size} before the list, which lacks ${before.lacking.size}`;
-      check(`${title}: ${client} has lost ${lost}, ${counts}; gap ${gapMs} ms`, agrees);
+      checks.push([`${title}: ${client} has lost ${lost}, ${counts}; gap ${gapMs} ms`, agrees]);
     }
   }
   for (const [claim, holds] of Object.entries(claims(runs, (result) => latencyShiftOf(requests, result)))) {
-    check(`${name}, seed ${seed}: ${claim}`, holds);
+    checks.push([`${name}, seed ${seed}: ${claim}`, holds]);
   }
+  return { checks, showsLoss: showsLoss?.(runs) };
+}
+
+/** A failed check is kept like any other, so that resuming cannot turn it into a pass. */
+async function outcomeOf(name: string, example: Example, seed: number): Promise<Outcome> {
+  const out = `${flags.keep ?? home}/${name}-${seed}`;
+  const kept = flags.resume ? await readTextIfPresent(`${out}.json`) : null;
+  if (kept !== null) {
+    console.log(`       ${name}, seed ${seed}: from ${out}.json`);
+    return JSON.parse(kept);
+  }
+  if (imageNames.size === 0) await loadImages();
+  const outcome = await tryExample(name, example, seed, out);
+  if (typeof outcome === "string") return { checks: [[`${name}, seed ${seed}: ${outcome}`, false]] };
+  await writeTextAtomic(`${out}.json`, JSON.stringify(outcome) + "\n");
+  return outcome;
 }
 
 try {
   await cp(`${root}examples/databases`, `${home}/examples`, { recursive: true });
-  await loadImages();
-  for (let i = 0; i < Number(flags.seeds ?? 1); i++) {
-    for (const { name, example } of chosen) await tryExample(name, example, Number(flags.from ?? 1) + i);
+  const seedCount = Number(flags.seeds ?? 1);
+  const lossCounts = new Map<string, number>();
+  for (let i = 0; i < seedCount; i++) {
+    for (const { name, example } of chosen) {
+      const { checks, showsLoss } = await outcomeOf(name, example, Number(flags.from ?? 1) + i);
+      for (const [title, holds] of checks) check(title, holds);
+      if (showsLoss !== undefined) lossCounts.set(name, (lossCounts.get(name) ?? 0) + Number(showsLoss));
+    }
+  }
+  for (const [name, count] of lossCounts) {
+    check(
+      `${name}: the unsafe variant loses data with ${count} of ${seedCount} seeds`,
+      count / seedCount >= lossShareMin,
+    );
   }
 } finally {
   // The layers of a rootless store belong to subordinate IDs, which only the CLI can remove.

@@ -29,10 +29,9 @@ spec:
                   initdb --username postgres --auth trust /data/pg
                   echo "host all all all trust" >>/data/pg/pg_hba.conf
                   echo "create table writes (n int)" | postgres --single -D /data/pg postgres
-                  sync /data/pg/pg_hba.conf
                 fi
                 chmod 700 /data/pg
-                exec postgres -D /data/pg -k /tmp -h '*' -c fsync="$FSYNC"
+                exec postgres -D /data/pg -k /tmp -h '*' -c fsync="$FSYNC" -c synchronous_commit="${SYNCHRONOUS_COMMIT:-on}"
           envFrom: [{ configMapRef: { name: pg } }]
           readinessProbe: {
             exec: { command: [pg_isready, -h, localhost, -U, postgres] },
