@@ -317,4 +317,7 @@ Deno.test("an upgrade does not fit if it deletes the account of another's worklo
   const upgrade = (user: KubeObject) => add([...installed, account, user], { templates: [web] }, reset);
   assert.match(await upgrade(other), /^does not fit.*serviceaccount\/shared/);
   assert.match(await upgrade(ownedBy("a", other)), /^fits/);
+  assert.match(await upgrade({ ...other, kind: "ReplicaSet" }), /^does not fit.*shared of replicaset\/other/);
+  const [operated = {}] = podsOf("Database", "db", ["n0"], requesting(0, { serviceAccountName: "shared" }));
+  assert.match(await upgrade(operated), /^unknown.*serviceaccount\/shared/);
 });

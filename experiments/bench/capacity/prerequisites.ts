@@ -1,6 +1,8 @@
 /** Finds the objects that a release's pods need at a time when Helm has not created them yet, or has deleted them. */
 import type { Pod } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { controllerOf } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../engine/input/objects.ts";
@@ -12,8 +14,6 @@ import type { ClusterContents } from "./contents.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, runsToCompletion, stepsOf } from "./hooks.ts";
 import type { Release } from "./releases.ts";
 import { type Remark, remarkOn } from "./remark.ts";
-
-const lastingKinds = /^(Deployment|StatefulSet|DaemonSet|CronJob)$/;
 
 /** Returns the names of the objects without which a pod, or the pods of a workload, do not start. */
 export function namesUsedBy(object: KubeObject): string[] {
@@ -89,10 +89,8 @@ export function prerequisiteRemarks(
   for (const name of release.deleted) deleted.set(name, lacking.afterUpgrade);
   run(post);
   main.filter((each) => podPartOf(each) !== undefined).forEach(start);
-  // The cluster's other workloads need their objects again for each new pod.
-  const updated = new Set(given.map(nameOf)).union(release.deleted);
-  const others = cluster.filter((each) => lastingKinds.test(each.kind ?? "") && !updated.has(nameOf(each)));
-  lacking.afterUpgrade.push(...others.flatMap(namesUsedBy).filter((name) => release.deleted.has(name)));
+  const others = needsOfOthers(release, given, contents, release.deleted.intersection(deleted));
+  lacking.afterUpgrade.push(...others.ofWorkloads);
   // A claim is not deleted while a pod with a node has it, even one that has finished.
   const heldBefore = new Set(ofKind<Pod>(cluster, "Pod").filter(({ spec }) => spec?.nodeName).flatMap(namesUsedBy));
   const heldAfter = new Set([...pre, ...post].filter((each) => !isDeletedOnSuccess(each)).flatMap(namesUsedBy));
@@ -108,6 +106,7 @@ export function prerequisiteRemarks(
     ...remarkOn("unknown", "A hook needs these from an earlier revision, which the input lacks", lacking.perhapsEarly),
     ...remarkOn(verdict, "Helm would delete these hooks once they succeed, and the pods need them", lacking.afterHook),
     ...remarkOn(verdict, "helm upgrade would delete these, which the pods need", lacking.afterUpgrade),
+    ...remarkOn("unknown", "helm upgrade would delete these, which an operator's pods use", others.ofOperators),
     ...remarkOn("unknown", "Accounts that the pods keep, and that helm upgrade may delete", unlistedAccounts),
     ...remarkOn(verdict, "Helm would wait to delete these hooks, which pods have mounted", busyClaims.map(nameOf)),
     ...remarkOn(
@@ -122,6 +121,35 @@ export function prerequisiteRemarks(
     ),
     ...unlistedRemarks(release, given, contents),
   ];
+}
+
+/**
+ * Names the deleted objects that workloads outside the release need again for each new pod. An operator may give its next
+ * pods other ones.
+ */
+function needsOfOthers(
+  release: Release,
+  given: readonly KubeObject[],
+  { objects, pods }: ClusterContents,
+  deleted: ReadonlySet<string>,
+): { readonly ofWorkloads: string[]; readonly ofOperators: string[] } {
+  if (deleted.size === 0) return { ofWorkloads: [], ofOperators: [] };
+  const needsOf = (object: KubeObject, user: string) =>
+    namesUsedBy(object).filter((name) => deleted.has(name)).map((name) => `${name} of ${user}`);
+  const updated = new Set(given.map(nameOf)).union(release.deleted);
+  const standalone = objects.filter(({ metadata }) => controllerOf(metadata) === undefined);
+  const makesPods = (each: KubeObject) =>
+    each.kind !== "Job" || Boolean(getPath(each, "spec", "suspend") || getPath(each, "status", "active"));
+  const workloads = [
+    ...standalone.filter((each) => !updated.has(nameOf(each)) && makesPods(each)),
+    ...given.filter((each) => !release.objects.has(each)),
+  ];
+  const known = new Set(standalone.map(nameOf)).union(updated);
+  const operated = pods.filter(({ owner }) => owner.managedBy !== "nobody" && !known.has(ownerText(owner)));
+  return {
+    ofWorkloads: workloads.flatMap((each) => needsOf(each, nameOf(each))),
+    ofOperators: operated.flatMap(({ pod, owner }) => needsOf(pod, ownerText(owner))),
+  };
 }
 
 /** A template that no longer names an account keeps it, because the API has copied it to the field `serviceAccount`. */
