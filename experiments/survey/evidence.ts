@@ -67,7 +67,7 @@ export interface Evidence extends Ending {
   readonly isBackOnNode?: boolean;
   /** The Services that select only some of its pods, and have lost all their endpoints. */
   readonly emptied?: readonly Named<Service>[];
-  /** Those such Services that have selected a lost pod, and do not select its replacement. */
+  /** The Services that select only some of its pods, and may miss the replacement of one. */
   readonly deselectedBy?: readonly Named<Service>[];
   /** Whether its worst placement has a pod on every node of a zone, and more elsewhere. */
   readonly fillsZone?: boolean;

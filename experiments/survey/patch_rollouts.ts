@@ -1,18 +1,20 @@
 /** A patch of a template starts a rollout, which no loss of a running cluster tries. */
-import type { DaemonSet, Deployment, Service } from "../../api/gen/types.ts";
+import type { DaemonSet, Deployment } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 import { getPath } from "../../api/json_value.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { rolloutLimitsOf } from "../../controllers/core/rolling.ts";
 import { Rollouts } from "../bench/capacity/rollouts.ts";
 import { ephemeralClaimsOf } from "../bench/capacity/new_pods.ts";
+import type { PodState } from "../bench/capacity/simulation.ts";
 import { maxRolloutReplicas } from "../bench/limits.ts";
 import { nameOf } from "../engine/input/objects.ts";
-import type { Named, Workload } from "./application.ts";
+import { selectorOfService, type Workload } from "./application.ts";
 import { patchedContents } from "./patched_subject.ts";
 import type { ClusterModel } from "./placement/model.ts";
-import { hasRollout, podNameLabels, selectorsMissingTemplateOf } from "./workloads.ts";
+import { hasRollout, podNameLabels } from "./workloads.ts";
 
 /** Returns why such a rollout would not finish or would do harm, by the names of the patched workloads. */
 export async function unsafeRolloutsOf(
@@ -56,8 +58,8 @@ function whyUnsafe(workload: Workload, model: ClusterModel): string | undefined 
   if ((workload.replicas ?? 0) > maxRolloutReplicas || ephemeralClaimsOf(workload.template).length > 0) {
     return `no rollout with ephemeral claims or over ${maxRolloutReplicas} replicas is tried`;
   }
-  const [selector] = [...selectorsMissingTemplateOf(workload), ...servicesMissingRevision(workload, model)];
-  return selector && `its new pods may lack a label by which ${selector.name} selects the present ones`;
+  const [selector] = model.podsOf(workload).flatMap((pod) => selectorsMissingSuccessorOf(pod, workload, model));
+  return selector && `its new pods may lack a label by which ${selector} selects the present ones`;
 }
 
 /** Any change of its template restarts the only pod of a StatefulSet, so that is no fault of a patch. */
@@ -69,14 +71,16 @@ function stopsAll({ object }: Workload, ready: number): boolean {
   }
   const deployment: Deployment = object;
   return deployment.spec?.strategy?.type === "Recreate" ||
-    ready > 1 && rolloutLimitsOf(deployment).unavailable >= ready;
+    rolloutLimitsOf(deployment).unavailable >= ready;
 }
 
 /** A pod of the next revision has only the labels of the template, and those of its name in a StatefulSet. */
-function servicesMissingRevision(workload: Workload, model: ClusterModel): Named<Service>[] {
-  const partial = model.podsOf(workload).flatMap((pod) => model.partialServices.get(pod) ?? []);
-  const stays = ([key, value]: [string, string]) =>
-    podNameLabels.includes(key) || workload.template.metadata?.labels?.[key] === value;
-  return [...workload.services, ...partial.map(({ service }) => service)]
-    .filter(({ object }) => !Object.entries(object.spec?.selector ?? {}).every(stays));
+function selectorsMissingSuccessorOf(pod: PodState, workload: Workload, model: ClusterModel): string[] {
+  const ofName = Object.entries(pod.pod.metadata?.labels ?? {}).filter(([key]) => podNameLabels.includes(key));
+  const labels = { ...workload.template.metadata?.labels, ...Object.fromEntries(ofName) };
+  const services = [...workload.services, ...model.partialServices.get(pod)?.map(({ service }) => service) ?? []];
+  return [
+    ...services.filter(({ object }) => !matchesLabelSelector(selectorOfService(object), labels)),
+    ...model.budgets.get(pod)?.filter(({ object }) => !matchesLabelSelector(object.spec?.selector, labels)) ?? [],
+  ].map(({ object }) => nameOf(object));
 }

@@ -88,6 +88,11 @@ Deno.test("tryRemedies() withholds a patch whose own rollout would not finish, o
     [[app({ on, spec: { strategy: { type: "Recreate" } } })], /stops all/],
     [[app({ on, spec: { paused: true } })], /paused/],
     [[unfinished, pods], /has not finished/],
+    [[app({ on }), budget({ minAvailable: 1, selector: { matchLabels: { "pod-template-hash": "abc" } } })], /label by/],
+    [
+      [app({ on, kind: "StatefulSet", spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } } })],
+      /stops all/,
+    ],
     [[app({ on, spec: { strategy: { rollingUpdate: { maxUnavailable: "100%" } } } })], /stops all/],
     [[app({ on: [...on, "n0"], unready: 1 })], /not ready/],
     [[app({ on }), service({ selector: { "pod-template-hash": "abc" } })], /label by which/],

@@ -2,7 +2,7 @@
 import type { Container, ServicePort } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 import { equalJson } from "../../api/json_value.ts";
-import { matchesLabelSelector } from "../../api/labels.ts";
+import { type Labels, matchesLabelSelector } from "../../api/labels.ts";
 import { allContainers } from "../../api/pods.ts";
 import { portOwner, simulatedStopMs, unlessInvalid } from "../../kubelet/portable.ts";
 import { isUpdatedByHand } from "../bench/capacity/rollouts.ts";
@@ -97,10 +97,15 @@ export function cutContainerOf(workload: Workload): Container | undefined {
 const controllerLabels =
   /^(pod-template-(hash|generation)|controller-revision-hash|(statefulset|apps)\.kubernetes\.io\/.*)$/;
 
+/** Returns the labels that a pod with these has from its template and its controller. */
+export function statedLabelsOf({ template }: Pick<Workload, "template">, labels: Labels = {}): Labels {
+  const ofController = Object.entries(labels).filter(([key]) => controllerLabels.test(key));
+  return { ...template.metadata?.labels, ...Object.fromEntries(ofController) };
+}
+
 /** Returns the Services and budgets that select a workload's present pods only by labels that its template lacks. */
 export function selectorsMissingTemplateOf({ labels, template, services, budgets }: Workload): Named[] {
-  const stated = { ...template.metadata?.labels };
-  for (const [key, value] of Object.entries(labels)) if (controllerLabels.test(key)) stated[key] = value;
+  const stated = statedLabelsOf({ template }, labels);
   if (equalJson(stated, labels)) return [];
   return [
     ...services.filter(({ object }) => !matchesLabelSelector(selectorOfService(object), stated)),

@@ -10,6 +10,7 @@ import { selectorOfService, type Workload } from "../application.ts";
 import type { Ending, Evidence, RefusedEviction } from "../evidence.ts";
 import type { Loss } from "../losses.ts";
 import { attachedElsewhere, type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
+import { statedLabelsOf } from "../workloads.ts";
 import type { ClusterModel, PartialService } from "./model.ts";
 
 interface Dip {
@@ -95,7 +96,7 @@ export class Observation {
         preemptedBy: preemption && model.workloadOf(preemption.by),
         refusals: refused.get(workload)?.map((each) => this.#describe(each)) ?? [],
         emptied: [...emptied],
-        deselectedBy: [...new Set(this.#inPlace.get(workload)?.flatMap((pod) => this.#servicesMissing(pod)))],
+        deselectedBy: [...new Set(this.#inPlace.get(workload)?.flatMap((pod) => this.#servicesMissing(pod, workload)))],
         isBackOnNode: this.#loss.kind === "drain" &&
           (this.#inPlace.get(workload)?.some(({ isEvicted, node }) => isEvicted && node === this.#loss.place) ?? false),
       };
@@ -138,9 +139,16 @@ export class Observation {
     return disks.serves(pod) && !(isHeld && disks.has(pod));
   }
 
-  #servicesMissing(state: PodState): PartialService["service"][] {
-    return (this.#model.partialServices.get(state) ?? []).map(({ service }) => service)
-      .filter(({ object }) => !matchesLabelSelector(selectorOfService(object), state.pod.metadata?.labels));
+  /** A Service of several pods loses them one by one, without any loss that shows a label of unknown origin. */
+  #servicesMissing(state: PodState, workload: Workload): PartialService["service"][] {
+    const { labels } = state.pod.metadata ?? {};
+    return (this.#model.partialServices.get(state) ?? []).filter(({ service, pods }) => {
+      const isDoubted = pods.length > 1 && workload.object.spec !== undefined;
+      return !matchesLabelSelector(
+        selectorOfService(service.object),
+        isDoubted ? statedLabelsOf(workload, labels) : labels,
+      );
+    }).map(({ service }) => service);
   }
 
   #dipOf(workload: Workload): Dip {

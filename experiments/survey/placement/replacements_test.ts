@@ -132,7 +132,7 @@ Deno.test("a Service loses for good the pods that were labelled with kubectl, un
     return drained(app(shape).toSpliced(1, 2, ...active.slice(1, 3)), service({ selector: labels }));
   };
   assert.match(await withActivePods("redis"), /^error label not in template/);
-  assert.equal(await withActivePods("example.com/kubectl:1"), "");
+  assert.match(await withActivePods("example.com/kubectl:1"), /^warning label not in template/);
 });
 
 Deno.test("a Service misses the replacements of pods whose new template lacks its label", async () => {
