@@ -30,3 +30,10 @@ Deno.test("withNodeSizes() refuses more replicas than the largest nodes hold", (
   assert.equal(withNodeSizes(request, [workload(2 * maxPodsLimit)], 2).request.nodePods, maxPodsLimit);
   assert.throws(() => withNodeSizes(request, [workload(2 * maxPodsLimit + 1)], 2), /deployment\/web cannot start/);
 });
+
+Deno.test("withNodeSizes() adds no resource that is not needed, and leaves a cluster without workers alone", () => {
+  const addedFor = (limits: object) => withNodeSizes(request, [workload(1, limits)], 2).request.nodeResources;
+  assert.equal(addedFor({ "a.example/gpu": "0", "ephemeral-storage": "512Mi" }), undefined);
+  assert.deepEqual(addedFor({ "ephemeral-storage": "1Gi" }), [`ephemeral-storage=${2 ** 31}`]);
+  assert.deepEqual(withNodeSizes({ ...request, workers: 0 }, [workload(200)], 2).assumptions, []);
+});

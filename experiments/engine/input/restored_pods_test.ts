@@ -70,3 +70,22 @@ Deno.test("clearAdmittedFields() states a priority or an overhead only if a new 
   assert.deepEqual(assumedFor({ priorityClassName: "high", priority: 7 }), []);
   assert.deepEqual(assumedFor({ priority: 7, overhead: { cpu: "1" } }), ["pod/a priority", "pod/a overhead"]);
 });
+
+Deno.test("a pending pod is restored, unlike a pod of an unknown node and a ReplicaSet without replicas", () => {
+  const scaled = (kind: string, replicas: number) => objectOf("apps/v1", kind, "a", { spec: { replicas } });
+  const cases = [
+    [podOf("Job", {}, { nodeName: "" }), 1],
+    [podOf("Job", {}, { nodeName: "gone" }), 0],
+    [scaled("ReplicaSet", 0), 0],
+    [scaled("ReplicaSet", 1), 1],
+    [scaled("Deployment", 0), 1],
+  ] as const;
+  for (const [object, count] of cases) assert.equal(restored(object).objects.length, count);
+});
+
+Deno.test("a restored pod loses its devices, and the expressions that the API made of its matchLabelKeys", () => {
+  const rule = { matchLabelKeys: ["hash"], labelSelector: { matchExpressions: [{ key: "hash" }, { key: "app" }] } };
+  const result = restored(podOf("Job", {}, { topologySpreadConstraints: [rule], resourceClaims: [{ name: "gpu" }] }));
+  assert.deepEqual(rule.labelSelector.matchExpressions, [{ key: "app" }]);
+  assert.deepEqual(assumedIn(result), ["job/web-1", "pod/a resourceClaims"]);
+});

@@ -3,8 +3,8 @@ import { formatPaths } from "../../../api/apply/field_set.ts";
 import { must } from "../../../base/assert.ts";
 import { defaultRules } from "./api_rules.ts";
 import { editsOf, markFieldOrigins } from "./field_origins.ts";
-import { deployment } from "./testing.ts";
-import { updatedObjectOf } from "./updated_objects.ts";
+import { assumedIn, deployment, uncheckedInput } from "./testing.ts";
+import { updatedObjectOf, withKeptFields } from "./updated_objects.ts";
 
 const decoded = (pod: object) => defaultRules().decode(deployment("web", pod)).object;
 const edited = { "f:template": { "f:spec": { "f:nodeSelector": {}, "f:terminationGracePeriodSeconds": {} } } };
@@ -56,4 +56,18 @@ Deno.test("a client's update keeps a key that was added to an atomic map, and se
       unsure: [],
     });
   }
+});
+
+Deno.test("an update keeps an added container, and a changed default that the written manifest does not state", () => {
+  const main = { name: "c", image: "sauropod.dev/echo:1" };
+  const pod = { containers: [{ ...main, imagePullPolicy: "Never" }, { name: "added", image: "a" }] };
+  const before = decoded({ ...pod, priorityClassName: "high" });
+  before.metadata = { ...before.metadata, ...origins["kubectl apply"] };
+  markFieldOrigins(before);
+  const { object, unsure } = updatedObjectOf(decoded({}), before, deployment("web"));
+  assert.deepEqual([object, unsure], [decoded(pod), []]);
+  assert.deepEqual(assumedIn(withKeptFields(uncheckedInput([decoded({}), deployment("new")]), [before])), [
+    'deployment/web containers[name="added"]',
+    "deployment/web priorityClassName",
+  ]);
 });
