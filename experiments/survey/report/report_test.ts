@@ -1,91 +1,9 @@
 import assert from "node:assert/strict";
-import type { NodeRow } from "../node_table.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
-import { surveyFiles } from "./files.ts";
 import type { ReportedImpact, TriedLoss } from "./rows.ts";
 import { firstOf } from "./sentences.ts";
+import { coverage, file, finding, impact, log, loss, node, report, web } from "./testing.ts";
 import { surveyText } from "./text.ts";
-
-const web = "deployment/web";
-const coverage = { judged: [web], unjudged: [], workloads: [], services: [], notCovered: [] };
-
-function report(fields: Partial<SurveyReport> = {}): SurveyReport {
-  return {
-    clock: "virtual",
-    files: ["app.yaml"],
-    cluster: null,
-    version: "1",
-    seed: 1,
-    setup: null,
-    isRunning: false,
-    losses: 2,
-    triedLosses: [],
-    runs: 1,
-    notTriedInRollouts: [],
-    interrupted: false,
-    isComplete: true,
-    failOn: "error",
-    green: true,
-    findings: [],
-    checks: [],
-    coverage,
-    only: [],
-    excuses: [],
-    notes: [],
-    outages: [],
-    impacts: [],
-    unmeasured: [],
-    skippedKinds: [],
-    assumptions: [],
-    ...fields,
-  };
-}
-
-function impact(fields: Partial<ReportedImpact> = {}): ReportedImpact {
-  const pods = { before: 1, lowest: 0, after: 1 };
-  return { loss: "loss of a", workload: web, namespace: "default", ...pods, downMs: 350_000, obstacle: "", ...fields };
-}
-
-function finding(fields: Partial<Finding> = {}): Finding {
-  return {
-    cause: "single replica",
-    severity: "error",
-    object: web,
-    namespace: "default",
-    file: "app.yaml",
-    line: 3,
-    workload: web,
-    traffic: "",
-    damage: "down",
-    explanation: "It has one pod.",
-    remedy: "Run two.",
-    losses: ["loss of a"],
-    outage: null,
-    impact: impact(),
-    patch: null,
-    isPatchRejected: false,
-    accepted: null,
-    experiment: { name: "web.yaml", text: "", isVirtual: true },
-    ...fields,
-  };
-}
-
-function node(name: string, fields: Partial<NodeRow> = {}): NodeRow {
-  const effects = { blockedBy: [], takesDown: [], drainTakesDown: [], losesControlPlane: false };
-  return { name, zone: "z", isReady: true, canDrain: true, isLossTried: true, ...effects, ...fields };
-}
-
-function loss(name: string, fields: Partial<TriedLoss> = {}): TriedLoss {
-  return { name, kind: "node", place: "", notEvicted: [], ...fields };
-}
-
-function log(fields: Partial<SurveyReport>): string {
-  return surveyText(report(fields), "out");
-}
-
-function file(name: string, fields: Partial<SurveyReport>): string {
-  return surveyFiles(report(fields), "out")[name] ?? assert.fail(name);
-}
 
 Deno.test("every report gives the verdict, the errors, the nodes, the warnings and the caveats, in that order", () => {
   const findings = [finding(), finding({ severity: "warning", cause: "no preStop" })];
@@ -269,4 +187,59 @@ Deno.test("the grid has the workloads with errors first, and merges losses whose
   const impacts = triedLosses.map(({ name }) => impact({ loss: name, workload: "deployment/other" }));
   const page = file("report.html", { triedLosses, impacts, findings: [finding()] });
   assert.match(page.replace(/(<[^>]*>)+/g, "|"), /\|workload\|node loss\|deployment\/web\|/);
+});
+
+Deno.test("JUnit fails an error, skips a warning or an accepted finding, and passes a mended one", () => {
+  const checks = [{ object: web, cause: "single replica" }];
+  const findings = [finding({ severity: "warning" })];
+  const cases: [Partial<SurveyReport>, string[]][] = [
+    [{}, []],
+    [{ findings: [finding()] }, ["failure It has one pod."]],
+    [{ findings }, ["skipped warning: It has one pod."]],
+    [{ findings, failOn: "warning" }, ["failure It has one pod."]],
+    [{ findings: [finding({ accepted: "known" })] }, ["skipped accepted: known"]],
+    [{ isComplete: false, interrupted: true }, ["failure interrupted", "skipped the survey was interrupted"]],
+  ];
+  for (const [fields, expected] of cases) {
+    const marks = file("junit.xml", { checks, ...fields }).matchAll(/<(failure|skipped) message="([^"]*)"/g);
+    assert.deepEqual([...marks].map(([, tag, message]) => `${tag} ${message}`), expected);
+  }
+});
+
+Deno.test("the SARIF gives each result its rule, and a path that is relative within the current directory", () => {
+  const cases = [
+    ["a b.yaml", 3, /^a%20b.yaml$/],
+    ["chart", null, /^chart$/],
+    [".", null, /^\.$/],
+    ["../a.yaml", 3, /^file:/],
+    ["dump.yaml", 3, /^dump.yaml$/],
+    ["dump.yaml", null, /^cluster\/deployment\/web$/],
+  ] as const;
+  for (const [path, line, uri] of cases) {
+    const text = file("report.sarif", { cluster: "dump.yaml", findings: [finding({ file: path, line })] });
+    const { tool, results: [result] } = JSON.parse(text).runs[0];
+    assert.match(result.locations[0].physicalLocation.artifactLocation.uri, uri);
+    assert.equal(tool.driver.rules[result.ruleIndex].id, "single-replica");
+  }
+});
+
+Deno.test("the log and the page count exactly the findings that they leave out", () => {
+  const having = (length: number) => ({ findings: Array.from({ length }, () => finding()) });
+  assert.equal(log(having(20)).match(/\(app.yaml.*3\)\n {4}It has one pod/g)?.length, 3);
+  assert.doesNotMatch(log(having(20)) + file("report.html", having(25)), /more, which/);
+  for (const text of [log(having(21)), file("report.html", having(26))]) assert.match(text, /and 1 more, which/);
+  assert.match(file("report.html", having(2)), /Errors<\/h2>\n<details class="cause error" open>/);
+  assert.doesNotMatch(file("report.html", having(3)), / open>|<table|The next|The patch/);
+});
+
+Deno.test("the log has the table of outages for manifests with a Service, and else that of the ready pods", () => {
+  const served = { coverage: { ...coverage, services: ["service/web"] } };
+  assert.match(log(served), /\nOutages: No request failed\.\n\n/);
+  for (const fields of [{}, { ...served, isRunning: true }]) assert.match(log(fields), /\nReady pods: .*\n\n/);
+});
+
+Deno.test("the grid highlights a blocked drain, and leaves an untouched workload plain", () => {
+  const page = file("report.html", { triedLosses: [loss("a", { notEvicted: [web] }), loss("b")] });
+  assert.match(page, /<td class="flagged">blocked<\/td><td>-<\/td>/);
+  assert.doesNotMatch(page, /more, which/);
 });
