@@ -1,7 +1,18 @@
 import assert from "node:assert/strict";
 import { requesting, workload } from "../bench/test_cluster.ts";
 import { type Application, applicationOf } from "./application.ts";
-import { app, autoscaler, budget, disk, metricsOnly, objectOf, type Objects, service, withDisk } from "./testing.ts";
+import {
+  app,
+  autoscaler,
+  budget,
+  disk,
+  manifestInputOf,
+  metricsOnly,
+  objectOf,
+  type Objects,
+  service,
+  withDisk,
+} from "./testing.ts";
 
 function read(...objects: Objects): Application {
   return applicationOf(objects.flat().map((object) => ({ object, file: "app.yaml" })));
@@ -65,4 +76,31 @@ Deno.test("applicationOf() takes for a standby only the same program behind all 
   assert.equal(standbys("app", service(metricsOnly)), 1);
   assert.equal(standbys("other"), 0);
   assert.equal(standbys("app", service()), 0);
+});
+
+Deno.test("manifests are judged with their ScaledObject's minimum, but with at least one replica", async () => {
+  for (const [minReplicaCount, expected] of [[3, 3], [2, 2], [0, 1], [undefined, 1]]) {
+    const spec = { scaleTargetRef: { name: "web" }, minReplicaCount };
+    const { application, rescaled } = await manifestInputOf([
+      app(),
+      objectOf("keda.sh/v1alpha1", "ScaledObject", "web", { spec }),
+    ]);
+    assert.equal(application.workloads[0]?.replicas, expected);
+    assert.equal(rescaled.has("deployment/web"), expected !== 2);
+  }
+});
+
+Deno.test("traffic names a foreign namespace, and follows a named port that only one workload declares", () => {
+  const labels = { tier: "front" };
+  const container = { ports: [{ name: "api", containerPort: 9 }], readinessProbe: { httpGet: { port: 9 } } };
+  const objects = [
+    ...app({ labels }),
+    ...app({ name: "b", labels, container }),
+    service({ selector: labels, ports: [{ port: 1, targetPort: "api" }] }),
+  ];
+  const { services } = read(objects.map((each) => ({ ...each, metadata: { ...each.metadata, namespace: "x" } })));
+  assert.deepEqual(services[0]?.traffic, { service: "web", namespace: "x", name: "service/x/web", port: 1, path: "/" });
+  for (const port of [{ port: 80 }, { port: 1, name: "http" }]) {
+    assert.deepEqual(read(app(), service({ ports: [port] })).services[0]?.traffic, { service: "web", port: port.port });
+  }
 });

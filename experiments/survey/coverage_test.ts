@@ -1,8 +1,19 @@
 import assert from "node:assert/strict";
-import { node } from "../bench/test_cluster.ts";
+import { node, zonedNodes } from "../bench/test_cluster.ts";
 import { checksOf, coverageOf, namesText } from "./coverage.ts";
 import { missingWorkloadsOf } from "./missing_workloads.ts";
-import { app, budget, examined, ingress, type Objects, quorum, service, webhook } from "./testing.ts";
+import {
+  app,
+  autoscaler,
+  budget,
+  examined,
+  ingress,
+  objectOf,
+  type Objects,
+  quorum,
+  service,
+  webhook,
+} from "./testing.ts";
 
 async function covered(objects: Objects, only: string[] = []) {
   const { input, examination, options } = await examined(objects, only);
@@ -88,4 +99,43 @@ Deno.test("coverageOf() names a preference for spreading only if there are sever
   const pod = { topologySpreadConstraints: [rule] };
   const { text } = await covered([app({ pod }), app({ pod, name: "single", on: ["n0"] })]);
   assert.match(text, /override them: deployment.web\./);
+});
+
+Deno.test("coverageOf() states a limit from the first case that passes it", async () => {
+  const route = objectOf("gateway.networking.k8s.io/v1", "HTTPRoute", "front");
+  const cases: [RegExp, within: Objects, beyond: Objects][] = [
+    [/at most 12 nodes/, [zonedNodes(12)], [zonedNodes(13)]],
+    [/at most 200 replicas/, [autoscaler(200)], [autoscaler(201)]],
+    [/no Gateway routes/, [route], []],
+    [/through a Lease/, [], [objectOf("coordination.k8s.io/v1", "Lease", "leader")]],
+    [/not taken for quorums/, [app({ name: "db", kind: "StatefulSet" })], [
+      app({ ...quorum, name: "db", annotations: {} }),
+    ]],
+  ];
+  for (const [limit, within, beyond] of cases) {
+    assert.doesNotMatch((await covered([app(), ...within], ["n0"])).text, limit);
+    assert.match((await covered([app(), ...beyond], ["n0"])).text, limit);
+  }
+});
+
+Deno.test("coverageOf() lists the gaps of the input, and the manifests that got no rollout", async () => {
+  const spec = { paused: true };
+  const { input, examination } = await examined([
+    app(),
+    app({ name: "paused", spec }),
+    app({ name: "off", spec, on: [] }),
+  ], ["installation"]);
+  const gaps = [{ text: "It is cut off.", resource: "pods" }, {
+    text: "",
+    resource: "jobs",
+    isForbidden: true,
+  }] as const;
+  const { notCovered } = coverageOf({ ...input, gaps, isRunning: false }, examination, ["installation"], []);
+  assert.deepEqual(notCovered.slice(0, 4), [
+    "It is cut off.",
+    "The kubeconfig's user may not list these, so none were read: jobs.",
+    "These got no rollout, because they do not finish one by themselves: deployment/paused.",
+    "Everything that --only installation leaves out, which is every loss.",
+  ]);
+  assert.doesNotMatch(notCovered.join(), /Gateway|webhooks/);
 });

@@ -6,8 +6,9 @@ import { groupsOf } from "../engine/plan/runs.ts";
 import { unexplainedDiagnosis } from "./causes/unexplained.ts";
 import type { Damage } from "./damage.ts";
 import { experimentFileOf, newFileName } from "./experiment_file.ts";
-import { casesOf, sightingsOf } from "./findings.ts";
+import { casesOf, type Outage, sightingsOf } from "./findings.ts";
 import { installation } from "./losses.ts";
+import { outage } from "./report/testing.ts";
 import {
   allDown,
   app,
@@ -26,7 +27,7 @@ import {
 import { parse } from "yaml";
 import { obstacleOfMessage } from "./obstacles.ts";
 
-function fileOf(web: Fixture, damage: Damage): string {
+function fileOf(web: Fixture, damage: Damage, outage: Outage | null = null): string {
   const weakness = {
     ...unexplainedDiagnosis(damage),
     cause: "unexplained",
@@ -35,7 +36,7 @@ function fileOf(web: Fixture, damage: Damage): string {
     workload: web.workload,
   };
   return experimentFileOf(
-    { weakness, loss: damage.evidence?.loss ?? installation, losses: [], outage: null, impact: null },
+    { weakness, loss: damage.evidence?.loss ?? installation, losses: [], outage, impact: null },
     web.input,
     7,
   ).text;
@@ -146,4 +147,55 @@ Deno.test("a file says that it cannot show a finding whose obstacle is not resto
     assert.match(textWith("1 node(s) exceed max volume count"), /cannot show this finding.*volumes/);
     assert.doesNotMatch(textWith("violates PodSecurity"), /cannot show/);
   }
+});
+
+Deno.test("a file says how it ends, and places the pods only if the finding depends on that", async () => {
+  const web = await fixture([app(), budget()], asManifests);
+  const fails = /^# .*This file fails until/;
+  const cases: [Damage, RegExp, place?: string][] = [
+    [web.damage("down", allDown), /cordons the other nodes/, "node/n0"],
+    [web.damage("down"), fails],
+    [web.damage("short", allDown), fails],
+    [web.damage("down", { ...allDown, loss: lossOf("rollout") }), fails],
+    [web.damage("several evicted", { loss: lossOf("upgrade", { waves: [["n0", "n1"]] }) }), fails, "node/n0,node/n1"],
+    [web.damage("stuck"), fails],
+    [web.damage("not evicted", {}, web.refusal("unknown")), fails],
+    [web.damage("killed"), /no figure of a run measures it/],
+    [web.damage("killed", { loss: lossOf("webhook") }), /With real containers/],
+  ];
+  for (const [damage, comment, place] of cases) {
+    const text = fileOf(web, damage);
+    assert.match(text, comment);
+    assert.deepEqual(parse(text).cluster.place, place && { "deployment/web": place });
+  }
+  const single = await fixture([app({ on: ["n0"] })], asManifests);
+  assert.equal(parse(fileOf(single, single.damage("down", allDown))).cluster.place, undefined);
+});
+
+Deno.test("a file expects a short gap only if the survey saw a longer one", async () => {
+  const web = await fixture([app(), service()]);
+  const expectations = [1_500, 1_501].map((gapMs) =>
+    parse(fileOf(web, web.damage("down", allDown), outage({ gapMs }))).expect
+  );
+  assert.deepEqual(expectations, [{ failed: "0%" }, { gap: "1500ms" }]);
+});
+
+Deno.test("a file sends requests by the way that a local traffic policy applies to", async () => {
+  const cases = [[{ internalTrafficPolicy: "Local" }, "nodes"], [{ type: "LoadBalancer" }, "load-balancer"], [{
+    type: "NodePort",
+  }, undefined]] as const;
+  for (const [spec, via] of cases) {
+    const web = await fixture([app(), service(spec)]);
+    const { traffic, expect } = parse(
+      fileOf(web, web.damage("failed requests", {}, { failure: "no local endpoints" })),
+    );
+    assert.deepEqual([traffic[0].via, expect], [via, via && { failed: "0%" }]);
+  }
+});
+
+Deno.test("the file of a pod without a controller only drains its node", async () => {
+  const web = await fixture([app({ kind: "Pod", on: ["n0"] })]);
+  const text = fileOf(web, web.damage("down", allDown));
+  assert.deepEqual(parse(text).steps, [{ drain: "node-of/pod/web-0", timeout: "2m" }]);
+  assert.doesNotMatch(text, /expect:|cannot show/);
 });

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
-import { damagesOf } from "./damage.ts";
+import { unexplainedDiagnosis } from "./causes/unexplained.ts";
+import { type Damage, damagesOf } from "./damage.ts";
 import type { Evidence, Requests } from "./evidence.ts";
 import { explain } from "./explain.ts";
 import { casesOf, Effects, impactOf, type Sighting, sightingsOf, worseFirst } from "./findings.ts";
+import { installation, type Loss } from "./losses.ts";
+import { impact, outage } from "./report/testing.ts";
 import { allDown, app, blocked, budget, examined, Fixture, fixture, lossOf, service } from "./testing.ts";
 
 function sighted(web: Fixture, ...facts: Partial<Evidence>[]): Sighting[] {
@@ -99,4 +102,44 @@ Deno.test("casesOf() orders equal severities by cause, whatever was seen first",
   const sightings = sighted(await fixture(), blocked("volume"), blocked("quota"));
   assert.deepEqual(casesOf(sightings).map(({ weakness }) => weakness.severity), ["warning", "warning"]);
   assert.deepEqual(linesOf(sightings.toReversed()), linesOf(sightings));
+});
+
+Deno.test("a finding lists first the loss that shows it most directly", async () => {
+  const web = await fixture([app(), service()]);
+  const failed = (loss: Loss, failure: "late" | "starting" = "starting") =>
+    web.damage("failed requests", { loss }, { failure });
+  const stuck = (loss: Loss) => web.damage("stuck", { loss });
+  const moving = lossOf("rollout", { workloads: [] });
+  const orders: Damage[][] = [
+    [
+      failed(lossOf("zone"), "late"),
+      failed(lossOf("rollout")),
+      failed(lossOf("drain")),
+      failed(lossOf("node")),
+      failed(moving),
+      failed(lossOf("node", { isWorstPlacement: true })),
+      failed(lossOf("drain", { isInRollout: true })),
+    ],
+    [stuck(moving), stuck(lossOf("rollout")), stuck(lossOf("upgrade"))],
+  ];
+  for (const order of orders) {
+    const sightings = order.map((damage, i) => ({
+      weakness: {
+        ...unexplainedDiagnosis(damage),
+        cause: "unexplained",
+        damage,
+        blamed: web.workload,
+        workload: web.workload,
+      },
+      loss: { ...damage.evidence?.loss ?? installation, name: `loss ${i}` },
+    }));
+    assert.deepEqual(casesOf(sightings.toReversed())[0]?.losses, sightings.map(({ loss }) => loss.name));
+  }
+});
+
+Deno.test("worseFirst() ranks by whole seconds, then by the share of lost pods, then by failed requests", () => {
+  const effects = ([[2_000, 2, 1], [1_000, 1, 1], [1_000, 2, 9], [1_999, 2, 1]] as const).map((
+    [gapMs, lowest, failed],
+  ) => ({ outage: outage({ gapMs, failed }), impact: impact({ before: 3, lowest }) }));
+  assert.deepEqual(effects.toReversed().sort(worseFirst), effects);
 });

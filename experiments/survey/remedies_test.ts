@@ -1,7 +1,17 @@
 import assert from "node:assert/strict";
+import { getPath } from "../../api/json_value.ts";
 import { hostLabel, zoneLabel } from "../bench/input/shapes.ts";
-import { addPreStop, newBudget, restrictionsText, spread, spreadFields, whyStateful } from "./remedies.ts";
-import { app, type AppShape, fixture } from "./testing.ts";
+import {
+  addPreStop,
+  allowOneEviction,
+  newBudget,
+  restrictionsText,
+  rollOneByOne,
+  spread,
+  spreadFields,
+  whyStateful,
+} from "./remedies.ts";
+import { app, type AppShape, budget, disk, fixture, withDisk } from "./testing.ts";
 
 const workloadOf = async (shape: AppShape) => (await fixture([app(shape)])).workload;
 
@@ -61,4 +71,61 @@ Deno.test("the advice to spread asks only for what the constraints lack", async 
   assert.match(await adviceFor({}, { nodeSelector: { [zoneLabel]: "a" } }), /^Keep .*nodeSelector allow several/);
   assert.match(await adviceFor({}), /^Keep .*DoNotSchedule/);
   assert.doesNotMatch(await adviceFor({ whenUnsatisfiable: "DoNotSchedule" }), /DoNotSchedule|maxSkew/);
+});
+
+Deno.test("a new strategy surges only without data, and replaces a percentage as a whole", async () => {
+  const strategy = (maxUnavailable: number | string) => ({
+    strategy: { rollingUpdate: { maxUnavailable, maxSurge: 2 } },
+  });
+  const volumes = [{ name: "tmp", emptyDir: {} }, ...withDisk.pod?.volumes ?? []];
+  const cases: [AppShape, object][] = [[{ spec: strategy(2) }, { maxUnavailable: 0, maxSurge: 1 }], [{
+    spec: strategy("100%"),
+  }, { maxUnavailable: 0, maxSurge: 1, $patch: "replace" }], [{ spec: strategy("100%"), pod: { volumes } }, {
+    maxUnavailable: 1,
+    maxSurge: 2,
+    $patch: "replace",
+  }]];
+  for (const [shape, expected] of cases) {
+    assert.deepEqual(
+      getPath(rollOneByOne(await workloadOf(shape)).patches[0], "spec", "strategy", "rollingUpdate"),
+      expected,
+    );
+  }
+});
+
+Deno.test("a budget's patch removes minAvailable, and keeps a percentage one", async () => {
+  const cases = [[{ minAvailable: 2 }, { minAvailable: null, maxUnavailable: 1 }], [{ maxUnavailable: "0%" }, {
+    maxUnavailable: "1%",
+  }]];
+  for (const [spec, expected] of cases) {
+    const { workload } = await fixture([app(), budget(spec)]);
+    assert.deepEqual(workload.budgets.map((each) => getPath(allowOneEviction(each).patches[0], "spec")), [expected]);
+  }
+});
+
+Deno.test("a patch extends a hook that sleeps, and leaves one that runs a command", async () => {
+  for (
+    const [preStop, count] of [[{ sleep: { seconds: 1 } }, 1], [{ exec: { command: Array.of("stop") } }, 0]] as const
+  ) {
+    const { advice, patches } = addPreStop(
+      await workloadOf({ container: { lifecycle: { preStop } } }),
+      { port: 80 },
+      5,
+    );
+    assert.deepEqual([advice, patches.length], ["Let its preStop hook last 5 s.", count]);
+  }
+});
+
+Deno.test("the advice to spread fits the workload's kind, its disk and the domains that it covers", async () => {
+  const rule = { topologyKey: hostLabel, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", labelSelector: {} };
+  const cases: [AppShape, RegExp][] = [
+    [{}, /^Add topologySpreadConstraints over zones and nodes\.$/],
+    [{ kind: "DaemonSet" }, /nodes in other zones/],
+    [withDisk, /share a ReadWriteOnce claim/],
+    [{ pod: { topologySpreadConstraints: [rule] } }, /cover zones and nodes/],
+  ];
+  for (const [shape, expected] of cases) {
+    const { workload, scene } = await fixture([app(shape), disk()]);
+    assert.match(spread(workload, scene).advice, expected);
+  }
 });

@@ -15,6 +15,7 @@ import {
   podNameLabel,
   service,
   threeNodes,
+  updateInputOf,
 } from "./testing.ts";
 
 async function kindsIn(...objects: Objects): Promise<string> {
@@ -75,4 +76,27 @@ Deno.test("standingDamagesOf() finds a Service that selects only the unready pod
   const database = app({ kind: "StatefulSet", unready: 1 });
   assert.equal(await kindsIn(database, service({ selector: { [podNameLabel]: "web-1" } })), "no ready endpoints");
   assert.equal(await kindsIn(database, service({ selector: { [podNameLabel]: "web-0" } })), "");
+});
+
+Deno.test("standingDamagesOf() needs only one matching port of a route, and one workload with a named port", async () => {
+  const labels = { tier: "front" };
+  const named = app({ name: "b", labels, container: { ports: [{ name: "http", containerPort: 80 }] } });
+  const front = service({
+    selector: labels,
+    ports: [{ name: "a", port: 1, targetPort: "http" }, { name: "b", port: 2 }],
+  });
+  assert.equal(await kindsIn(app({ labels }), named, front, ingress("web", { number: 2 })), "");
+  assert.equal(
+    await kindsIn(app(), service({ type: "ExternalName", externalName: "example.com" }), ingress("web", { number: 2 })),
+    "",
+  );
+});
+
+Deno.test("manifests on a cluster are judged with only those of its Services and routes that lead to them", async () => {
+  const dump = [app(), service(), service({ selector: { app: "none" } }, "foreign"), ingress("web", { number: 81 })];
+  for (const [manifests, expected] of [[[app()], []], [[app(), service()], ["no backend"]]] as const) {
+    const input = await updateInputOf(dump, manifests);
+    assert.deepEqual(input.application.services.map(({ name }) => name), ["service/web"]);
+    assert.deepEqual(standingDamagesOf((await fixture(dump, input)).scene).map(({ kind }) => kind), expected);
+  }
 });

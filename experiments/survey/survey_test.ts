@@ -75,3 +75,47 @@ Deno.test("a budget that makes a StatefulSet count as a quorum announces the err
   assert.deepEqual(await nextErrorsOn("n0", "n0", "n1"), [{ object: "statefulset/web", cause: "quorum lost" }]);
   assert.deepEqual(await nextErrorsOn("n0", "n1", "n2"), []);
 });
+
+Deno.test("a warning fails a survey only with --fail-on warning", async () => {
+  const input = await inputOf([app(), service({ selector: { app: "none" } })]);
+  for (const failOn of ["error", "warning"] as const) {
+    const { green, isComplete, whyIncomplete } = await judged(input, { failOn, only: ["installation"] });
+    assert.deepEqual([green, isComplete, whyIncomplete], [failOn === "error", true, undefined]);
+  }
+});
+
+Deno.test("a survey needs a workload with replicas, and is incomplete if it judges nothing", async () => {
+  const off = app({ name: "off", on: [] });
+  await assert.rejects(judged(await inputOf([off])), /dump.yaml has none/);
+  assert.equal((await judged(await inputOf([off, app({ unready: 2 })]))).isComplete, false);
+  assert.equal((await judged(await inputOf([app()]), { only: ["scale"] })).isComplete, false);
+});
+
+Deno.test("a report has no impact for a blocked drain, and names what got no requests", async () => {
+  const report = await judged(await inputOf([app(), service(), budget({ maxUnavailable: 0 })]), { only: ["drain"] });
+  assert.deepEqual([report.impacts, report.unmeasured], [[], ["deployment/web", "service/web"]]);
+  assert.deepEqual(report.triedLosses.map(({ notEvicted }) => notEvicted), [
+    ["deployment/web"],
+    ["deployment/web"],
+    [],
+  ]);
+  assert.deepEqual(report.nodes?.map(({ canDrain }) => canDrain), [false, false, true]);
+});
+
+Deno.test("a finding numbers the files of its patch, marks a preference, and says why a patch is withheld", async () => {
+  const findingOn = async (on: string[], spec = {}) =>
+    (await judged({ ...await inputOf([app({ on, spec })]), knowsBudgets: true }, { only: ["node"] })).findings[0];
+  const { patch } = await findingOn(["n0"]) ?? {};
+  assert.deepEqual(patch?.files.map(({ name, isNewObject }) => [name, isNewObject]), [[
+    "remedies/deployment-web-single-replica.yaml",
+    false,
+  ], ["remedies/deployment-web-single-replica.2.yaml", true]]);
+  assert.equal(patch?.isPreference, undefined);
+  assert.partialDeepStrictEqual(patch?.after.impact, { before: 2, lowest: 1 });
+  assert.equal((await findingOn(["n0", "n1"]))?.patch?.isPreference, true);
+  assert.partialDeepStrictEqual(await findingOn(["n0", "n0"], { paused: true }), {
+    patch: null,
+    isPatchRejected: true,
+    whyPatchUnsafe: "the workload is paused, partitioned or updated by hand",
+  });
+});

@@ -1,15 +1,18 @@
 /** Builds small dumps, and evidence about them by hand, for the tests that need no simulated cluster. */
 import type { Container, Pod, PodSpec, ServiceSpec } from "../../api/gen/types.ts";
+import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { must } from "../../base/assert.ts";
 import { podsOf, requesting, workload as workloadObject, zonedNodes } from "../bench/test_cluster.ts";
 import { VirtualPool } from "../engine/driver/virtual_pool.ts";
+import { type Input, readCluster } from "../engine/input/mod.ts";
 import { objectsOfText } from "../engine/input/portable.ts";
 import { manifestText, objectOf } from "../engine/input/testing.ts";
 import type { Workload } from "./application.ts";
 import { applyTo, type Damage, type DamageKind } from "./damage.ts";
 import type { Evidence, RefusedEviction } from "./evidence.ts";
 import { type Examination, type ExaminationOptions, examine } from "./examination.ts";
+import type { ReadInput } from "./experiment_input.ts";
 import { type Subject, type SurveyInput, surveyInputOf } from "./input.ts";
 import type { Loss } from "./losses.ts";
 import type { Obstacle } from "./obstacles.ts";
@@ -145,7 +148,7 @@ export const allDown: Partial<Evidence> = { spared: 0, lowest: 0, isServed: fals
 export type Objects = readonly (KubeObject | readonly KubeObject[])[];
 
 /** Reads a dump. One without nodes gets n0, n1 and n2 in the zones a, b and c, with 8 CPUs each. */
-export async function inputOf(objects: Objects): Promise<SurveyInput> {
+export async function inputOf(objects: Objects, changes: Partial<ReadInput> = {}): Promise<SurveyInput> {
   const own = objects.flat();
   const all = own.some(({ kind }) => kind === "Node") ? own : [...zonedNodes(3), ...own];
   const fields = { controlPlanes: 1 };
@@ -157,13 +160,43 @@ export async function inputOf(objects: Objects): Promise<SurveyInput> {
     plain: await plainCluster({ ...fields, workers: 3, zones: 3 }),
     fields,
     pathOf: (path) => path,
+    ...changes,
   });
+}
+
+/** Reads the objects of `manifests` other than pods, to be applied to the cluster of a dump. */
+export async function updateInputOf(dump: Objects, manifests: Objects): Promise<SurveyInput> {
+  // Only the status of a finished rollout shows that the pods come from the present template.
+  const rolledOut = dump.flat().map((each) => {
+    const replicas = getPath(each, "spec", "replicas");
+    return replicas === undefined ? each : { ...each, status: { replicas, updatedReplicas: replicas } };
+  });
+  return await inputOf([], {
+    dump: await clusterOf(rolledOut),
+    paths: ["app.yaml"],
+    read: await manifestsOf(manifests),
+  });
+}
+
+/** Reads the objects and three nodes as the command does, so that the dump shows whether a template changes. */
+export async function clusterOf(objects: Objects): Promise<Input> {
+  const file = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(file, manifestText([...zonedNodes(3), ...objects.flat()]));
+    return await readCluster({ file });
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+async function manifestsOf(objects: Objects): Promise<Input> {
+  return await objectsOfText(manifestText(objects.flat().filter(({ kind }) => kind !== "Pod")), "app.yaml");
 }
 
 /** Reads the objects other than pods as manifests for three stand-in nodes. */
 export async function manifestInputOf(objects: Objects): Promise<SurveyInput> {
   const fields = { controlPlanes: 3, workers: 3, zones: 3 };
-  const read = await objectsOfText(manifestText(objects.flat().filter(({ kind }) => kind !== "Pod")), "app.yaml");
+  const read = await manifestsOf(objects);
   return surveyInputOf({
     paths: ["app.yaml"],
     read,

@@ -10,3 +10,20 @@ Deno.test("budgetsOverlap offers to delete the budget that covers the fewest wor
   );
   assert.equal(web.claim(budgetsOverlap, "not evicted", {}, web.refusal("exhausted")), "");
 });
+
+Deno.test("budgetsOverlap blames the narrowest budget wherever it is listed, and the later of two equal ones", async () => {
+  const web = await fixture([
+    app(),
+    app({ name: "other" }),
+    budget({}, "a"),
+    budget({}, "b"),
+    budget({ selector: {} }, "c"),
+  ]);
+  const { refusal } = web.refusal("several budgets");
+  for (const budgets of [refusal.budgets, refusal.budgets.toReversed()]) {
+    assert.match(
+      web.claim(budgetsOverlap, "not evicted", {}, { refusal: { ...refusal, budgets } }),
+      /^error poddisruptionbudget\/b:/,
+    );
+  }
+});

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { app, asManifests, fixture, objectOf, service } from "../testing.ts";
+import { app, asManifests, fixture, objectOf, service, updateInputOf } from "../testing.ts";
 import { portMatchesNothing } from "./port_matches_nothing.ts";
 
 Deno.test("portMatchesNothing is an error if no port of a Service of manifests has endpoints", async () => {
@@ -41,4 +41,25 @@ Deno.test("portMatchesNothing looks for the number only in the workload's own Co
     );
   assert.equal(await doubt("own"), "");
   assert.match(await doubt("other"), /^warning/);
+});
+
+Deno.test("portMatchesNothing is an error if an update removes a port, even beside one that works", async () => {
+  const ports = [{ name: "a", port: 1, targetPort: "http" }, { name: "b", port: 2, targetPort: "none" }, {
+    name: "c",
+    port: 80,
+  }];
+  const { updates } = await updateInputOf([app({ container: { ports: [{ name: "http", containerPort: 80 }] } })], [
+    app(),
+  ]);
+  assert.match(
+    (await fixture([app(), service({ ports })], { ...asManifests, updates })).atRest(portMatchesNothing),
+    /^error/,
+  );
+});
+
+Deno.test("portMatchesNothing patches nothing unless the pod declares exactly one port", async () => {
+  for (const ports of [[], [{ containerPort: 1 }, { containerPort: 2 }]]) {
+    const web = await fixture([app({ container: { ports } }), service({ ports: [{ port: 1, targetPort: "http" }] })]);
+    assert.match(web.atRest(portMatchesNothing), /declare that port in the container\.$/);
+  }
 });

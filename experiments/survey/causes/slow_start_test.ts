@@ -35,3 +35,13 @@ Deno.test("slowStart doubts a liveness probe of manifests that gives up before t
   assert.equal(await doubt(20), "");
   assert.equal(await doubt(60, {}), "");
 });
+
+Deno.test("slowStart delays a probe with a command or a header, which a patch must not copy", async () => {
+  const readinessProbe = { ...livenessProbe, initialDelaySeconds: 60 };
+  for (
+    const probe of [{ exec: { command: ["a"] } }, { httpGet: { port: 80, httpHeaders: [{ name: "a", value: "b" }] } }]
+  ) {
+    const web = await fixture([app({ container: { livenessProbe: probe, readinessProbe } })], asManifests);
+    assert.match(web.atRest(slowStart), /name:c,livenessProbe:{initialDelaySeconds:120}}/);
+  }
+});

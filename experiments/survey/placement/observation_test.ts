@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
-import { apart, zonedNodes } from "../../bench/test_cluster.ts";
+import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
 import type { Evidence } from "../evidence.ts";
 import {
   app,
   type AppShape,
   disk,
   fixture,
+  lossOf,
   type Objects,
   podNameLabel,
   quorum,
@@ -74,4 +75,21 @@ Deno.test("Observation sees a Service lose the only pod that it selects", async 
     ["web-0", "web-1"].map((name) => service({ selector: { [podNameLabel]: name } }, name)),
   );
   assert.deepEqual(web?.emptied?.map(({ name }) => name), ["service/web-0"]);
+});
+
+Deno.test("Observation counts a workload as served while any of its standbys survives", async () => {
+  const labels = { tier: "front" };
+  const { web } = await lose(
+    app({ on: ["n0"], labels }),
+    app({ name: "b", on: ["n0"], labels }),
+    app({ name: "c", on: ["n1"], labels }),
+    service({ selector: labels }),
+  );
+  assert.equal(web?.isServed, true);
+});
+
+Deno.test("Observation names no obstacle if a pod that was pending makes up for the lost one", async () => {
+  const oneZone = await fixture([node("n0"), node("n1"), app({ on: ["n0", ""], pod: apart("web", zoneLabel) })]);
+  const { web } = await oneZone.place(lossOf("drain"));
+  assert.deepEqual([web?.lowest, web?.after, web?.obstacle], [0, 1, null]);
 });

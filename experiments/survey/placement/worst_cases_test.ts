@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
 import { apart, zonedNodes } from "../../bench/test_cluster.ts";
-import { app, type AppShape, fixture, threeNodes } from "../testing.ts";
+import { app, type AppShape, fixture, quorum, threeNodes } from "../testing.ts";
+import { ClusterModel } from "./model.ts";
 import { gather, upgradesOf, worstPlacementsOf } from "./worst_cases.ts";
 
 Deno.test("gather() puts a workload in one place as far as its rules and the room allow", async () => {
@@ -44,4 +45,21 @@ Deno.test("upgradesOf() begins with the fullest nodes, and needs three nodes and
   assert.equal(await waves(13, threeNodes), "n0,n1 n2");
   assert.equal(await waves(2, ["n0", "n1"]), "");
   assert.equal(await waves(3, ["n0"]), "");
+});
+
+Deno.test("gather() notices a replica that stays out of a zone only because that has too few stand-in nodes", async () => {
+  const shape = { on: threeNodes, pod: apart("web", hostLabel) };
+  const cases: [nodes: number, AppShape, hasRealNodes: boolean, expected: string[]][] = [
+    [6, shape, false, ["zone"]],
+    [6, shape, true, []],
+    [3, shape, false, []],
+    [9, shape, false, []],
+    [6, { ...shape, ...quorum }, false, []],
+  ];
+  for (const [nodes, shape, hasRealNodes, expected] of cases) {
+    const { input, model: { contents } } = await fixture([zonedNodes(nodes), app(shape)], { hasRealNodes });
+    const model = await ClusterModel.create(input, contents, { seed: 1 });
+    const evidence = [...(await gather(model, worstPlacementsOf(model, model.workloads))).values()].flat();
+    assert.deepEqual(evidence.filter(({ fillsZone }) => fillsZone).map(({ loss }) => loss.kind), expected);
+  }
 });

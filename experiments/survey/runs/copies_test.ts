@@ -65,3 +65,32 @@ Deno.test("webhookCopyOf() keeps the labels that a webhook selects by, without t
   assert.deepEqual(Object.keys(metadata.labels).map((key) => namespace?.metadata?.labels?.[key]), ["a", undefined]);
   assert.partialDeepStrictEqual(copy, { spec: { template: { metadata: { labels: { app: "web" } } } } });
 });
+
+Deno.test("behaviourOf() keeps sidecars and startup probes, and no other init container or plain load balancer", async () => {
+  const initContainers = [{ name: "setup", image: "a" }, {
+    name: "proxy",
+    image: "a",
+    restartPolicy: "Always",
+    startupProbe: { tcpSocket: { port: 1 }, periodSeconds: 3 },
+  }];
+  const { spec, services } = await behaviour(down, app({ pod: { initContainers } }), service({ type: "LoadBalancer" }));
+  assert.deepEqual(
+    spec.initContainers?.map(({ restartPolicy, startupProbe }) => [restartPolicy, startupProbe?.periodSeconds]),
+    [["Always", 3]],
+  );
+  assert.deepEqual(services, [{ ports: [{ port: 8_000 }] }]);
+});
+
+Deno.test("a copy mounts a disk only if its workload has one, and two pods of a Deployment share none", async () => {
+  const plain = await behaviour(down, app());
+  const cases: [Partial<Behaviour>, boolean][] = [
+    [{}, false],
+    [{ kind: "StatefulSet" }, false],
+    [{ hasDisk: true }, true],
+    [{ hasDisk: true, replicas: 2 }, false],
+    [{ hasDisk: true, kind: "StatefulSet" }, true],
+  ];
+  for (const [changes, expected] of cases) {
+    assert.equal(JSON.stringify(copyOf({ ...plain, ...changes }, "a")).includes("volumeMounts"), expected);
+  }
+});

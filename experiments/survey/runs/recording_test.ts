@@ -117,3 +117,15 @@ Deno.test("evidenceInRun() sorts the failed requests of its own pods, and drops 
   assert.equal(await failure("drain", requestErrors.stopped, 0, "web-other"), "");
   assert.equal(await failure("drain", ""), "");
 });
+
+Deno.test("evidenceInRun() spares only the workload's own ready pods, and blames no drain for the others", async () => {
+  const changed = (changes: Partial<PodRow>) => pods.map((pod) => ({ ...pod, ...changes }));
+  for (const changes of [{ namespace: "x" }, { name: "x" }, { isTerminating: true }]) {
+    const story = { podsBefore: changed(changes), podsAfter: changed(changes), problems: ["timeout"] };
+    const { spared, refusals } = await read("drain", [2], story) ?? {};
+    assert.deepEqual([spared, refusals], [0, []]);
+  }
+  assert.equal((await read("node", [2], { podsBefore: changed({ isReady: false }) }))?.spared, 0);
+  assert.equal((await read("rollout", [2], { replicas: { pods: ["a", "b", "c"] } }))?.times.hasStoppedPod, true);
+  assert.equal((await read("drain", [2], { shape: { kind: "DaemonSet" } }))?.obstacle, null);
+});
