@@ -143,3 +143,21 @@ Deno.test("worseFirst() ranks by whole seconds, then by the share of lost pods, 
   ) => ({ outage: outage({ gapMs, failed }), impact: impact({ before: 3, lowest }) }));
   assert.deepEqual(effects.toReversed().sort(worseFirst), effects);
 });
+
+Deno.test("Effects reports a shared Service once, with its highest number of failed requests", async () => {
+  const labels = { tier: "front" };
+  const web = await fixture([app({ labels }), app({ name: "b", labels }), service({ selector: labels })]);
+  const evidence = web.model.workloads.map((workload, failed) => {
+    const figures = { requests: 9, failed, outageMs: 1, gapMs: 1, hasRecovered: true };
+    const requests = workload.services.map((service) => ({ service, figures, failures: [] }));
+    return web.evidence({
+      ...blocked("control plane"),
+      workload,
+      times: { downMs: 0, requests, hasStoppedPod: false, isEstimate: false },
+    });
+  });
+  const effects = new Effects([]);
+  const { outages } = effects.rowsOf({ loss: lossOf("node"), evidence, damages: [], placed: [] });
+  assert.deepEqual(outages.map(({ failed, causes }) => [failed, causes]), [[1, ["the control plane is lost too"]]]);
+  assert.deepEqual(["service/web", ""].map((name) => effects.of(evidence[1], name).outage), [outages[0], null]);
+});

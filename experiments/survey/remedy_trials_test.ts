@@ -106,3 +106,24 @@ Deno.test("tryRemedies() withholds a patch whose own rollout would not finish, o
   }
   assert.deepEqual((await tried([plain, pods], "replicas on one node")).offered, { web: true });
 });
+
+Deno.test("tryRemedies() finds the one harmful patch of a round, and offers the other", async () => {
+  const objects = [
+    zonedNodes(4),
+    app({ on: ["n0"], cpu: 3 }),
+    app({ name: "tiny", on: ["n0"], cpu: 0 }),
+    app({ name: "other", on: ["n1", "n2"], cpu: 6 }),
+  ];
+  assert.deepEqual((await tried(objects, "single replica")).offered, { web: false, tiny: true });
+});
+
+Deno.test("tryRemedies() rejects a patch that changes nothing, or that leaves the workload no pod", async () => {
+  for (const replicas of [0, 1]) {
+    const { offered } = await tried(
+      [app({ on: ["n0"] })],
+      "single replica",
+      (each) => patchOf(each, { spec: { replicas } }),
+    );
+    assert.deepEqual(offered, { web: false });
+  }
+});

@@ -3,7 +3,7 @@ import { VirtualPool } from "../engine/driver/virtual_pool.ts";
 import { parseAccepted } from "./accepted.ts";
 import type { SurveyInput } from "./input.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
-import { app, budget, inputOf, service } from "./testing.ts";
+import { app, budget, inputOf, manifestInputOf, objectOf, service } from "./testing.ts";
 
 /** Surveys by placement alone, with a pool that skips every run. */
 function judged(input: SurveyInput, options: Partial<JudgeOptions> = {}): Promise<SurveyResult> {
@@ -118,4 +118,29 @@ Deno.test("a finding numbers the files of its patch, marks a preference, and say
     isPatchRejected: true,
     whyPatchUnsafe: "the workload is paused, partitioned or updated by hand",
   });
+});
+
+Deno.test("a workload that does not start gets a patch, which is tried beside the other manifests", async () => {
+  const container = { readinessProbe: { tcpSocket: { port: "http" } } };
+  const report = await judged(await manifestInputOf([app({ container }), app({ name: "other" })]), {
+    only: ["installation"],
+  });
+  assert.deepEqual(report.findings.map(({ cause, patch }) => [cause, patch?.files.length]), [[
+    "probe port matches nothing",
+    1,
+  ]]);
+  assert.deepEqual([report.coverage.unjudged, report.nodes], [["deployment/web"], undefined]);
+});
+
+Deno.test("a budget of manifests is named without its namespace, and is accepted by either name", async () => {
+  const objects = [...app(), budget({ maxUnavailable: 0 }), objectOf("example.com/v1", "Certificate", "tls")];
+  const input = await manifestInputOf(
+    objects.map((each) => ({ ...each, metadata: { ...each.metadata, namespace: "shop" } })),
+  );
+  for (const name of ["web", "shop/web"]) {
+    const accepted = parseAccepted(`- { object: poddisruptionbudget/${name}, reason: known }`, "a.yaml");
+    const { findings, skippedKinds } = await judged(input, { accepted, only: ["drain"] });
+    assert.deepEqual(findings.map((each) => [each.object, each.accepted]), [["poddisruptionbudget/web", "known"]]);
+    assert.deepEqual(skippedKinds, ["Certificate"]);
+  }
 });
