@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import { concatBytes, fromUtf8 } from "../../../../base/bytes.ts";
 import type { TarEntry } from "../../../../containers/images/tar/types.ts";
-import { encodeEntry, entryWithDefaults } from "../../../../containers/images/tar/writer.ts";
+import { encodeEntry, endOfArchive, entryWithDefaults } from "../../../../containers/images/tar/writer.ts";
 import { readCluster, readObjects } from "../mod.ts";
-import { listArchive } from "./archive.ts";
+import { decompressed, listArchive } from "./archive.ts";
 import { kubectlGet, Scratch, tarGzOf, tarOf } from "./test_layouts.ts";
 
 const node = (name: string) => kubectlGet([{ apiVersion: "v1", kind: "Node", metadata: { name } }], "yaml");
@@ -51,4 +51,42 @@ Deno.test("an archive that is no chart is refused as manifests before helm is lo
   using scratch = new Scratch();
   const path = scratch.write(tarGzOf(new Map([["dump/nodes.yaml", node("a")]])), "dump.tar.gz");
   await assert.rejects(readObjects([{ path }]), /the archive has no Chart\.yaml/);
+});
+
+Deno.test("an archive may reach each limit exactly", async () => {
+  const tar = tarOf(new Map([["a.json", "{}"]]));
+  const { files } = await listArchive("a.tar", tar, { entries: 1, unpackedBytes: tar.length, keptBytes: 2 });
+  assert.equal(files.length, 1);
+});
+
+Deno.test("an archive keeps manifests, their hard links and kubectl's lists, and names links except logs", async () => {
+  const short = node("a");
+  const long = node("a".repeat(2_000));
+  const contents = { "a.yaml": "a: 1", "a.log": "text", short, long };
+  const tar = concatBytes([
+    tarOf(new Map(Object.entries(contents)), ".//", ["b.log", "pods"]).subarray(0, -endOfArchive.length),
+    header({ path: "hard.yaml", kind: "name", link: "./a.yaml" }),
+    endOfArchive,
+  ]);
+  const { files, links } = await listArchive("a.tar", tar);
+  const texts = await Promise.all(files.map(async ({ path, read }) => [path, fromUtf8(await read())]));
+  assert.deepEqual(Object.fromEntries(texts), { ...contents, "a.log": "", "b.log": "", pods: "", "hard.yaml": "a: 1" });
+  assert.deepEqual(links, ["pods"]);
+});
+
+Deno.test("a list is kept whole although it is decompressed in many pieces", async () => {
+  const text = `${node("a")}# ${"x".repeat(300_000)}`;
+  const { files: [file = assert.fail()] } = await listArchive("a.tgz", tarGzOf(new Map([["nodes", text]])));
+  assert.equal(fromUtf8(await file.read()), text);
+});
+
+Deno.test("a tar archive that ends within a file is refused by its name", async () => {
+  const cutOff = header({ path: "a.yaml", kind: "file", sizeBytes: 10 });
+  await assert.rejects(listArchive("a.tar", cutOff), /Cannot read a.tar as a tar archive/);
+});
+
+Deno.test("a file with only half of gzip's magic number is not decompressed", async () => {
+  for (const bytes of [Uint8Array.of(0x1f, 0), Uint8Array.of(0, 0x8b)]) {
+    assert.equal(await decompressed("a", bytes), bytes);
+  }
 });

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../../api/meta.ts";
 import { objectOf, uncheckedInput } from "../testing.ts";
 import type { Completeness } from "../types.ts";
 import { completenessOf, listMetadataOf } from "./completeness.ts";
-import { gapsOfObjects, podGap } from "./gaps.ts";
+import { gapsOfKinds, gapsOfObjects, podGap } from "./gaps.ts";
 
 const written = objectOf("v1", "Node", "written");
 
@@ -76,4 +76,9 @@ Deno.test("a written dump keeps its gaps, and a damaged annotation is refused", 
       /is damaged/,
     );
   }
+});
+
+Deno.test("gapsOfKinds() names the kinds without a list, in the plural", () => {
+  const [gap] = gapsOfKinds("The dump", new Set(["Deployment"]));
+  assert.match(gap?.text ?? "", /^The dump has no ReplicaSets, .*StorageClasses, .* or ResourceQuotas,/);
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../../../base/bytes.ts";
+import { usageError } from "../../../../cluster/system/mod.ts";
 import { nameOf } from "../objects.ts";
 import { objectOf } from "../testing.ts";
 import { findDump } from "./layouts.ts";
@@ -91,4 +92,24 @@ Deno.test("a symbolic link is a gap only where needed objects could be", async (
     within("custom-resources/a.json"),
   ];
   assert.equal((await read({}, false, harmless)).gaps, "");
+});
+
+Deno.test("a custom resource may have the redaction mask without quotes, and must have a name", async () => {
+  const type = "- apiVersion: a.example/v1\n  kind: Disk\n";
+  const text = `${type}  metadata: { name: a }\n  spec: ***HIDDEN***\n${type}`;
+  assert.deepEqual(await read({ "custom-resources/a.yaml": text }), { names: ["disk/a"], gaps: "", notes: "" });
+});
+
+Deno.test("a file that cannot be read is skipped only if its kind is optional", async () => {
+  async function readFailing(name: string, error: Error): ReturnType<typeof readTree> {
+    const files = [
+      { path: "cluster-resources/pods/default.json", read: async () => utf8("[]") },
+      { path: `cluster-resources/${name}.json`, read: () => Promise.reject(error) },
+    ];
+    const listing = { name: "dump", files, unreadable: [], links: [] };
+    return await readTree(listing, await findDump(listing) ?? assert.fail(), { isForInstallation: true });
+  }
+  assert.deepEqual([...(await readFailing("clusterroles", usageError("denied"))).objects], []);
+  await assert.rejects(readFailing("nodes", usageError("denied")), /denied/);
+  await assert.rejects(readFailing("clusterroles", new TypeError()), TypeError);
 });
