@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { schemaOf } from "../../../api/schema.ts";
 import { fieldClasses, ignoredFieldsOf } from "./field_classes.ts";
-import { deployment, inputOf } from "./testing.ts";
+import { deployment, inputOf, objectOf } from "./testing.ts";
 
 Deno.test("every field of the pod, Service, workload, budget and volume schemas has exactly one class", () => {
   for (const [type, { modelled, irrelevant, ignored = {} }] of Object.entries(fieldClasses)) {
@@ -34,5 +34,16 @@ Deno.test("ignoredFieldsOf() names the ignored fields that are set, and no defau
 Deno.test("the fields by which Pod Security refuses a pod are not called irrelevant", () => {
   for (const type of ["core.v1.PodSpec", "core.v1.Container"]) {
     assert.doesNotMatch(fieldClasses[type]?.irrelevant ?? "", /securityContext|host(IPC|PID|Users)/);
+  }
+});
+
+Deno.test("ignoredFieldsOf() names a pod's field once, and a claim's access modes only for ReadWriteOnce", () => {
+  const cases: [string, object, string[]][] = [
+    ["Pod", { containers: [], volumes: [{ hostPath: {} }] }, ["spec.volumes[0].hostPath"]],
+    ["PersistentVolumeClaim", { accessModes: ["ReadWriteOnce"] }, ["spec.accessModes"]],
+    ["PersistentVolumeClaim", { accessModes: ["ReadWriteMany"] }, []],
+  ];
+  for (const [kind, spec, fields] of cases) {
+    assert.deepEqual(ignoredFieldsOf(objectOf("v1", kind, "a", { spec })).map(({ field }) => field), fields);
   }
 });

@@ -42,3 +42,26 @@ Deno.test("an object has edits only if Helm and another manager have both set it
     true,
   ]);
 });
+
+Deno.test("without Helm, the manifest's manager is the one that applies a selector", () => {
+  const selector = { "f:selector": {} };
+  const applying = (spec: object) => owning(spec, { operation: "Apply" });
+  const cases: [string, object, hasEdits: boolean][] = [
+    ["Service", applying(selector), true],
+    ["Service", owning(selector), false],
+    ["PersistentVolumeClaim", applying(selector), false],
+    ["PersistentVolumeClaim", owning(selector, { manager: "helm" }), true],
+  ];
+  for (const [kind, manager, hasEdits] of cases) {
+    assert.equal(editsOf(marked(kind, manager, applying({ "f:type": {} }))) !== null, hasEdits, kind);
+  }
+});
+
+Deno.test("a field that the API assigns is no edit since the last kubectl apply", () => {
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": '{"spec":{}}' };
+  for (const [field, hasEdits] of [["clusterIP", false], ["loadBalancerIP", true]] as const) {
+    const service = objectOf("v1", "Service", "a", { metadata: { annotations }, spec: { [field]: "192.0.2.1" } });
+    markFieldOrigins(service);
+    assert.equal(editsOf(service) !== null, hasEdits, field);
+  }
+});

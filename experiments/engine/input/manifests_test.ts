@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
 import { stringify } from "yaml";
+import { acceptSources, refuseProblems } from "./manifests.ts";
 import { complete, nameOf, readObjects } from "./mod.ts";
-import { deployment, inputOf, refusalOf } from "./testing.ts";
+import { deployment, inputOf, objectOf, refusalOf, uncheckedInput } from "./testing.ts";
 
 Deno.test("readObjects() applies the API's defaults, takes null for absent, and keeps each object's line", async () => {
   const service = "apiVersion: v1\nkind: Service\nmetadata: { name: db }\nspec:\n  type: ExternalName\n" +
@@ -103,4 +104,35 @@ Deno.test("complete() takes a missing PriorityClass's value from the cluster's p
   const pod = { apiVersion: "v1", kind: "Pod", spec: { priorityClassName: "high", priority: 700, containers: [] } };
   const { objects } = complete(await inputOf([needy]), [pod]);
   assert.equal(getPath(objects.find(({ object }) => object.kind === "PriorityClass")?.object, "value"), 700);
+});
+
+Deno.test("a file without objects is an assumption, and standard input without objects is refused", async () => {
+  const accept = (path: string) => acceptSources([{ path }], async () => uncheckedInput([]), {});
+  assert.deepEqual((await accept("a.yaml")).assumptions, [{
+    object: "a.yaml",
+    field: "",
+    assumed: "It has no objects.",
+  }]);
+  await assert.rejects(accept("-"), /standard input: it has no objects/);
+});
+
+Deno.test("acceptSources() reports a chart's origin and removed kinds, and keeps each hook on request", async () => {
+  const hook = (event: string) =>
+    objectOf("v1", "ConfigMap", "a", { metadata: { annotations: { "helm.sh/hook": event } } });
+  const objects = [
+    ...["pre-install", "post-install", "test"].map(hook),
+    objectOf("policy/v1beta1", "PodSecurityPolicy", "a"),
+  ];
+  const chart = { ...uncheckedInput(objects), isFromHelm: true, isRendered: true, hasDefaultValues: true };
+  for (const [keepsEachHook, origins] of [[false, ["chart"]], [true, ["chart", "chart"]]] as const) {
+    const input = await acceptSources([{ path: "chart" }], async () => chart, {}, { keepsEachHook });
+    assert.deepEqual([...input.fromHelm?.values() ?? []], origins);
+    assert.deepEqual(input.removedObjects, ["podsecuritypolicy/a"]);
+    assert.equal(input.hasDefaultValues, true);
+  }
+});
+
+Deno.test("refuseProblems() counts the problems that it does not show", () => {
+  assert.throws(() => refuseProblems(Array(20).fill("invalid")), /invalid$/);
+  assert.throws(() => refuseProblems(Array(23).fill("invalid")), /and 3 more$/);
 });

@@ -50,3 +50,20 @@ Deno.test("replaceNamesOfStep() replaces only the names that the manifests have"
   replaceNamesOfStep(request, ["east", "west"].map(inZone), objects);
   assert.deepEqual(objects, ["zone-b", "north"].map(inZone));
 });
+
+Deno.test("a cluster with hollow nodes gets neither pools nor replaced names", () => {
+  const hollow = { ...request, hollowNodes: 1 };
+  const objects = [selecting({ pool: "a", [zoneLabel]: "east" })];
+  assert.deepEqual(withNodePools(hollow, objects), { request: hollow, assumptions: [] });
+  assert.deepEqual(replaceNamesOfStep(hollow, objects, objects), []);
+});
+
+Deno.test("a workload in one zone gets its pool, and the first pool stays plain for one that avoids the label", () => {
+  const objects = [
+    volumeOn({ key: "pool", operator: "DoesNotExist" }),
+    selecting({ pool: "a", [zoneLabel]: "zone-b" }),
+  ];
+  const { nodes } = withNodePools(request, objects).request;
+  assert.deepEqual(nodes?.map(({ labels }) => labels["pool"]), [undefined, undefined, "a", "a"]);
+  assert.ok(nodes?.every(({ labels }) => !(zoneLabel in labels)));
+});

@@ -4,6 +4,7 @@ import { CliError } from "../../../cluster/system/mod.ts";
 import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { type ManifestOptions, nameOf, readCluster, readObjects, requireChartForValues } from "./mod.ts";
 import { redactedAssignments } from "./option_values.ts";
+import { isPackagedChart, joined } from "./sources.ts";
 import { deployment, manifestText } from "./testing.ts";
 
 /** Creates the files, and makes their `bin` the PATH while `work` runs. */
@@ -188,4 +189,29 @@ Deno.test("helm's error is passed on without the part of a value that it quotes"
       assert.doesNotMatch(error, /marker/);
     });
   }
+});
+
+Deno.test("joined files are from Helm, or listed, if one of them is", () => {
+  const part = (isSo: boolean) => ({
+    objects: [],
+    assumptions: [],
+    isFromHelm: isSo,
+    finish: () => ({ assumptions: [], gaps: [], isListed: isSo }),
+  });
+  for (const expected of [true, false]) {
+    const { isFromHelm, finish } = joined([part(false), part(expected)], []);
+    assert.deepEqual([isFromHelm, finish?.().isListed], [expected, expected]);
+  }
+});
+
+Deno.test("a packaged chart has its Chart.yaml in the top directory", () => {
+  for (const [chart, expected] of [["a/Chart.yaml", true], ["a/b/Chart.yaml", false]] as const) {
+    const files = [chart, "a/values.yaml"].map((path) => ({ path, read: async () => new Uint8Array() }));
+    assert.equal(isPackagedChart({ name: "a.tgz", files, unreadable: [], links: [] }), expected);
+  }
+});
+
+Deno.test("the refusal of values without a chart names the paths that were given", async () => {
+  await assert.rejects(requireChartForValues([], { set: ["a=1"] }), /--set needs a chart$/);
+  await assert.rejects(requireChartForValues(["a.yaml"], { set: ["a=1"] }), /there is none in a.yaml$/);
 });

@@ -45,3 +45,29 @@ Deno.test("a foreign class with the default class's name is renamed, unless the 
   );
   assert.deepEqual(names, ["standard-stand-in", "standard", "standard"]);
 });
+
+Deno.test("a class gets a stand-in only if the target cluster lacks it", () => {
+  const cases: [string | undefined, runsContainers: boolean, needsStandIn: boolean][] = [
+    [undefined, false, false],
+    ["standard", false, false],
+    ["crash-test", false, true],
+    ["crash-test", true, false],
+    ["fast", true, true],
+  ];
+  for (const [storageClassName, runsContainers, needsStandIn] of cases) {
+    const input = complete(uncheckedInput([claim({ storageClassName })]), [], { runsContainers });
+    assert.deepEqual(assumedIn(input), needsStandIn ? [`storageclass/${storageClassName}`] : []);
+  }
+});
+
+Deno.test("only a stand-in class of zonal disks waits for the first pod", () => {
+  for (const [mode, expected] of [["ReadWriteOnce", "WaitForFirstConsumer"], ["ReadWriteMany", undefined]]) {
+    const input = completed(claim({ ...fast, accessModes: [mode] }));
+    assert.equal(fieldOf(input, "storageclass/fast", "volumeBindingMode"), expected);
+  }
+});
+
+Deno.test("one provisioned volume among others shows that a class has a driver", () => {
+  const provisioned = objectOf("v1", "PersistentVolume", "b", { spec: { ...fast, claimRef: { uid: "1" } } });
+  assert.deepEqual(assumedIn(completed(claim(fast), volume(fast), provisioned)), ["storageclass/fast"]);
+});

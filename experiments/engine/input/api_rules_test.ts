@@ -1,0 +1,22 @@
+import assert from "node:assert/strict";
+import { defaultRules } from "./api_rules.ts";
+import { deployment, objectOf } from "./testing.ts";
+
+const rules = defaultRules();
+
+Deno.test("a pod with a projected token is valid without an account, which admission gives it", () => {
+  const volumes = [{ name: "v", projected: { sources: [{ serviceAccountToken: { path: "token" } }] } }];
+  const pod = objectOf("v1", "Pod", "a", { spec: { containers: [{ name: "c", image: "a" }], volumes } });
+  assert.doesNotThrow(() => rules.validate(rules.decode(pod).object));
+});
+
+Deno.test("unappliablePaths() names a list with a repeated key", () => {
+  const web = deployment("web", { containers: [{ name: "c", image: "a", env: [{ name: "A" }, { name: "A" }] }] });
+  assert.match(rules.unappliablePaths(rules.decode(web).object).join(), /^spec\.template\..*\.env$/);
+});
+
+Deno.test("updateError() names only a change of an immutable field", () => {
+  const secret = (type: string) => objectOf("v1", "Secret", "a", { type });
+  assert.equal(rules.updateError(secret("a"), secret("a")), undefined);
+  assert.equal(rules.updateError(secret("a"), secret("b")), "type: field is immutable");
+});

@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { defaultRules } from "./api_rules.ts";
+import { withNamespaces } from "./namespaces.ts";
+import { objectOf, uncheckedInput } from "./testing.ts";
+
+Deno.test("a custom resource gets the namespace only if its CRD is namespaced, and the CRD never does", () => {
+  for (const [scope, expected] of [["Cluster", undefined], ["Namespaced", "shop"]]) {
+    const spec = { scope, group: "a.example", names: { kind: "Disk" } };
+    const input = uncheckedInput([
+      objectOf("apiextensions.k8s.io/v1", "CustomResourceDefinition", "a", { spec }),
+      objectOf("a.example/v1", "Disk", "a"),
+    ]);
+    const { objects } = withNamespaces(input, "shop", defaultRules());
+    assert.deepEqual([...objects].map(({ object }) => object.metadata?.namespace), [undefined, expected]);
+  }
+});
+
+Deno.test("following the only namespace of a chart is listed as an assumption", () => {
+  const objects = [{}, { namespace: "shop" }]
+    .map((metadata) => ({ object: objectOf("v1", "Service", "a", { metadata }), file: "a.yaml", chart: "a" }));
+  const { assumptions } = withNamespaces({ objects, assumptions: [], isFromHelm: true }, undefined, defaultRules());
+  assert.match(assumptions[0]?.assumed ?? "", /goes to shop.*--namespace/);
+});
