@@ -93,3 +93,42 @@ Deno.test("Observation names no obstacle if a pod that was pending makes up for 
   const { web } = await oneZone.place(lossOf("drain"));
   assert.deepEqual([web?.lowest, web?.after, web?.obstacle], [0, 1, null]);
 });
+
+Deno.test("a Service is emptied only if it loses all its pods while their workload has others", async () => {
+  const labels = { role: "reader" };
+  const cases: [on: string[], spared: number, emptied: number][] = [[["n0", "n0", "n1"], 1, 1], [threeNodes, 2, 0], [
+    ["n0", "n0", "n0"],
+    0,
+    0,
+  ]];
+  for (const [on, ...expected] of cases) {
+    const shape = { kind: "Database", on };
+    const { web } = await lose(
+      app({ ...shape, labels }).slice(0, 2),
+      app(shape).slice(2),
+      service({ selector: labels }),
+    );
+    assert.deepEqual([web?.spared, web?.emptied?.length], expected);
+    assert.deepEqual(web?.deselectedBy, []);
+  }
+});
+
+Deno.test("a label that the template lacks is doubted only if its Service has several pods", async () => {
+  const labels = { role: "reader" };
+  const [deployment = {}, ...plain] = app({ on: threeNodes });
+  const [, ...labelled] = app({ on: threeNodes, labels });
+  for (const [count, expected] of [[1, []], [2, ["service/web"]]] as const) {
+    const { web } = await lose(deployment, labelled.slice(0, count), plain.slice(count), service({ selector: labels }));
+    assert.deepEqual(web?.deselectedBy?.map(({ name }) => name), expected);
+  }
+});
+
+Deno.test("Observation names a lack of room before the obstacle of another pod", async () => {
+  const shape = { kind: "Database", on: ["n0", "n0"], cpu: 2 };
+  const large = app(shape);
+  const pinned = app({ ...shape, pod: { nodeSelector: { [zoneLabel]: "a" } } });
+  for (const [first, second] of [[large, pinned], [pinned, large]] as const) {
+    const { web } = await lose(node("n0"), node("n1", { cpu: 1, zone: "b" }), first.slice(0, 1), second.slice(1));
+    assert.equal(web?.obstacle?.kind, "room");
+  }
+});

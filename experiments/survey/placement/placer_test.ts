@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { node, zonedNodes } from "../../bench/test_cluster.ts";
-import { app, autoscaler, budget, fixture, lossOf } from "../testing.ts";
+import { hostLabel } from "../../bench/input/shapes.ts";
+import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { app, autoscaler, budget, disk, fixture, lossOf, objectOf, type Objects, withDisk } from "../testing.ts";
 import { Placer } from "./placer.ts";
 
 Deno.test("Placer takes the pods of a node or a zone at once, and those of a drain as their budget allows", async () => {
@@ -52,4 +53,61 @@ Deno.test("Placer replaces no pod once the only control plane is lost", async ()
   const cluster = await fixture([master, node("n1"), app()]);
   assert.partialDeepStrictEqual(await cluster.place(), { web: { after: 1, obstacle: { kind: "control plane" } } });
   assert.equal(new Placer(cluster.model, 1).controlPlaneLossOf(lossOf("drain")), undefined);
+});
+
+Deno.test("Placer asks for new nodes only if there is an autoscaler, and not in a lost zone", async () => {
+  const status = objectOf("v1", "ConfigMap", "cluster-autoscaler-status");
+  const nodes = [node("n0", { pool: "first" }), node("n1", { pool: "second", zone: "b" })];
+  const cases: [Objects, "node" | "zone", pool?: string][] = [[[], "node"], [[status], "node", "first"], [
+    [status],
+    "zone",
+    "second",
+  ]];
+  for (const [objects, kind, pool] of cases) {
+    const { web } = await (await fixture([nodes, app({ cpu: 5 }), ...objects])).place(lossOf(kind));
+    assert.deepEqual(web?.obstacle?.newNodes, pool && new Map([[pool, 1]]));
+  }
+});
+
+Deno.test("Placer lets a node hang if any of its pods waits for the deletion of the Node", async () => {
+  const { db } = await (await fixture([app(), app({ name: "db", kind: "StatefulSet" })])).place();
+  assert.deepEqual([db?.after, db?.ifDeleted?.after], [1, 2]);
+});
+
+Deno.test("Placer counts no new replica that needs the disk of another node", async () => {
+  const pod = { ...withDisk.pod, ...apart("web", hostLabel) };
+  const cluster = await fixture([app({ on: ["n0"], pod }), disk(), autoscaler(2)]);
+  const { web } = await cluster.place(lossOf("scale", { workloads: ["deployment/web"] }));
+  assert.deepEqual([web?.after, web?.obstacle?.kind], [1, "attachment"]);
+});
+
+Deno.test("Placer follows an upgrade beyond its first step", async () => {
+  const cluster = await fixture([zonedNodes(4), app({ on: ["n0", "n1", "n2"] })]);
+  const { web } = await cluster.place(
+    lossOf("upgrade", { workloads: ["deployment/web"], waves: [["n0"], ["n1", "n2"]] }),
+  );
+  assert.equal(web?.lowest, 1);
+});
+
+Deno.test("Placer keeps a refused eviction that only some orders lead to", async () => {
+  const rivals = ["a", "b"].flatMap((
+    name,
+  ) => [
+    app({ name, on: ["n0", "n0"], cpu: 2 }),
+    budget({ maxUnavailable: 1, selector: { matchLabels: { app: name } } }, name),
+  ]);
+  const { a, b } = await (await fixture([node("n0"), node("n1", { cpu: 2 }), ...rivals])).place(lossOf("drain"));
+  assert.deepEqual([a?.refusals.length, b?.refusals.length], [1, 1]);
+});
+
+Deno.test("Placer keeps the order in which fewest of a workload's pods return", async () => {
+  const rivals = ["a", "b"].map((name) => app({ name, on: ["n0", "n0"], cpu: 2 }));
+  const { a, b } = await (await fixture([node("n0"), node("n1", { cpu: 2 }), ...rivals])).place();
+  assert.deepEqual([a?.after, b?.after], [0, 0]);
+});
+
+Deno.test("Placer counts a preemption that happens only once the Node is deleted", async () => {
+  const db = app({ name: "db", kind: "StatefulSet", on: ["n0"], cpu: 7, pod: { priority: 9 } });
+  const { web } = await (await fixture([node("n0"), node("n1", { cpu: 7 }), app(), db])).place();
+  assert.partialDeepStrictEqual(web, { lowest: 0, isServed: false, after: 2, ifDeleted: { after: 0 } });
 });

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
-import { apart, zonedNodes } from "../../bench/test_cluster.ts";
-import { app, type AppShape, fixture, quorum, threeNodes } from "../testing.ts";
+import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { app, type AppShape, disk, fixture, quorum, service, threeNodes, withDisk } from "../testing.ts";
 import { ClusterModel } from "./model.ts";
-import { gather, upgradesOf, worstPlacementsOf } from "./worst_cases.ts";
+import { gather, upgradesOf, withoutOwnClaims, worstPlacementsOf } from "./worst_cases.ts";
 
 Deno.test("gather() puts a workload in one place as far as its rules and the room allow", async () => {
   const left = async (shape: AppShape) => {
@@ -62,4 +62,61 @@ Deno.test("gather() notices a replica that stays out of a zone only because that
     const evidence = [...(await gather(model, worstPlacementsOf(model, model.workloads))).values()].flat();
     assert.deepEqual(evidence.filter(({ fillsZone }) => fillsZone).map(({ loss }) => loss.kind), expected);
   }
+});
+
+Deno.test("gathered pods return unless their StatefulSet waits, or their disk is in the lost zone", async () => {
+  const cases: [AppShape, hungAndDeleted: string[]][] = [
+    [{}, ["node 2 2", "zone 2 2"]],
+    [{ kind: "StatefulSet" }, ["node 0 2", "zone 0 2"]],
+    [withDisk, ["node 2 2", "zone 0 0"]],
+  ];
+  for (const [shape, expected] of cases) {
+    const { model } = await fixture([app(shape), disk()]);
+    const evidence = [...(await gather(model, worstPlacementsOf(model, model.workloads))).values()].flat();
+    assert.deepEqual(
+      evidence.map(({ loss, after, ifDeleted }) => `${loss.kind} ${after} ${ifDeleted?.after}`),
+      expected,
+    );
+  }
+});
+
+Deno.test("a standby is gathered too, and serves if it does not fit, but must be ready", async () => {
+  const labels = { tier: "front" };
+  const cases: [AppShape, isServed: boolean[]][] = [[{}, [false]], [{ cpu: 8 }, [true]], [{
+    on: ["n1", "n1"],
+    unready: 1,
+  }, []]];
+  for (const [shape, expected] of cases) {
+    const { model, workload } = await fixture([
+      node("n0"),
+      node("n1"),
+      app({ on: ["n0"], labels }),
+      app({ name: "web2", on: ["n1"], labels, ...shape }),
+      service({ selector: labels }),
+    ]);
+    const evidence = [...(await gather(model, worstPlacementsOf(model, [workload]))).values()].flat();
+    assert.deepEqual(evidence.map(({ isServed }) => isServed), expected);
+  }
+});
+
+Deno.test("pods that prefer different nodes are not gathered in a zone of one node", async () => {
+  const rule = {
+    topologyKey: hostLabel,
+    maxSkew: 1,
+    whenUnsatisfiable: "ScheduleAnyway",
+    labelSelector: { matchLabels: { app: "web" } },
+  };
+  const { model } = await fixture([app({ pod: { topologySpreadConstraints: [rule] } })]);
+  assert.deepEqual(worstPlacementsOf(model, model.workloads), []);
+});
+
+Deno.test("an upgrade drains all nodes of a cluster that has twelve", async () => {
+  const { model } = await fixture([zonedNodes(12), app()]);
+  assert.equal(upgradesOf(model, model.workloads)[0]?.waves?.flat().length, 12);
+});
+
+Deno.test("withoutOwnClaims() drops an ephemeral volume and keeps a shared claim", async () => {
+  const shared = { name: "shared", persistentVolumeClaim: { claimName: "data" } };
+  const pod = { spec: { containers: [], volumes: [shared, { name: "own", ephemeral: {} }] } };
+  assert.deepEqual(withoutOwnClaims(pod, (await fixture()).workload).spec?.volumes, [shared]);
 });

@@ -129,3 +129,47 @@ Deno.test("evidenceInRun() spares only the workload's own ready pods, and blames
   assert.equal((await read("rollout", [2], { replicas: { pods: ["a", "b", "c"] } }))?.times.hasStoppedPod, true);
   assert.equal((await read("drain", [2], { shape: { kind: "DaemonSet" } }))?.obstacle, null);
 });
+
+Deno.test("a StatefulSet waits for a terminating pod only if one remains on a lost node", async () => {
+  for (
+    const [kind, podsAfter, expected] of [["node", pods, "terminating"], ["node", [], undefined], [
+      "drain",
+      pods,
+      undefined,
+    ]] as const
+  ) {
+    assert.equal((await read(kind, [2, 1], { shape: { kind: "StatefulSet" }, podsAfter }))?.obstacle?.kind, expected);
+  }
+});
+
+Deno.test("a lost node spares no pod of its own, and leaves no step unfinished", async () => {
+  const evidence = await read("node", [1, 0], { podsBefore: pods.slice(0, 1), replicas: { isRolledOut: false } });
+  assert.deepEqual([evidence?.spared, evidence?.isUnfinished], [0, false]);
+});
+
+Deno.test("a workload is served if its standby has a ready pod whenever it has none", async () => {
+  const labels = { tier: "front" };
+  const { workload } = await fixture([app({ labels }), app({ name: "web2", labels }), service({ selector: labels })]);
+  const trafficOf = (name: string, ready: readonly number[]): TrafficRecording => ({
+    kind: "workload",
+    name,
+    rate: 1,
+    requests: [],
+    isFailing: false,
+    replicas: {
+      counts: ready.map((ready, atMs) => ({ atMs, ready, desired: 1 })),
+      endMs: 9,
+      pods: [],
+      isRolledOut: true,
+      obstacle: "",
+    },
+  });
+  for (const [standby, expected] of [[[1, 1, 0, 1], true], [[1, 1, 1, 0], false]] as const) {
+    const traffic = [trafficOf("deployment/web", [1, 0, 1, 0]), trafficOf("deployment/web2", standby)];
+    const run = { traffic, timeline: [], podsBefore: [], podsAfter: [], problems: [] };
+    assert.equal(
+      evidenceInRun(workload, { loss: lossOf("rollout"), run, results: [], losesControlPlane: false })?.isServed,
+      expected,
+    );
+  }
+});

@@ -61,3 +61,34 @@ Deno.test("batchesOf() fills a run with whole sets, and splits only a set that i
   assert.deepEqual(sizesFor(20, 5, 1, 100), [25, 1, 100]);
   assert.deepEqual(sizesFor(101), [25, 25, 25, 25, 1]);
 });
+
+Deno.test("a run has several control planes only if it loses one, and applies webhooks only if it has some", async () => {
+  const { scene, workload, input: { plain } } = await fixture();
+  const cluster = { ...plain, request: { ...plain.request, controlPlanes: 3 } };
+  const pool = new VirtualPool();
+  const asked: string[] = [];
+  pool.run = async ({ cluster, steps }) => {
+    asked.push(`${cluster?.request.controlPlanes} ${steps.map(({ kind }) => kind)}`);
+    return null;
+  };
+  const runner = new Runner(scene, { pool, seed: 1, signal: new AbortController().signal });
+  for (const kind of ["node", "zone", "control-plane", "webhook"] as const) {
+    await runner.run({
+      loss: lossOf(kind),
+      workloads: [workload],
+      cluster,
+      steps: [{ sleep: "1s" }],
+      ...kind === "webhook" && { webhooks: [] },
+    });
+  }
+  assert.deepEqual(asked, ["1 sleep", "3 sleep", "3 sleep", "1 sleep,apply,sleep"]);
+});
+
+Deno.test("a Service that publishes unready pods gets no requests if any of its workloads has one", async () => {
+  const labels = { tier: "front" };
+  await assertTraffic(lossOf("node"), [
+    app({ labels }),
+    app({ name: "web2", labels, unready: 1 }),
+    service({ selector: labels, publishNotReadyAddresses: true }),
+  ], [samples]);
+});

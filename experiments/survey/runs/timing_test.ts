@@ -72,7 +72,7 @@ Deno.test("Timing runs only what can show something, and a preemption as a drain
 
 Deno.test("Timing runs an installed workload itself, and marks the times of an equal loss as estimates", async () => {
   const web = await fixture([app(), service()], asManifests);
-  const state = new SavedState(web.input.plain, { objects: [...web.input.given], assumptions: [] });
+  const state = stateOf(web);
   const { times } = await timed(web, [web.evidence(), web.evidence(), web.evidence({ loss: lossOf("zone") })], {
     state,
   });
@@ -92,4 +92,43 @@ Deno.test("Timing does not take the run of a lost pod for that of a workload whi
   assert.deepEqual((await timed(web, [web.evidence(), web.evidence({ ...allDown, isServed: true })])).steps, [
     "kill,sleep,wait",
   ]);
+});
+
+function stateOf({ input }: Fixture): SavedState {
+  return new SavedState(input.plain, { objects: [...input.given], assumptions: [] });
+}
+
+Deno.test("Timing runs a copy on the user's own nodes", async () => {
+  const web = await fixture([app(), service()]);
+  assert.equal((await timed(web, [web.evidence()], { state: stateOf(web) })).times[0]?.isEstimate, true);
+});
+
+Deno.test("Timing waits for an installed workload only if all its pods return, and terminates no node in a drain", async () => {
+  const web = await fixture([app()], asManifests);
+  const cases: [Partial<Evidence>, string[]][] = [
+    [allDown, ["kill,sleep,wait"]],
+    [{ ...allDown, after: 1 }, ["kill"]],
+    [{ loss: lossOf("drain") }, []],
+    [{ ...allDown, loss: lossOf("drain"), ifDeleted: { after: 2, obstacle: null } }, ["drain"]],
+  ];
+  for (const [facts, steps] of cases) {
+    assert.deepEqual((await timed(web, [web.evidence(facts)], { state: stateOf(web) })).steps, steps);
+  }
+});
+
+Deno.test("installed workloads that are alike share their times, unless a Service routes by node", async () => {
+  for (const [spec, shares] of [[{}, true], [{ trafficDistribution: "PreferClose" }, false]] as const) {
+    const objects = ["a", "b"].flatMap((
+      name,
+    ) => [
+      app({ name }),
+      service({ selector: { app: name } }, name),
+      service({ selector: { app: name }, ...spec }, `${name}2`),
+    ]);
+    const web = await fixture(objects, asManifests);
+    const { times } = await timed(web, web.model.workloads.map((workload) => web.evidence({ workload })), {
+      state: stateOf(web),
+    });
+    assert.deepEqual(times.map((each) => each?.isEstimate), [false, shares]);
+  }
 });
