@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Labels } from "../../../api/labels.ts";
 import { named } from "../application.ts";
 import { app, fixture, objectOf, type Objects, service } from "../testing.ts";
-import { mayGetPods } from "./_selectors.ts";
+import { mayGetPods, meantBy } from "./_selectors.ts";
 
 /** Gives an account one right on pods, beside a rule, a subject and a binding that do not matter. */
 function right(verb: string, subject: object = {}): Objects {
@@ -48,3 +48,19 @@ for (const [situation, selector, objects, expected] of cases) {
     assert.equal(mayGetPods(owner, selector, model.workloads, scene), expected);
   });
 }
+
+Deno.test("an empty selector is meant for the workload of its name, or else for the closest", async () => {
+  const { model } = await fixture([app(), app({ name: "shop" })]);
+  for (
+    const [name, value, expected] of [["web", "shop", "deployment/web"], ["front", "shop", "deployment/shop"], [
+      "front",
+      "none",
+      undefined,
+    ]] as const
+  ) {
+    assert.equal(
+      meantBy(named({ object: service({}, name), file: "" }), { name: value }, model.workloads)?.name,
+      expected,
+    );
+  }
+});

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { zonedNodes } from "../../bench/test_cluster.ts";
+import { node, zonedNodes } from "../../bench/test_cluster.ts";
 import type { Evidence } from "../evidence.ts";
 import { app, fixture, lossOf, type Objects, quorum } from "../testing.ts";
 import { quorumLost } from "./quorum_lost.ts";
@@ -18,4 +18,14 @@ Deno.test("quorumLost claims a lost majority, with advice that fits the replicas
   assert.match(await lost([app({ ...quorum, on: ["n0", "n0", "n0"] }), zonedNodes(1)]), /Use three nodes/);
   assert.equal(await lost([app()]), "");
   assert.equal(await lost([app(quorum)], { preemptedBy: (await fixture()).workload }), "");
+});
+
+Deno.test("quorumLost asks for a third zone if three nodes are in two, whether or not all pods are ready", async () => {
+  for (const unready of [0, 1]) {
+    const web = await fixture([zonedNodes(2), node("n2"), app({ ...quorum, unready })]);
+    assert.match(
+      web.claim(quorumLost, "too few", { loss: lossOf("zone"), lowest: 1 - unready }, { needs: 2 }),
+      /Use a third zone/,
+    );
+  }
 });

@@ -34,3 +34,8 @@ Deno.test("singleReplica leaves preemptions and avoidable stops in a rollout to 
   assert.equal(web.claim(singleReplica, "down", { preemptedBy: web.workload, spared: 1 }), "");
   assert.equal(web.claim(singleReplica, "down", { loss: lossOf("rollout") }), "");
 });
+
+Deno.test("singleReplica claims a pod that the loss itself took, even if its replacement is preempted", async () => {
+  const web = await fixture([app({ on: ["n0"] }), service()]);
+  assert.match(web.claim(singleReplica, "down", { preemptedBy: web.workload, spared: 0 }), /run two, spread them/);
+});

@@ -23,7 +23,7 @@ async function doubtsOf(
   };
   const { scene } = await fixture(objects, {
     remarks,
-    updates: new Map([["deployment/web", update], ["statefulset/web", update]]),
+    updates: new Map([["deployment/web", update], ["statefulset/web", update], ["daemonset/web", update]]),
   });
   return updateIncomplete.doubts?.(scene) ?? [];
 }
@@ -97,4 +97,11 @@ Deno.test("an update warns of a port that it leaves to another workload, and onl
   assert.deepEqual(await severitiesOf([app({ labels }), other, front], { before }), ["warning"]);
   assert.deepEqual(await severitiesOf([app(serving), other, front], { before }), []);
   assert.deepEqual(await severitiesOf([app({ labels }), front], { before }), []);
+});
+
+Deno.test("an update is an error if it leaves a DaemonSet without a node", async () => {
+  for (const [on, expected] of [[[], ["error"]], [["n0"], []]] as const) {
+    const pod = { nodeSelector: { "kubernetes.io/hostname": on[0] ?? "none" } };
+    assert.deepEqual(await severitiesOf([app({ kind: "DaemonSet", on, pod }), app({ name: "other" })]), expected);
+  }
 });
