@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { requesting, workload } from "../bench/test_cluster.ts";
-import { type Application, applicationOf } from "./application.ts";
+import { type Application, applicationOf, selectorOfService } from "./application.ts";
 import {
   app,
   autoscaler,
   budget,
   disk,
+  inputOf,
   manifestInputOf,
   metricsOnly,
   objectOf,
@@ -102,5 +103,28 @@ Deno.test("traffic names a foreign namespace, and follows a named port that only
   assert.deepEqual(services[0]?.traffic, { service: "web", namespace: "x", name: "service/x/web", port: 1, path: "/" });
   for (const port of [{ port: 80 }, { port: 1, name: "http" }]) {
     assert.deepEqual(read(app(), service({ ports: [port] })).services[0]?.traffic, { service: "web", port: port.port });
+  }
+});
+
+Deno.test("a Service without a selector, or with an external name, chooses no endpoints", () => {
+  for (const spec of [{ selector: {} }, { type: "ExternalName", selector: { app: "web" } }]) {
+    assert.equal(selectorOfService({ spec }), undefined);
+  }
+});
+
+Deno.test("a standby need not serve a StatefulSet's governing Service, unless that has a cluster IP", async () => {
+  const labels = { tier: "db" };
+  for (
+    const [name, spec, standbys] of [["peers", { clusterIP: "None" }, 1], ["peers", {}, 0], ["other", {
+      clusterIP: "None",
+    }, 0]] as const
+  ) {
+    const { application } = await inputOf([
+      app({ kind: "StatefulSet", labels, spec: { serviceName: "peers" } }),
+      app({ kind: "StatefulSet", name: "web2", labels }),
+      service({ selector: labels }),
+      service(spec, name),
+    ]);
+    assert.equal(application.workloads[0]?.standbys.length, standbys);
   }
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { node, zonedNodes } from "../bench/test_cluster.ts";
 import { checksOf, coverageOf, namesText } from "./coverage.ts";
 import { missingWorkloadsOf } from "./missing_workloads.ts";
+import { pendingMax } from "./placement/model.ts";
 import {
   app,
   autoscaler,
@@ -138,4 +139,28 @@ Deno.test("coverageOf() lists the gaps of the input, and the manifests that got 
     "Everything that --only installation leaves out, which is every loss.",
   ]);
   assert.doesNotMatch(notCovered.join(), /Gateway|webhooks/);
+});
+
+Deno.test("coverageOf() mentions pending pods only beyond the limit, and --only only if it was given", async () => {
+  const { input, examination } = await examined([app({ on: ["n0", ""] })], ["installation"]);
+  const { contents } = examination.model;
+  const running = contents.pods.find(({ from }) => from);
+  const pending = contents.pods.find(({ from }) => !from);
+  for (const count of [pendingMax, pendingMax + 1]) {
+    Object.assign(contents, { pods: [running, ...Array(count).fill(pending)] });
+    const text = coverageOf(input, examination, [], []).notCovered.join();
+    assert.equal(text.includes("pending now"), count > pendingMax);
+    assert.doesNotMatch(text, /--only/);
+  }
+});
+
+Deno.test("coverageOf() names a spread that a rollout can upset", async () => {
+  const rule = {
+    topologyKey: "kubernetes.io/hostname",
+    maxSkew: 1,
+    whenUnsatisfiable: "DoNotSchedule",
+    labelSelector: {},
+  };
+  const { text } = await covered([zonedNodes(2), app({ pod: { topologySpreadConstraints: [rule] } })], ["n0"]);
+  assert.match(text, /after a rollout was not judged.*matchLabelKeys.*deployment\/web/);
 });

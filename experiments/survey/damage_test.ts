@@ -67,3 +67,14 @@ Deno.test("damagesOf() drops no other fact of the evidence", async () => {
   );
   assert.deepEqual(damagesOf(web.evidence()), []);
 });
+
+Deno.test("a label that the template lacks does damage only once a pod is replaced", async () => {
+  const labels = { live: "true" };
+  const kinds = await kindsIn([app().slice(0, 1), app({ labels }).slice(1), service({ selector: labels })]);
+  assert.deepEqual([kinds(), kinds({ lowest: 2 })], ["deselected", ""]);
+});
+
+Deno.test("a workload that only just met its budget falls below it with one lost pod", async () => {
+  const kinds = await kindsIn([app({ on: threeNodes, unready: 1 }), budget({ minAvailable: 2 })]);
+  assert.equal(kinds(), "too few");
+});

@@ -5,16 +5,18 @@ import { requireSound } from "../engine/pipeline.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
 import { unexplainedDiagnosis } from "./causes/unexplained.ts";
 import type { Damage } from "./damage.ts";
-import { experimentFileOf, newFileName } from "./experiment_file.ts";
+import { type ExperimentFile, experimentFileOf, newFileName } from "./experiment_file.ts";
 import { casesOf, type Outage, sightingsOf } from "./findings.ts";
 import { installation } from "./losses.ts";
 import { outage } from "./report/testing.ts";
 import {
   allDown,
   app,
+  type AppShape,
   asManifests,
   autoscaler,
   budget,
+  disk,
   examined,
   Fixture,
   fixture,
@@ -23,11 +25,16 @@ import {
   podNameLabel,
   quorum,
   service,
+  withDisk,
 } from "./testing.ts";
 import { parse } from "yaml";
 import { obstacleOfMessage } from "./obstacles.ts";
 
 function fileOf(web: Fixture, damage: Damage, outage: Outage | null = null): string {
+  return experimentOf(web, damage, outage).text;
+}
+
+function experimentOf(web: Fixture, damage: Damage, outage: Outage | null = null): Omit<ExperimentFile, "name"> {
   const weakness = {
     ...unexplainedDiagnosis(damage),
     cause: "unexplained",
@@ -39,7 +46,7 @@ function fileOf(web: Fixture, damage: Damage, outage: Outage | null = null): str
     { weakness, loss: damage.evidence?.loss ?? installation, losses: [], outage, impact: null },
     web.input,
     7,
-  ).text;
+  );
 }
 
 Deno.test("chaos run accepts the file of every finding, and of every kind of loss", async () => {
@@ -198,4 +205,46 @@ Deno.test("the file of a pod without a controller only drains its node", async (
   const text = fileOf(web, web.damage("down", allDown));
   assert.deepEqual(parse(text).steps, [{ drain: "node-of/pod/web-0", timeout: "2m" }]);
   assert.doesNotMatch(text, /expect:|cannot show/);
+});
+
+Deno.test("an experiment needs --virtual for a dump or modelled clients, and says why it cannot show a finding", async () => {
+  const objects = [app(), service({ internalTrafficPolicy: "Local" })];
+  const running = await fixture(objects);
+  const installed = await fixture(objects, asManifests);
+  const cases: [Fixture, Damage, isVirtual: boolean, whyNotShown?: string][] = [
+    [running, running.damage("down"), true],
+    [installed, installed.damage("failed requests", {}, { failure: "no local endpoints" }), true],
+    [installed, installed.damage("not evicted", { before: 1 }, installed.refusal("unknown")), false],
+    [installed, installed.damage("killed"), false, "no figure of a run measures it"],
+  ];
+  for (const [web, damage, isVirtual, whyNotShown] of cases) {
+    const file = experimentOf(web, damage);
+    assert.deepEqual([file.isVirtual, file.whyNotShown], [isVirtual, whyNotShown]);
+  }
+});
+
+Deno.test("a file scales only a workload that has a controller in a run", async () => {
+  for (const [kind, scales] of [["Deployment", true], ["Database", false]] as const) {
+    const web = await fixture([app({ kind }), autoscaler(3)]);
+    assert.equal(/- scale:/.test(fileOf(web, web.damage("short", { loss: lossOf("scale") }))), scales);
+    assert.match(fileOf(web, web.damage("short")), /kill: node\/n0/);
+  }
+});
+
+Deno.test("the file of a blocked drain samples the workload only if all its pods are ready", async () => {
+  const web = await fixture([app(), budget()]);
+  for (const [before, traffic] of [[2, [{ workload: "deployment/web" }]], [1, []]] as const) {
+    assert.deepEqual(
+      parse(fileOf(web, web.damage("not evicted", { before }, web.refusal("unknown")))).traffic,
+      traffic,
+    );
+  }
+});
+
+Deno.test("the file of a workload that does not start moves it only if it has a disk", async () => {
+  const cases: [AppShape, boolean][] = [[withDisk, true], [{}, false]];
+  for (const [shape, moves] of cases) {
+    const web = await fixture([app(shape), disk()]);
+    assert.equal(/delete: pod-of/.test(fileOf(web, web.damage("not started", { loss: installation }))), moves);
+  }
 });

@@ -1,7 +1,20 @@
 import assert from "node:assert/strict";
+import { getPath } from "../../api/json_value.ts";
 import { defaultClassFile } from "./default_disks.ts";
 import { experimentInputOf, type ReadInput } from "./experiment_input.ts";
-import { app, autoscaler, budget, disk, inputOf, manifestInputOf, objectOf, service, webhook } from "./testing.ts";
+import {
+  app,
+  autoscaler,
+  budget,
+  clusterOf,
+  disk,
+  inputOf,
+  manifestInputOf,
+  objectOf,
+  service,
+  updateInputOf,
+  webhook,
+} from "./testing.ts";
 
 Deno.test("manifests are judged at their autoscaler's minimum, and the kinds that are not applied are named", async () => {
   const input = await manifestInputOf([app(), autoscaler(3), webhook(), objectOf("a.example/v1", "Database", "a")]);
@@ -71,5 +84,35 @@ Deno.test("an experiment gets a copy only of what it cannot read again or must n
       standIns: [],
     });
     assert.deepEqual([clusterFields, Object.keys(files)], expected);
+  }
+});
+
+Deno.test("a listed cluster knows its budgets unless their list was refused", async () => {
+  const dump = await clusterOf([app()]);
+  for (const [resource, expected] of [["ingresses", true], ["poddisruptionbudgets", false]] as const) {
+    const input = await inputOf([], { dump: { ...dump, isListed: true, gaps: [{ resource, text: "Forbidden." }] } });
+    assert.equal(input.knowsBudgets, expected);
+  }
+});
+
+Deno.test("the objects of a cluster are judged only without manifests, even if it has no pods", async () => {
+  const running = await inputOf([app()]);
+  assert.deepEqual(running.own, running.given);
+  const { own, cluster } = await updateInputOf(app({ name: "old" }).slice(0, 1), [app()]);
+  for (const list of [own, cluster.objects]) assert.deepEqual(list.map(({ object }) => object.metadata?.name), ["web"]);
+});
+
+Deno.test("the assumptions name a workload without a rollout, and an autoscaler's minimum", async () => {
+  const scaler = autoscaler(5);
+  Object.assign(getPath(scaler, "spec") ?? {}, { minReplicas: 3 });
+  const { cluster } = await manifestInputOf([
+    app({ spec: { replicas: 4 } }),
+    scaler,
+    app({ name: "paused", spec: { paused: true } }),
+  ]);
+  for (const [text, name] of [["No rollout", "deployment/paused"], ["judged with 3", "deployment/web"]] as const) {
+    assert.deepEqual(cluster.assumptions.filter(({ assumed }) => assumed.includes(text)).map(({ object }) => object), [
+      name,
+    ]);
   }
 });

@@ -32,3 +32,9 @@ Deno.test("nodeRowsOf() claims nothing about a loss that was not tried", async (
     }],
   );
 });
+
+Deno.test("a node takes a Job down if its pod finds no room elsewhere", async () => {
+  const objects = [node("n0"), node("n1", { cpu: 1 }), app({ kind: "Job", on: ["n0"], cpu: 2 })];
+  const [row] = nodeRowsOf((await examined(objects, ["n0"])).examination);
+  assert.deepEqual([row?.takesDown, row?.losesControlPlane], [["job/web"], false]);
+});

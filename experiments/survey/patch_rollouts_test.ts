@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { zonedNodes } from "../bench/test_cluster.ts";
 import { unsafeRolloutsOf } from "./patch_rollouts.ts";
 import { podPatch } from "./remedies.ts";
 import { app, type AppShape, fixture, service } from "./testing.ts";
@@ -15,5 +16,16 @@ Deno.test("a patch's rollout is unsafe if it stops all of several pods, or drops
     const { model, workload } = await fixture([app(shape), service({ selector: { app: "web", ...labels } })]);
     const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
     assert.match([...reasons.values()].join(), expected, JSON.stringify(shape));
+  }
+});
+
+Deno.test("a Deployment's rollout is unsafe without room for its surge, or with all pods unavailable", async () => {
+  const cases: [AppShape, RegExp][] = [[{ cpu: 5 }, /no free node/], [{
+    spec: { strategy: { rollingUpdate: { maxUnavailable: 2 } } },
+  }, /stops all pods/]];
+  for (const [shape, expected] of cases) {
+    const { model, workload } = await fixture([zonedNodes(2), app(shape)]);
+    const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
+    assert.match([...reasons.values()].join(), expected);
   }
 });

@@ -54,3 +54,13 @@ Deno.test("a rollout may bunch its pods only if old ones count and are in each o
   assert.ok(!await mayBunch({ matchLabelKeys: ["pod-template-hash"] }));
   assert.ok(!await mayBunch({ topologyKey: "example.com/pool" }));
 });
+
+Deno.test("a required rule is no preference, two zones separate pods beside a node without one, and one rule can bunch them", async () => {
+  const required = await fixture([app({ pod: spread({ whenUnsatisfiable: "DoNotSchedule" }) })]);
+  assert.ok(!prefersSpread(required.workload, "zone", required.scene.nodes));
+  const pod = spread({}, { topologyKey: hostLabel, matchLabelKeys: ["pod-template-hash"] });
+  const { workload, scene } = await fixture([app({ pod })]);
+  const nodes = [...scene.nodes.slice(0, 2), { name: "unlabelled", zone: "", object: {}, isOpen: true }];
+  assert.ok(prefersSpread(workload, "zone", nodes));
+  assert.ok(mayBunchInRollout(workload, nodes));
+});

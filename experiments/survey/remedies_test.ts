@@ -1,17 +1,20 @@
 import assert from "node:assert/strict";
 import { getPath } from "../../api/json_value.ts";
 import { hostLabel, zoneLabel } from "../bench/input/shapes.ts";
+import { node } from "../bench/test_cluster.ts";
 import {
   addPreStop,
   allowOneEviction,
+  couldOverlap,
   newBudget,
+  patchOf,
   restrictionsText,
   rollOneByOne,
   spread,
   spreadFields,
   whyStateful,
 } from "./remedies.ts";
-import { app, type AppShape, budget, disk, fixture, withDisk } from "./testing.ts";
+import { app, type AppShape, budget, disk, fixture, service, withDisk } from "./testing.ts";
 
 const workloadOf = async (shape: AppShape) => (await fixture([app(shape)])).workload;
 
@@ -126,6 +129,46 @@ Deno.test("the advice to spread fits the workload's kind, its disk and the domai
   ];
   for (const [shape, expected] of cases) {
     const { workload, scene } = await fixture([app(shape), disk()]);
+    assert.match(spread(workload, scene).advice, expected);
+  }
+});
+
+const ownRule = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "web" } } };
+const overZones = { ...ownRule, topologyKey: zoneLabel };
+const overNodes = { ...ownRule, topologyKey: hostLabel };
+
+Deno.test("a patch names its namespace unless that is the default", async () => {
+  const web = await workloadOf({});
+  const metadata = { name: "web", namespace: "shop" };
+  assert.deepEqual(patchOf(web, {}).metadata, { name: "web" });
+  assert.deepEqual(patchOf({ ...web, object: { metadata } }, {}).metadata, metadata);
+});
+
+Deno.test("the pods of a database must not overlap, even with a sidecar and a Service", async () => {
+  const containers = ["redis", "proxy"].map((name) => ({ name, image: name }));
+  assert.equal(couldOverlap((await fixture([app({ pod: { containers } }), service()])).workload), false);
+});
+
+Deno.test("a StatefulSet's spread removes matchLabelKeys only from the constraint that has them", async () => {
+  const topologySpreadConstraints = [overZones, { ...overNodes, matchLabelKeys: ["version"] }];
+  const { workload, scene } = await fixture([app({ kind: "StatefulSet", pod: { topologySpreadConstraints } })]);
+  assert.deepEqual(spreadFields(workload, scene), {
+    topologySpreadConstraints: [overZones, { ...overNodes, matchLabelKeys: null }],
+  });
+});
+
+Deno.test("the advice to spread names only the domains that exist, and notices one soft constraint", async () => {
+  const zoneless = ["n0", "n1"].map((name) => ({ ...node(name), metadata: { name, labels: { [hostLabel]: name } } }));
+  const cases = [
+    [zoneless, [overNodes], /^Keep .* other nodes have room\.$/],
+    [
+      [],
+      [overZones, { ...overNodes, whenUnsatisfiable: "ScheduleAnyway" }],
+      /zones and nodes have room. With DoNotSchedule/,
+    ],
+  ] as const;
+  for (const [nodes, rules, expected] of cases) {
+    const { workload, scene } = await fixture([nodes, app({ pod: { topologySpreadConstraints: [...rules] } })]);
     assert.match(spread(workload, scene).advice, expected);
   }
 });

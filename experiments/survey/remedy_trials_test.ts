@@ -5,8 +5,8 @@ import { nameOf } from "../engine/input/objects.ts";
 import type { Named } from "./application.ts";
 import { casesOf, sightingsOf } from "./findings.ts";
 import { patchOf } from "./remedies.ts";
-import { tryRemedies } from "./remedy_trials.ts";
-import { app, budget, examined, type Objects, service, threeNodes } from "./testing.ts";
+import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
+import { app, type AppShape, budget, examined, type Objects, probed, service, threeNodes } from "./testing.ts";
 
 /** Tries the remedy of each case of a cause. @param patchFor gives a patch in place of the cause's own */
 async function tried(objects: Objects, cause: string, patchFor?: (blamed: Named) => object) {
@@ -126,4 +126,62 @@ Deno.test("tryRemedies() rejects a patch that changes nothing, or that leaves th
     );
     assert.deepEqual(offered, { web: false });
   }
+});
+
+/** Tries the remedies of a narrow survey, and returns their trials with the first step of each run that they ask for. */
+async function trialsOf(objects: Objects, only: string): Promise<{ trials: RemedyTrial[]; runs: string[] }> {
+  const { examination, options } = await examined(objects, [only]);
+  const runs: string[] = [];
+  options.pool.run = async ({ steps }) => {
+    runs.push(steps[0]?.kind ?? "");
+    return null;
+  };
+  const sightings = sightingsOf(examination, options.selection);
+  const { trials } = await tryRemedies(casesOf(sightings), { examination, sightings }, { ...options, onProgress() {} });
+  return { trials: [...trials.values()], runs };
+}
+
+const twoNodes = [node("n0"), node("n1")];
+
+const timedLosses: [string, AppShape, runs: string[]][] = [["with", probed, ["fault"]], ["without", {}, [
+  "fault",
+  "drain",
+]]];
+for (const [word, shape, expected] of timedLosses) {
+  Deno.test(`the trial for a lost pod ${word} a probe times these steps: ${expected.join(", ")}`, async () => {
+    const { trials, runs } = await trialsOf([twoNodes, app({ ...shape, on: ["n0"] }), service()], "loss of n0");
+    assert.deepEqual(runs, expected);
+    assert.deepEqual(trials.map(({ removesFinding, nextErrors }) => [removesFinding, nextErrors]), [[true, []]]);
+    assert.match(trials[0]?.impact?.loss ?? "", /^loss of/);
+  });
+}
+
+Deno.test("a patch is not blamed for damage that a narrow survey had left out", async () => {
+  const { trials } = await trialsOf([twoNodes, app({ on: ["n0"] }), app({ name: "other", on: ["n1"] })], "loss of n0");
+  assert.deepEqual(trials.map(({ removesFinding }) => removesFinding), [true]);
+});
+
+Deno.test("a finding without a patch gets no trial", async () => {
+  assert.deepEqual(await trialsOf([twoNodes, app({ kind: "StatefulSet", on: ["n0"] })], "loss of n0"), {
+    trials: [],
+    runs: [],
+  });
+});
+
+Deno.test("a patch for a finding of the installation needs no loss to be offered", async () => {
+  const { trials } = await trialsOf(
+    [twoNodes, app(), service({ internalTrafficPolicy: "Local" }), node("n2")],
+    "installation",
+  );
+  assert.deepEqual(trials.map(({ removesFinding }) => removesFinding), [true]);
+});
+
+Deno.test("the effect of a patch leaves out the loss of the control plane, which no patch changes", async () => {
+  const labels = { ...node("n0").metadata?.labels, "node-role.kubernetes.io/control-plane": "" };
+  const { trials } = await trialsOf([
+    { ...node("n0"), metadata: { name: "n0", labels } },
+    node("n1"),
+    app({ on: ["n1"] }),
+  ], "loss of n1");
+  assert.equal(trials[0]?.impact?.loss, "loss of n1");
 });

@@ -25,3 +25,8 @@ Deno.test("podWebhooksOf() needs one rule whose operation, group and resource al
     podWebhooksOf(workload, webhooksOf(input.given).map((each) => ({ ...each, hook: { ...each.hook, rules } }))).length;
   assert.deepEqual([countFor(misses), countFor([...misses, rule])], [0, 1]);
 });
+
+Deno.test("routesOf() ignores an HTTPRoute of another API group", () => {
+  const object = objectOf("a.example/v1", "HTTPRoute", "r", { spec: { rules: [{ backendRefs: [{ name: "a" }] }] } });
+  assert.deepEqual(routesOf([{ object, file: "" }]), []);
+});

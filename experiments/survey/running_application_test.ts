@@ -47,3 +47,9 @@ Deno.test("runningApplicationOf() takes the labels that all pods share, and thei
   const { workload: found } = await fixture([app({ kind: "StatefulSet", on: [] }), pods]);
   assert.deepEqual([found.labels, found.priority], [{ app: "web", added: "yes" }, 3]);
 });
+
+Deno.test("the assumptions say that the default scheduler stands in for another", async () => {
+  const { cluster } = await inputOf([app({ pod: { schedulerName: "other" } })]);
+  const own = cluster.assumptions.filter(({ assumed }) => assumed === "The default scheduler stands in for its own.");
+  assert.deepEqual([...new Set(own.map(({ field }) => field))], ["spec.schedulerName"]);
+});

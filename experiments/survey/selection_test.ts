@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { node, requesting, workload } from "../bench/test_cluster.ts";
 import { singleLossesOf } from "./losses.ts";
 import { selectionOf } from "./selection.ts";
-import { app, budget, fixture, inputOf, podNameLabel, quorum, service } from "./testing.ts";
+import { app, budget, fixture, inputOf, lossOf, podNameLabel, quorum, service } from "./testing.ts";
 
 Deno.test("selectionOf() joins words of one sort by or, and sorts by and", async () => {
   const { input, scene } = await fixture();
@@ -68,4 +68,24 @@ Deno.test("selectionOf() takes control-plane for the losses of a cluster's nodes
   const { input, scene } = await fixture([{ ...first, metadata: { name: "n0", labels } }, node("n1"), app()]);
   const losses = singleLossesOf(input, scene.nodes).filter(selectionOf(["control-plane"], input).hasLoss);
   assert.deepEqual(losses.map(({ name }) => name), ["loss of n0"]);
+});
+
+Deno.test("control-plane selects the loss of a node with that role, but not its worst placement", async () => {
+  const master = { ...node("n0"), metadata: { name: "n0", labels: { "node-role.kubernetes.io/control-plane": "" } } };
+  const { hasLoss } = selectionOf(["control-plane"], await inputOf([master, node("n1"), app()]));
+  assert.deepEqual([lossOf("node"), lossOf("node", { isWorstPlacement: true })].map(hasLoss), [true, false]);
+});
+
+Deno.test("a pod is selected by a kind of loss beside a named one, but not by a Service that was left out", async () => {
+  const input = await inputOf([app(), app({ name: "other" }), service()]);
+  const pod = { metadata: { labels: { app: "web" } }, spec: { nodeName: "n0", containers: [] } };
+  for (
+    const [words, expected] of [[["loss of n1"], false], [["loss of n1", "drain"], true], [
+      ["deployment/other"],
+      false,
+    ]] as const
+  ) {
+    assert.equal(selectionOf(words, input).hasPod(pod), expected, words.join());
+  }
+  assert.throws(() => selectionOf(["nonsense"], input), { hint: /give a node.*a cause, or one of/ });
 });

@@ -100,3 +100,29 @@ Deno.test("manifests on a cluster are judged with only those of its Services and
     assert.deepEqual(standingDamagesOf((await fixture(dump, input)).scene).map(({ kind }) => kind), expected);
   }
 });
+
+Deno.test("a Service of some pods is down only if none of them is ready", async () => {
+  const labels = { role: "reader" };
+  for (const [unready, expected] of [[1, ""], [2, "no ready endpoints"]] as const) {
+    const readers = app({ kind: "Database", labels, unready });
+    const all = app({ kind: "Database", on: threeNodes });
+    assert.equal(await kindsIn(readers, all.slice(2), service({ selector: labels })), expected);
+  }
+});
+
+Deno.test("a NodePort lacks local endpoints only with the traffic policy Local", async () => {
+  for (const [externalTrafficPolicy, expected] of [["Local", "no local endpoints"], ["Cluster", ""]] as const) {
+    assert.equal(await kindsIn(app(), service({ type: "NodePort", externalTrafficPolicy })), expected);
+  }
+});
+
+Deno.test("a pending pod displaces only a ready victim that finds no other node", async () => {
+  const urgent = app({ name: "urgent", on: [""], cpu: 8, pod: { priority: 9 } });
+  for (const [cpu, expected] of [[1, [{ before: 1, after: 0 }]], [2, []]] as const) {
+    const { model } = await fixture([node("n0"), node("n1", { cpu }), app({ on: ["n0"], cpu: 2 }), urgent]);
+    assert.deepEqual(
+      displacedIn(model).map((each) => each.kind === "displaced" && { before: each.before, after: each.after }),
+      expected,
+    );
+  }
+});

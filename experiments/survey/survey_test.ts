@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualPool } from "../engine/driver/virtual_pool.ts";
 import { parseAccepted } from "./accepted.ts";
 import type { SurveyInput } from "./input.ts";
+import { Runner } from "./runs/runner.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
 import { app, budget, inputOf, manifestInputOf, objectOf, service } from "./testing.ts";
 
@@ -142,5 +143,56 @@ Deno.test("a budget of manifests is named without its namespace, and is accepted
     const { findings, skippedKinds } = await judged(input, { accepted, only: ["drain"] });
     assert.deepEqual(findings.map((each) => [each.object, each.accepted]), [["poddisruptionbudget/web", "known"]]);
     assert.deepEqual(skippedKinds, ["Certificate"]);
+  }
+});
+
+Deno.test("a report names what it judged, its excuses, and a drain without budgets among other losses", async () => {
+  const input = await inputOf([app({ kind: "DaemonSet" })]);
+  const report = await judged(input, { only: ["n0"], accepted: parseAccepted("- { cause: no room }", "a.yaml") });
+  assert.deepEqual([report.coverage.judged, report.green, report.drainedWithoutBudgets, report.notes], [
+    ["daemonset/web"],
+    true,
+    true,
+    [],
+  ]);
+  assert.match(report.excuses.join(), /DaemonSet/);
+  assert.equal((await judged(input, { only: ["installation"] })).drainedWithoutBudgets, undefined);
+});
+
+Deno.test("an interrupted survey keeps its findings, but tries no remedy and is incomplete", async () => {
+  const controller = new AbortController();
+  const phases: string[] = [];
+  const report = await judged(await inputOf([app({ on: ["n0"] })]), {
+    only: ["loss of n0"],
+    signal: controller.signal,
+    onProgress(_done, _all, phase) {
+      phases.push(phase);
+      controller.abort();
+    },
+  });
+  assert.deepEqual([report.isComplete, phases.includes("remedies")], [false, false]);
+  assert.match(report.findings[0]?.explanation ?? "", /^It has one pod/);
+});
+
+Deno.test("a report merges the notes about headless Services, and drops one that a finding covers", async () => {
+  const input = await inputOf([
+    app(),
+    service({ internalTrafficPolicy: "Local" }),
+    service({ selector: { app: "none" } }, "empty"),
+  ]);
+  const notes = [
+    "service/a is headless.",
+    "service/b is headless.",
+    "service/empty has hints.",
+    "service/web has a policy.",
+  ];
+  const accepted = parseAccepted("- { cause: local traffic policy }", "a.yaml");
+  const { run } = Runner.prototype;
+  Runner.prototype.run = async () => ({ evidence: [], missed: [], notes, problem: undefined });
+  try {
+    const report = await judged(input, { only: ["installation", "loss of n2"], fullSimulation: true, accepted });
+    assert.match(report.notes.join("\n"), /^Each of service\/a.* service\/b is headless.\nservice\/empty has hints.$/);
+  } finally {
+    Runner.prototype.run = run;
   }
 });

@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { zonedNodes } from "../bench/test_cluster.ts";
+import { manifestText } from "../engine/input/testing.ts";
+import { survey, type SurveyOptions } from "./of_files.ts";
+import { app, service } from "./testing.ts";
+
+const defaults: SurveyOptions = {
+  paths: [],
+  controlPlanes: 3,
+  workers: 3,
+  zones: 3,
+  timers: "upstream",
+  out: ".",
+  seed: 1,
+  only: ["installation"],
+  signal: new AbortController().signal,
+  onProgress() {},
+};
+
+Deno.test("survey() refuses options that contradict each other before it reads anything", async () => {
+  const cases: [Partial<SurveyOptions>, RegExp][] = [
+    [{ paths: ["-"], cluster: { file: "-" } }, /Only one of -f and --cluster/],
+    [{ cluster: { file: "absent.yaml" }, namespace: "shop" }, /--namespace needs -f/],
+  ];
+  for (const [options, message] of cases) await assert.rejects(survey({ ...defaults, ...options }), message);
+});
+
+Deno.test("the experiment of a dump's finding has one control plane, and a path relative to --out", async () => {
+  const directory = await Deno.makeTempDir();
+  try {
+    const file = `${directory}/dump.yaml`;
+    await Deno.writeTextFile(file, manifestText([...zonedNodes(3), ...app({ unready: 2 }), service()]));
+    const { findings } = await survey({ ...defaults, cluster: { file }, out: `${directory}/out` });
+    assert.match(findings[0]?.experiment.text ?? "", /controlPlanes: 1\n.*from: \.\.\/dump.yaml\n/s);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("a usage error carries the remarks about the cluster, since there is no report", async () => {
+  const directory = await Deno.makeTempDir();
+  try {
+    const file = `${directory}/dump.yaml`;
+    const path = `${directory}/app.yaml`;
+    await Deno.writeTextFile(file, manifestText(zonedNodes(3)));
+    await Deno.writeTextFile(path, manifestText(app({ cpu: 9 }).slice(0, 1)));
+    const options = { ...defaults, paths: [path], only: ["nonsense"] };
+    await assert.rejects(survey(options), /nonsense/);
+    await assert.rejects(survey({ ...options, cluster: { file } }), {
+      message: /nonsense/,
+      hint: /deployment\/web does not get all its pods/,
+    });
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
