@@ -318,6 +318,19 @@ Deno.test("an upgrade does not fit if it deletes the account of another's worklo
   assert.match(await upgrade(other), /^does not fit.*serviceaccount\/shared/);
   assert.match(await upgrade(ownedBy("a", other)), /^fits/);
   assert.match(await upgrade({ ...other, kind: "ReplicaSet" }), /^does not fit.*shared of replicaset\/other/);
+  const template = { spec: requesting(0, { serviceAccountName: "shared", restartPolicy: "Never" }) };
+  const batch = (kind: string, fields: object) => ({
+    apiVersion: "batch/v1",
+    kind,
+    metadata: { name: "b" },
+    ...fields,
+  });
+  const job = (status: object) => batch("Job", { spec: { template }, status });
+  assert.match(await upgrade(job({ failed: 1 })), /^does not fit.*shared of job\/b/);
+  assert.match(await upgrade(job({ conditions: [{ type: "Complete", status: "True" }] })), /^fits/);
+  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Backup", name: "b", uid: "1", controller: true }];
+  const scheduled = batch("CronJob", { spec: { schedule: "@daily", jobTemplate: { spec: { template } } } });
+  assert.match(await upgrade(withMetadata(scheduled, { ownerReferences })), /^unknown.*shared of cronjob\/b/);
   const [operated = {}] = podsOf("Database", "db", ["n0"], requesting(0, { serviceAccountName: "shared" }));
   assert.match(await upgrade(operated), /^unknown.*serviceaccount\/shared/);
 });

@@ -1,10 +1,10 @@
 /** Finds the objects that a release's pods need at a time when Helm has not created them yet, or has deleted them. */
 import type { Pod } from "../../../api/gen/types.ts";
-import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
+import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import { mayCreate } from "../../engine/input/rights.ts";
 import { referencesOf } from "../../engine/input/stand_ins.ts";
@@ -137,9 +137,11 @@ function needsOfOthers(
   const needsOf = (object: KubeObject, user: string) =>
     namesUsedBy(object).filter((name) => deleted.has(name)).map((name) => `${name} of ${user}`);
   const updated = new Set(given.map(nameOf)).union(release.deleted);
-  const standalone = objects.filter(({ metadata }) => controllerOf(metadata) === undefined);
-  const makesPods = (each: KubeObject) =>
-    each.kind !== "Job" || Boolean(getPath(each, "spec", "suspend") || getPath(each, "status", "active"));
+  const { standalone = [], owned = [] } = Object.groupBy(
+    objects,
+    ({ metadata }) => controllerOf(metadata) === undefined ? "standalone" : "owned",
+  );
+  const makesPods = (each: KubeObject) => each.kind !== "Job" || !isJobFinished(each);
   const workloads = [
     ...standalone.filter((each) => !updated.has(nameOf(each)) && makesPods(each)),
     ...given.filter((each) => !release.objects.has(each)),
@@ -148,7 +150,13 @@ function needsOfOthers(
   const operated = pods.filter(({ owner }) => owner.managedBy !== "nobody" && !known.has(ownerText(owner)));
   return {
     ofWorkloads: workloads.flatMap((each) => needsOf(each, nameOf(each))),
-    ofOperators: operated.flatMap(({ pod, owner }) => needsOf(pod, ownerText(owner))),
+    ofOperators: [
+      ...operated.flatMap(({ pod, owner }) => needsOf(pod, ownerText(owner))),
+      // A ReplicaSet without pods is an earlier revision, whereas the other kinds may be between their runs.
+      ...owned.filter((each) => each.kind !== "ReplicaSet" && makesPods(each)).flatMap((each) =>
+        needsOf(each, nameOf(each))
+      ),
+    ],
   };
 }
 
