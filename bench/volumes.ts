@@ -40,7 +40,7 @@ const postgresWorkloads: readonly Workload[] = [
  * Prints the CPU milliseconds of the script with its children, of PostgreSQL and of the volume's server. The
  * kubelet turns each `$$` into `$`.
  */
-const cpuFunction = `server=$(pgrep -of '[c]rash_test[.][jt]s')
+const cpuFunction = `server=$(pgrep -of '[v]olume_server[.][jt]s')
 cpu() {
   for pid in $$$$ $server $(pgrep -x postgres); do cat /proc/$pid/stat || :; done |
     sed 's/.*) //' | awk '{ ticks += $12 + $13 + $14 + $15 } END { print ticks * 10 }'
