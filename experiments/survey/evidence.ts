@@ -67,8 +67,8 @@ export interface Evidence extends Ending {
   readonly isBackOnNode?: boolean;
   /** The Services that select only some of its pods, and have lost all their endpoints. */
   readonly emptied?: readonly Named<Service>[];
-  /** The Services that select only some of its pods, and may miss the replacement of one. */
-  readonly deselectedBy?: readonly Named<Service>[];
+  /** The Services and budgets that select only some of its pods, and may miss the replacement of one. */
+  readonly deselectedBy?: readonly Named[];
   /** Whether its worst placement has a pod on every node of a zone, and more elsewhere. */
   readonly fillsZone?: boolean;
   /** The kinds of its damage that some orders of arrival did not show. */

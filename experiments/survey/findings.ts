@@ -54,7 +54,9 @@ export function sightingsOf(
   causes: readonly Cause[] = allCauses,
 ): Sighting[] {
   const loss = scene.subject.isRunning ? { ...installation, name: "present state" } : installation;
-  const doubts = selection.hasLoss(installation) ? doubtsOf(scene, causes) : [];
+  // A doubt about the replacements of running pods concerns every loss.
+  const ofLosses = causes.filter((each) => scene.subject.isRunning && each === notJudged);
+  const doubts = doubtsOf(scene, selection.hasLoss(installation) ? causes : ofLosses);
   const ofInput = [...standing.flatMap((each) => explain(each, scene, causes)), ...doubts].filter(
     selection.hasObjectOf,
   );

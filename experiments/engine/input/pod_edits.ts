@@ -7,6 +7,7 @@ const annotation = "sauropod.dev/pod-edits";
 
 export interface PodEdits {
   readonly hasAddedTolerations: boolean;
+  readonly hasOtherImage: boolean;
   /** A program that resizes pods usually has a webhook that sizes their replacements alike. */
   readonly isResizedByProgram: boolean;
   /** The requests and limits that were set with kubectl, such as `app/requests/cpu` for the container `app`. */
@@ -15,7 +16,13 @@ export interface PodEdits {
   readonly labels: readonly string[];
 }
 
-const noEdits: PodEdits = { hasAddedTolerations: false, isResizedByProgram: false, sizes: [], labels: [] };
+const noEdits: PodEdits = {
+  hasAddedTolerations: false,
+  hasOtherImage: false,
+  isResizedByProgram: false,
+  sizes: [],
+  labels: [],
+};
 
 /** Without managed fields, only a pod's generation shows that its spec has changed, and any edit is then possible. */
 export function podEditsOf({ metadata }: KubeObject): PodEdits {
@@ -24,9 +31,10 @@ export function podEditsOf({ metadata }: KubeObject): PodEdits {
     const isEdited = (metadata?.generation ?? 1) > 1;
     return isEdited ? { ...noEdits, hasAddedTolerations: true, isResizedByProgram: true } : noEdits;
   }
-  const { hasAddedTolerations, isResizedByProgram, sizes, labels } = asRecord(tryParseJson(json));
+  const { hasAddedTolerations, hasOtherImage, isResizedByProgram, sizes, labels } = asRecord(tryParseJson(json));
   return {
     hasAddedTolerations: hasAddedTolerations === true,
+    hasOtherImage: hasOtherImage === true,
     isResizedByProgram: isResizedByProgram === true,
     sizes: items(sizes).filter((each) => typeof each === "string"),
     labels: items(labels).filter((each) => typeof each === "string"),
@@ -53,6 +61,7 @@ export function markPodEdits(pod: KubeObject): void {
   if (creators === undefined || labels.length + ofSpec.length === 0) return;
   const edits: PodEdits = {
     hasAddedTolerations: ofSpec.some((each) => "f:tolerations" in specOf(each)),
+    hasOtherImage: ofSpec.map(specOf).flatMap(containersIn).some(([, fields]) => "f:image" in asRecord(fields)),
     isResizedByProgram: ofSpec.some((each) => !isKubectl(each) && sizesIn(specOf(each)).length > 0),
     sizes: ofSpec.filter(isKubectl).map(specOf).flatMap(sizesIn),
     labels,
@@ -62,15 +71,16 @@ export function markPodEdits(pod: KubeObject): void {
 
 /** Returns the requests and limits among the managed fields of a pod's spec. */
 function sizesIn(spec: unknown): string[] {
-  const containers = ["f:containers", "f:initContainers"].flatMap((list) =>
-    Object.entries(asRecord(getPath(spec, list)))
-  );
-  return containers.flatMap(([key, fields]) => {
+  return containersIn(spec).flatMap(([key, fields]) => {
     const container = getPath(tryParseJson(key.slice("k:".length)), "name");
     return ["requests", "limits"].flatMap((kind) =>
       fieldNamesOf(getPath(fields, "f:resources", `f:${kind}`)).map((name) => `${container}/${kind}/${name}`)
     );
   });
+}
+
+function containersIn(spec: unknown): [key: string, fields: unknown][] {
+  return ["f:containers", "f:initContainers"].flatMap((list) => Object.entries(asRecord(getPath(spec, list))));
 }
 
 function fieldNamesOf(fields: unknown): string[] {

@@ -3,7 +3,7 @@ import { markFieldOrigins } from "./field_origins.ts";
 import { type PodEdits, podEditsOf } from "./pod_edits.ts";
 import { objectOf } from "./testing.ts";
 
-const none = { hasAddedTolerations: false, isResizedByProgram: false, sizes: [], labels: [] };
+const none = { hasAddedTolerations: false, hasOtherImage: false, isResizedByProgram: false, sizes: [], labels: [] };
 const unknown = { hasAddedTolerations: true, isResizedByProgram: true };
 const owning = (manager: string, spec: object) => ({ manager, fieldsV1: { "f:spec": spec } });
 const labelling = (manager: string) => ({

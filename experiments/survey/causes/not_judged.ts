@@ -1,10 +1,12 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { reasonUnchecked } from "../../bench/capacity/simulation.ts";
 import { nameOf } from "../../engine/input/objects.ts";
+import { podEditsOf } from "../../engine/input/pod_edits.ts";
 import { named, type Workload } from "../application.ts";
 import { mayBringPods } from "../custom_workloads.ts";
 import type { Subject } from "../input.ts";
 import { advice } from "../remedies.ts";
+import { workloadNameOf } from "../running_application.ts";
 import type { Cause, Doubt } from "../weakness.ts";
 
 export const notJudged: Cause = {
@@ -19,7 +21,15 @@ export function unjudgeableOf({ own, application: { workloads }, isRunning, cont
   if (isRunning) {
     const replaced = workloads.filter(({ replicas }) => replicas);
     const hasClasses = contents?.listedKinds.has("RuntimeClass");
-    return [...replaced.flatMap(unplaceable), ...hasClasses ? [] : replaced.flatMap(withUnknownRuntimeClass)];
+    const edited = new Set(
+      contents?.pods.filter(({ pod, owner }) => owner.managedBy === "controller" && podEditsOf(pod).hasOtherImage)
+        .map(({ owner }) => workloadNameOf(owner)),
+    );
+    return [
+      ...replaced.flatMap(unplaceable),
+      ...replaced.filter(({ name }) => edited.has(name)).map(withEditedImage),
+      ...hasClasses ? [] : replaced.flatMap(withUnknownRuntimeClass),
+    ];
   }
   const known = new Set(workloads.map(({ name }) => name));
   return own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((each) => ({
@@ -39,6 +49,16 @@ function unplaceable(workload: Workload): Doubt[] {
     explanation: `Its replacements are taken to find a node, because ${why}.`,
     remedy: advice("Check by hand that other nodes have what its pods need."),
   }];
+}
+
+function withEditedImage(workload: Workload): Doubt {
+  return {
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation: "A pod's image was changed in place, so the template's image may not become ready in a replacement.",
+    remedy: advice("Put that image into the template before a drain."),
+  };
 }
 
 /** A dump without RuntimeClasses does not show whether they were left out, or the last one was deleted. */

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { app, asManifests, fixture, objectOf } from "../testing.ts";
+import { sightingsOf } from "../findings.ts";
+import { app, asManifests, examined, fixture, objectOf } from "../testing.ts";
 import { notJudged } from "./not_judged.ts";
 
 Deno.test("notJudged warns of a custom resource of manifests, with the command that would judge it", async () => {
@@ -22,4 +23,9 @@ Deno.test("notJudged warns of a RuntimeClass that may have been deleted", async 
   assert.match((await fixture([web])).atRest(notJudged), /^warning deployment.*RuntimeClass gvisor/);
   const listed = objectOf("node.k8s.io/v1", "RuntimeClass", "gvisor", { handler: "runsc" });
   assert.equal((await fixture([web, listed])).atRest(notJudged), "");
+});
+
+Deno.test("a doubt about replacements is reported although only drains are selected", async () => {
+  const { examination, options } = await examined([app({ pod: { runtimeClassName: "gvisor" } })], ["drain"]);
+  assert.deepEqual(sightingsOf(examination, options.selection).map(({ weakness }) => weakness.cause), [notJudged.name]);
 });

@@ -6,7 +6,7 @@ import type { Refusal } from "../../bench/capacity/drain.ts";
 import { outstaysLoss, staysTerminating } from "../../bench/capacity/hung_nodes.ts";
 import type { PodState } from "../../bench/capacity/simulation.ts";
 import { nameOf } from "../../engine/input/objects.ts";
-import { selectorOfService, type Workload } from "../application.ts";
+import { type Budget, selectorOfService, type Workload } from "../application.ts";
 import type { Ending, Evidence, RefusedEviction } from "../evidence.ts";
 import type { Loss } from "../losses.ts";
 import { attachedElsewhere, type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
@@ -96,7 +96,13 @@ export class Observation {
         preemptedBy: preemption && model.workloadOf(preemption.by),
         refusals: refused.get(workload)?.map((each) => this.#describe(each)) ?? [],
         emptied: [...emptied],
-        deselectedBy: [...new Set(this.#inPlace.get(workload)?.flatMap((pod) => this.#servicesMissing(pod, workload)))],
+        deselectedBy: [
+          ...new Set(
+            this.#inPlace.get(workload)?.flatMap((
+              pod,
+            ) => [...this.#servicesMissing(pod, workload), ...this.#budgetsMissing(pod, workload)]),
+          ),
+        ],
         isBackOnNode: this.#loss.kind === "drain" &&
           (this.#inPlace.get(workload)?.some(({ isEvicted, node }) => isEvicted && node === this.#loss.place) ?? false),
       };
@@ -149,6 +155,16 @@ export class Observation {
         isDoubted ? statedLabelsOf(workload, labels) : labels,
       );
     }).map(({ service }) => service);
+  }
+
+  #budgetsMissing(state: PodState, workload: Workload): Budget[] {
+    const { budgets, budgetsByName } = this.#model;
+    // An operator's pods have no template that could show their labels.
+    const own = workload.object.spec === undefined ? [] : budgets.get(state) ?? [];
+    return own.flatMap(({ object }) => budgetsByName.get(nameOf(object)) ?? []).filter((budget) =>
+      !workload.budgets.includes(budget) &&
+      !matchesLabelSelector(budget.object.spec?.selector, statedLabelsOf(workload, state.pod.metadata?.labels))
+    );
   }
 
   #dipOf(workload: Workload): Dip {

@@ -4,6 +4,7 @@ import { must } from "../../../base/assert.ts";
 import { node } from "../../bench/test_cluster.ts";
 import { markFieldOrigins } from "../../engine/input/field_origins.ts";
 import { causes } from "../causes/mod.ts";
+import { notJudged } from "../causes/not_judged.ts";
 import { damagesOf } from "../damage.ts";
 import { explain } from "../explain.ts";
 import {
@@ -204,4 +205,19 @@ Deno.test("a hung node loses the disk of a pod that has no grace period", async 
     return (await (await fixture([web, disk()])).place()).web?.after;
   };
   assert.deepEqual([await readyAfter(0), await readyAfter(1)], [1, 0]);
+});
+
+Deno.test("a budget of some pods gets a warning if their template lacks its label", async () => {
+  const on = ["n0", "n1", "n2"];
+  const matchLabels = { role: "active" };
+  const pods = app({ on }).toSpliced(1, 2, ...app({ on, labels: matchLabels }).slice(1, 3));
+  assert.match(await drained(pods, budget({ minAvailable: 1, selector: { matchLabels } })), /^warning label not in/);
+});
+
+Deno.test("a workload is not judged if its pods were given other images than its template has", async () => {
+  const image = { "f:spec": { "f:containers": { 'k:{"name":"app"}': { "f:image": {} } } } };
+  const doubtsAfter = async (fields: object) =>
+    (await fixture([editedBy("kubectl-set", fields, app())])).atRest(notJudged);
+  assert.match(await doubtsAfter(image), /^warning deployment\/web: .*image/);
+  assert.equal(await doubtsAfter(resize), "");
 });
