@@ -9,6 +9,7 @@ import { rolloutLimitsOf } from "../../controllers/core/rolling.ts";
 import { Rollouts } from "../bench/capacity/rollouts.ts";
 import { ephemeralClaimsOf } from "../bench/capacity/new_pods.ts";
 import type { PodState } from "../bench/capacity/simulation.ts";
+import { hasEditedImage } from "../bench/capacity/unedited_pods.ts";
 import { maxRolloutReplicas } from "../bench/limits.ts";
 import { nameOf } from "../engine/input/objects.ts";
 import { selectorOfService, type Workload } from "./application.ts";
@@ -54,6 +55,9 @@ function whyUnsafe(workload: Workload, model: ClusterModel): string | undefined 
   if (!hasRollout(workload)) return "the workload is paused, partitioned or updated by hand";
   if (updatedReplicas < replicas) return "the workload's last rollout has not finished";
   if (ready < (workload.replicas ?? 0)) return "its rollout would begin while some pods are not ready";
+  if (model.podsOf(workload).some(({ pod }) => hasEditedImage(pod, workload.template))) {
+    return "its rollout would undo the change of a pod's image";
+  }
   if (stopsAll(workload, ready)) return "its rollout stops all pods at once";
   if ((workload.replicas ?? 0) > maxRolloutReplicas || ephemeralClaimsOf(workload.template).length > 0) {
     return `no rollout with ephemeral claims or over ${maxRolloutReplicas} replicas is tried`;

@@ -81,3 +81,10 @@ export function unstatedTolerationsOf(pod: Readonly<Pod>, template: Readonly<Pod
   const stated = new Set(template.spec?.tolerations?.map(identityOf));
   return (pod.spec?.tolerations ?? []).filter((each) => !isFromAdmission(each) && !stated.has(identityOf(each)));
 }
+
+/** Whether an edit, and not a webhook, has given a pod another image than its template has. */
+export function hasEditedImage(pod: Readonly<Pod>, template: Readonly<Pod> | undefined): boolean {
+  if (!podEditsOf(pod).hasOtherImage) return false;
+  const images = new Map(allContainers(pod.spec).map(({ name, image }) => [name, image]));
+  return allContainers(template?.spec).some(({ name, image }) => images.get(name) !== image);
+}

@@ -29,7 +29,9 @@ export function podEditsOf({ metadata }: KubeObject): PodEdits {
   const json = metadata?.annotations?.[annotation];
   if (json === undefined) {
     const isEdited = (metadata?.generation ?? 1) > 1;
-    return isEdited ? { ...noEdits, hasAddedTolerations: true, isResizedByProgram: true } : noEdits;
+    return isEdited
+      ? { ...noEdits, hasAddedTolerations: true, hasOtherImage: true, isResizedByProgram: true }
+      : noEdits;
   }
   const { hasAddedTolerations, hasOtherImage, isResizedByProgram, sizes, labels } = asRecord(tryParseJson(json));
   return {

@@ -4,7 +4,7 @@ import { type PodEdits, podEditsOf } from "./pod_edits.ts";
 import { objectOf } from "./testing.ts";
 
 const none = { hasAddedTolerations: false, hasOtherImage: false, isResizedByProgram: false, sizes: [], labels: [] };
-const unknown = { hasAddedTolerations: true, isResizedByProgram: true };
+const unknown = { hasAddedTolerations: true, hasOtherImage: true, isResizedByProgram: true };
 const owning = (manager: string, spec: object) => ({ manager, fieldsV1: { "f:spec": spec } });
 const labelling = (manager: string) => ({
   manager,

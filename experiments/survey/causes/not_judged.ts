@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { reasonUnchecked } from "../../bench/capacity/simulation.ts";
-import { nameOf } from "../../engine/input/objects.ts";
-import { podEditsOf } from "../../engine/input/pod_edits.ts";
+import { hasEditedImage } from "../../bench/capacity/unedited_pods.ts";
+import { nameOf, podPartOf } from "../../engine/input/objects.ts";
 import { named, type Workload } from "../application.ts";
 import { mayBringPods } from "../custom_workloads.ts";
 import type { Subject } from "../input.ts";
@@ -22,7 +22,7 @@ export function unjudgeableOf({ own, application: { workloads }, isRunning, cont
     const replaced = workloads.filter(({ replicas }) => replicas);
     const hasClasses = contents?.listedKinds.has("RuntimeClass");
     const edited = new Set(
-      contents?.pods.filter(({ pod, owner }) => owner.managedBy === "controller" && podEditsOf(pod).hasOtherImage)
+      contents?.pods.filter(({ pod, owner }) => hasEditedImage(pod, podPartOf(owner.object ?? {})?.pod))
         .map(({ owner }) => workloadNameOf(owner)),
     );
     return [

@@ -7,6 +7,8 @@ import { causes } from "../causes/mod.ts";
 import { notJudged } from "../causes/not_judged.ts";
 import { damagesOf } from "../damage.ts";
 import { explain } from "../explain.ts";
+import { unsafeRolloutsOf } from "../patch_rollouts.ts";
+import { patchOf } from "../remedies.ts";
 import {
   app,
   type AppShape,
@@ -216,8 +218,13 @@ Deno.test("a budget of some pods gets a warning if their template lacks its labe
 
 Deno.test("a workload is not judged if its pods were given other images than its template has", async () => {
   const image = { "f:spec": { "f:containers": { 'k:{"name":"app"}': { "f:image": {} } } } };
-  const doubtsAfter = async (fields: object) =>
-    (await fixture([editedBy("kubectl-set", fields, app())])).atRest(notJudged);
-  assert.match(await doubtsAfter(image), /^warning deployment\/web: .*image/);
-  assert.equal(await doubtsAfter(resize), "");
+  const other = { container: { image: "app:other" } };
+  const doubtsOf = async (objects: KubeObject[]) => (await fixture([objects])).atRest(notJudged);
+  assert.match(await doubtsOf(editedBy("kubectl-set", image, differing({}, other, 0))), /^warning .*image/);
+  assert.equal(await doubtsOf(editedBy("kubectl-set", image, differing({}, {}, 2))), "");
+  assert.equal(await doubtsOf(editedBy("kubectl-patch", resize, differing({}, other, 2))), "");
+  const web = await fixture([differing({}, other, 2)]);
+  assert.match(web.atRest(notJudged), /^warning .*image/);
+  const reasons = await unsafeRolloutsOf(web.model, [patchOf(web.workload, { spec: { template: {} } })]);
+  assert.match(reasons.get(web.workload.name) ?? "", /image/);
 });
