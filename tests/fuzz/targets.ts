@@ -7,6 +7,7 @@ import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { formatRequestHead, parseResponseHead, readRequest } from "../../addons/ingress/core/http1.ts";
 import { tablesChangedByOthers } from "../../containers/network/nftables/damage.ts";
 import { rootUpperDirectory } from "../../base/mountinfo.ts";
+import { parseTcpPeers } from "../../base/proc_net_tcp.ts";
 import { readPem, writePem } from "../../base/pem.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
 import { isAmbiguousPath, normalizePath } from "../../addons/ingress/core/paths.ts";
@@ -585,6 +586,9 @@ const texts: readonly Target[] = [
       rootUpperDirectory(fromUtf8(input));
     },
   ),
+  target("/proc/net/tcp", bytesLike([utf8("   2: 0201400A:9C41 0303400A:1538 01 0\n")]), (input) => {
+    parseTcpPeers(fromUtf8(input));
+  }),
   target("nftables notifications", bytesLike([deleteTableMessage("table")]), (input) => {
     tablesChangedByOthers([input], 1);
   }, [NetlinkError]),

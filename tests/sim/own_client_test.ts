@@ -171,7 +171,7 @@ Deno.test("check: registers judges a client's reads, and the page draws a violat
 });
 
 Deno.test("the report shows which server acknowledged a client's writes, and when that changed", async () => {
-  const { report } = await run({
+  const { report, recording } = await run({
     tick: (n) => [`ok ${n} ${n < 40 ? "db-0" : "pg://app:hunter2@db-1"}`],
     readBack: (ticks) => found(ticks).toSpliced(36, 3),
   });
@@ -179,6 +179,6 @@ Deno.test("the report shows which server acknowledged a client's writes, and whe
   assert.deepEqual(events?.slice(1).map(({ cause }) => cause), [
     "pg://redacted@db-1 acknowledges its writes, after db-0",
   ]);
-  assert.doesNotMatch(experimentHtml(report), /hunter2/);
+  assert.doesNotMatch(experimentHtml(report) + JSON.stringify(recording.traffic), /hunter2/);
   assert.match(experimentHtml(report), /data-plot="[^"]*db-0 \(3 lost\)[^"]*db-1&quot;/);
 });

@@ -69,28 +69,42 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
   ];
 }
 
-/** A client pod does not say which pods it needs, so every pod outside kube-system may be its database. */
 function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat[] {
   const clients = traffic.filter(({ kind }) => kind === "pod");
   if (clients.length === 0) return [];
-  const hitsPods = (reach: StepReach) => reach.servingPods + reach.otherPods > 0 && !reach.separatesNothing;
-  // A fault of the DNS or of a control plane has reached the clients if they noticed it.
-  const wasNoticed = timeline.some(({ event }) => event === "affected") &&
+  // A fault of the DNS, a control plane or a dependency that the run did not see has reached the clients if they noticed it.
+  const wasNoticed = (timeline.some(({ event }) => event === "affected") || steps.some(hitsOnlyUnrelatedPods)) &&
     clients.some(({ requests }) => requests.some(({ blockedMs }) => blockedMs !== undefined));
-  const wasReached = wasNoticed ||
-    steps.some(({ kind, reach }) => reach ? hitsPods(reach) : workloadSteps.includes(kind));
-  return steps.flatMap(({ text, reach }): Caveat[] => {
-    if (reach === undefined || reach.unaffected.length > 0 || hitsPods(reach)) return [];
-    const what = reach.separatesNothing
-      ? "It lay between no two pods of the application or its clients"
-      : "It hit no pod of the application, and no client";
+  const wasReached = wasNoticed || steps.some((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
+  return steps.flatMap((step): Caveat[] => {
+    const { text, reach } = step;
+    const what = missOf(step);
+    if (what === undefined) return [];
     // A step that names only components is meant to leave the pods alone.
-    const isExcused = wasReached || reach.sidesWithPods === 0;
+    const isExcused = wasReached || reach?.sidesWithPods === 0;
     return [{
       text: `${text}: ${what}.`,
       ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
     }];
   });
+}
+
+function hitsPods({ kind, reach }: StepRow): boolean {
+  return reach ? reach.servingPods + reach.otherPods > 0 && !reach.separatesNothing : workloadSteps.includes(kind);
+}
+
+function hitsOnlyUnrelatedPods(step: StepRow): boolean {
+  return hitsPods(step) && step.unrelated !== undefined;
+}
+
+/** Returns how a step missed the client pods and their database, unless another caveat says so. */
+function missOf(step: StepRow): string | undefined {
+  const { reach, unrelated } = step;
+  if (reach?.unaffected.length) return undefined;
+  if (reach === undefined || hitsPods(step)) return unrelated;
+  return reach.separatesNothing
+    ? "It lay between no two pods of the application or its clients"
+    : "It hit no pod of the application, and no client";
 }
 
 function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {

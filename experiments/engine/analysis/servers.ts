@@ -1,5 +1,4 @@
 /** Finds which server acknowledged the writes of a client pod, and when that changed. */
-import { withoutUrlCredentials } from "../common/placeholders.ts";
 import type { RequestRow, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
 import { plainText } from "./log_excerpts.ts";
 
@@ -13,7 +12,7 @@ function namedWritesOf(requests: readonly RequestRow[]): RequestRow[] {
 
 /** Returns the servers in the order of their first writes. Those beyond a limit share the last entry. */
 export function writesByServer(requests: readonly RequestRow[]): [server: string, writes: RequestRow[]][] {
-  const all = [...Map.groupBy(namedWritesOf(requests), ({ pod }) => withoutUrlCredentials(pod))];
+  const all = [...Map.groupBy(namedWritesOf(requests), ({ pod }) => pod)];
   const others = all.slice(namedMax).flatMap(([, writes]) => writes);
   return others.length === 0 ? all : [...all.slice(0, namedMax), ["other servers", others]];
 }
@@ -31,7 +30,7 @@ export function serverChanges({ name, kind, requests }: TrafficRecording): Timel
     atMs: endOf(write),
     event: "server changed",
     object: name,
-    cause: plainText(withoutUrlCredentials(`${write.pod} acknowledges its writes, after ${before}`)) +
+    cause: plainText(`${write.pod} acknowledges its writes, after ${before}`) +
       (i === changesMax - 1 && leftOut > 0 ? `; later changes are left out (${leftOut})` : ""),
   }));
 }

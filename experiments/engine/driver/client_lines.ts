@@ -1,4 +1,5 @@
 /** Reads the lines that a client pod prints: `ok ID [SERVER]`, `fail ID`, `unknown ID` and `has ID`. */
+import { withoutUrlCredentials } from "../common/placeholders.ts";
 import type { LogLine, RegisterLine, RequestRow } from "../recording/rows.ts";
 import { parseRegisterLine, resemblesRegisterLine } from "./register_lines.ts";
 
@@ -44,8 +45,9 @@ export function parseClientLine(text: string): ClientLine | undefined {
   if (word === "has") return rest.length === 0 ? { word, id } : undefined;
   const latencyMs = latencyOf(rest.at(-1));
   if (latencyMs !== undefined) rest.pop();
-  if (word === "ok") return rest.length > 1 ? undefined : { word, id, detail: rest[0] ?? "", latencyMs };
-  return { word: word === "fail" ? word : "unknown", id, detail: rest.join(" ").slice(0, reasonLengthMax), latencyMs };
+  const detail = withoutUrlCredentials(rest.join(" "));
+  if (word === "ok") return rest.length > 1 ? undefined : { word, id, detail, latencyMs };
+  return { word: word === "fail" ? word : "unknown", id, detail: detail.slice(0, reasonLengthMax), latencyMs };
 }
 
 /** Capitals count only in an `OK` with a number, because tools print `OK` and `Unknown host` of their own accord. */

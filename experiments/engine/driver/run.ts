@@ -27,6 +27,7 @@ import { isSentByPod } from "../plan/check_commands.ts";
 import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { startApplicationTraffic } from "./application_traffic.ts";
+import { ClientDependencies, dependencyPeriodMs } from "./client_dependencies.ts";
 import { figuresOfPod, rowsFrom, WritingServers } from "./client_endings.ts";
 import { clientPlacesOf } from "./client_places.ts";
 import type { ClientContext } from "./client_pod.ts";
@@ -37,6 +38,7 @@ import { FoundTargets } from "./found_targets.ts";
 import { startInsideTraffic } from "./inside_traffic.ts";
 import { awaitBarePods, awaitCustomResources, type InstallContext } from "./installation.ts";
 import { startLeaseTraffic } from "./lease_traffic.ts";
+import { PeriodicWork } from "./periodic.ts";
 import { applyWithPlaces } from "./place.ts";
 import { startPodTraffic } from "./pod_traffic.ts";
 import { withProbeKills } from "./probe_kills.ts";
@@ -107,6 +109,7 @@ class Run {
   readonly #logs: RunLogs;
   readonly #commands: UserCommands;
   readonly #found: FoundTargets;
+  readonly #dependencies: ClientDependencies;
   readonly #stepTimes = { beganAtMs: Infinity, endedAtMs: Infinity };
   readonly #caveats: string[] = [];
   readonly #sources: TrafficSource[] = [];
@@ -141,6 +144,7 @@ class Run {
     });
     const { containers, traffic, finders = new Map() } = variant;
     this.#logs = new RunLogs(subject, view);
+    this.#dependencies = new ClientDependencies(subject, view);
     const commandContext = { subject, view, logs: this.#logs, signal: this.#signal };
     this.#commands = new UserCommands(commandContext);
     this.#found = new FoundTargets(finders, this.#commands, commandContext);
@@ -207,7 +211,10 @@ class Run {
       setup,
       durationMs: end.atMs - originMs,
       traffic,
-      steps: this.#steps.rows.slice(this.#setupRows).map((row) => ({ ...row, atMs: row.atMs - originMs })),
+      steps: this.#steps.rows.map((row, i) => {
+        const unrelated = this.#dependencies.missOf(this.#steps.hits.get(i) ?? []);
+        return { ...row, atMs: row.atMs - originMs, ...unrelated !== undefined && { unrelated } };
+      }).slice(this.#setupRows),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
@@ -442,6 +449,11 @@ class Run {
 
   async #takeSteps(): Promise<void> {
     const { platform } = this.#subject;
+    await using observing = new PeriodicWork(platform.timers);
+    if (this.#variant.traffic.some(({ kind }) => kind === "pod")) {
+      await this.#dependencies.observe();
+      observing.every(dependencyPeriodMs, () => this.#dependencies.observe());
+    }
     let guard = platform.timers.schedule(0, () => {});
     const countRequests = () => {
       guard = platform.timers.schedule(1_000, countRequests);

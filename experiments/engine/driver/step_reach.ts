@@ -48,6 +48,20 @@ export function reachOf(sides: readonly (readonly Target[])[], faults: readonly 
   };
 }
 
+/** The pods that a step hits on one side of a fault of the network, or else in all. */
+export interface HitSide {
+  readonly pods: readonly Readonly<Pod>[];
+  readonly hasComponents: boolean;
+}
+
+export function hitSideOf(side: readonly Target[], faults: readonly Fault[], view: ClusterView): HitSide {
+  const present = podsOfTargets(side, view);
+  return {
+    pods: reachOfVolumeFaults(present, faults)?.hit ?? present,
+    hasComponents: side.some(({ instances }) => instances.length > 0),
+  };
+}
+
 /**
  * A fault of disks hits only the pods with crash-test volumes, and misses those that keep their data on another class.
  * @returns null if the faults reach no volume of these pods or others

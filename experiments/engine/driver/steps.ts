@@ -43,7 +43,14 @@ import { NemesisJournal } from "./nemesis_journal.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { preparePowerLoss } from "./power_loss.ts";
 import { awaitRecovery, exitDetectionMs } from "./recovery.ts";
-import { controlPlanesOf, podDependenciesOf, podsWithKeptWrites, reachOf } from "./step_reach.ts";
+import {
+  controlPlanesOf,
+  type HitSide,
+  hitSideOf,
+  podDependenciesOf,
+  podsWithKeptWrites,
+  reachOf,
+} from "./step_reach.ts";
 import { awaitShutdowns } from "./shutdown_step.ts";
 import { type Meaning, nodeNamesOf, recall, StepTargets, type Target } from "./step_targets.ts";
 import { deleteOnceNotReady } from "./terminated_nodes.ts";
@@ -84,6 +91,8 @@ export class StepRunner {
   readonly hitNodes = new Set<string>();
   /** The steps so far. The times are those of the monotonic clock. */
   readonly rows: StepRow[] = [];
+  /** The pods that the steps hit, by the indexes of their rows. Only a run with client pods needs them. */
+  readonly hits = new Map<number, readonly HitSide[]>();
   readonly #targets: StepTargets;
   /** The meanings of the words of each drain, and those of each fault, by the key of the fault. */
   readonly #drained: Meaning[] = [];
@@ -122,6 +131,12 @@ export class StepRunner {
       ...isCheckInFault && { isCheckInFault },
       ...step.kind === "apply" && step.missed !== undefined && { missed: step.missed },
     });
+    if (
+      this.#hasClients &&
+      (step.kind === "delete" || step.kind === "restart" || step.kind === "scale" || step.kind === "rollback")
+    ) {
+      this.hits.set(this.rows.length - 1, [{ pods: this.#context.view.podsOf(step.object), hasComponents: false }]);
+    }
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     // A write to an apiserver that has just died is not repeated. A read is, and moves the client to one that responds.
     if (writingSteps.has(step.kind) && this.#context.view.faults.faults.length > 0) await client.raw("/version");
@@ -196,6 +211,10 @@ export class StepRunner {
     }
   }
 
+  get #hasClients(): boolean {
+    return this.#context.traffic?.some(({ kind }) => kind === "pod") ?? false;
+  }
+
   get #commands(): UserCommands {
     const { commands } = this.#context;
     if (commands === undefined) throw notReadyError("only chaos run takes commands and Jobs as steps");
@@ -254,6 +273,7 @@ export class StepRunner {
     const { subject, view, traffic = [] } = this.#context;
     const reach = { ...reachOf(sides, faults, { view, traffic }), ...kept.length > 0 && { podsWithKeptWrites: kept } };
     this.rows.push({ ...must(this.rows.pop(), "a step has begun"), atMs: subject.platform.clock.monotonic(), reach });
+    if (this.#hasClients) this.hits.set(this.rows.length - 1, sides.map((side) => hitSideOf(side, faults, view)));
     return reach;
   }
 

@@ -29,6 +29,7 @@ import { withOwnFaultTable } from "./earlier_release.ts";
 import { readMemberLogEvents } from "./member_log.ts";
 import type { CommandAccess, Dial, Subject } from "./subject.ts";
 import { HttpClient } from "./http_client.ts";
+import { readPodPeers } from "./pod_peers.ts";
 
 export async function existingSubject(spec: ClusterSpec, platform: Platform): Promise<Subject> {
   const { isOfEarlierRelease } = await requestFaultChange(spec.name, null, platform);
@@ -52,6 +53,7 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
     dial,
     httpClient: (traffic) => dial && new HttpClient(traffic, dial, platform.timers),
     directory: dataDirectory(spec.name),
+    podPeers: (node) => readPodPeers(dataDirectory(spec.name), node, platform.disk),
     access: accessOf(spec, platform),
     isSimulated: isHollow ? () => true : cidrMatcher(simulatedCidr === undefined ? [] : [simulatedCidr]),
     changeFaults: (change) => requestFaultChange(spec.name, change, platform),

@@ -1,4 +1,5 @@
 import type { ResourceInfo } from "../../../api/resources.ts";
+import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
 import type { RestClient, Transport } from "../../../client/mod.ts";
 import type {
   Fault,
@@ -58,6 +59,8 @@ export interface Subject extends AsyncDisposable {
   readonly directory?: string;
   /** Only a live cluster of Sauropod's has it. */
   readonly access?: CommandAccess;
+  /** Returns the TCP peers of a node's isolated pods, by the pods' UIDs. Only nodes of this machine have any. */
+  podPeers?(node: string): Promise<ReadonlyMap<string, TcpPeers>>;
   /** Returns the UID that the first object of a name gets, which only a simulation knows in advance. */
   readonly firstUidOf?: (info: ResourceInfo, namespace: string, name: string) => string;
   /** Whether an address may belong to a simulated pod, and so must never be dialled. */
