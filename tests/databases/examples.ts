@@ -1,5 +1,6 @@
 /** The examples of docs/databases.md, with what their reports must show, and how each database lists its own writes. */
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
+import { cloudNativePg, type Preparation } from "./cloudnative_pg.ts";
 
 export interface Example {
   readonly file: string;
@@ -9,7 +10,8 @@ export interface Example {
   readonly listed?: string;
   /** @param runs those of one seed, in the order of the variants @returns each claim, with whether it holds */
   claims(runs: readonly RunResult[], latencyOf: (run: RunResult) => LatencyShift): Readonly<Record<string, boolean>>;
-  /** Whether the unsafe variant has lost data. That depends on chance, so it need only hold for most seeds. */
+  readonly preparation?: Preparation;
+  /** Whether the unsafe variant has lost data or read a stale value. That depends on chance, so it need only hold for most seeds. */
   showsLoss?(runs: readonly RunResult[]): boolean;
 }
 
@@ -24,6 +26,10 @@ export function lostIn(run: RunResult | undefined): number {
   return run?.traffic.reduce((sum, { lost }) => sum + (lost ?? NaN), 0) ?? NaN;
 }
 
+function faultsIn(run: RunResult | undefined): number {
+  return run?.steps.filter(({ kind }) => kind === "fault").length ?? 0;
+}
+
 const psql = "psql -h localhost -U postgres -At -F ' ' -c";
 const postgresListing = { exec: "service/pg", command: `${psql} "select 'writer', n from writes"` };
 const etcdListing = { exec: "pod/etcd-2", command: "etcdctl get --prefix --keys-only w/ | sed -n 's|^w/|writer |p'" };
@@ -35,7 +41,7 @@ function powerLossPair(file: string, listing: NonNullable<Example["listing"]>): 
     file,
     listing,
     claims: ([safe]) => ({
-      "the power is lost at least three times": (safe?.steps.filter(({ kind }) => kind === "fault").length ?? 0) >= 3,
+      "the power is lost at least three times": faultsIn(safe) >= 3,
       "the safe variant passes": lostIn(safe) === 0 && safe?.problems.length === 0,
     }),
     showsLoss: ([, unsafe]) => lostIn(unsafe) > 0,
@@ -105,6 +111,21 @@ export const examples: Readonly<Record<string, Example>> = {
         "the delay costs one to three round trips": roundTrips > 0.9 && roundTrips < 3.3,
       };
     },
+  },
+  "etcd-reads": {
+    file: "etcd/reads.yaml",
+    claims: ([safe]) => ({
+      "the nemesis strikes at least three times": faultsIn(safe) >= 3,
+      "linearizable reads pass": safe?.linearizable === true,
+    }),
+    showsLoss: ([, unsafe]) => unsafe?.linearizable === false,
+  },
+  "cloudnative-pg": {
+    file: "cloudnative-pg/partition.yaml",
+    preparation: cloudNativePg,
+    listing: { exec: "service/pg-rw", command: "psql -d app -At -F ' ' -c 'select client, n from writes'" },
+    claims: ([, synchronous]) => ({ "none is lost with synchronous replication": lostIn(synchronous) === 0 }),
+    showsLoss: ([asynchronous]) => lostIn(asynchronous) > 0,
   },
   "etcd-disk": {
     file: "etcd/stalled-disk.yaml",

@@ -25,6 +25,12 @@ const chosen = (positionals.length > 0 ? positionals : Object.keys(examples)).ma
   if (example !== undefined) return { name, example };
   console.error(`There is no example "${name}": choose from ${Object.keys(examples).join(", ")}`);
   Deno.exit(2);
+}).filter(({ name, example }) => {
+  const unset = example.preparation?.variables.filter((variable) => !Deno.env.get(variable)) ?? [];
+  if (unset.length === 0) return true;
+  console.error(`The example ${name} cannot run without ${unset.join(" and ")}: see docs/databases.md`);
+  if (positionals.length > 0) Deno.exit(2);
+  return false;
 });
 
 /** A deposed primary needs this long to give its writes up, before which the database's own list would mislead. */
@@ -57,11 +63,16 @@ function check(title: string, holds: boolean): void {
 }
 
 async function loadImages(): Promise<void> {
-  const archive = flags.image ?? await standInArchive(async (...args) => succeeded(await sauropod(...args)));
+  const outputOf = async (...args: string[]) => succeeded(await sauropod(...args));
+  const archive = flags.image ?? await standInArchive(outputOf);
   succeeded(await sauropod("image", "load", archive));
   const found = succeeded(await run("grep", ["-rhoP", 'image: "?\\K[^\\s",]+', `${home}/examples`]));
   for (const name of found.trim().split("\n")) imageNames.add(name);
   for (const name of imageNames) succeeded(await sauropod("image", "tag", standInName, name));
+  for (const preparation of chosen.flatMap(({ example }) => example.preparation ?? [])) {
+    const values = preparation.variables.map((variable) => Deno.env.get(variable) ?? "");
+    for (const name of await preparation.run(values, `${home}/examples`, outputOf)) imageNames.add(name);
+  }
 }
 
 /** Returns the words of each line of a log, with its time in seconds first. */
@@ -123,7 +134,7 @@ async function tryExample(name: string, example: Example, seed: number, out: str
   const ran = await sauropod("chaos", "run", path, "--seed", `${seed}`, "--out", out, "-o", "json");
   const hasVerdict = ran.code === 0 || ran.code === exitCode.violated;
   if (!hasVerdict || !ran.stdout.startsWith("{")) return `exit code ${ran.code}: ${ran.stderr}`;
-  const { runs }: ExperimentReport = JSON.parse(ran.stdout);
+  const { runs, expectations }: ExperimentReport = JSON.parse(ran.stdout);
   const requests = (await Deno.readTextFile(`${out}/requests.csv`)).split("\n").map((line) => line.split(","));
   for (const result of runs) {
     const title = [name, `seed ${seed}`, result.variant].filter((part) => part !== "").join(", ");
@@ -144,6 +155,11 @@ async function tryExample(name: string, example: Example, seed: number, out: str
   }
   for (const [claim, holds] of Object.entries(claims(runs, (result) => latencyShiftOf(requests, result)))) {
     checks.push([`${name}, seed ${seed}: ${claim}`, holds]);
+  }
+  if (showsLoss !== undefined) {
+    const verdicts = expectations.map(({ verdict }) => verdict);
+    const isEarned = verdicts.includes("green") && !verdicts.includes("inconclusive");
+    checks.push([`${name}, seed ${seed}: the verdicts are ${verdicts.join(" and ")}`, isEarned]);
   }
   return { checks, showsLoss: showsLoss?.(runs) };
 }
@@ -176,7 +192,7 @@ try {
   }
   for (const [name, count] of lossCounts) {
     check(
-      `${name}: the unsafe variant loses data with ${count} of ${seedCount} seeds`,
+      `${name}: the unsafe variant is red with ${count} of ${seedCount} seeds`,
       count / seedCount >= lossShareMin,
     );
   }
