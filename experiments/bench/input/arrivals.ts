@@ -24,7 +24,7 @@ export interface Pacing {
 /** Returns the pods of `list` at the given indexes. */
 function select(list: PodList, indexes: ArrayLike<number>): PodList {
   const through = <T>(at: (i: number) => T) => (i: number) => at(indexes[i] ?? 0);
-  const { podAt, nameAt, arrivalAt, lifetimeAt, continuesJobAt, rowAt } = list;
+  const { podAt, nameAt, arrivalAt, lifetimeAt, continuesJobAt, minPodsAt, rowAt } = list;
   return {
     count: indexes.length,
     podAt: through(podAt),
@@ -32,6 +32,7 @@ function select(list: PodList, indexes: ArrayLike<number>): PodList {
     ...arrivalAt && { arrivalAt: through(arrivalAt) },
     ...lifetimeAt && { lifetimeAt: through(lifetimeAt) },
     ...continuesJobAt && { continuesJobAt: through(continuesJobAt) },
+    ...minPodsAt && { minPodsAt: through(minPodsAt) },
     ...rowAt && { rowAt: through(rowAt) },
   };
 }
@@ -147,11 +148,12 @@ export function inflated(
       throw usageError(`--inflate ${factor} needs too many pods: the limit is ${limits.maxVirtualPods}`);
     }
   }
-  const { count, podAt, nameAt, rowAt } = select(list, indexes);
+  const { count, podAt, nameAt, minPodsAt, rowAt } = select(list, indexes);
   const copyAt = (i: number) => Math.max(0, (places[i] ?? 0) - jobs.length + 1);
   return {
     count,
     podAt: (i) => inCopyOfGang(podAt(i), copyAt(i)),
+    minPodsAt,
     rowAt,
     nameAt: nameAt && ((i) => copyAt(i) === 0 ? nameAt(i) : `${nameAt(i)}-copy-${copyAt(i)}`),
     continuesJobAt: (i) => places[i] === places[i - 1],

@@ -1,6 +1,7 @@
 /** Reads a file of `bench`, and tells its format. */
 import { gunzipSync } from "node:zlib";
 import {
+  CliError,
   decodeUserText,
   listDirectory,
   readStandardInputBytes,
@@ -13,7 +14,12 @@ import { kubeconfigNameOf } from "../../engine/input/kubeconfig_source.ts";
 import type { ClusterSource, Input, ManifestOptions } from "../../engine/input/mod.ts";
 import { maxInputBytes } from "../../engine/limits.ts";
 import * as limits from "../limits.ts";
-import { unsupportedBinaryOf, type UnsupportedFormat, unsupportedTextOf } from "./formats/unsupported.ts";
+import {
+  otherBenchmarkOf,
+  unsupportedBinaryOf,
+  type UnsupportedFormat,
+  unsupportedTextOf,
+} from "./formats/unsupported.ts";
 import { isJsonTrace } from "./trace.ts";
 
 export type InputFile =
@@ -60,10 +66,16 @@ export async function readInputFile(path: string, isTable = false, options: Mani
   const head = /\.[ct]sv$/i.test(plainPath) ? "" : text.slice(0, limits.maxHeaderLength);
   if (isTable) return { format: "table", file, text };
   if (/\bworkloadTemplate"?\s*:/.test(head)) return { format: "scheduler_perf", file };
-  if (/\bapiVersion"?\s*:/.test(head)) return await readManifests(file, { file, text }, options);
-  if (!isManifestName || isJsonTrace(head)) return { format: "table", file, text };
-  if (/^\s*[[{]/.test(head)) refuseFormat(file, unsupportedTextOf(head));
-  return await readManifests(file, { file, text }, options);
+  if (!/\bapiVersion"?\s*:/.test(head)) {
+    if (!isManifestName || isJsonTrace(head)) return { format: "table", file, text };
+    refuseFormat(file, /^\s*[[{]/.test(head) ? unsupportedTextOf(text) : otherBenchmarkOf(text));
+  }
+  return await readManifests(file, { file, text }, options).catch((cause) => {
+    const other = otherBenchmarkOf(text);
+    if (other === undefined || !(cause instanceof CliError)) throw cause;
+    const message = `${file} looks like ${other.what}, which bench does not read. ${cause.message}`;
+    throw usageError(message, { hint: other.hint, cause });
+  });
 }
 
 /** Lists the objects of a running cluster. @throws CliError */

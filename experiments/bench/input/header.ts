@@ -82,7 +82,7 @@ function columnsOf<Field extends string>(
     const isTaken = (each: Column) => !each.isOnRequest && (each.ambiguous !== "ignored" || each.title === field);
     const found = mapped.length > 0
       ? mapped.map((each) => ({ ...each, isMapped: true }))
-      : known.filter((each) => isTaken(each) && isFree(each));
+      : known.filter((each) => isTaken(each) && isFree(each)).filter((each, i) => i === 0 || !each.isFallback);
     if (found.length > 0) columns[field] = found;
   }
   return columns;

@@ -14,6 +14,7 @@ import { assumption, isSuspended, ofKind } from "../../engine/input/objects.ts";
 import type { Assumption } from "../../engine/input/types.ts";
 import { Owners, selectorHolder, selectorOf } from "./owners.ts";
 import { gpuMilliIn, gpuMilliResource, hostLabel } from "./shapes.ts";
+import { tasksOf } from "./task_jobs.ts";
 import { defaultNode } from "./workload.ts";
 
 /** YAML reads `cpu: 2` as a number, and the scheduler expects the API's strings. */
@@ -79,6 +80,9 @@ export interface PodTemplate {
   readonly pod: Pod;
   /** It is at least 1. */
   readonly replicas: number;
+  /** The name of the job whose replicas form a new gang in each round of drawing. */
+  readonly gang?: string | undefined;
+  readonly minPods?: number | undefined;
 }
 
 export interface ManifestParts {
@@ -250,12 +254,23 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
   const nodes = ofKind<Node>(objects, "Node").map(nodeFrom);
   const owners = new Owners(objects);
   const represented = representedByAncestors(objects, owners);
+  const groups = new Set(
+    objects.filter(({ apiVersion, kind }) => kind === "PodGroup" && apiVersion?.startsWith("scheduling.k8s.io/")),
+  );
+  const minimums = new Map(
+    groups.values().map((group) => [
+      `${group.metadata?.namespace ?? "default"}/${group.metadata?.name}`,
+      Number(getPath(group, "spec", "schedulingPolicy", "gang", "minCount") ?? 1),
+    ]),
+  );
   const templates: PodTemplate[] = [];
   const daemons: PodTemplate[] = [];
   const podsByNode = new Map<string, PodTemplate[]>();
   const ignored = new Set<string>();
   const withoutClaims: string[] = [];
-  for (const object of objects.filter((each) => !represented.has(each))) {
+  for (
+    const { object, gang } of objects.filter((each) => !represented.has(each) && !groups.has(each)).flatMap(tasksOf)
+  ) {
     const { kind = "", metadata: { name = "pod" } = {} } = object;
     const template = templateOf(object);
     if (template === undefined && !/^(Node|PriorityClass|Namespace|Service)$/.test(kind)) ignored.add(kind);
@@ -263,10 +278,12 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
     if (template === undefined || replicas === 0) continue;
     const pod = drawnPod(object, template, classes);
     if (hasClaims(template) || getPath(object, "spec", "volumeClaimTemplates")) withoutClaims.push(name);
+    const minPods = gang?.minPods ??
+      minimums.get(`${pod.metadata?.namespace}/${pod.spec?.schedulingGroup?.podGroupName}`);
     const owner = kind === "Pod" ? owners.of(template) : undefined;
     if (owner?.managedBy === "kubelet" || owner?.kind === "DaemonSet") {
       podsByNode.getOrInsert(targetNode(template) ?? "", []).push({ name: owner.name, pod, replicas });
-    } else (kind === "DaemonSet" ? daemons : templates).push({ name, pod, replicas });
+    } else (kind === "DaemonSet" ? daemons : templates).push({ name, pod, replicas, gang: gang?.name, minPods });
   }
   const context = contextOf(objects, templates.map(({ pod }) => pod), owners);
   return { templates, daemons, podsByNode, context, nodes, ignoredKinds: [...ignored], withoutClaims };

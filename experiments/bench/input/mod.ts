@@ -8,8 +8,9 @@ import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
 import type { Assumption, Input, ManifestOptions } from "../../engine/input/mod.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
+import { forSchedulerUnderTest, repeating } from "./drawing.ts";
 import { readInputFile, readKubeconfigCluster } from "./files.ts";
-import { type ManifestParts, partsOf, type PodTemplate, suspensionsOf } from "./manifests.ts";
+import { type ManifestParts, partsOf, suspensionsOf } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
 import { readNodeTable } from "./node_table.ts";
 import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
@@ -20,6 +21,7 @@ import { hostLabel, podWith } from "./shapes.ts";
 import { openTrace } from "./trace.ts";
 import { podLimitFor, podsOfFirstJobs, withNodesFor } from "./trace_nodes.ts";
 import { capacityOf } from "./trace_totals.ts";
+import { choiceFor } from "./unread_columns.ts";
 import type { Operation, PodList, Workload } from "./workload.ts";
 
 export interface BenchCase {
@@ -114,7 +116,8 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
       [`Cannot use ${input?.file}: it has no pod and no pod template with replicas`, ...notes].join("\n   "),
     );
   }
-  const templates = parts?.templates ??
+  const keepsSchedulers = options.schedulerConfig?.length || options.schedulerCommand?.length;
+  const templates = (parts && (keepsSchedulers ? parts.templates : forSchedulerUnderTest(parts.templates, notes))) ??
     [{ name: "pod", pod: podWith({ ...defaults.pod, ...options.requests }), replicas: 1 }];
 
   const nodesFile = options.nodesFile === undefined ? null : await readInputFile(options.nodesFile);
@@ -137,6 +140,8 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   const taken = nodesOf(listed, implied?.options ?? options);
   const nodes = taken.map(({ node }) => node);
   const jobs = trace?.read(nodes, options.splitJobs);
+  const isBurstOfJobs = jobs?.pods.arrivalAt === undefined && (trace?.has("duration") || trace?.has("end"));
+  if (jobs && isBurstOfJobs && (options.rate ?? options.inflate) === undefined) refuseUnreadArrivals(jobs.reading);
   const tables = [
     ...jobs
       ? [{ ...jobs.reading, notes: [...jobs.reading.notes, ...implied?.notes ?? [], ...changeNotes(options)] }]
@@ -187,6 +192,18 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   };
 }
 
+/** Every wait would be wrong if jobs that came over months arrived at once, so a warning is not enough. */
+function refuseUnreadArrivals({ file, lookalikes }: TableReading): void {
+  const found = lookalikes.find(({ field, by }) => field === "arrival" && by === "title");
+  if (found === undefined) return;
+  throw usageError(
+    `Cannot use ${file}: ${found.title} looks like the arrival, and without it all jobs arrive at once`,
+    {
+      hint: choiceFor(found),
+    },
+  );
+}
+
 /** Returns the options that apply to the input rather than to `--add`. @throws CliError if they apply to neither */
 async function manifestOptionsOfInput(options: InputOptions): Promise<ManifestOptions> {
   const { add = [], input, values, set, setString, releaseName, resetValues, recursive } = options;
@@ -224,27 +241,6 @@ async function readPerfCases(file: string, options: InputOptions): Promise<Bench
     workloadFor: (seed: number) => withPacing(each, options, seed),
   }));
   return { cases, skipped, notes };
-}
-
-/** Takes each replica once in a round. A stride in the golden ratio mixes the templates in every part of the round. */
-function repeating(templates: readonly PodTemplate[], count: number): PodList {
-  let total = 0;
-  const ends = templates.map(({ replicas }) => total += replicas);
-  const gcd = (a: number, b: number): number => b === 0 ? a : gcd(b, a % b);
-  let stride = Math.ceil(total * (Math.sqrt(5) - 1) / 2);
-  while (gcd(stride, total) > 1) stride++;
-  const templateAt = (i: number) => {
-    const replica = i * stride % total;
-    let low = 0;
-    let high = ends.length - 1;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (replica < (ends[middle] ?? 0)) high = middle;
-      else low = middle + 1;
-    }
-    return templates[low];
-  };
-  return { count, podAt: (i) => templateAt(i)?.pod ?? {}, nameAt: (i) => `${templateAt(i)?.name}-${i + 1}` };
 }
 
 /** Returns the generated nodes, or `--nodes` of the listed ones. */
@@ -293,20 +289,22 @@ function changeNotes(options: InputOptions): string[] {
   ];
 }
 
-/** Returns a PodGroup for each gang, which needs all of its pods. */
-function podGroupsOf({ count, podAt }: PodList): KubeObject[] {
-  const sizes = new Map<string, number>();
+/** Returns a PodGroup for each gang, which needs its minimum or else all of its pods. */
+function podGroupsOf({ count, podAt, minPodsAt }: PodList): KubeObject[] {
+  const gangs = new Map<string, { size: number; minPods: number }>();
   for (let i = 0; i < count; i++) {
     const { metadata, spec } = podAt(i);
     const name = spec?.schedulingGroup?.podGroupName;
     if (name === undefined) continue;
     const key = `${metadata?.namespace ?? namespace}/${name}`;
-    sizes.set(key, (sizes.get(key) ?? 0) + 1);
+    const gang = gangs.getOrInsert(key, { size: 0, minPods: 0 });
+    gang.size++;
+    gang.minPods = Math.max(gang.minPods, minPodsAt?.(i) ?? 0);
   }
-  return [...sizes].map(([key, minCount]) => ({
+  return [...gangs].map(([key, { size, minPods }]) => ({
     apiVersion: "scheduling.k8s.io/v1alpha2",
     kind: "PodGroup",
     metadata: splitKey(key),
-    spec: { schedulingPolicy: { gang: { minCount } } },
+    spec: { schedulingPolicy: { gang: { minCount: Math.min(size, minPods || size) } } },
   }));
 }

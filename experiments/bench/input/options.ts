@@ -25,6 +25,9 @@ export interface InputOptions extends Pacing, QuestionOptions {
   readonly virtual?: boolean | undefined;
   /** The policies, in any spelling that `parsePolicy` takes. */
   readonly policy?: readonly string[] | undefined;
+  /** With one of these, a pod keeps the name of its scheduler. */
+  readonly schedulerConfig?: readonly string[] | undefined;
+  readonly schedulerCommand?: readonly string[] | undefined;
   readonly nodesFile?: string | undefined;
   readonly nodes?: number | undefined;
   readonly zones?: number | undefined;

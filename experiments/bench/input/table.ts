@@ -5,14 +5,15 @@
 import { ValueError } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import * as limits from "../limits.ts";
-import type { ColumnReading, TableReading } from "../report/reading_types.ts";
-import { isUnitName } from "./cells.ts";
+import type { ColumnReading, Lookalike, TableReading } from "../report/reading_types.ts";
+import { isUnitName, textOf } from "./cells.ts";
 import type { ColumnMapping, FieldInfo } from "./columns.ts";
 import { FieldReader } from "./field_reader.ts";
 import type { RowRule, Source, TableFormat } from "./formats/format.ts";
 import { unsupportedTextOf } from "./formats/unsupported.ts";
 import { ambiguityNotes, ambiguityOf, type Column, findHeader, type Header, titleIndex } from "./header.ts";
 import { cellsOf, type FreeText, lineAt, rejoined, splitRows, type Syntax } from "./rows.ts";
+import { choiceFor, lookalikesOf } from "./unread_columns.ts";
 
 type Cells = readonly string[];
 
@@ -43,6 +44,8 @@ interface CompiledRule {
 export class FatalRowError extends ValueError {}
 
 const needed = ["cpu", "memory", "gpu"] as const;
+/** With this factor between the numbers of sampled rows, a million rows give 700 samples. */
+const sampleGrowth = 1.02;
 const resourceTitle = /^([a-z0-9.-]+\.[a-z]+\/[\w.-]+|ephemeral-storage|hugepages-\w+)$/;
 
 /** @throws CliError if no line is a header of one of the formats, or if its titles are ambiguous */
@@ -107,6 +110,8 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
   readonly #readers = new Map<Field, FieldReader>();
   readonly #rules: readonly CompiledRule[];
   readonly #leftOut = new Map<string, { reason: string; rows: number; firstLine: number }>();
+  /** Some of the rows that were used: the first ones, and then ever fewer. */
+  readonly #samples: Cells[] = [];
   #rows = 0;
 
   constructor(text: string, header: Header<Field, Format>, options: TableOptions, kind: TableKind<Field, Format>) {
@@ -261,6 +266,7 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
         // Rows whose messages differ only in their values have the same fault.
         this.#leaveOut(`bad rows, such as: ${cause.message}`, start, cause.message.replace(/".*"|[\d.]+/gs, ""));
       }
+      if (used !== null && this.#rows >= sampleGrowth ** this.#samples.length) this.#samples.push(used);
       for (const reader of readers) reader.endRow(used);
     });
   }
@@ -270,6 +276,16 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
     const cells = this.#rejoined(cellsOf(this.#text.slice(start, end), this.#syntax));
     const entries = this.#header.titles.map((title, i) => [title.trim(), cells[i]?.trim() ?? ""] as const);
     return Object.fromEntries(entries.filter(([title]) => title !== ""));
+  }
+
+  /** A known format has none, because its columns were chosen with knowledge of all of them. */
+  #lookalikes(unused: readonly Column[]): Lookalike[] {
+    if (this.format.signature ?? this.format.headerless ?? this.#kind.isConverted) return [];
+    const settled = { ...this.#header.columns, ...this.#options.mapping };
+    const columns = unused.map(({ title, index }) => (
+      { title, values: [...new Set(this.#samples.map((cells) => textOf(cells[index])))].filter(Boolean) }
+    ));
+    return lookalikesOf(columns, new Map(Object.keys(this.#kind.fields).map((field) => [field, !(field in settled)])));
   }
 
   /** Says how the table was read. It is complete after `forEach`. */
@@ -288,6 +304,9 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
     const indexes = new Set(used.map(({ index }) => index));
     const tested = new Set(this.#rules.flatMap(({ tests }) => tests.map(([index]) => index))).difference(indexes);
     used.push(...[...tested].map((index) => other(index, "", "which rows to leave out")));
+    const unused = titles.map((title, index) => ({ title: title.trim(), index }))
+      .filter(({ title, index }) => title !== "" && !indexes.has(index) && !tested.has(index));
+    const lookalikes = this.#lookalikes(unused);
     const isNamed = this.#kind.formats.length === 1 && !this.#kind.isConverted;
     return {
       file: this.#options.file,
@@ -295,8 +314,11 @@ export class Table<Field extends string, Format extends TableFormat<Field>> {
       formatLabel: this.format.label,
       recognisedBy: isNamed ? "flag" : this.#kind.isConverted ? "entries" : recognisedBy,
       columns: used.sort((a, b) => a.index - b.index).map(({ index: _index, ...column }) => column),
-      unusedColumns: titles.map((title) => title.trim())
-        .filter((title, index) => title !== "" && !indexes.has(index) && !tested.has(index)),
+      unusedColumns: unused.map(({ title }) => title),
+      lookalikes,
+      warnings: lookalikes.map((each) =>
+        `The column ${each.title} is not read, but looks like the field ${each.field}: ${choiceFor(each)}.`
+      ),
       rows: this.#rows,
       leftOut: [...this.#leftOut.values()],
       notes: [...this.format.notes ?? [], ...ambiguityNotes(this.#header, this.#options.mapping ?? {})],

@@ -9,16 +9,21 @@ import type { FieldReader } from "./field_reader.ts";
 import type { TraceFormat } from "./formats/format.ts";
 import { generic } from "./formats/generic.ts";
 import { traceFormats } from "./formats/mod.ts";
+import { JobAttempts } from "./job_attempts.ts";
 import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_fields.ts";
 import { FatalRowError, openTable, type Table, type TableOptions } from "./table.ts";
 import { parseTolerations } from "./taint_cells.ts";
 import { type JobAmounts, type JobRow, type PodKind, TraceRows } from "./trace_rows.ts";
-import { type Capacity, capacityOf, splitSizeOf, totalsOf } from "./trace_totals.ts";
+import { capacityOf, splitSizeOf, totalsOf } from "./trace_totals.ts";
+import { UsableNodes } from "./usable_nodes.ts";
 import type { PodList } from "./workload.ts";
 
 type Cells = readonly string[];
 type TraceTable = Table<PodField, TraceFormat>;
 type SharedReaders = ReturnType<typeof sharedReaders>;
+
+/** A batch system may take this long to end a job at its time limit. */
+const overrunGraceMs = 600_000;
 
 export interface TraceOptions extends TableOptions {
   /** The name of a format. Without it, the format is recognised. */
@@ -67,7 +72,7 @@ export function openTrace(text: string, options: TraceOptions): Trace {
     mappedFields,
     machineCpus: format.cpusOf?.(head),
     has: (field) => table.columnsOf(field).length > 0,
-    read: (nodes, splitsJobs = format.isBatch ?? false) => readJobs(table, capacityOf(nodes), splitsJobs),
+    read: (nodes, splitsJobs = format.isBatch ?? false) => readJobs(table, nodes, splitsJobs),
   };
 }
 
@@ -90,35 +95,43 @@ function convert(text: string, { conversion, label }: TraceFormat, file: string)
   }
 }
 
-function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): ReturnType<Trace["read"]> {
+function readJobs(table: TraceTable, nodes: readonly Node[], splitsJobs: boolean): ReturnType<Trace["read"]> {
   const shared = sharedReaders(table);
-  const amountsOf = amountsReader(table, shared, capacity, splitsJobs);
+  const usable = new UsableNodes(nodes);
+  const amountsOf = amountsReader(table, shared, splitsJobs ? usable : null);
   const timesOf = timesReader(table);
   const kindOf = kindReader(table, shared);
   const user = table.field("user");
   const rows = new TraceRows();
   let splitJobs = 0;
   const hasIds = table.format.mayRepeatJobs && table.columnsOf("name").some(({ isMapped }) => !isMapped);
-  const seen = new Set<string>();
+  const attempts = new JobAttempts();
+  const restartsIndex = table.indexOf(table.format.restartsTitle);
+  let components = 0;
+  let overruns = 0;
   table.forEach((cells, start, end) => {
-    const { size, cpu, memory, gpuMilli, sharesGpus, isSplit } = amountsOf(cells);
     const times = timesOf(cells);
     if (times === null) return "jobs that never ran";
     const kind = kindOf(cells);
+    const { size, cpu, memory, gpuMilli, sharesGpus, isSplit } = amountsOf(cells, kind);
     const name = shared.name(cells);
     const copies = shared.copies(cells);
     if (copies === 0) return "rows with a count of 0";
     if (size === 0) return "jobs without nodes";
     // A name that ends with a plus sign was cut short, and may stand for several jobs.
     const isIdentified = hasIds && !name.endsWith("+");
-    if (isIdentified && seen.size === seen.add(`${name} ${Object.values(times)}`).size) {
-      return "repetitions of an earlier row's job";
-    }
+    const wasRestarted = restartsIndex !== undefined && Number(cells[restartsIndex]) > 0;
+    const attempt = isIdentified ? attempts.add(name, times, wasRestarted) : 1;
+    if (attempt === null) return "repetitions of an earlier row's job";
     if (rows.pods + copies * size > limits.maxVirtualPods) {
       throw new FatalRowError(`too many pods: the limit is ${limits.maxVirtualPods}`);
     }
     if (isSplit) splitJobs += copies;
     const { arrivalMs, lifetimeMs, estimateMs, recordedWaitMs } = times;
+    if (lifetimeMs > (estimateMs ?? Infinity) + overrunGraceMs) overruns++;
+    const whole = isIdentified && !kind.group ? table.format.componentOf?.exec(name)?.[0] : undefined;
+    if (whole !== undefined) components++;
+    usable.countRow(kind);
     rows.add({
       name,
       user: user.text(cells),
@@ -128,7 +141,7 @@ function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): R
       memory,
       gpuMilli,
       sharesGpus,
-      kind,
+      kind: whole === undefined ? kind : { ...kind, group: `${whole}a${attempt}`, groupText: whole },
       arrivalMs,
       lifetimeMs,
       estimateMs,
@@ -142,12 +155,25 @@ function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): R
   if (rows.count === 0) throw emptyTableError(reading, "pod");
   refuseSerialDates(table, rows, reading.file);
 
-  const { totals, staggered, oversizedWork } = totalsOf(rows, capacity);
+  const { totals, staggered, oversizedWork } = totalsOf(rows, capacityOf(nodes));
   const uses = (field: PodField) => reading.columns.some((column) => column.field === field);
+  const { overrunHint } = table.format;
+  const hasOverruns = overrunHint !== undefined && overruns > 0 && !uses("duration") && !uses("suspended");
+  const ofNodes = usable.remarks();
+  const warnings = [
+    ...reading.warnings,
+    ...hasOverruns ? [`Jobs that lasted far beyond their time limit: ${overruns}. ${overrunHint}`] : [],
+    ...attempts.warnings(),
+    ...ofNodes.warnings,
+  ];
   const notes = [
     ...reading.notes,
     uses("start") && !uses("arrival") && "No column has the arrivals, so each job arrives at its recorded start.",
     uses("end") && uses("arrival") && `A duration is the end minus the ${uses("start") ? "start" : "arrival"}.`,
+    uses("suspended") && "The time for which a job was suspended is taken off its duration.",
+    ...attempts.notes(),
+    components > 0 && `Components of heterogeneous jobs, which start together as gangs: ${components}.`,
+    ...ofNodes.notes,
     splitJobs > 0 && `Jobs that are larger than a node, and are split into gangs: ${splitJobs}.`,
     staggered > 0 &&
     `Gangs whose pods arrive at different times, and wait for the last: ${staggered}. --columns group= ignores the column.`,
@@ -155,7 +181,7 @@ function readJobs(table: TraceTable, capacity: Capacity, splitsJobs: boolean): R
   ].filter((note) => typeof note === "string");
   return {
     pods: rows.toPodList(uses("arrival") || uses("start"), (start, end) => table.cellsBetween(start, end)),
-    reading: { ...reading, notes, holds: "jobs", jobs: totals, nodes: null },
+    reading: { ...reading, notes, warnings, holds: "jobs", jobs: totals, nodes: null },
   };
 }
 
@@ -181,7 +207,7 @@ function refuseSerialDates(table: TraceTable, rows: TraceRows, file: string): vo
 }
 
 /** Returns a function that reads a job's number of pods, and what they request together. */
-function amountsReader(table: TraceTable, read: SharedReaders, capacity: Capacity, splitsJobs: boolean) {
+function amountsReader(table: TraceTable, read: SharedReaders, splitsOver: UsableNodes | null) {
   const nodesField = table.field("nodes");
   const shareField = table.field("gpu_milli");
   function totalOf(field: FieldReader, cells: Cells, pods: number, cpu: number): number | undefined {
@@ -190,7 +216,7 @@ function amountsReader(table: TraceTable, read: SharedReaders, capacity: Capacit
     if (amount === undefined || per === undefined) return amount;
     return Math.round(amount * (per === "pod" ? pods : cpu / 1_000));
   }
-  return (cells: Cells): JobAmounts & { isSplit: boolean } => {
+  return (cells: Cells, kind: PodKind): JobAmounts & { isSplit: boolean } => {
     const nodes = nodesField.amount(cells);
     if (nodes !== undefined && nodes < 0) throw new ValueError("the number of nodes is negative");
     const pods = nodes ?? 1;
@@ -205,8 +231,8 @@ function amountsReader(table: TraceTable, read: SharedReaders, capacity: Capacit
     }
     const sharesGpus = pods > 1 && isShare && (read.gpu.column?.per === "pod" || gpuMilli % 1_000 !== 0);
     const job = { size: pods, cpu, memory, gpuMilli, sharesGpus, isSplit: false };
-    if (nodes !== undefined || !splitsJobs || gpuMilli % 1_000 !== 0) return job;
-    job.size = splitSizeOf(job, capacity);
+    if (nodes !== undefined || splitsOver === null || gpuMilli % 1_000 !== 0) return job;
+    job.size = splitSizeOf(job, splitsOver.capacityFor(kind));
     job.isSplit = job.size > 1;
     return job;
   };
@@ -220,6 +246,7 @@ function timesReader(table: TraceTable) {
     wait: table.field("wait"),
     duration: table.field("duration"),
     end: table.field("end"),
+    suspended: table.field("suspended"),
     estimate: table.field("estimate"),
   };
   const { hasEarlierPods } = table.format;
@@ -234,8 +261,11 @@ function timesReader(table: TraceTable) {
     if (arrival === undefined && arrivalTitle !== undefined && !hasEarlierPods) {
       throw new ValueError(`${arrivalTitle} is empty`);
     }
-    const lifetimeMs = duration ?? (read.end.amount(cells) ?? Infinity) - (start ?? arrival ?? 0);
-    if (lifetimeMs < 0) throw new ValueError(`the pod ends before it ${start === undefined ? "arrives" : "starts"}`);
+    const spanMs = duration ?? (read.end.amount(cells) ?? Infinity) - (start ?? arrival ?? 0);
+    if (spanMs < 0) throw new ValueError(`the pod ends before it ${start === undefined ? "arrives" : "starts"}`);
+    // A recorded duration, such as Slurm's Elapsed, is already without the suspended time.
+    const lifetimeMs = duration ?? spanMs - (read.suspended.amount(cells) ?? 0);
+    if (lifetimeMs < 0) throw new ValueError("the job is suspended for longer than it lasts");
     const waitMs = read.wait.amount(cells) ?? (start ?? NaN) - (submitted ?? NaN);
     return {
       arrivalMs: arrival ?? 0,
@@ -252,6 +282,7 @@ function kindReader(table: TraceTable, shared: SharedReaders): (cells: Cells) =>
   const read = {
     priority: table.field("priority"),
     group: table.field("group"),
+    minPods: table.field("min_pods"),
     node: table.field("pinned_node"),
     tolerations: table.field("tolerations"),
   };
@@ -264,14 +295,18 @@ function kindReader(table: TraceTable, shared: SharedReaders): (cells: Cells) =>
     const groupText = read.group.text(cells);
     const node = read.node.text(cells);
     const tolerated = read.tolerations.text(cells);
-    const key = `${model}\0${priority}\0${groupText}\0${node}\0${tolerated}\0${others ? JSON.stringify(others) : ""}`;
+    const minPods = read.minPods.amount(cells) ?? 0;
+    if (minPods < 0) throw new ValueError("the gang's minimum is negative");
+    const key = `${minPods}\0${model}\0${priority}\0${groupText}\0${node}\0${tolerated}\0${
+      others ? JSON.stringify(others) : ""
+    }`;
     return kinds.getOrInsertComputed(key, () => {
       const models = model.split(/[|,;]/).map((each) => labelText(each.trim())).filter((each) => each !== "");
       const name = objectName(groupText);
       // The hash keeps apart groups whose names differ only in characters that an object's name cannot have.
       const group = name === groupText ? name : `${name.slice(0, 40)}g${hashOf(groupText)}`;
       const tolerations = parseTolerations(tolerated);
-      return { tolerations, models, priority, group, groupText, node: objectName(node), others };
+      return { tolerations, models, priority, group, groupText, minPods, node: objectName(node), others };
     });
   };
 }

@@ -9,6 +9,8 @@ import type { PodList } from "./workload.ts";
 export interface PodKind extends PodConstraints, Pick<Amounts, "others"> {
   /** The text in the column of gangs, of which `group` is the form for an object's name. */
   readonly groupText: string;
+  /** The fewest pods with which the gang starts. Without it, or with 0, the gang needs all. */
+  readonly minPods?: number;
 }
 
 /** One row. It stands for `copies` jobs of `size` pods each, and its amounts are those of a whole job. */
@@ -217,6 +219,7 @@ export class TraceRows {
       ...hasArrivals && { arrivalAt: (pod: number) => this.#arrivals.at(this.#rowOf(pod)) - this.#firstArrivalMs },
       lifetimeAt: (pod) => this.#lifetimes.at(this.#rowOf(pod)),
       continuesJobAt: (pod) => this.#firstOfJob(pod) !== pod,
+      minPodsAt: (pod) => this.#kinds.at(this.#rowOf(pod)).minPods,
       rowAt: (pod) => {
         const { kind, user, estimateMs, recordedWaitMs, start, end } = this.at(this.#rowOf(pod));
         const job = kind.groupText || this.#jobName(pod);

@@ -95,13 +95,15 @@ export function totalsOf(rows: TraceRows, { nodes, total, largest }: Capacity): 
     if (isEndless) counts.endlessPods += copies * size;
     else addTo(work, row, copies * lifetimeMs);
     addTo(offered, row, spanMs === 0 ? copies : copies * (isEndless ? spanMs - arrivalMs : lifetimeMs) / spanMs);
-    const isOversized = exceeds(row, total) || exceeds(size === 1 ? row : podAmountsOf(row, 0), largest);
+    // A gang with a minimum may run although its pods do not all fit together.
+    const needsAll = !kind.minPods || !kind.group && kind.minPods >= size;
+    const isOversized = needsAll && exceeds(row, total) || exceeds(size === 1 ? row : podAmountsOf(row, 0), largest);
     if (isOversized && !isEndless) addTo(oversized, row, copies * lifetimeMs);
     if (kind.group) {
       const group = groups.getOrInsert(kind.group, { arrivalMs, isStaggered: false, isOversized, sums: zeros() });
       addTo(group.sums, row, copies);
-      group.isStaggered ||= arrivalMs !== group.arrivalMs;
-      group.isOversized ||= isOversized || exceeds(group.sums, total);
+      group.isStaggered ||= needsAll && arrivalMs !== group.arrivalMs;
+      group.isOversized ||= isOversized || needsAll && exceeds(group.sums, total);
       continue;
     }
     counts.jobs += copies;

@@ -49,6 +49,8 @@ export interface PodList {
   readonly lifetimeAt?: ((index: number) => number) | undefined;
   /** Whether a pod belongs to the same job as the one before it, because one row of a trace was divided into both. */
   readonly continuesJobAt?: ((index: number) => boolean) | undefined;
+  /** The fewest pods with which a pod's gang starts, for its PodGroup. Without it, or with 0, the gang needs all. */
+  readonly minPodsAt?: ((index: number) => number | undefined) | undefined;
   readonly rowAt?: ((index: number) => TraceRow) | undefined;
 }
 

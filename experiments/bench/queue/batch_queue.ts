@@ -48,6 +48,11 @@ export class BatchQueue {
   readonly #allocated = new Map<string, Mutable<SchedulerResources>>();
   /** The pods of each gang that is not complete yet. */
   readonly #gathering = new Map<string, Member[]>();
+  /** The pods beyond the minimum of each gang that waits. They enter the queue one by one when it has started. */
+  readonly #extras = new Map<string, Member[]>();
+  readonly #startedGangs = new Set<string>();
+  /** The extras of the gangs that have started in the present call. */
+  readonly #released: Member[][] = [];
   /** The holds of the present call, with their times. */
   readonly #held = new Map<Job, number>();
   /** The jobs that the scheduler has rejected in the present call, although the nodes' sums had room for them. */
@@ -66,22 +71,37 @@ export class BatchQueue {
     this.#host = host;
   }
 
-  /** A gang enters the queue with its last pod. */
+  /** A gang enters the queue when it has its minimum of pods. */
   add(pod: Omit<Member, "part">, nowMs: number): void {
     const { info } = pod;
     const profile = this.#scheduler.profileOf(info);
     if (profile === undefined) {
       return this.#host.refused([info], `no scheduler is named ${info.pod.spec?.schedulerName}`);
     }
-    const members = info.group === null ? [] : this.#gathering.getOrInsert(info.group, []);
-    members.push({ ...pod, part: this.#room.partOf(info, profile) });
-    if (info.group !== null) {
-      if (members.length < (this.#scheduler.view.snapshot.listers.quorumOf(info.group) ?? 0)) return;
-      this.#gathering.delete(info.group);
-    }
+    const member = { ...pod, part: this.#room.partOf(info, profile) };
+    if (info.group === null || this.#startedGangs.has(info.group)) return this.#enqueue([member], nowMs);
+    const extras = this.#extras.get(info.group);
+    if (extras !== undefined) return void extras.push(member);
+    const members = this.#gathering.getOrInsert(info.group, []);
+    members.push(member);
+    if (members.length < (this.#scheduler.view.snapshot.listers.quorumOf(info.group) ?? 0)) return;
+    this.#gathering.delete(info.group);
+    this.#extras.set(info.group, []);
+    this.#enqueue(members, nowMs);
+  }
+
+  #enqueue(members: readonly Member[], nowMs: number): void {
+    const { info } = must(members[0], "a job has a pod");
     const job = new Job(members, nowMs, this.#arrivals++);
     const pods = members.map(({ info }) => info);
-    const reason = this.#room.mayEverFit(job.parts) ? this.#scheduler.gateTogether(pods) : tooLargeReason;
+    if (!this.#room.mayEverFit(job.parts)) {
+      const taint = this.#room.blockingTaint(pods, must(this.#scheduler.profileOf(info), "add() has checked it"));
+      return this.#host.refused(
+        pods,
+        taint ? `the job needs nodes whose taint ${taint} it does not tolerate` : tooLargeReason,
+      );
+    }
+    const reason = this.#scheduler.gateTogether(pods);
     if (reason !== null) return this.#host.refused(pods, reason);
     if (!this.#room.packsWhenEmpty(job.parts)) {
       this.#host.refused(pods, "no way was found to place the job's unequal pods, even on the empty cluster");
@@ -130,6 +150,7 @@ export class BatchQueue {
       this.#rejected.clear();
       this.#room.releaseHolds();
       for (const job of this.#impossible.splice(0)) if (this.#waiting.has(job)) this.#drop(job);
+      for (const member of this.#released.splice(0).flat()) this.#enqueue([member], nowMs);
     }
   }
 
@@ -165,6 +186,12 @@ export class BatchQueue {
       return false;
     }
     job.startedMs = nowMs;
+    const group = job.members[0]?.info.group ?? null;
+    if (group !== null) {
+      this.#startedGangs.add(group);
+      this.#released.push(this.#extras.get(group) ?? []);
+      this.#extras.delete(group);
+    }
     this.#waiting.delete(job);
     this.#running.set(runningKey(job), job);
     for (const uid of members.keys()) this.#jobOfPod.set(uid, job);

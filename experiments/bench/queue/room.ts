@@ -5,6 +5,7 @@ import type { Profile } from "../../../scheduler/core/profile.ts";
 import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
 import { passesSignatureFilters } from "../../../scheduler/core/waiting_for_room.ts";
 import type { SchedulerResources } from "../../../scheduler/extension/job_facts.ts";
+import { taintAgainst } from "../input/usable_nodes.ts";
 import { addTo, largestFirst, Layout, slotsInSums, type Vector } from "./layout.ts";
 
 /** The pods of a job that request the same, and may use the same nodes. */
@@ -54,6 +55,7 @@ export class Room {
   readonly capacity: SchedulerResources;
   readonly #snapshot: Snapshot;
   readonly #nodes: readonly NodeInfo[];
+  readonly #hasTaints: boolean;
   readonly #layout: Layout;
   readonly #width: number;
   /** These hold the vectors of all nodes, one after the other. */
@@ -72,6 +74,7 @@ export class Room {
     snapshot.sort();
     this.#snapshot = snapshot;
     this.#nodes = [...snapshot.nodes];
+    this.#hasTaints = this.#nodes.some(({ node }) => taintAgainst(node) !== undefined);
     this.#layout = new Layout(this.#nodes, hasSharedGpus);
     this.#width = this.#layout.width;
     this.#empty = new Float64Array(this.#nodes.length * this.#width);
@@ -117,6 +120,23 @@ export class Room {
     this.#empty.forEach((amount, i) => left[i % this.#width] = (left[i % this.#width] ?? 0) + amount);
     for (const { amounts, count } of parts) addTo(left, 0, amounts, -count);
     return left.every((amount) => amount >= 0);
+  }
+
+  /** Returns a taint that keeps a job off nodes, if the empty cluster would have room for the job without taints. */
+  blockingTaint(pods: readonly PodInfo[], profile: Profile): string | undefined {
+    if (!this.#hasTaints) return undefined;
+    const parts = pods.map((info) => {
+      const spec = { containers: [], ...info.pod.spec, tolerations: [{ operator: "Exists" }] };
+      return this.partOf({ ...info, pod: { ...info.pod, spec }, signature: `tolerant ${info.signature}` }, profile);
+    });
+    if (!this.mayEverFit(Room.merged(parts))) return undefined;
+    for (const [i, { pod }] of pods.entries()) {
+      for (const index of parts[i]?.nodes ?? []) {
+        const taint = taintAgainst(this.#nodes[index]?.node ?? {}, pod.spec?.tolerations);
+        if (taint !== undefined) return taint;
+      }
+    }
+    return undefined;
   }
 
   /** Returns whether the pods fit on the empty cluster if each takes the first node with room, as a hold plans them. */

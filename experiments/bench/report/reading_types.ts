@@ -48,6 +48,13 @@ export interface TraceTotals {
   readonly oversizedJobs: number;
 }
 
+/** An unread column that looks as if it held a field which the table otherwise lacks. */
+export interface Lookalike {
+  readonly title: string;
+  readonly field: string;
+  readonly by: "title" | "values";
+}
+
 export interface TableReading {
   readonly file: string;
   readonly holds: "jobs" | "nodes";
@@ -61,6 +68,9 @@ export interface TableReading {
   readonly rows: number;
   readonly leftOut: readonly LeftOutRows[];
   readonly notes: readonly string[];
+  readonly lookalikes: readonly Lookalike[];
+  /** The reasons why the replay may not be what the table's author meant. */
+  readonly warnings: readonly string[];
   /** A table has the totals of its jobs or the number of its nodes, and the other is null. */
   readonly jobs: TraceTotals | null;
   readonly nodes: number | null;

@@ -20,6 +20,8 @@ export interface Source {
   readonly suffix?: string;
   /** Whether the title may stand for something else. The column is then not used if none of its first values parses. */
   readonly mayBeOther?: boolean;
+  /** Whether the column is read only if it is the first that the table has for its field. */
+  readonly isFallback?: boolean;
   /** Whether the column is read only if `--columns` names it. */
   readonly isOnRequest?: boolean;
   /**
@@ -78,6 +80,12 @@ export interface TraceFormat extends TableFormat<PodField> {
   readonly needs?: { readonly fields: readonly (readonly PodField[])[]; readonly hint: string };
   /** Whether a job's name, arrival and start identify it, so that files which overlap can be joined. */
   readonly mayRepeatJobs?: boolean;
+  /** Matches the part of a name that the components of one job share. They are a gang. */
+  readonly componentOf?: RegExp;
+  /** The title of the column that says how often a job was requeued. */
+  readonly restartsTitle?: string;
+  /** The advice for jobs that seem to have run far beyond their time limit, because suspended time is not known. */
+  readonly overrunHint?: string;
   /** Whether an empty arrival or start means that the pod already ran when the recording began. */
   readonly hasEarlierPods?: boolean;
   /** Returns the number of CPUs of the recorded machine, if the start of the file names it. */

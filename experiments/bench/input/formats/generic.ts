@@ -49,12 +49,17 @@ export const generic: TraceFormat = {
   columns: {
     ...shared,
     gpu_milli: titled("gpu_milli"),
-    arrival: withUnits("time", "arrival", "arrival_time", "creation_time", "submit_time"),
+    arrival: [
+      ...withUnits("time", "arrival", "arrival_time", "creation_time", "submit_time"),
+      ...perhaps(withUnits("time", "submission_time", "submitted_time", "submitted_at", "subtime"))
+        .map((source) => ({ ...source, isFallback: true })),
+    ],
     start: perhaps(withUnits("time", "start", "start_time")),
     duration: withUnits("time", "duration", "lifetime", "runtime"),
     end: withUnits("time", "end", "end_time", "deletion_time")
       .map((source) => source.title === "end" ? { ...source, ambiguous: "inOwnTable" } : source),
     estimate: perhaps(withUnits("time", "estimate")),
+    min_pods: perhaps(titled("min_pods")),
     user: titled("user"),
     nodes: perhaps([{ title: "nodes", ambiguous: "ignored" }]),
     priority: [{ title: "priority", ambiguous: "read" }],

@@ -93,10 +93,14 @@ export const sacct: TraceFormat = {
   isBatch: true,
   // An export lists every job that was alive in its period, so those of two periods overlap.
   mayRepeatJobs: true,
+  componentOf: /^\d+(?=\+\d+$)/,
+  restartsTitle: "Restarts",
+  overrunHint: "If they were suspended, that time counts as work here: export the column Elapsed too.",
   signature: [["JobID", "JobIDRaw", "Submit"], ["AllocTRES", "ReqTRES", "AllocCPUS", "NCPUS", "ReqCPUS"]],
   needs: {
     fields: [["name"], ["arrival", "start"], ["duration", "end"]],
-    hint: "export with sacct --allusers --parsable2 --format JobID,User,Submit,Start,End,Timelimit,State,AllocTRES",
+    hint:
+      "export with sacct --allusers --duplicates --parsable2 --format JobID,User,Submit,Start,End,Elapsed,Timelimit,State,AllocTRES",
   },
   empty: /^(Unknown|UNLIMITED|Partition_Limit|Partition\+|INVALID|\d*\?)$/i,
   columns: {
@@ -107,6 +111,7 @@ export const sacct: TraceFormat = {
     start: titled("Start"),
     duration: [{ title: "ElapsedRaw", unit: "s" }, { title: "Elapsed", parse: elapsedMs }],
     end: titled("End"),
+    suspended: [{ title: "Suspended", parse: elapsedMs }],
     estimate: [{ title: "Timelimit", parse: spanMs }, { title: "TimelimitRaw", unit: "m" }],
     nodes: [
       tres("AllocTRES", "node", scaled),

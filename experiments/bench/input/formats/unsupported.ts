@@ -42,7 +42,30 @@ const texts: readonly Known[] = [
   [/^\d\d\/\d\d\/\d{4} [\d:]{8};[A-Z];/, "an accounting log of PBS or Torque", mapColumns],
   [/^"JOB_(FINISH|NEW)" /, "an accounting log of LSF", mapColumns],
   [/^(?=\s*\{)(?=[^]*"slurm"\s*:)(?=[^]*"jobs"\s*:)/i, "the JSON of sacct", "export with sacct --parsable2"],
-  [/^(?=\s*\{)(?=[^]*"nb_res"\s*:)/, "a workload of Batsim", mapColumns],
+];
+
+const giveTemplate = "give the manifest of its pods, without template actions, and --pods and --rate";
+
+/** The keys of these files may come in any order, so the patterns are matched against both ends of a text. */
+const benchmarks: readonly Known[] = [
+  [/^(?=\s*\{)(?=[^]*"(nb_res|subtime)"\s*:)/, "a workload of Batsim", mapColumns],
+  [
+    /^(?=\s*<)(?=[^]*<platform\b)/,
+    "a platform of SimGrid or Batsim",
+    "give a table of nodes, or --nodes and --node-shape",
+  ],
+  [
+    /^(?=[^]*\bjobs"?:)(?=[^]*\b(jobIterations|jobType|objectTemplate)"?:)/,
+    "a configuration of kube-burner",
+    giveTemplate,
+  ],
+  [
+    /^(?=[^]*\bsteps"?:)(?=[^]*\b(tuningSets?|objectBundle|measurements|module)"?:)/,
+    "a test of ClusterLoader2",
+    giveTemplate,
+  ],
+  [/\{\{[^{}\n]*\.(Iteration|Replica|JobName)\b/, "an object template of kube-burner", giveTemplate],
+  [/\{\{[^{}\n]*\bDefaultParam\b|\bname: "?\{\{ ?\.Name ?\}\}/, "a template of ClusterLoader2", giveTemplate],
 ];
 
 function firstMatch(known: readonly Known[], head: string): UnsupportedFormat | undefined {
@@ -60,5 +83,10 @@ export function unsupportedBinaryOf(bytes: Uint8Array): UnsupportedFormat | unde
 }
 
 export function unsupportedTextOf(text: string): UnsupportedFormat | undefined {
-  return firstMatch(texts, text.slice(0, 2 ** 13));
+  return firstMatch(texts, text.slice(0, 2 ** 13)) ?? otherBenchmarkOf(text);
+}
+
+/** A valid manifest may hold such a file in a ConfigMap, so only a text that could not be read should be tested. */
+export function otherBenchmarkOf(text: string): UnsupportedFormat | undefined {
+  return firstMatch(benchmarks, `${text.slice(0, 2 ** 16)}\n${text.slice(-(2 ** 13))}`);
 }

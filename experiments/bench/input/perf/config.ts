@@ -37,6 +37,8 @@ export interface PerfWorkloads {
 /** A file with more workloads than this, some of them labelled `performance`, does not run whole by default. */
 const maxDefaultWorkloads = 12;
 
+const gangGates = ["GenericWorkload", "GangScheduling"];
+
 const subtree: Shape<DocumentNode> = (tree) => tree;
 const sharedFields = { labels: list(text), featureGates: map(boolean) };
 const workloadFields = object({ name: text }, {
@@ -223,14 +225,16 @@ async function workloadOf(
     ? own.threshold.entries.get(basename(dirname(resolve(file))))
     : own.threshold;
   const isOfThroughput = (own.thresholdMetricSelector ?? testCase.defaultThresholdMetricSelector) === undefined;
+  const hasGangs = operations.some((each) => each.opcode === "createAny" && each.template(0).kind === "PodGroup");
   return {
     name,
     operations,
     profiles,
-    featureGates: gates.settings,
+    // A workload with gangs gets their gates anyway, also in virtual time, which takes no other gates.
+    featureGates: gates.settings.filter((gate) => !(hasGangs && gangGates.includes(gate))),
     resultName: ["BenchmarkPerfScheduling", name, measurement].filter(Boolean).join("/"),
     threshold: isOfThroughput && floor?.kind === "scalar" && Number(floor.text) || undefined,
-    hasGangs: operations.some((each) => each.opcode === "createAny" && each.template(0).kind === "PodGroup"),
+    hasGangs,
   };
 }
 

@@ -242,6 +242,11 @@ const stepReaders = new Map(Object.entries<Shape<Step>>({
       { opcode: "barrier", namespaces, labels, untilAttempted: stageRequirement === "Attempted" },
     ],
   ),
+  // Upstream waits for its scheduler's cache, which no API shows. The PodGroups exist once createAny has returned.
+  waitForPodGroups: converted(
+    object({ namespace: text }, { opcode, count }),
+    (): Step => () => [],
+  ),
   sleep: converted(
     object({ duration }, { opcode }),
     ({ duration: ms }): Step => () => [{ opcode: "sleep", ms }],
