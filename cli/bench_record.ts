@@ -36,7 +36,7 @@ export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions):
     const failToRead = (what: string) => (cause: unknown) => {
       throw readFailure(`the ${what} of ${access.endpoints[0]}`, cause);
     };
-    const { pods, nodes, restrictedNodes, gap, files } = await recordTrace(client, { forMs, signal }, platform)
+    const { pods, nodes, restrictedNodes, gap, notes, files } = await recordTrace(client, { forMs, signal }, platform)
       .catch(failToRead("pods and nodes"));
     await writeFiles(out, files);
     if (gap !== null && gap.ms > maxGapMs) {
@@ -48,6 +48,7 @@ export function benchRecord({ kubeconfig, context, forMs, out }: RecordOptions):
       );
     }
     ok(`recorded ${pods} pods and ${nodes} nodes`);
+    for (const note of notes) printNote(note);
     if (restrictedNodes > 0) {
       printNote(`cordoned or unready nodes, which a replay of the trace fills like others: ${restrictedNodes}`);
     }

@@ -1,8 +1,8 @@
 /** Records the pods and nodes of any cluster as a trace. It only lists and watches. */
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { isPodTerminal } from "../../api/pods.ts";
-import { nodes as nodesInfo, pods as podsInfo } from "../../api/resources.ts";
-import { createInformer, keyOf, type RestClient } from "../../client/mod.ts";
+import { nodes as nodesInfo, pods as podsInfo, type ResourceInfo } from "../../api/resources.ts";
+import { ApiError, createInformer, keyOf, type RestClient } from "../../client/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
 import { requestOf } from "../../scheduler/core/requests.ts";
@@ -11,6 +11,15 @@ import { listAll } from "../engine/input/mod.ts";
 import { lastingTaintsOf } from "./input/nodes.ts";
 import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zoneLabel } from "./input/shapes.ts";
 import { taintsCell, tolerationsCell } from "./input/taint_cells.ts";
+import {
+  type GangReference,
+  gangReferenceOf,
+  gangResources,
+  type GangSystem,
+  gangSystems,
+  type RecordedGang,
+  RecordedGangs,
+} from "./record_gangs.ts";
 import { observeWatches, type WatchGap } from "./watch_gaps.ts";
 
 export interface RecordedTrace {
@@ -20,6 +29,8 @@ export interface RecordedTrace {
   readonly restrictedNodes: number;
   /** The longer of the times for which pods or nodes were not watched. */
   readonly gap: WatchGap | null;
+  /** These say what the trace lacks about gangs and queued jobs. */
+  readonly notes: readonly string[];
   readonly files: { readonly "pods.csv": string; readonly "nodes.csv": string };
 }
 
@@ -27,8 +38,8 @@ export interface RecordedTrace {
 interface Row {
   readonly cells: (string | number)[];
   readonly others: ReadonlyMap<string, number>;
-  /** The taints or the tolerations. They come last, so that the other columns keep their places. */
-  readonly last: string;
+  /** These cells follow the resources, so that the other columns keep their places. */
+  readonly last: readonly (string | number)[];
 }
 
 const podHead = [
@@ -51,10 +62,10 @@ function othersOf(extended: Iterable<readonly [string, number]>): Map<string, nu
   );
 }
 
-function tableOf(head: readonly string[], lastTitle: string, rows: readonly Row[]): string {
+function tableOf(head: readonly string[], tail: readonly string[], rows: readonly Row[]): string {
   const names = [...new Set(rows.flatMap(({ others }) => [...others.keys()]))].sort();
-  return csvLine([...head, ...names, lastTitle]) +
-    rows.map(({ cells, others, last }) => csvLine([...cells, ...names.map((name) => others.get(name) ?? ""), last]))
+  return csvLine([...head, ...names, ...tail]) +
+    rows.map(({ cells, others, last }) => csvLine([...cells, ...names.map((name) => others.get(name) ?? ""), ...last]))
       .join("");
 }
 
@@ -65,14 +76,15 @@ function nodeRow(node: Readonly<Node>): Row {
   return {
     cells: [node.metadata?.name ?? "", cpu, memory, gpuMilliIn(extended) / 1_000, model, pods, zone],
     others: othersOf(extended),
-    last: taintsCell(lastingTaintsOf(node)),
+    last: [taintsCell(lastingTaintsOf(node))],
   };
 }
 
 /** Times are Unix milliseconds. The API's have whole seconds, so those of the watch are used where there are any. */
 interface PodLife {
   /** The part of the life before the origin is cut off. */
-  readonly row: (originMs: number) => Row;
+  readonly row: (originMs: number, arrivedMs: number, gang: RecordedGang | undefined) => Row;
+  readonly reference: GangReference;
   readonly nodeName: string;
   readonly isPinned: boolean;
   readonly createdMs: number;
@@ -93,29 +105,72 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
     (isGone || isPodTerminal(pod) ? seenMs ?? Math.max(createdMs, ...finishes) : undefined);
   const { cpu, memory, gpuMilli, models } = demandOf(pod);
   const isPinned = metadata?.ownerReferences?.some(({ kind }) => kind === "DaemonSet" || kind === "Node") ?? false;
-  const group = spec?.schedulingGroup?.podGroupName;
+  const reference = gangReferenceOf(pod);
+  const nodeName = spec?.nodeName ?? "";
   const since = (fromMs: number, toMs: number) => Math.max(0, Math.round(toMs - fromMs));
-  const timesFrom = (originMs: number) => [
-    since(originMs, createdMs),
+  const timesFrom = (originMs: number, arrivedMs: number) => [
+    since(originMs, arrivedMs),
     endedMs === undefined ? "" : since(Math.max(originMs, boundMs ?? createdMs), endedMs),
   ];
   // System pods have priorities that no other PriorityClass may have.
-  const rest = [
-    ...[cpu, memory, gpuMilli / 1_000, models?.join("|") ?? "", Math.min(spec?.priority ?? 0, 1e9)],
-    ...[group === undefined ? "" : `${metadata?.namespace}.${group}`, isPinned ? spec?.nodeName ?? "" : ""],
-  ];
+  const rest = [cpu, memory, gpuMilli / 1_000, models?.join("|") ?? "", Math.min(spec?.priority ?? 0, 1e9)];
   const name = keyOf(pod);
   const others = othersOf(requestOf(pod).extended);
   // Nearly every pod tolerates the taints for a node's state, which the trace does not have.
-  const last = tolerationsCell(spec?.tolerations?.filter(({ key }) => !key?.startsWith("node.kubernetes.io/")) ?? []);
+  const tolerations = tolerationsCell(
+    spec?.tolerations?.filter(({ key }) => !key?.startsWith("node.kubernetes.io/")) ?? [],
+  );
   return {
     createdMs,
     boundMs,
     endedMs,
-    nodeName: spec?.nodeName ?? "",
+    nodeName,
     isPinned,
-    row: (originMs) => ({ cells: [name, ...timesFrom(originMs), ...rest], others, last }),
+    reference,
+    row(originMs, arrivedMs, gang) {
+      const queue = gang?.queue ?? reference.queue;
+      // A pod does not say who created it, and a namespace or a queue is what a cluster is shared by.
+      const user = [reference.namespace, queue].filter(Boolean).join("/");
+      const cells = [name, ...timesFrom(originMs, arrivedMs), ...rest, gang?.name ?? "", isPinned ? nodeName : ""];
+      return { cells, others, last: [tolerations, gang?.minPods ?? "", user, queue] };
+    },
   };
+}
+
+/** Lists the gangs of each system that the cluster has. A user who may read only pods and nodes still gets a trace. */
+async function listGangs(client: RestClient, gangs: RecordedGangs) {
+  const served = new Map<GangSystem, ResourceInfo>();
+  const refused = new Set<string>();
+  for (const system of gangSystems) {
+    for (const info of gangResources[system]) {
+      try {
+        for (const object of await listAll(client, info)) gangs.add(system, object);
+        served.set(system, info);
+        break;
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        if (error.code !== 404) refused.add(`${info.resource}.${info.group}`);
+      }
+    }
+  }
+  return { served, refused };
+}
+
+/**
+ * Returns the pods in the order of their arrival. A queue holds back a job's pods, and that wait is its decision, so
+ * they arrive when the job was submitted. A pod that was created after one of them had ended is a later one.
+ */
+function arrivalsOf(lives: readonly PodLife[], gangs: RecordedGangs) {
+  const firstEndsMs = new Map<string, number>();
+  return lives.toSorted((a, b) => a.createdMs - b.createdMs).map(
+    ({ reference, createdMs, endedMs = Infinity, row }) => {
+      const gang = gangs.gangOf(reference);
+      if (gang?.submittedMs === undefined) return { row, gang, arrivedMs: createdMs };
+      const firstEndMs = firstEndsMs.get(gang.name) ?? Infinity;
+      firstEndsMs.set(gang.name, Math.min(firstEndMs, endedMs));
+      return { row, gang, arrivedMs: createdMs < firstEndMs ? Math.min(createdMs, gang.submittedMs) : createdMs };
+    },
+  ).sort((a, b) => a.arrivedMs - b.arrivedMs);
 }
 
 /** Lists the pods that exist, and watches for `forMs` or until `signal`. @throws ApiError or TransportError */
@@ -144,6 +199,8 @@ export async function recordTrace(
   // An informer would retry a refusal for ever, so the first lists are made directly.
   for (const node of await listAll<Node>(client, nodesInfo)) onNode(node);
   for (const pod of await listAll<Pod>(client, podsInfo)) onPod(pod);
+  const gangs = new RecordedGangs();
+  const { served, refused } = await listGangs(client, gangs);
   let gap: WatchGap | null = null;
   if (forMs > 0) {
     const { clock, timers } = platform;
@@ -163,19 +220,37 @@ export async function recordTrace(
       },
       deleted: (pod) => onPod(pod, clock.now(), true),
     });
-    for (const informer of informers) informer.start();
+    const ofGangs = Array.from(served, ([system, info]) => {
+      const informer = createInformer(client, info, { gatherMs: 0 }, platform);
+      informer.subscribe({
+        added: (object) => gangs.add(system, object, clock.now()),
+        updated: (_old, object) => gangs.add(system, object, clock.now()),
+      });
+      return informer;
+    });
+    for (const informer of [...informers, ...ofGangs]) informer.start();
     await timers.sleep(forMs, AbortSignal.any([signal, refusal.signal])).catch(() => {});
-    for (const informer of informers) informer.stop();
+    for (const informer of [...informers, ...ofGangs]) informer.stop();
     refusal.signal.throwIfAborted();
     gap = watches.flatMap((each) => each.gap() ?? []).sort((a, b) => b.ms - a.ms)[0] ?? null;
   }
-  const sorted = [...lives.values()].filter(({ nodeName, isPinned, endedMs = Infinity }) =>
+  const kept = [...lives.values()].filter(({ nodeName, isPinned, endedMs = Infinity }) =>
     !reserved.has(nodeName) && (!isPinned || nodes.has(nodeName)) && (forMs === 0 || endedMs >= startMs)
-  ).sort((a, b) => a.createdMs - b.createdMs);
-  const podRows = sorted.map(({ row }) => row(forMs > 0 ? startMs : sorted[0]?.createdMs ?? 0));
+  );
+  const arrivals = arrivalsOf(kept, gangs);
+  const originMs = forMs > 0 ? startMs : arrivals[0]?.arrivedMs ?? 0;
+  const podRows = arrivals.map(({ row, arrivedMs, gang }) => row(originMs, arrivedMs, gang));
+  const unknown = new Set(arrivals.flatMap(({ gang }) => gang && gang.minPods === undefined ? gang.name : [])).size;
+  const withoutPods = gangs.countWithoutPods(Array.from(lives.values(), ({ reference }) => reference));
+  const notes = [
+    unknown > 0 && `gangs with an unknown minimum, which need all their pods in a replay: ${unknown}`,
+    refused.size > 0 &&
+    `gangs and queues may be missing, because these could not be listed: ${[...refused].join(", ")}`,
+    withoutPods > 0 && `jobs without pods, such as those that wait in a queue, which the trace lacks: ${withoutPods}`,
+  ].filter((note) => typeof note === "string");
   const files = {
-    "pods.csv": tableOf(podHead, "tolerations", podRows),
-    "nodes.csv": tableOf(nodeHead, "taints", [...nodes.values()]),
+    "pods.csv": tableOf(podHead, ["tolerations", "min_pods", "user", "queue"], podRows),
+    "nodes.csv": tableOf(nodeHead, ["taints"], [...nodes.values()]),
   };
-  return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, gap, files };
+  return { pods: podRows.length, nodes: nodes.size, restrictedNodes: restricted.size, gap, notes, files };
 }
